@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `indexes.rs` on one implementation, `api`.
 
 use testbed::{Side, View};
 
@@ -7,14 +7,14 @@ use api::{GlobalSecondaryIndex, LocalSecondaryIndex};
 
 pub struct Local(LocalSecondaryIndex<char, u32>);
 
-#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
-impl Default for Local {
-    fn default() -> Self {
+impl Local {
+    pub fn new() -> Self {
         Self(LocalSecondaryIndex::new())
     }
 }
 
-/// Makes a call on an index of either type. Returns whether `remove` found the row, if that was the call.
+/// Makes a call on an index of either type. Returns whether `remove` found the row, if that was the
+/// call.
 macro_rules! apply {
     ($index:expr, $call:expr) => {
         match *$call {
@@ -56,8 +56,8 @@ pub fn apply_global(index: &mut GlobalSecondaryIndex<char, u32>, call: &Call) ->
     apply!(index, call)
 }
 
-const REMOVED: &str = "`remove` must return `true` if the index had an entry with that partition, key and row. Otherwise it must \
-     return `false`. (1.7)";
+const REMOVED: &str = "`remove` must return `true` if the index had an entry with that partition, \
+    key and row. Otherwise it must return `false`. (1.7)";
 
 impl Side<Call> for Local {
     fn apply(&mut self, call: &Call, view: &mut View) {
@@ -67,8 +67,9 @@ impl Side<Call> for Local {
         for key in KEYS {
             let mut rows = self.0.query(&key);
             rows.sort_unstable();
-            let rule = "`LocalSecondaryIndex::query` must return the rows that are currently indexed under the \
-                        key, from all partitions. A row that is indexed in two partitions appears twice. (1.7)";
+            let rule = "`LocalSecondaryIndex::query` must return the rows that are currently \
+                indexed under the key, from all partitions. A row that is indexed in two \
+                partitions appears twice. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
             for partition in PARTITIONS {
                 let mut rows = self.0.query_partition(partition, &key);
@@ -77,8 +78,8 @@ impl Side<Call> for Local {
                 view.equal(
                     name,
                     rows,
-                    "`query_partition` must return each row that is currently indexed under the key in the given \
-                     partition, exactly once. (1.7)",
+                    "`query_partition` must return each row that is currently indexed under the \
+                     key in the given partition, exactly once. (1.7)",
                 );
             }
         }
@@ -87,9 +88,8 @@ impl Side<Call> for Local {
 
 pub struct Global(GlobalSecondaryIndex<char, u32>);
 
-#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
-impl Default for Global {
-    fn default() -> Self {
+impl Global {
+    pub fn new() -> Self {
         Self(GlobalSecondaryIndex::new())
     }
 }
@@ -105,8 +105,9 @@ impl Side<Call> for Global {
                 rows.sort_unstable();
                 rows
             });
-            let rule = "`GlobalSecondaryIndex::query` must return each (partition, row) pair that is currently \
-                        indexed under the key, exactly once. If the key has no rows, the result is `None`. (1.7)";
+            let rule = "`GlobalSecondaryIndex::query` must return each (partition, row) pair that \
+                is currently indexed under the key, exactly once. If the key has no rows, the \
+                result is `None`. (1.7)";
             view.equal(format!("query({key:?}), sorted,"), rows, rule);
         }
     }

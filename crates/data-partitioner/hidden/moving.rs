@@ -6,8 +6,8 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 
 use super::histories::check_histories;
 use super::orders::{Cluster, NODES, Rule, old_node};
-use super::{MOVES, STARTS, check_eq, key_text, move_text, moved, range_of};
-use crate::{PartitionMap, PartitionServer, RouteError};
+use super::{MOVES, STARTS, check_eq, key_text, move_text, moved, new_node, range_of};
+use crate::{PartitionMap, RouteError};
 
 /// `number` is an index of [`MOVES`], `server` one of [`NODES`].
 #[derive(Clone)]
@@ -53,15 +53,19 @@ impl fmt::Debug for Call {
 
 /// Server a takes the partition over if it is for node a, and otherwise is asked to hand it over.
 #[derive(Clone)]
-struct Order {
+struct Request {
     keys: (i64, i64),
     node: &'static str,
     epoch: u64,
 }
 
-impl fmt::Debug for Order {
+impl fmt::Debug for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { keys, node, epoch } = *self;
+        let Self {
+            keys: (first, last),
+            node,
+            epoch,
+        } = *self;
         let call = if node == "a" {
             "take_over (with one row, which stores the epoch under the last key)"
         } else {
@@ -70,26 +74,27 @@ impl fmt::Debug for Order {
         write!(
             f,
             "a.{call} of keys {}..={} on {node} with epoch {epoch}",
-            key_text(keys.0),
-            key_text(keys.1)
+            key_text(first),
+            key_text(last)
         )
     }
 }
 
-/// Ranges that the server may have in part. No epoch is used twice.
-fn orders() -> BoxedStrategy<Vec<Order>> {
-    let order = (
+/// Generates requests for ranges that the server may have only in part.
+fn requests() -> BoxedStrategy<Vec<Request>> {
+    let request = (
         0..STARTS.len(),
         0..STARTS.len(),
         select(vec!["a", "b"]),
         0..5_u64,
     );
-    vec(order, 1..12).prop_map(|orders| {
+    vec(request, 1..12).prop_map(|requests| {
         (0..)
-            .zip(orders)
-            .map(|(number, (one, other, node, ahead))| Order {
+            .zip(requests)
+            .map(|(number, (one, other, node, ahead))| Request {
                 keys: range_of(one, other),
                 node,
+                // Epochs mostly grow, and their last two digits keep them distinct.
                 epoch: (number + ahead) * 100 + number,
             })
             .collect()
@@ -101,20 +106,27 @@ testbed::sides!("moving_side.rs");
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let key = || select(vec![i64::MIN, -1, 0, 9, 10, i64::MAX]);
     let moves_ago = || select(vec![0, 0, 0, 1, 2, 3, 4]);
+    let server = || 0..NODES.len();
     let call = prop_oneof![
-        6 => (0..3_usize, moves_ago()).prop_map(|(server, number)| Call::HandOver { server, number }),
-        6 => (0..3_usize, moves_ago()).prop_map(|(server, number)| Call::TakeOver { server, number }),
-        2 => (0..3_usize, key()).prop_map(|(server, key)| Call::Put { server, key, value: 0 }),
-        1 => (0..3_usize, key()).prop_map(|(server, key)| Call::Delete { server, key }),
+        6 => (server(), moves_ago()).prop_map(|(server, number)| Call::HandOver { server, number }),
+        6 => (server(), moves_ago()).prop_map(|(server, number)| Call::TakeOver { server, number }),
+        2 => (server(), key()).prop_map(|(server, key)| Call::Put { server, key, value: 0 }),
+        1 => (server(), key()).prop_map(|(server, key)| Call::Delete { server, key }),
     ];
     vec(call, 1..60).prop_map(one_move_after_the_other)
 }
 
-/// Takes each `number` as counted back from the current move, and drops deliveries of messages that were never sent.
-fn one_move_after_the_other(mut calls: Vec<Call>) -> Vec<Call> {
-    let (mut current, mut last_sent, mut puts) = (1_usize, 0, 0);
-    calls.retain_mut(|call| {
-        match call {
+/// Turns random calls into a run in which each move ends before the next begins.
+///
+/// In the input, `number` counts back from the current move. Deliveries of messages that were never
+/// sent are dropped, and every `Put` gets a distinct value.
+fn one_move_after_the_other(calls: Vec<Call>) -> Vec<Call> {
+    let mut current = 1_usize;
+    let mut last_sent = 0;
+    let mut puts = 0;
+    let mut run = Vec::new();
+    for mut call in calls {
+        match &mut call {
             Call::HandOver { server, number } => {
                 *number = current.saturating_sub(*number).min(MOVES.len() - 1);
                 if *number == current && NODES[*server] == old_node(current) {
@@ -124,9 +136,11 @@ fn one_move_after_the_other(mut calls: Vec<Call>) -> Vec<Call> {
             Call::TakeOver { server, number } => {
                 *number = current.saturating_sub(*number);
                 if !(1..=last_sent).contains(number) {
-                    return false;
+                    continue;
                 }
-                current += usize::from(*number == current && NODES[*server] == MOVES[current].2);
+                if *number == current && NODES[*server] == new_node(current) {
+                    current += 1;
+                }
             }
             Call::Put { value, .. } => {
                 puts += 1;
@@ -134,15 +148,15 @@ fn one_move_after_the_other(mut calls: Vec<Call>) -> Vec<Call> {
             }
             Call::Delete { .. } => {}
         }
-        true
-    });
-    calls
+        run.push(call);
+    }
+    run
 }
 
 #[test]
 fn servers_answer_as_the_reference() {
     testbed::compare_sides!("servers", 60, calls, Servers::default());
-    testbed::compare_sides!("one server", 100, orders, Server::new());
+    testbed::compare_sides!("one server", 100, requests, Server::new());
 }
 
 #[test]
@@ -165,25 +179,26 @@ fn a_client_with_an_old_map_finds_the_key() {
     for _ in 1..MOVES.len() {
         cluster.end_moves();
     }
+
     let mut asked = Vec::new();
     while asked.len() < MOVES.len() {
         let Some(partition) = client.lookup(5) else {
             break;
         };
-        let node = partition.node.clone();
-        asked.push(node.clone());
-        let server: &mut PartitionServer = cluster.server(&node);
-        match server.put(5, "new") {
-            Err(RouteError::Moved(newer)) => client.learn(&newer),
-            _ => break,
+        asked.push(partition.node.clone());
+        let answer = cluster.server(&partition.node).put(5, "new");
+        let Err(RouteError::Moved(newer)) = answer else {
+            break;
         };
+        client.learn(&newer);
     }
+
     check_eq(
-        "key 5 has moved from a to b, c, a and c; the servers that a client asks if its map still says a, and it \
-         learns from each `Moved`",
+        "key 5 has moved from a to b, c, a and c; the servers that a client asks if its map still \
+         says a, and it learns from each `Moved`",
         asked,
         ["a", "c"].map(String::from).to_vec(),
-        "A server that has handed a key over must answer `Moved`. The answer must name the node to which the \
-         server most recently handed that key. (1.6)",
+        "A server that has handed a key over must answer `Moved`. The answer must name the node to \
+         which the server most recently handed that key. (1.6)",
     );
 }

@@ -1,36 +1,53 @@
-//! Three servers that carry out [`MOVES`] while clients write. A move begins when all earlier ones of its keys have ended.
-//! Each message may be lost, late or duplicated, also after its move.
+//! Tries every order of events in which three servers carry out [`MOVES`] while clients write.
+//!
+//! A move begins when all earlier moves of its keys have ended. Any message may be lost, delayed or
+//! duplicated, even after its move has ended.
 
 use std::hash::{Hash, Hasher};
 
 use testbed::Steps;
 
-use super::{MOVES, move_text, moved};
+use super::{MOVES, move_text, moved, moved_keys, new_node, overlap};
 use crate::{Handover, PartitionServer};
 
 pub(super) const NODES: [&str; 3] = ["a", "b", "c"];
-/// They are in different partitions for a while.
+/// The keys that clients write. Moves 2 and 3 carry them in separate partitions.
 const KEYS: [i64; 2] = [0, 10];
 /// How many moves are made in all orders: the last one brings all keys back to `a`.
-const EXPLORED: usize = 4;
+const EXPLORED_MOVES: usize = 4;
 /// What clients write to each key: the row is created, then deleted.
 const WRITES: [Option<&str>; 2] = [Some("x"), None];
 
-/// More than the reference has: a wrong server can have any number.
-const MOST_STATES: usize = 3_000;
+/// Bounds the search, because a wrong server may have any number of states. The reference has
+/// fewer.
+const MAX_STATES: usize = 3_000;
 
+/// The two halves of the essential rule of 1.6.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Rule {
+    /// Each key has at most one server at any time.
     OneServer,
+    /// No accepted write is lost.
     NothingLost,
+}
+
+fn moves_key(number: usize, key: i64) -> bool {
+    let (first, last) = moved_keys(number);
+    (first..=last).contains(&key)
 }
 
 /// The node that has the partition before a move.
 pub(super) fn old_node(number: usize) -> &'static str {
-    let (first, ..) = MOVES[number];
-    let mut earlier = MOVES[..number].iter().rev();
-    let last = earlier.find(|other| (other.0..=other.1).contains(&first));
-    last.expect("the first has all keys").2
+    let (first, _) = moved_keys(number);
+    let previous = (0..number).rfind(|&earlier| moves_key(earlier, first));
+    new_node(previous.expect("the first move has all keys"))
+}
+
+/// What the old server returned for one of [`MOVES`].
+#[derive(Clone, PartialEq)]
+struct Message {
+    number: usize,
+    handover: Handover,
 }
 
 #[derive(Clone)]
@@ -39,16 +56,17 @@ pub(super) struct Cluster {
     /// The moves that have ended: the new node has the partition.
     ended: [bool; MOVES.len()],
     /// The messages of all moves so far. What was sent once may arrive at any time.
-    sent: Vec<(usize, Handover)>,
+    sent: Vec<Message>,
     /// How many of [`WRITES`] each key has had.
     writes: [usize; 2],
 }
 
-/// All that a caller can see of the servers. What a server knows of handovers follows from the moves that have ended.
+/// Hashes what a caller can observe. The servers' private epochs follow from the moves that have
+/// ended.
 impl Hash for Cluster {
     fn hash<H: Hasher>(&self, state: &mut H) {
         (self.ended, self.writes).hash(state);
-        for (number, handover) in &self.sent {
+        for Message { number, handover } in &self.sent {
             (number, &handover.rows).hash(state);
         }
         for server in &self.servers {
@@ -80,14 +98,14 @@ impl Cluster {
         &mut self.servers[index.expect("a node of the cluster")]
     }
 
-    /// The first moves, as far as all earlier ones of their keys have ended.
-    fn begun(&self, most: usize) -> Vec<usize> {
-        let has_begun = |&number: &usize| {
-            let (first, last, ..) = MOVES[number];
-            let mut earlier = MOVES[..number].iter().zip(&self.ended);
-            earlier.all(|(other, &ended)| ended || other.1 < first || last < other.0)
+    /// Returns the moves up to `last` that no longer wait for an earlier move of their keys.
+    fn begun(&self, last: usize) -> Vec<usize> {
+        let is_waiting = |number| {
+            (0..number).any(|earlier| {
+                !self.ended[earlier] && overlap(moved_keys(earlier), moved_keys(number))
+            })
         };
-        (1..=most).filter(has_begun).collect()
+        (1..=last).filter(|&number| !is_waiting(number)).collect()
     }
 
     /// Ends all moves that have begun, without losing a message.
@@ -102,28 +120,19 @@ impl Cluster {
 
     /// Asks the old server of a move to hand the partition over.
     fn ask(&mut self, number: usize) {
-        let handover = self.server(old_node(number)).hand_over(&moved(number));
-        let message = handover.map(|handover| (number, handover));
-        if let Some(message) = message.filter(|message| !self.sent.contains(message)) {
+        let Some(handover) = self.server(old_node(number)).hand_over(&moved(number)) else {
+            return;
+        };
+        let message = Message { number, handover };
+        if !self.sent.contains(&message) {
             self.sent.push(message);
         }
     }
 
     fn deliver(&mut self, index: usize) {
-        let (number, handover) = self.sent[index].clone();
-        let is_taken = self.server(MOVES[number].2).take_over(handover);
+        let Message { number, handover } = self.sent[index].clone();
+        let is_taken = self.server(new_node(number)).take_over(handover);
         self.ended[number] |= is_taken;
-    }
-
-    /// Whether the server accepts the next write to one of the keys.
-    fn write(&mut self, server: usize, key: usize) -> bool {
-        let server = &mut self.servers[server];
-        let written = match WRITES[self.writes[key]] {
-            Some(value) => server.put(KEYS[key], value),
-            None => server.delete(KEYS[key]),
-        };
-        self.writes[key] += usize::from(written.is_ok());
-        written.is_ok()
     }
 
     fn check(&self, rule: Rule) -> Result<(), String> {
@@ -140,30 +149,32 @@ impl Cluster {
             let serving: Vec<_> = serving.map(|(node, _)| node).collect();
             if serving.len() > 1 {
                 return Err(format!(
-                    "the servers {serving:?} all answer for key {key}, but at most one server may serve a key at any time (1.6)"
+                    "the servers {serving:?} all answer for key {key}, but at most one server may \
+                     serve a key at any time (1.6)"
                 ));
             }
         }
         Ok(())
     }
 
-    /// Looks for the rows where they are once the moves that have begun have ended, though all messages so far are lost.
+    /// Loses all messages so far, lets the coordinator finish the moves that have begun, and checks
+    /// the rows at their new servers.
     fn check_nothing_lost(&self) -> Result<(), String> {
         let begun = self.begun(MOVES.len() - 1);
         let mut cluster = self.clone();
         cluster.sent.clear();
         cluster.end_moves();
+
         for (key, writes) in KEYS.into_iter().zip(self.writes) {
-            let has_key = |&&number: &&usize| (MOVES[number].0..=MOVES[number].1).contains(&key);
-            let last = begun.iter().rev().find(has_key);
-            let (.., node, _) = MOVES[last.copied().unwrap_or(0)];
+            let last_move = begun.iter().rfind(|&&number| moves_key(number, key));
+            let node = new_node(last_move.copied().unwrap_or(0));
             let expected = writes.checked_sub(1).and_then(|last| WRITES[last]);
             let found = cluster.server(node).get(key);
             if found != Ok(expected) {
                 return Err(format!(
-                    "then all messages are lost, and the coordinator repeats `hand_over` and `take_over` for \
-                     each move that may have begun; now {node}.get({key}) returns {found:?}, expected {:?}, the \
-                     result of the last accepted write (1.6)",
+                    "then all messages are lost, and the coordinator repeats `hand_over` and \
+                     `take_over` for each move that may have begun; now {node}.get({key}) returns \
+                     {found:?}, expected {:?}, the result of the last accepted write (1.6)",
                     Ok::<_, ()>(expected)
                 ));
             }
@@ -176,40 +187,57 @@ impl Cluster {
     pub(super) fn explore(rule: Rule) {
         testbed::every_state(
             Self::new(),
-            MOST_STATES,
+            MAX_STATES,
             |cluster: &Self, steps: &mut Steps<Self>| {
                 cluster.check(rule)?;
-                cluster.add_steps(steps);
+                cluster.add_hand_overs(steps);
+                cluster.add_writes(steps);
+                cluster.add_deliveries(steps);
                 Ok(())
             },
         );
     }
 
-    fn add_steps(&self, steps: &mut Steps<Self>) {
-        for number in self.begun(EXPLORED) {
+    fn add_hand_overs(&self, steps: &mut Steps<Self>) {
+        for number in self.begun(EXPLORED_MOVES) {
             let mut next = self.clone();
             next.ask(number);
             steps.add(next, || {
                 format!("{}.hand_over({})", old_node(number), move_text(number))
             });
         }
-        for (server, node) in NODES.into_iter().enumerate() {
-            for (key, name) in KEYS.into_iter().enumerate() {
+    }
+
+    /// Adds a step for each key's next write, at every server that accepts it.
+    fn add_writes(&self, steps: &mut Steps<Self>) {
+        for node in NODES {
+            for (index, key) in KEYS.into_iter().enumerate() {
+                let Some(&write) = WRITES.get(self.writes[index]) else {
+                    continue;
+                };
                 let mut next = self.clone();
-                if self.writes[key] < WRITES.len() && next.write(server, key) {
-                    let write = WRITES[self.writes[key]];
+                let result = match write {
+                    Some(value) => next.server(node).put(key, value),
+                    None => next.server(node).delete(key),
+                };
+                if result.is_ok() {
+                    next.writes[index] += 1;
                     steps.add(next, || match write {
-                        Some(value) => format!("{node}.put({name}, {value:?})"),
-                        None => format!("{node}.delete({name})"),
+                        Some(value) => format!("{node}.put({key}, {value:?})"),
+                        None => format!("{node}.delete({key})"),
                     });
                 }
             }
         }
-        for (index, (number, handover)) in self.sent.iter().enumerate() {
+    }
+
+    fn add_deliveries(&self, steps: &mut Steps<Self>) {
+        for (index, Message { number, handover }) in self.sent.iter().enumerate() {
             let mut next = self.clone();
             next.deliver(index);
             steps.add(next, || {
-                let (to, partition) = (MOVES[*number].2, move_text(*number));
+                let to = new_node(*number);
+                let partition = move_text(*number);
                 format!(
                     "{to}.take_over({partition}, with the rows {:?})",
                     handover.rows

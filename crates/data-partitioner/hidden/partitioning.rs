@@ -7,6 +7,14 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, se
 use super::{check, check_eq, check_items};
 use crate::{HorizontalPartition, HotSpotDetector, PartitionKey, PartitionStrategy, Partitioner};
 
+struct Number(i64);
+
+impl PartitionKey for Number {
+    fn partition_key(&self) -> Vec<u8> {
+        self.0.to_be_bytes().to_vec()
+    }
+}
+
 #[derive(Clone)]
 enum Call {
     Range {
@@ -22,7 +30,7 @@ enum Call {
         boundaries: Vec<i64>,
         keys: Vec<i64>,
     },
-    /// Joins a row again; each partition has it or not.
+    /// Calls `join_row`. There is one flag for each partition, which says whether it has the row.
     Columns(Vec<bool>),
     Watch(u32),
     Access(u32),
@@ -50,7 +58,8 @@ impl fmt::Debug for Call {
                 let with_row: Vec<usize> = (0..has_row.len()).filter(|at| has_row[*at]).collect();
                 write!(
                     f,
-                    "join_row of {} partitions with two columns each, of which {with_row:?} have the row",
+                    "join_row of {} partitions with two columns each, of which {with_row:?} have \
+                     the row",
                     has_row.len()
                 )
             }
@@ -62,7 +71,7 @@ impl fmt::Debug for Call {
 
 testbed::sides!("partitioning_side.rs");
 
-/// Keys of all lengths, and those that are just inside a partition.
+/// Generates keys of many lengths, and keys at or next to a boundary.
 fn key() -> BoxedStrategy<Vec<u8>> {
     let number = select(vec![i64::MIN, -1, 0, 1, 99, 100, 101, i64::MAX]);
     prop_oneof![
@@ -90,7 +99,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         4 => (boundaries(), key()).prop_map(|(boundaries, key)| Call::Range { boundaries, key }),
         3 => (edge::or(0..9_u32, vec![256, 70_000, u32::MAX]), key())
             .prop_map(|(num_partitions, key)| Call::Hash { num_partitions, key }),
-        2 => (boundaries(), vec(row, 0..8)).prop_map(|(boundaries, keys)| Call::Rows { boundaries, keys }),
+        2 => (boundaries(), vec(row, 0..8))
+            .prop_map(|(boundaries, keys)| Call::Rows { boundaries, keys }),
         2 => vec(any::<bool>(), 0..6).prop_map(Call::Columns),
     ];
     vec(call, 1..6)
@@ -99,28 +109,35 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn placement_agrees_with_the_reference_and_many_rows_keep_their_order() {
     testbed::compare_sides!("partitioning", 300, calls, Tables::new(1.5));
+    many_rows_keep_their_order();
+}
 
-    let boundaries = (1..300).map(|number| number * 14).collect();
-    let partitioner = Partitioner::new(PartitionStrategy::Range { boundaries }, 300);
-    let mut keys: Vec<i64> = (0..4_200).map(|number| number * 1_009 % 4_200).collect();
+fn many_rows_keep_their_order() {
+    const RANGES: i64 = 300;
+    const WIDTH: i64 = 14;
+    const ROWS: i64 = RANGES * WIDTH;
+
+    let boundaries = (1..RANGES).map(|number| number * WIDTH).collect();
+    let partitioner = Partitioner::new(PartitionStrategy::Range { boundaries }, RANGES as u32);
+    // Multiplying by a prime shuffles the keys.
+    let keys = (0..ROWS).map(|number| number * 1_009 % ROWS);
+    let rows = keys.clone().map(Number).collect();
+
     let mut found = Vec::new();
-    for partition in
-        HorizontalPartition::split_rows(keys.iter().copied().map(Number).collect(), &partitioner)
-    {
-        found.extend(
-            partition
-                .data
-                .iter()
-                .map(|row| (i64::from(partition.partition_id), row.0)),
-        );
+    for partition in HorizontalPartition::split_rows(rows, &partitioner) {
+        for Number(key) in &partition.data {
+            found.push((i64::from(partition.partition_id), *key));
+        }
     }
-    keys.sort_by_key(|key| key / 14);
+
+    let mut expected: Vec<_> = keys.map(|key| (key / WIDTH, key)).collect();
+    expected.sort_by_key(|&(partition, _)| partition);
     check_items(
         "(partition, key) after `split_rows` of 4,200 shuffled rows into 300 ranges",
         &found,
-        &Vec::from_iter(keys.iter().map(|&key| (key / 14, key))),
-        "`split_rows` must return the partitions in ascending order of id, and keep the rows of each partition \
-         in their original order. (1.3)",
+        &expected,
+        "`split_rows` must return the partitions in ascending order of id, and keep the rows of \
+         each partition in their original order. (1.3)",
     );
 }
 
@@ -136,7 +153,10 @@ fn the_same_partitions_are_hot() {
     for ratio in [1.5, 0.5, 1.0, 2.0] {
         testbed::compare_sides!("hot partitions", 45, calls, Tables::new(ratio));
     }
+    the_threshold_is_exact_with_many_partitions();
+}
 
+fn the_threshold_is_exact_with_many_partitions() {
     let mut detector = HotSpotDetector::new(2.0);
     check_eq(
         "`detect_hot_spots` of a new detector",
@@ -144,6 +164,8 @@ fn the_same_partitions_are_hot() {
         vec![],
         "No partition is hot before any access has been recorded. (1.3)",
     );
+
+    // These counts put the threshold between 146 and 147 accesses.
     (0..70_000).for_each(|_| detector.record_access(0));
     for partition in 1..1_100 {
         detector.watch(partition);
@@ -155,113 +177,125 @@ fn the_same_partitions_are_hot() {
         (0..count).for_each(|_| detector.record_access(partition));
     }
     check_items(
-        "the hot partitions among 1,100, with a ratio of 2, after 70,000 accesses to partition 0, 147 to each of \
-         1 to 70, and 146 to partition 71",
+        "the hot partitions among 1,100, with a ratio of 2, after 70,000 accesses to partition 0, \
+         147 to each of 1 to 70, and 146 to partition 71",
         &detector.detect_hot_spots(),
         &Vec::from_iter(0..=70),
-        "A partition is hot if it has more than `threshold_ratio` times the average number of accesses. Here \
-         twice the average is 146.2. (1.3)",
+        "A partition is hot if it has more than `threshold_ratio` times the average number of \
+         accesses. Here twice the average is 146.2. (1.3)",
     );
 }
 
-struct Number(i64);
-
-impl PartitionKey for Number {
-    fn partition_key(&self) -> Vec<u8> {
-        self.0.to_be_bytes().to_vec()
-    }
-}
-
-const KEYS: usize = 2_000;
-
-fn on_the_ring(num_partitions: u32) -> Vec<u32> {
-    let strategy = PartitionStrategy::ConsistentHash { virtual_nodes: 100 };
-    let partitioner = Partitioner::new(strategy, num_partitions);
-    let keys = 0..KEYS as i64;
-    keys.map(|key| partitioner.partition_for_key(&Number(key)))
+/// Returns the partition that `ConsistentHash` gives each key from 0 up to `keys`.
+fn owners(keys: usize, virtual_nodes: u32, partitions: u32) -> Vec<u32> {
+    let strategy = PartitionStrategy::ConsistentHash { virtual_nodes };
+    let partitioner = Partitioner::new(strategy, partitions);
+    (0..keys as i64)
+        .map(|key| partitioner.partition_for_key(&Number(key)))
         .collect()
 }
 
+const FEW_KEYS: usize = 200;
+/// Enough keys to measure a partition's share.
+const KEYS: usize = 2_000;
+/// The number of virtual nodes for which the handout demands even shares.
+const VIRTUAL_NODES: u32 = 100;
+
 #[test]
 fn with_consistent_hashing_keys_move_only_to_the_new_partition() {
-    let owners = |virtual_nodes, count| {
-        let partitioner =
-            Partitioner::new(PartitionStrategy::ConsistentHash { virtual_nodes }, count);
-        Vec::from_iter((0..200).map(|key| partitioner.partition_for_key(&Number(key))))
-    };
+    a_count_of_zero_is_treated_as_one();
+    no_key_moves_between_old_partitions();
+    all_partitions_get_a_share();
+    a_new_partition_takes_its_share();
+}
+
+fn a_count_of_zero_is_treated_as_one() {
     let rule = "A count of 0 partitions or 0 virtual nodes must be treated as 1. (1.3)";
     check_items(
         "the partitions of 200 keys with `ConsistentHash` and 0 partitions",
-        &owners(100, 0),
-        &[0; 200],
+        &owners(FEW_KEYS, VIRTUAL_NODES, 0),
+        &[0; FEW_KEYS],
         rule,
     );
     check_items(
         "the partitions of 200 keys with 0 virtual nodes, compared with 1",
-        &owners(0, 5),
-        &owners(1, 5),
+        &owners(FEW_KEYS, 0, 5),
+        &owners(FEW_KEYS, 1, 5),
         rule,
     );
-    for (virtual_nodes, count) in (1..40)
-        .map(|count| (1, count))
-        .chain([(100, 41), (20, 256)])
-    {
-        let (before, after) = (
-            owners(virtual_nodes, count),
-            owners(virtual_nodes, count + 1),
-        );
+}
+
+fn no_key_moves_between_old_partitions() {
+    let small_rings = (1..40).map(|count| (1, count));
+    let large_rings = [(VIRTUAL_NODES, 41), (20, 256)];
+    for (virtual_nodes, count) in small_rings.chain(large_rings) {
+        let before = owners(FEW_KEYS, virtual_nodes, count);
+        let after = owners(FEW_KEYS, virtual_nodes, count + 1);
         let stray = before
             .into_iter()
             .zip(after)
-            .find(|&(from, to)| from >= count || to != from && to != count);
+            .find(|&(from, to)| from >= count || (to != from && to != count));
         check_eq(
             &format!(
-                "a key that moves (from, to) to a partition other than the new one when partition {count} is \
-                 added, with {virtual_nodes} virtual nodes"
+                "a key that moves (from, to) to a partition other than the new one when partition \
+                 {count} is added, with {virtual_nodes} virtual nodes"
             ),
             stray,
             None,
-            "With `ConsistentHash`, adding a partition may move keys only to that new partition. (1.3)",
+            "With `ConsistentHash`, adding a partition may move keys only to that new partition. \
+             (1.3)",
         );
     }
-    let found = on_the_ring(20);
-    let counts = Vec::from_iter(
-        (0..20).map(|partition| found.iter().filter(|other| **other == partition).count()),
-    );
+}
+
+fn all_partitions_get_a_share() {
+    let found = owners(KEYS, VIRTUAL_NODES, 20);
+    let counts: Vec<usize> = (0..20)
+        .map(|partition| found.iter().filter(|other| **other == partition).count())
+        .collect();
+    // The bounds are wider than the handout's, to allow for sampling error.
     check(
         counts.iter().all(|count| (30..=250).contains(count)),
         "how many of 2,000 keys each of 20 partitions gets, with 100 virtual nodes",
         &counts,
         "about 100 each, because all partitions must get about the same share (1.3)",
     );
-    let greatest = owners(10, 400).into_iter().max();
+
+    let greatest = owners(FEW_KEYS, 10, 400).into_iter().max();
     check(
         greatest > Some(300),
         "the highest of 400 partitions that gets any of 200 keys",
         &greatest,
         "a partition above 300, because every partition must get a share of the keys (1.3)",
     );
+}
 
+fn a_new_partition_takes_its_share() {
     for num_partitions in [1, 4, 9] {
-        let (before, after) = (on_the_ring(num_partitions), on_the_ring(num_partitions + 1));
+        let before = owners(KEYS, VIRTUAL_NODES, num_partitions);
+        let after = owners(KEYS, VIRTUAL_NODES, num_partitions + 1);
         let moved: Vec<u32> = std::iter::zip(&before, &after)
             .filter(|(before, after)| before != after)
             .map(|(_, &after)| after)
             .collect();
+
         let others = moved.iter().filter(|&&to| to != num_partitions).count();
         check(
             others == 0,
             &format!(
-                "with `ConsistentHash`, the number of keys that move between old partitions when partition {num_partitions} is added"
+                "with `ConsistentHash`, the number of keys that move between old partitions when \
+                 partition {num_partitions} is added"
             ),
             &others,
             "0, because keys may move only to the new partition (1.3)",
         );
+
         let share = KEYS / (num_partitions as usize + 1);
         check(
             (share / 2..=share * 2).contains(&moved.len()),
             &format!(
-                "with `ConsistentHash`, the number of {KEYS} keys that move to the added partition {num_partitions}"
+                "with `ConsistentHash`, the number of {KEYS} keys that move to the added partition \
+                 {num_partitions}"
             ),
             &moved.len(),
             &format!("about {share}, because all partitions must get about the same share (1.3)"),

@@ -9,10 +9,17 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use super::{check_eq, check_items, key_text};
 use crate::{DynamicPartition, DynamicPartitionScheme};
 
-/// `at` is the place of a partition in the list; from its end on, no partition has the id.
+const ONE_PARTITION: &str = "Every key from `i64::MIN` to `i64::MAX` must belong to exactly one \
+    partition, and `partition_of` must return that partition. (1.4)";
+
+/// `at` is an index into `partitions()`. An index past the end stands for an unknown id.
 #[derive(Clone)]
 enum Call {
-    New(usize, usize),
+    /// Starts a new table with these thresholds.
+    New {
+        split: usize,
+        merge: usize,
+    },
     /// Adds a row for each key from `first` to `last`.
     Insert {
         first: i64,
@@ -39,7 +46,7 @@ impl fmt::Debug for Call {
         let keys = |first, last| format!("{}..={}", key_text(first), key_text(last));
         let id = |at| format!("id of partitions()[{at}], or an unknown one");
         match *self {
-            Self::New(split, merge) => {
+            Self::New { split, merge } => {
                 write!(f, "new(split_threshold: {split}, merge_threshold: {merge})")
             }
             Self::Insert { first, last } => {
@@ -58,8 +65,8 @@ impl fmt::Debug for Call {
 testbed::sides!("ranges_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    // Rows are close together, so that their median is far from the middle of the range. Often all of them come or go:
-    // then partitions split or merge.
+    // Rows are close together, so that their median is far from the middle of the range. Often all
+    // of them are added or removed at once, which lets partitions split or merge.
     let keys = || {
         let few = (0..12_i64, 0..6_i64).prop_map(|(first, more)| (first, first + more));
         let at_the_ends = select(vec![
@@ -80,36 +87,36 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         7 => at().prop_map(|at| Call::Merge { at }),
         2 => (at(), node).prop_map(|(at, to)| Call::Move { at, to }),
     ];
-    (
-        select(vec![4, 4, 0, 1, 2, 5, 7, 7, 11, 12, usize::MAX]),
-        select(vec![3, 0, 1, 1, 2, 2, usize::MAX]),
-        vec(call, 1..60),
-    )
-        .prop_map(|(split, merge, calls)| [vec![Call::New(split, merge)], calls].concat())
+    let split_threshold = select(vec![4, 4, 0, 1, 2, 5, 7, 7, 11, 12, usize::MAX]);
+    let merge_threshold = select(vec![3, 0, 1, 1, 2, 2, usize::MAX]);
+    (split_threshold, merge_threshold, vec(call, 1..60))
+        .prop_map(|(split, merge, calls)| [vec![Call::New { split, merge }], calls].concat())
 }
 
-/// Three neighbours with up to four rows each, perhaps on different nodes. The middle one is asked to merge.
+/// Three neighbours with up to four rows each, perhaps on different nodes. The middle one is asked
+/// to merge.
 fn merges() -> BoxedStrategy<Vec<Call>> {
-    ([0..5_i64, 0..4, 0..5], 0..8_usize, 2..5_usize).prop_map(|(sizes, moved, threshold)| {
-        let mut calls = vec![Call::New(7, threshold), Call::Insert { first: 0, last: 15 }];
+    ([0..5_i64, 0..4, 0..5], 0..8_usize, 2..5_usize).prop_map(|(sizes, moved, merge)| {
+        // Make four partitions of four rows each, and shrink the first three to their sizes.
+        let mut calls = vec![
+            Call::New { split: 7, merge },
+            Call::Insert { first: 0, last: 15 },
+        ];
         calls.extend([0, 1, 0].map(|at| Call::Split { at }));
-        calls.extend(
-            [0, 4, 8]
-                .into_iter()
-                .zip(sizes)
-                .filter(|(_, size)| *size < 4)
-                .map(|(start, size)| Call::Remove {
+        for (start, size) in [0, 4, 8].into_iter().zip(sizes) {
+            if size < 4 {
+                calls.push(Call::Remove {
                     first: start + size,
                     last: start + 3,
-                }),
-        );
-        calls.extend([
-            Call::Move {
-                at: moved,
-                to: "node-1",
-            },
-            Call::Merge { at: 1 },
-        ]);
+                });
+            }
+        }
+
+        calls.push(Call::Move {
+            at: moved,
+            to: "node-1",
+        });
+        calls.push(Call::Merge { at: 1 });
         calls
     })
 }
@@ -118,58 +125,88 @@ fn merges() -> BoxedStrategy<Vec<Call>> {
 fn the_map_agrees_with_the_reference_and_splits_and_merges_hundreds_of_times() {
     testbed::compare_sides!("ranges", 120, calls, Table::new());
     testbed::compare_sides!("merges", 150, merges, Table::new());
+    a_large_table_splits_evenly_and_merges_again();
+}
 
+fn a_large_table_splits_evenly_and_merges_again() {
     let mut scheme = large_table();
     let found: Vec<_> = scheme
         .partitions()
         .iter()
         .map(|each| (each.range_start.max(0), each.size))
         .collect();
+    let expected: Vec<_> = (0..LARGE_ROWS)
+        .step_by(ROWS_PER_PARTITION)
+        .map(|first| (first, ROWS_PER_PARTITION))
+        .collect();
     check_items(
         &format!("{LARGE}; the first row and the size of each"),
         &found,
-        &Vec::from_iter((0..512).map(|index| (index * 9, 9))),
-        "A partition must split at its median row: the lower half of its rows stay, and the new partition begins \
-         at the key of the next row. (1.4)",
+        &expected,
+        "A partition must split at its median row: the lower half of its rows stay, and the new \
+         partition begins at the key of the next row. (1.4)",
     );
-    (0..4_608).for_each(|key| _ = scheme.remove(key));
-    let merges = (1..512).filter(|id| scheme.maybe_merge(*id)).count();
+
+    for key in 0..LARGE_ROWS {
+        scheme.remove(key);
+    }
+    let mut merges = 0;
+    for id in 1..LARGE_PARTITIONS {
+        if scheme.maybe_merge(id) {
+            merges += 1;
+        }
+    }
+    let splits = u64::from(LARGE_PARTITIONS) - 1;
     check_eq(
         &format!(
             "{LARGE}, and then emptied; how many of the ids 1 to 511 merge, and the last epoch"
         ),
         (merges, scheme.partition_of(0).epoch),
-        (511, 1_022),
-        "An empty partition must merge with an empty neighbour on the same node. Every split or merge gets the next epoch. (1.4)",
+        (splits, 2 * splits),
+        "An empty partition must merge with an empty neighbour on the same node. Every split or \
+         merge gets the next epoch. (1.4)",
     );
 }
 
+const SPLIT_ROUNDS: u32 = 9;
+const LARGE_PARTITIONS: u32 = 1 << SPLIT_ROUNDS;
+const ROWS_PER_PARTITION: usize = 9;
+const LARGE_ROWS: i64 = LARGE_PARTITIONS as i64 * ROWS_PER_PARTITION as i64;
 const LARGE: &str =
     "in `new(10, 1)` with the rows 0 to 4,607, every partition is split, nine rounds in a row";
 
 fn large_table() -> DynamicPartitionScheme {
     let mut scheme = DynamicPartitionScheme::new(10, 1);
-    (0..4_608).for_each(|key| _ = scheme.insert(key));
-    for _ in 0..9 {
+    for key in 0..LARGE_ROWS {
+        scheme.insert(key);
+    }
+    for _ in 0..SPLIT_ROUNDS {
         let ids: Vec<u32> = scheme.partitions().iter().map(|each| each.id).collect();
-        ids.into_iter().for_each(|id| _ = scheme.maybe_split(id));
+        for id in ids {
+            scheme.maybe_split(id);
+        }
     }
     scheme
 }
 
 /// How many changes are made in every order.
 const CHANGES: u8 = 5;
-/// Their keys are 10 apart: those in between belong to a partition too.
-const ROWS: i64 = 16;
+const MAX_STATES: usize = 100_000;
 
+/// The rows of the table that is explored. The keys in between must have a partition too.
+fn spaced_rows() -> impl Iterator<Item = i64> {
+    (0..=150).step_by(10)
+}
+
+/// A state of the exhaustive search.
 #[derive(Clone)]
-struct Table {
+struct State {
     scheme: DynamicPartitionScheme,
     changes: u8,
 }
 
 /// Epochs are left out: they only say how many changes there were.
-impl Hash for Table {
+impl Hash for State {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.changes.hash(state);
         for partition in self.scheme.partitions() {
@@ -179,109 +216,136 @@ impl Hash for Table {
     }
 }
 
-impl Table {
-    fn after(&self, change: impl FnOnce(&mut DynamicPartitionScheme)) -> Self {
-        let mut table = self.clone();
-        table.changes += 1;
-        change(&mut table.scheme);
-        table
+impl State {
+    fn after<T>(&self, change: impl FnOnce(&mut DynamicPartitionScheme) -> T) -> Self {
+        let mut next = self.clone();
+        next.changes += 1;
+        change(&mut next.scheme);
+        next
+    }
+
+    /// Adds the steps that split, merge, move or empty a partition.
+    fn add_changes(&self, partition: &DynamicPartition, steps: &mut Steps<Self>) {
+        let id = partition.id;
+        let split = self.after(|scheme| scheme.maybe_split(id));
+        steps.add(split, || format!("maybe_split({id})"));
+        let merged = self.after(|scheme| scheme.maybe_merge(id));
+        steps.add(merged, || format!("maybe_merge({id})"));
+        let moved = self.after(|scheme| scheme.move_partition(id, "node-1"));
+        steps.add(moved, || format!("move_partition({id}, \"node-1\")"));
+
+        let (first, last) = (partition.range_start, partition.range_end);
+        let emptied = self.after(|scheme| {
+            for key in spaced_rows().filter(|key| (first..=last).contains(key)) {
+                scheme.remove(key);
+            }
+        });
+        steps.add(emptied, || {
+            format!("remove() of all rows from {first} to {last}")
+        });
     }
 }
 
-/// What is wrong if some key has no partition or several.
-fn gap_or_overlap(partitions: &[DynamicPartition]) -> Result<(), String> {
-    let mut ranges: Vec<(i64, i64)> = partitions
+/// Returns the first and last key of each partition.
+fn ranges(scheme: &DynamicPartitionScheme) -> Vec<(i64, i64)> {
+    scheme
+        .partitions()
         .iter()
         .map(|partition| (partition.range_start, partition.range_end))
-        .collect();
+        .collect()
+}
+
+/// Whether these ranges, in any order, cover all keys without a gap or an overlap.
+fn covers_each_key_once(mut ranges: Vec<(i64, i64)>) -> bool {
     ranges.sort_unstable();
-    // The first key that must still be in a partition; `None` after the last key.
-    let mut next = Some(i64::MIN);
-    for &(start, end) in &ranges {
-        if next != Some(start) || end < start {
-            break;
+    let mut first_uncovered = Some(i64::MIN);
+    for (start, end) in ranges {
+        if first_uncovered != Some(start) || end < start {
+            return false;
         }
-        next = end.checked_add(1);
-        if next.is_none() && ranges.last() == Some(&(start, end)) {
-            return Ok(());
+        first_uncovered = end.checked_add(1);
+    }
+    first_uncovered.is_none()
+}
+
+fn is_misplaced(scheme: &DynamicPartitionScheme, key: i64) -> bool {
+    let found = scheme.partition_of(key);
+    !(found.range_start..=found.range_end).contains(&key)
+}
+
+fn check_coverage(scheme: &DynamicPartitionScheme) -> Result<(), String> {
+    let ranges = ranges(scheme);
+    if !covers_each_key_once(ranges.clone()) {
+        return Err(format!(
+            "the partitions have the key ranges {ranges:?} (first and last key), but each key from \
+             i64::MIN to i64::MAX must be in exactly one partition (1.4)"
+        ));
+    }
+    for key in ranges.into_iter().flat_map(|(start, end)| [start, end]) {
+        if is_misplaced(scheme, key) {
+            let found = scheme.partition_of(key);
+            return Err(format!(
+                "partition_of({key}) returns {found:?}, expected the partition whose range \
+                 contains the key (1.4)"
+            ));
         }
     }
-    Err(format!(
-        "the partitions have the key ranges {ranges:?} (first and last key), but each key from i64::MIN to \
-         i64::MAX must be in exactly one partition (1.4)"
-    ))
+    Ok(())
 }
 
 #[test]
 fn each_key_is_in_one_partition_after_any_five_changes() {
     let mut scheme = DynamicPartitionScheme::new(4, 16);
-    for row in 0..ROWS {
-        scheme.insert(row * 10);
+    for key in spaced_rows() {
+        scheme.insert(key);
     }
-    let start = Table { scheme, changes: 0 };
-    let split = start.after(|scheme| _ = scheme.maybe_split(0));
+
+    a_full_partition_splits(scheme.clone());
+    every_order_of_changes_covers_all_keys(scheme);
+    testbed::compare_bounds!("coverage", 60, calls, Table::new());
+    a_large_table_covers_all_keys();
+}
+
+fn a_full_partition_splits(mut scheme: DynamicPartitionScheme) {
+    scheme.maybe_split(0);
     check_eq(
-        "the number of partitions after `maybe_split(0)`, in a new table with 16 rows and a `split_threshold` of 4",
-        split.scheme.partitions().len().min(2),
+        "the number of partitions after `maybe_split(0)`, in a new table with 16 rows and a \
+         `split_threshold` of 4",
+        scheme.partitions().len().min(2),
         2,
         "A partition with at least `split_threshold` rows must split. (1.4)",
     );
-    testbed::every_state(start, 100_000, |table: &Table, steps: &mut Steps<Table>| {
-        let partitions = table.scheme.partitions();
-        let start = "the table is `new(4, 16)` with the rows 0, 10, …, 150";
-        gap_or_overlap(partitions).map_err(|fault| format!("{fault}; {start}"))?;
-        for key in partitions
-            .iter()
-            .flat_map(|partition| [partition.range_start, partition.range_end])
-        {
-            let found = table.scheme.partition_of(key);
-            if !(found.range_start..=found.range_end).contains(&key) {
-                return Err(format!(
-                    "partition_of({key}) returns {found:?}, expected the partition whose range contains the key (1.4); {start}"
-                ));
-            }
-        }
-        if table.changes == CHANGES {
-            return Ok(());
-        }
-        for partition in partitions {
-            let id = partition.id;
-            let split = table.after(|scheme| _ = scheme.maybe_split(id));
-            steps.add(split, || format!("maybe_split({id})"));
-            let merged = table.after(|scheme| _ = scheme.maybe_merge(id));
-            steps.add(merged, || format!("maybe_merge({id})"));
-            let moved = table.after(|scheme| _ = scheme.move_partition(id, "node-1"));
-            steps.add(moved, || format!("move_partition({id}, \"node-1\")"));
-            let (first, last) = (partition.range_start, partition.range_end);
-            let emptied = table.after(|scheme| {
-                let keys = (0..ROWS).map(|row| row * 10);
-                let inside = keys.filter(|key| (first..=last).contains(key));
-                inside.for_each(|key| _ = scheme.remove(key));
-            });
-            steps.add(emptied, || {
-                format!("remove() of all rows from {first} to {last}")
-            });
-        }
-        Ok(())
-    });
-    testbed::compare_bounds!("coverage", 60, calls, Table::new());
+}
 
+fn every_order_of_changes_covers_all_keys(scheme: DynamicPartitionScheme) {
+    let setup = "the table is `new(4, 16)` with the rows 0, 10, …, 150";
+    let start = State { scheme, changes: 0 };
+    testbed::every_state(
+        start,
+        MAX_STATES,
+        |state: &State, steps: &mut Steps<State>| {
+            check_coverage(&state.scheme).map_err(|violation| format!("{violation}; {setup}"))?;
+            if state.changes < CHANGES {
+                for partition in state.scheme.partitions() {
+                    state.add_changes(partition, steps);
+                }
+            }
+            Ok(())
+        },
+    );
+}
+
+fn a_large_table_covers_all_keys() {
     let scheme = large_table();
-    let is_misplaced = |key: &i64| {
-        let found = scheme.partition_of(*key);
-        !(found.range_start..=found.range_end).contains(key)
-    };
+    let has_gap_or_overlap = !covers_each_key_once(ranges(&scheme));
+    let misplaced = (0..LARGE_ROWS).find(|&key| is_misplaced(&scheme, key));
     check_eq(
         &format!(
-            "{LARGE}; whether the ranges have a gap or an overlap, and the first key that lies outside the range \
-             of its `partition_of`"
+            "{LARGE}; whether the ranges have a gap or an overlap, and the first key that lies \
+             outside the range of its `partition_of`"
         ),
-        (
-            gap_or_overlap(scheme.partitions()).is_err(),
-            (0..4_608).find(is_misplaced),
-        ),
+        (has_gap_or_overlap, misplaced),
         (false, None),
-        "Every key from `i64::MIN` to `i64::MAX` must belong to exactly one partition, and `partition_of` must \
-         return that partition. (1.4)",
+        ONE_PARTITION,
     );
 }

@@ -12,13 +12,13 @@ use crate::{PartitionRebalancer, RebalanceStrategy};
 
 const NODES: [&str; 5] = ["a", "b", "c", "", "A"];
 
-/// A plan for these partitions and nodes.
+/// A call of `plan_rebalance`.
 #[derive(Clone)]
 struct Call {
-    /// By partition.
+    /// The node of each partition before the plan.
     current: BTreeMap<u32, &'static str>,
     nodes: Vec<&'static str>,
-    /// Without them each node gets the same number.
+    /// The capacities for `ProportionalCapacity`, or `None` for `MinimumMovement`.
     capacities: Option<BTreeMap<&'static str, u32>>,
 }
 
@@ -40,7 +40,8 @@ impl fmt::Debug for Call {
 
 testbed::sides!("rebalancing_side.rs");
 
-fn calls(with_capacities: bool) -> BoxedStrategy<Vec<Call>> {
+fn calls(strategy: RebalanceStrategy) -> BoxedStrategy<Vec<Call>> {
+    let with_capacities = matches!(strategy, RebalanceStrategy::ProportionalCapacity);
     let node = || select(NODES.to_vec());
     // Most partitions are on the first nodes, and some on nodes that are gone.
     let owner = select(vec!["a", "a", "a", "b", "b", "c", "", "gone"]);
@@ -63,7 +64,8 @@ fn calls(with_capacities: bool) -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..4)
 }
 
-/// Fails unless each node has its share of the partitions, rounded up or down, and no other node has any.
+/// Fails unless each node has its share of the partitions, rounded up or down, and no other node
+/// has any.
 fn check_shares(call: &Call, after: &HashMap<u32, String>) -> Result<(), String> {
     let nodes: BTreeSet<&str> = call.nodes.iter().copied().collect();
     let capacity = |node: &str| match &call.capacities {
@@ -75,6 +77,7 @@ fn check_shares(call: &Call, after: &HashMap<u32, String>) -> Result<(), String>
     if total == 0 {
         return Ok(());
     }
+
     let all: BTreeSet<&str> = after
         .values()
         .map(String::as_str)
@@ -91,30 +94,35 @@ fn check_shares(call: &Call, after: &HashMap<u32, String>) -> Result<(), String>
                 format!("{least} or {most}")
             };
             return Err(format!(
-                "leaves {count} partitions on {node:?}, expected {expected}, because each listed node must get \
-                 its share, rounded up or down, and other nodes keep nothing"
+                "leaves {count} partitions on {node:?}, expected {expected}, because each listed \
+                 node must get its share, rounded up or down, and other nodes keep nothing"
             ));
         }
     }
     Ok(())
 }
 
+/// Checks that a plan is valid, minimal and repeatable. An error continues the words "the plan".
 fn check_plan(call: &Call, current: &HashMap<u32, String>, moves: &[Move]) -> Result<(), String> {
-    if !moves.is_sorted_by(|one, other| one.0 < other.0) {
+    if !moves.is_sorted_by(|(one, ..), (next, ..)| one < next) {
         return Err(
             "is out of order, but it must list each partition at most once, in ascending order"
                 .to_owned(),
         );
     }
+
     let mut after = current.clone();
     for (partition, from, to) in moves {
-        if from == to || after.insert(*partition, to.clone()).as_ref() != Some(from) {
+        let previous = after.insert(*partition, to.clone());
+        if from == to || previous.as_ref() != Some(from) {
             return Err(format!(
-                "moves partition {partition} from {from:?} to {to:?}, expected a move from its current node to another one"
+                "moves partition {partition} from {from:?} to {to:?}, expected a move from its \
+                 current node to another one"
             ));
         }
     }
     check_shares(call, &after)?;
+
     let fewest = reference_side::plan(call, current).len();
     if moves.len() != fewest {
         let reason = match fewest {
@@ -126,14 +134,16 @@ fn check_plan(call: &Call, current: &HashMap<u32, String>, moves: &[Move]) -> Re
             "has {count} moves, expected {fewest}, because {reason}"
         ));
     }
+
     let next = submission_side::plan(call, &after);
     if !next.is_empty() {
         return Err(format!(
-            "is followed by the plan {next:?} once it is carried out, but no more moves should be needed, \
-             because each node already has its share"
+            "is followed by the plan {next:?} once it is carried out, but no more moves should be \
+             needed, because each node already has its share"
         ));
     }
-    // A new map has another order.
+
+    // A newly built `HashMap` iterates in a different order.
     let again = submission_side::plan(call, &current.clone().into_iter().collect());
     if again != moves {
         return Err(format!(
@@ -150,17 +160,19 @@ fn check_plans(calls: &[Call]) -> Result<(), Difference> {
             .map(|(&partition, node)| (partition, node.to_string()))
             .collect();
         let moves = submission_side::plan(call, &current);
-        check_plan(call, &current, &moves).map_err(|fault| {
-            let message = format!("the plan {moves:?} {fault} (1.9)");
+        check_plan(call, &current, &moves).map_err(|violation| {
+            let message = format!("the plan {moves:?} {violation} (1.9)");
             Difference { after, message }
         })
     })
 }
 
-fn check_large_plan(with_capacities: bool) {
+fn check_large_plan(strategy: RebalanceStrategy) {
+    let with_capacities = matches!(strategy, RebalanceStrategy::ProportionalCapacity);
     let nodes: Vec<&str> = (0..70)
         .map(|number| &*format!("n{number}").leak())
         .collect();
+    // Each capacity fits in a `u32`, but their sum does not.
     let capacities = nodes
         .iter()
         .copied()
@@ -173,48 +185,72 @@ fn check_large_plan(with_capacities: bool) {
     let current = (0..1_200)
         .map(|id| (id, format!("n{}", 68 + id % 3)))
         .collect();
-    if let Err(fault) = check_plan(&call, &current, &submission_side::plan(&call, &current)) {
+
+    if let Err(violation) = check_plan(&call, &current, &submission_side::plan(&call, &current)) {
         panic!(
-            "the plan for 1,200 partitions on n68 to n70, and the nodes n0 to n69, {fault:.300} (1.9)"
+            "the plan for 1,200 partitions on n68 to n70, and the nodes n0 to n69, \
+             {violation:.300} (1.9)"
         );
     }
 }
 
 #[test]
 fn equal_numbers_take_the_fewest_moves() {
-    testbed::compare("equal numbers", 150, || calls(false), check_plans);
-    check_large_plan(false);
+    let calls = || calls(RebalanceStrategy::MinimumMovement);
+    testbed::compare("equal numbers", 150, calls, check_plans);
+    check_large_plan(RebalanceStrategy::MinimumMovement);
 }
 
 #[test]
 fn numbers_by_capacity_take_the_fewest_moves() {
-    testbed::compare("numbers by capacity", 150, || calls(true), check_plans);
-    check_large_plan(true);
+    let calls = || calls(RebalanceStrategy::ProportionalCapacity);
+    testbed::compare("numbers by capacity", 150, calls, check_plans);
+    check_large_plan(RebalanceStrategy::ProportionalCapacity);
 }
 
 const PARTITIONS: u32 = 1_000;
 
-/// The node of each partition after a plan that draws the nodes.
-fn drawn(seed: u64, current: &HashMap<u32, String>) -> BTreeMap<u32, String> {
+/// Ids are multiples of the number of nodes, so that `id % nodes` would put them all on one node.
+fn partition_ids() -> impl Iterator<Item = u32> {
+    (0..PARTITIONS).map(|number| number * 4)
+}
+
+fn all_on(node: &str) -> HashMap<u32, String> {
+    partition_ids().map(|id| (id, node.to_owned())).collect()
+}
+
+fn some_on(node: &str) -> HashMap<u32, String> {
+    partition_ids()
+        .step_by(7)
+        .map(|id| (id, node.to_owned()))
+        .collect()
+}
+
+/// Checks and carries out a `Random` plan for four nodes, and returns the node of each partition.
+/// The plan must ignore the capacities, and that node a is listed three times.
+fn random_placement(seed: u64, current: &HashMap<u32, String>) -> BTreeMap<u32, String> {
     let nodes = ["a", "b", "a", "c", "d", "a"].map(String::from);
     let rebalancer = PartitionRebalancer::new(RebalanceStrategy::Random)
         .with_seed(seed)
         .with_capacities([("a".to_owned(), 0), ("b".to_owned(), 9)].into());
-    let mut after: BTreeMap<u32, String> = current.clone().into_iter().collect();
     check_eq(
         "the moves of a random plan without nodes",
         rebalancer.plan_rebalance(current, &[]).len(),
         0,
         "A plan must have no moves if the list of nodes is empty. (1.9)",
     );
+
+    let mut after: BTreeMap<u32, String> = current.clone().into_iter().collect();
     let mut last = None;
     for (partition, from, to) in rebalancer.plan_rebalance(current, &nodes) {
         check(
-            last.replace(partition) < Some(partition) && from != to,
+            last < Some(partition) && from != to,
             "a move of a random plan",
             &(partition, &from, &to),
             "a move to a different node, listed in ascending order of partition (1.9)",
         );
+        last = Some(partition);
+
         let before = after.insert(partition, to);
         check(
             before.as_ref() == Some(&from),
@@ -228,52 +264,64 @@ fn drawn(seed: u64, current: &HashMap<u32, String>) -> BTreeMap<u32, String> {
 
 #[test]
 fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
-    let on = |node: &str| {
-        (0..PARTITIONS)
-            .map(|id| (id * 4, node.to_string()))
-            .collect()
-    };
-    let [seed, other] = [1, 2].map(|number| testbed::seed_for(&format!("seed {number}")).as_u64());
-    let first = drawn(seed, &on("a"));
+    let seed = testbed::seed_for("seed 1").as_u64();
+    let first = random_placement(seed, &all_on("a"));
+
+    all_nodes_are_equally_likely(&first);
+    a_draw_ignores_the_other_partitions(seed, &first);
+    extreme_and_default_seeds_are_repeatable();
+    a_draw_depends_on_the_seed_and_not_on_the_old_node(seed, &first);
+}
+
+fn all_nodes_are_equally_likely(placement: &BTreeMap<u32, String>) {
     for node in ["a", "b", "c", "d"] {
-        let count = first.values().filter(|other| *other == node).count();
+        let count = placement.values().filter(|other| *other == node).count();
         check(
             (150..=350).contains(&count),
             &format!(
-                "partitions of {PARTITIONS} on {node} after a random plan for the nodes a, b, a, c, d, a"
+                "partitions of {PARTITIONS} on {node} after a random plan for the nodes a, b, a, \
+                 c, d, a"
             ),
             &count,
-            "about 250, because every node must be equally likely, even if it is listed twice (1.9)",
+            "about 250, because every node must be equally likely, even if it is listed twice \
+             (1.9)",
         );
     }
-    let few = (0..PARTITIONS)
-        .step_by(7)
-        .map(|id| (id * 4, "b".to_owned()))
-        .collect();
-    let differs = drawn(seed, &few)
+}
+
+fn a_draw_ignores_the_other_partitions(seed: u64, first: &BTreeMap<u32, String>) {
+    let differs = random_placement(seed, &some_on("b"))
         .into_iter()
         .find(|(id, node)| first[id] != *node);
     check_eq(
-        "a partition that gets a different node when most of the other partitions are left out of the input",
+        "a partition that gets a different node when most of the other partitions are left out of \
+         the input",
         differs,
         None,
-        "With `Random`, a partition's node may depend only on the seed, the partition and the list of nodes. (1.9)",
+        "With `Random`, a partition's node may depend only on the seed, the partition and the list \
+         of nodes. (1.9)",
     );
+}
+
+fn extreme_and_default_seeds_are_repeatable() {
+    let few = some_on("b");
     for seed in [0, u64::MAX] {
-        let plan = drawn(seed, &few);
+        let plan = random_placement(seed, &few);
         check_eq(
             &format!(
-                "with the seed {seed}, the nodes that get partitions, and whether a second plan is the same"
+                "with the seed {seed}, the nodes that get partitions, and whether a second plan is \
+                 the same"
             ),
             (
                 BTreeSet::from_iter(plan.values()).len(),
-                plan == drawn(seed, &few),
+                plan == random_placement(seed, &few),
             ),
             (4, true),
-            "With `Random`, every node must be equally likely, whatever the seed is. The same input must always \
-             give the same plan. (1.9)",
+            "With `Random`, every node must be equally likely, whatever the seed is. The same \
+             input must always give the same plan. (1.9)",
         );
     }
+
     let unseeded = || {
         PartitionRebalancer::new(RebalanceStrategy::Random)
             .plan_rebalance(&few, &NODES.map(String::from))
@@ -284,15 +332,20 @@ fn a_random_plan_depends_on_the_seed_and_spreads_partitions() {
         true,
         "The same input must always give the same plan, even if no seed was set. (1.9)",
     );
-    let same = drawn(seed, &on("gone"));
+}
+
+fn a_draw_depends_on_the_seed_and_not_on_the_old_node(seed: u64, first: &BTreeMap<u32, String>) {
     check(
-        same == first,
+        random_placement(seed, &all_on("gone")) == *first,
         "a random plan with the same seed, for partitions that were elsewhere before",
         "other nodes",
-        "the same nodes, because a partition's node may depend only on the seed, the partition and the list of nodes (1.9)",
+        "the same nodes, because a partition's node may depend only on the seed, the partition and \
+         the list of nodes (1.9)",
     );
+
+    let other_seed = testbed::seed_for("seed 2").as_u64();
     check(
-        drawn(other, &on("a")) != first,
+        random_placement(other_seed, &all_on("a")) != *first,
         "a random plan with another seed",
         "the same nodes",
         "different nodes, because the plan must depend on the seed (1.9)",

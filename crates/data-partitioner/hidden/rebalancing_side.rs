@@ -1,10 +1,11 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the plans of `rebalancing.rs` with one implementation, `api`.
 
 use std::collections::HashMap;
 
 use super::{Call, Move};
 use api::{PartitionRebalancer, RebalanceStrategy};
 
+/// Makes a plan. Each strategy also gets a setting of another one, which it must ignore.
 pub fn plan(call: &Call, current: &HashMap<u32, String>) -> Vec<Move> {
     let rebalancer = match &call.capacities {
         Some(capacities) => {

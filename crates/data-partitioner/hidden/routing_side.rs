@@ -1,9 +1,9 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `routing.rs` on one implementation, `api`.
 
 use testbed::{Side, View};
 
-use super::super::{border_keys, key_text};
-use super::Call;
+use super::super::{border_keys, id_of_range, key_text};
+use super::{Call, Learn, NEWEST_WINS};
 use api::{
     DynamicPartition, FixedPartitionScheme, PartitionKey, PartitionMap, PartitionRouter,
     PartitionStrategy, Partitioner,
@@ -43,11 +43,12 @@ impl Side<Call> for Fixed {
             Call::Update(partition, node) => {
                 self.router.update_routing(*partition, node.to_string())
             }
-            Call::Learn(..) => {}
         }
+
         for partition in 0..6 {
-            let rule = "`get_node` must return the node that was last assigned to the partition. A scheme with 4 \
-                        partitions has only the ids 0 to 3, and ignores an assignment to any other id. (1.5)";
+            let rule = "`get_node` must return the node that was last assigned to the partition. A \
+                scheme with 4 partitions has only the ids 0 to 3, and ignores an assignment to any \
+                other id. (1.5)";
             view.equal(
                 format!("get_node({partition})"),
                 self.scheme.get_node(partition),
@@ -55,8 +56,8 @@ impl Side<Call> for Fixed {
             );
         }
         for key in [5, 10, 25, 99] {
-            let rule = "`lookup` must return the node that was last recorded for the key's partition, or `None` \
-                if there is none. (1.5)";
+            let rule = "`lookup` must return the node that was last recorded for the key's \
+                partition, or `None` if there is none. (1.5)";
             view.equal(
                 format!("lookup() of key {key}, with the boundaries 10, 20 and 30,"),
                 self.router.lookup(&Key(key)),
@@ -66,7 +67,8 @@ impl Side<Call> for Fixed {
         view.equal(
             "all_nodes()",
             self.router.all_nodes(),
-            "`all_nodes` must list the nodes that have a partition, in ascending order and without duplicates. (1.5)",
+            "`all_nodes` must list the nodes that have a partition, in ascending order and without \
+             duplicates. (1.5)",
         );
     }
 }
@@ -74,32 +76,30 @@ impl Side<Call> for Fixed {
 /// The map of a client that learns of partitions in any order.
 pub struct Ranges(PartitionMap);
 
-#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
-impl Default for Ranges {
-    fn default() -> Self {
+impl Ranges {
+    pub fn new() -> Self {
         Self(PartitionMap::new())
     }
 }
 
-impl Side<Call> for Ranges {
-    fn apply(&mut self, call: &Call, view: &mut View) {
-        if let Call::Learn((range_start, range_end), epoch) = *call {
-            let partition = DynamicPartition {
-                // A partition keeps its id when its end changes.
-                id: range_start.rem_euclid(1_000_003) as u32,
-                range_start,
-                range_end,
-                size: 0,
-                node: format!("node-{}", epoch % 2),
-                epoch,
-            };
-            view.equal(
-                "learn()",
-                self.0.learn(&partition),
-                "`learn` must return `true` exactly when some key in the given range was unknown to the map, or \
-                 was known only with a smaller epoch. (1.5)",
-            );
-        }
+impl Side<Learn> for Ranges {
+    fn apply(&mut self, &Learn { keys, epoch }: &Learn, view: &mut View) {
+        let (range_start, range_end) = keys;
+        let partition = DynamicPartition {
+            id: id_of_range(range_start),
+            range_start,
+            range_end,
+            size: 0,
+            node: format!("node-{}", epoch % 2),
+            epoch,
+        };
+        view.equal(
+            "learn()",
+            self.0.learn(&partition),
+            "`learn` must return `true` exactly when some key in the given range was unknown to \
+             the map, or was known only with a smaller epoch. (1.5)",
+        );
+
         for key in border_keys() {
             let known = self.0.lookup(key);
             let shown = known.map(|known| {
@@ -108,12 +108,10 @@ impl Side<Call> for Ranges {
                     known.id, known.node, known.epoch
                 )
             });
-            let rule = "`lookup` must return the partition with the greatest epoch among all learned partitions that \
-                 include the key. (1.5)";
             view.text(
                 format!("lookup({})", key_text(key)),
                 shown.unwrap_or("None".to_owned()),
-                rule,
+                NEWEST_WINS,
             );
         }
     }

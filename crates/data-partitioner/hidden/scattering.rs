@@ -10,21 +10,23 @@ use tokio::time::{sleep, timeout};
 
 use crate::ScatterGather;
 
-/// A query of some partitions, with the milliseconds that each takes to answer; `None` if it never does.
+/// A call of `scatter`, or of `scatter_until` if it has a deadline.
 #[derive(Clone)]
 struct Call {
-    partitions: Vec<(u32, Option<u64>)>,
-    /// When to stop waiting, in milliseconds. Without it all partitions answer.
+    /// The partitions to ask, which may include duplicates.
+    partitions: Vec<u32>,
+    /// The milliseconds that each partition takes to answer, or `None` if it never does.
+    delays: BTreeMap<u32, Option<u64>>,
+    /// When to stop waiting, in milliseconds.
     deadline: Option<u64>,
-    /// Whether the answers are collected then. The next call begins a new query.
+    /// Whether `gather` follows, so that the next call begins a new query.
     gather: bool,
 }
 
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ids: Vec<u32> = self.partitions.iter().map(|(id, _)| *id).collect();
-        let delays: BTreeMap<u32, Option<u64>> = self.partitions.iter().copied().collect();
-        let answers = delays.iter().map(|(id, delay)| match delay {
+        let ids = &self.partitions;
+        let answers = self.delays.iter().map(|(id, delay)| match delay {
             Some(delay) => format!("{id} answers after {delay} ms"),
             None => format!("{id} never answers"),
         });
@@ -46,30 +48,29 @@ impl fmt::Debug for Call {
 testbed::sides!("scattering_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    // No answer comes at the very moment of the deadline.
+    // Delays end in 0 and deadlines in 5, because the handout leaves a tie open.
     let delay = option::weighted(0.8, (0..10_u64).prop_map(|delay| delay * 10));
     let deadline = option::of((0..10_u64).prop_map(|deadline| deadline * 10 + 5));
     let partitions = vec(
         (edge::or(0..5_u32, vec![64, 1 << 16, u32::MAX]), delay),
         0..6,
     );
-    let call = (
-        partitions,
-        deadline,
-        testbed::strategy::bool::weighted(0.35),
-    )
-        .prop_map(|(partitions, deadline, gather)| {
-            let answers = |(partition, delay): (u32, Option<u64>)| match deadline {
-                Some(_) => (partition, delay),
-                None => (partition, Some(delay.unwrap_or(70))),
-            };
-            let partitions = partitions.into_iter().map(answers).collect();
-            Call {
-                partitions,
-                deadline,
-                gather,
+    let gather = testbed::strategy::bool::weighted(0.35);
+
+    let call = (partitions, deadline, gather).prop_map(|(mut delays, deadline, gather)| {
+        // Without a deadline, a silent partition would block the call forever.
+        if deadline.is_none() {
+            for (_, delay) in &mut delays {
+                delay.get_or_insert(70);
             }
-        });
+        }
+        Call {
+            partitions: delays.iter().map(|&(partition, _)| partition).collect(),
+            delays: delays.into_iter().collect(),
+            deadline,
+            gather,
+        }
+    });
     vec(call, 1..6)
 }
 
@@ -83,17 +84,21 @@ fn queries_agree_with_the_reference_ask_all_partitions_at_once_and_add_up() {
 }
 
 async fn check_many_slow_partitions() {
-    let all = Vec::from_iter(0..MANY as u32);
+    let all: Vec<u32> = (0..MANY as u32).collect();
     let ask = |partition| async move {
         sleep(LONG).await;
         partition
     };
-    let (mut plain, mut limited) = (ScatterGather::new(), ScatterGather::new());
+
+    let mut plain = ScatterGather::new();
     _ = timeout(LONG * 3 / 2, plain.scatter(&all, ask)).await;
+    let mut limited = ScatterGather::new();
     limited.scatter_until(&all, ask, sleep(LONG * 3 / 2)).await;
+
     for (call, query) in [("scatter", plain), ("scatter_until", limited)] {
         let action = format!(
-            "`gather` after `{call}` asked 4,200 slow partitions, and was given 1.5 times as long as one answer takes"
+            "`gather` after `{call}` asked 4,200 slow partitions, and was given 1.5 times as long \
+             as one answer takes"
         );
         let rule = "All partitions must be asked at the same time, not one after another. (1.8)";
         check_items(&action, &query.gather(), &all, rule);
@@ -106,11 +111,11 @@ async fn check_calls_add_up() {
     query.scatter_until(&[2, 3], |_| pending(), ready(())).await;
     _ = timeout(LONG, query.scatter(&[1, 3], |_| pending())).await;
     check_eq(
-        "1 and 2 answer at once; then 2 and 3 are asked with a deadline that has already passed, and the caller \
-         cancels a call that asks 1 and 3: `missing` and `gather`",
+        "1 and 2 answer at once; then 2 and 3 are asked with a deadline that has already passed, \
+         and the caller cancels a call that asks 1 and 3: `missing` and `gather`",
         (query.missing(), query.gather()),
         (vec![3], vec![1, 2]),
-        "A later call must not discard the answers of earlier calls. If a partition does not answer the later \
-         call, its last answer is kept. (1.8)",
+        "A later call must not discard the answers of earlier calls. If a partition does not \
+         answer the later call, its last answer is kept. (1.8)",
     );
 }

@@ -86,7 +86,9 @@ fn a_partition_splits_at_the_median() {
 #[test]
 fn a_partition_that_shrinks_is_merged() {
     let mut scheme = DynamicPartitionScheme::new(4, 2);
-    (0..4).for_each(|key| _ = scheme.insert(key));
+    for key in 0..4 {
+        scheme.insert(key);
+    }
     assert_eq!(
         scheme.maybe_split(0),
         Some(1),
@@ -96,7 +98,10 @@ fn a_partition_that_shrinks_is_merged() {
         !scheme.maybe_merge(1),
         "partition 1 should not merge: its two rows are not fewer than `merge_threshold`"
     );
-    (1..4).for_each(|key| _ = scheme.remove(key));
+
+    for key in 1..4 {
+        scheme.remove(key);
+    }
     assert!(
         scheme.maybe_merge(1),
         "the empty partition 1 should merge: together with its neighbour it has only one row"

@@ -70,9 +70,9 @@ fn test_hot_spot_detection() {
 #[test]
 fn test_dynamic_partition_split() {
     let mut scheme = DynamicPartitionScheme::new(100, 10);
-    (0..150).for_each(|key| {
+    for key in 0..150 {
         scheme.insert(key);
-    });
+    }
     assert!(
         scheme.maybe_split(0).is_some(),
         "a partition with 150 rows should split at a threshold of 100, but `maybe_split` returned \
@@ -95,7 +95,8 @@ fn test_local_secondary_index() {
     assert_eq!(
         index.query(&"status".to_string()).len(),
         3,
-        "a local query should return the rows of all partitions: two from partition 0 and one from partition 1"
+        "a local query should return the rows of all partitions: two from partition 0 and one from \
+         partition 1"
     );
 }
 

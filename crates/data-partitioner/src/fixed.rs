@@ -18,7 +18,8 @@ impl FixedPartitionScheme {
         }
     }
 
-    /// Gives a partition to a node, in place of the one before. A partition that does not exist is ignored.
+    /// Assigns a partition to a node, replacing any earlier assignment. An unknown partition is
+    /// ignored.
     pub fn assign_partition(&mut self, partition: u32, node: String) {
         if partition < self.num_partitions {
             self.nodes.insert(partition, node);

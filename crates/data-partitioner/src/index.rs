@@ -1,4 +1,4 @@
-//! Indexes by another column than the partition key.
+//! Secondary indexes, which find rows by a column other than the partition key.
 
 use std::collections::{BTreeSet, HashMap};
 use std::hash::Hash;
@@ -9,11 +9,12 @@ use std::hash::Hash;
 pub enum SecondaryIndexType {
     /// Each partition indexes its own rows: a write touches one partition, a query asks all.
     Local,
-    /// The index is partitioned by the indexed column: a query asks one partition, a write touches two.
+    /// The index is partitioned by the indexed column: a query asks one partition, a write touches
+    /// two.
     Global,
 }
 
-/// An index in each partition of that partition's own rows.
+/// A secondary index in which each partition indexes its own rows.
 #[derive(Debug, Clone)]
 pub struct LocalSecondaryIndex<K, V> {
     partitions: HashMap<u32, HashMap<K, BTreeSet<V>>>,
@@ -79,7 +80,7 @@ impl<K: Eq + Hash + Clone, V: Clone + Ord> LocalSecondaryIndex<K, V> {
 /// One index of the rows of all partitions.
 #[derive(Debug, Clone)]
 pub struct GlobalSecondaryIndex<K, V> {
-    /// By key: each row with its partition, ascending. No list is empty.
+    /// The sorted `(partition, row)` pairs of each key. No list is empty.
     rows: HashMap<K, Vec<(u32, V)>>,
 }
 

@@ -1,4 +1,4 @@
-//! From a key to the number of its partition.
+//! Maps a key to the number of its partition.
 
 use crate::hash_key;
 
@@ -11,7 +11,8 @@ pub trait PartitionKey {
 /// How keys are assigned to partitions.
 #[derive(Debug, Clone)]
 pub enum PartitionStrategy {
-    /// Partition 0 ends before the first boundary, and each boundary is the first key of the next partition.
+    /// Partition 0 ends before the first boundary, and each boundary is the first key of the next
+    /// partition.
     Range {
         /// The boundaries, in ascending order.
         boundaries: Vec<i64>,
@@ -32,7 +33,8 @@ pub enum PartitionStrategy {
 #[derive(Debug, Clone)]
 pub struct Partitioner {
     strategy: PartitionStrategy,
-    /// The positions of the virtual nodes with their partitions, ascending. Only for consistent hashing.
+    /// The positions of the virtual nodes with their partitions, ascending. Only for consistent
+    /// hashing.
     ring: Vec<(u64, u32)>,
 }
 

@@ -25,7 +25,7 @@ pub struct PartitionRebalancer {
 }
 
 impl PartitionRebalancer {
-    /// All nodes have the capacity 1, and the seed is 0.
+    /// Creates a rebalancer in which every node has a capacity of 1, and the seed is 0.
     pub fn new(strategy: RebalanceStrategy) -> Self {
         Self {
             strategy,
@@ -65,8 +65,8 @@ impl PartitionRebalancer {
         moves.into_iter().map(owned).collect()
     }
 
-    /// Rendezvous hashing: the node with the greatest hash gets the partition. So a new node takes its share, and no
-    /// other partition moves.
+    /// Rendezvous hashing: the node with the greatest hash gets the partition. So a new node takes
+    /// its share, and no other partition moves.
     fn draw<'a>(
         &self,
         current: &BTreeMap<u32, &'a String>,
@@ -106,10 +106,12 @@ impl PartitionRebalancer {
         if total == 0 {
             return BTreeMap::new();
         }
+
         let partitions = current.len() as u64;
         let mut targets: BTreeMap<&String, usize> = BTreeMap::new();
-        // The nodes whose shares were rounded down get the partitions that are left. A node that has more than its
-        // target sorts first, because it can keep the extra partition, which saves a move.
+        // The nodes whose shares were rounded down get the partitions that are left. A node that
+        // has more than its target sorts first, because it can keep the extra partition, which
+        // saves a move.
         let mut rounded = Vec::new();
         for &node in nodes {
             let share = partitions * capacity(node);
@@ -120,6 +122,7 @@ impl PartitionRebalancer {
                 rounded.push((has <= target, node));
             }
         }
+
         rounded.sort_unstable();
         let left = current.len() - targets.values().sum::<usize>();
         for (_, node) in rounded.into_iter().take(left) {
@@ -129,7 +132,8 @@ impl PartitionRebalancer {
     }
 }
 
-/// Each node keeps as many partitions as it may have. The others fill the rest.
+/// Lets each node keep as many partitions as it has `room` for, and moves the others to the nodes
+/// that have room left. Returns each moved partition with its new node.
 fn fewest_moves<'a>(
     current: &BTreeMap<u32, &'a String>,
     mut room: BTreeMap<&'a String, usize>,

@@ -1,4 +1,4 @@
-//! What clients know of the partitions: it may be out of date.
+//! A client's routing tables, which may be out of date.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +20,7 @@ impl PartitionRouter {
         }
     }
 
-    /// Records the node of a partition, in place of the one before.
+    /// Records the node of a partition, replacing any earlier one.
     pub fn update_routing(&mut self, partition: u32, node: String) {
         self.nodes.insert(partition, node);
     }
@@ -42,8 +42,9 @@ impl PartitionRouter {
 pub struct PartitionMap {
     // solution
     // starter: // The ranges of keys that are known, each with its partition.
-    /// All keys, cut into segments of neighbours that have the same newest partition, or none. A segment is stored
-    /// under its first key, and ends where the next one begins. The first one begins at `i64::MIN`.
+    /// All keys, cut into segments of neighbours that have the same newest partition, or none. A
+    /// segment is stored under its first key, and ends where the next one begins. The first one
+    /// begins at `i64::MIN`.
     pub(crate) segments: BTreeMap<i64, Option<DynamicPartition>>,
     // end solution
 }
@@ -65,7 +66,8 @@ impl PartitionMap {
     /// Records the partition for those of its keys that were unknown, or known only with a smaller
     /// epoch. Returns whether there were any.
     pub fn learn(&mut self, partition: &DynamicPartition) -> bool {
-        // After these two cuts, each segment lies entirely inside the partition or entirely outside.
+        // After these two cuts, each segment lies entirely inside the partition or entirely
+        // outside.
         self.split_at(partition.range_start);
         if let Some(next) = partition.range_end.checked_add(1) {
             self.split_at(next);
@@ -113,8 +115,8 @@ impl PartitionMap {
         self.segments.insert(key, self.lookup(key).cloned());
     }
 
-    /// Joins the segment at `start` to the one below if both have the same partition. Otherwise the map would keep the
-    /// boundaries of all partitions that were ever merged.
+    /// Joins the segment at `start` to the one below if both have the same partition. Otherwise the
+    /// map would keep the boundaries of all partitions that were ever merged.
     fn join_at(&mut self, start: i64) {
         if start > i64::MIN && self.lookup(start - 1) == self.lookup(start) {
             self.segments.remove(&start);

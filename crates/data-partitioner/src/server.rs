@@ -58,6 +58,7 @@ impl PartitionServer {
         if partition.node == self.node || !is_possible {
             return None;
         }
+
         self.handovers.learn(partition);
         let rows = self.rows.range(partition.range_start..=partition.range_end);
         Some(Handover {
@@ -66,8 +67,9 @@ impl PartitionServer {
         })
     }
 
-    /// Begins to serve a partition, with exactly these rows. Returns `false`, without any change, if the message is
-    /// for another node, or not newer than all that the server knows of these keys.
+    /// Begins to serve a partition, with exactly these rows. Returns `false`, without any change,
+    /// if the message is for another node, or not newer than all that the server knows of these
+    /// keys.
     pub fn take_over(&mut self, handover: Handover) -> bool {
         let partition = &handover.partition;
         let is_older = |known: &DynamicPartition| known.epoch < partition.epoch;
@@ -77,6 +79,7 @@ impl PartitionServer {
         if partition.node != self.node || !is_newer {
             return false;
         }
+
         self.handovers.learn(partition);
         let range = partition.range_start..=partition.range_end;
         self.rows.retain(|key, _| !range.contains(key));
@@ -104,7 +107,7 @@ impl PartitionServer {
         Ok(self.rows.get(&key).map(String::as_str))
     }
 
-    /// Whether the server has this key now.
+    /// Fails unless this server currently serves the key.
     fn check(&self, key: i64) -> Result<(), RouteError> {
         match self.handovers.lookup(key) {
             Some(partition) if partition.node == self.node => Ok(()),

@@ -1,4 +1,5 @@
-//! A table whose partitions split, merge and move, and queries of all partitions, under the faults of the handout.
+//! A table whose partitions split, merge and move, and queries of all partitions, under the faults
+//! of the handout.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -15,17 +16,43 @@ use tokio::time::{sleep, timeout};
 const NODES: [&str; 3] = ["node-0", "node-1", "node-2"];
 const KEYS: [i64; 8] = [i64::MIN, i64::MIN + 1, -1, 0, 1, 17, i64::MAX - 1, i64::MAX];
 
+/// A move that the coordinator has begun.
+#[derive(Debug, Clone)]
+struct Move {
+    /// The index of the old server.
+    from: usize,
+    partition: DynamicPartition,
+}
+
 #[derive(Debug, Clone)]
 enum Message {
-    /// To the old server, with this index.
-    HandOver(usize, DynamicPartition),
-    /// From the old server to the coordinator.
+    /// The coordinator asks the old server for the rows.
+    HandOver(Move),
+    /// The old server answers the coordinator.
     Rows(Handover),
+    /// The coordinator passes the rows to the new server.
     TakeOver(Handover),
-    /// The new server has the partition of this epoch.
+    /// The new server confirms the move with this epoch.
     Done(u64),
-    /// To the client.
+    /// The coordinator tells the client of a change.
     Map(DynamicPartition),
+}
+
+enum Change {
+    MoveTo(&'static str),
+    SplitOrMerge,
+}
+
+fn covers_each_key_once(partitions: &[DynamicPartition]) -> bool {
+    let mut first_uncovered = Some(i64::MIN);
+    for partition in partitions {
+        let start = partition.range_start;
+        if first_uncovered != Some(start) || partition.range_end < start {
+            return false;
+        }
+        first_uncovered = partition.range_end.checked_add(1);
+    }
+    first_uncovered.is_none()
 }
 
 fn index_of(node: &str) -> usize {
@@ -37,11 +64,11 @@ struct Table<'a> {
     faults: &'a Injector,
     step: u64,
     scheme: DynamicPartitionScheme,
-    /// The unfinished moves, each with its old server.
-    moves: Vec<(usize, DynamicPartition)>,
+    /// The moves that the new server has not confirmed yet.
+    moves: Vec<Move>,
     servers: [PartitionServer; NODES.len()],
     client: PartitionMap,
-    /// Each with the step in which it arrives.
+    /// The messages in the network, each with the step in which it arrives.
     in_flight: Vec<(u64, Message)>,
     /// The result of all accepted writes.
     rows: BTreeMap<i64, String>,
@@ -50,26 +77,27 @@ struct Table<'a> {
 impl Table<'_> {
     fn send(&mut self, name: &str, message: Message) {
         let possible = [Fault::Loss, Fault::Delay, Fault::Duplication];
-        let mut arrivals = vec![self.step];
-        if let Some(mut strike) = self.faults.at(name, &possible) {
-            if strike.fault != Fault::Duplication {
-                arrivals.clear();
-            }
-            if strike.fault != Fault::Loss {
-                let late = strike.lasting(Duration::from_secs(1), Duration::from_secs(40));
-                arrivals.push(late.map_or(u64::MAX, |late| self.step + late.as_secs()));
-            }
+        let Some(mut strike) = self.faults.at(name, &possible) else {
+            self.in_flight.push((self.step, message));
+            return;
+        };
+        if strike.fault == Fault::Duplication {
+            self.in_flight.push((self.step, message.clone()));
         }
-        let copies = arrivals.into_iter().map(|due| (due, message.clone()));
-        self.in_flight.extend(copies);
+        if strike.fault != Fault::Loss {
+            // A step counts as one second.
+            let late = strike.lasting(Duration::from_secs(1), Duration::from_secs(40));
+            let due = late.map_or(u64::MAX, |late| self.step + late.as_secs());
+            self.in_flight.push((due, message));
+        }
     }
 
     fn deliver(&mut self) -> Result<(), String> {
-        while let Some(index) = self.in_flight.iter().position(|it| it.0 <= self.step) {
+        while let Some(index) = self.in_flight.iter().position(|&(due, _)| due <= self.step) {
             let (_, message) = self.in_flight.remove(index);
             self.faults.note(format_args!("{message:?} arrives"));
             match message {
-                Message::HandOver(from, partition) => {
+                Message::HandOver(Move { from, partition }) => {
                     if let Some(handover) = self.servers[from].hand_over(&partition) {
                         self.send("the answer to hand_over", Message::Rows(handover));
                     }
@@ -78,11 +106,13 @@ impl Table<'_> {
                 Message::TakeOver(handover) => {
                     let partition = handover.partition.clone();
                     let server = &mut self.servers[index_of(&partition.node)];
-                    if server.take_over(handover) || server.get(partition.range_start).is_ok() {
+                    let is_taken = server.take_over(handover);
+                    // A duplicate is confirmed too, in case the first answer was lost.
+                    if is_taken || server.get(partition.range_start).is_ok() {
                         self.send("the answer to take_over", Message::Done(partition.epoch));
                     }
                 }
-                Message::Done(epoch) => self.moves.retain(|(_, moved)| moved.epoch != epoch),
+                Message::Done(epoch) => self.moves.retain(|moved| moved.partition.epoch != epoch),
                 Message::Map(partition) => self.learn(&partition)?,
             }
             self.check_servers()?;
@@ -90,6 +120,7 @@ impl Table<'_> {
         Ok(())
     }
 
+    /// Tells the client of a partition, and checks that it keeps the greatest epoch of each key.
     fn learn(&mut self, partition: &DynamicPartition) -> Result<(), String> {
         let epochs = |map: &PartitionMap| KEYS.map(|key| map.lookup(key).map(|it| it.epoch));
         let mut expected = epochs(&self.client);
@@ -98,27 +129,38 @@ impl Table<'_> {
                 *epoch = Some(partition.epoch).max(*epoch);
             }
         }
+
         self.client.learn(partition);
         let found = epochs(&self.client);
-        (found == expected).then_some(()).ok_or_else(|| {
-            format!("the client has the epochs {found:?} for the keys {KEYS:?}, expected {expected:?} (1.5)")
-        })
+        if found != expected {
+            return Err(format!(
+                "the client has the epochs {found:?} for the keys {KEYS:?}, expected {expected:?} \
+                 (1.5)"
+            ));
+        }
+        Ok(())
     }
 
     fn check_servers(&self) -> Result<(), String> {
         for key in KEYS {
-            let answers = Vec::from_iter(self.servers.iter().flat_map(|server| server.get(key)));
+            let answers: Vec<_> = self
+                .servers
+                .iter()
+                .filter_map(|server| server.get(key).ok())
+                .collect();
             let expected = self.rows.get(&key).map(String::as_str);
             if !answers.is_empty() && answers != [expected] {
                 return Err(format!(
-                    "the servers of key {key} answer {answers:?}, expected at most one server, with {expected:?} (1.6)"
+                    "the servers of key {key} answer {answers:?}, expected at most one server, \
+                     with {expected:?} (1.6)"
                 ));
             }
         }
         Ok(())
     }
 
-    /// Writes or deletes a row, and follows the redirects that are news. Returns whether a server accepted it.
+    /// Writes or deletes a row, following redirects to newer epochs. Returns whether a server
+    /// accepted the write.
     fn write(&mut self, key: i64, value: Option<String>) -> Result<bool, String> {
         while let Some(known) = self.client.lookup(key).cloned() {
             let server = &mut self.servers[index_of(&known.node)];
@@ -146,37 +188,42 @@ impl Table<'_> {
         Ok(false)
     }
 
-    /// Splits, merges or moves the partition of `key`, unless that would change one that is on its way.
-    fn reorganise(&mut self, key: i64, choice: usize) -> Result<(), String> {
-        let (old, mut scheme) = (self.scheme.partition_of(key).clone(), self.scheme.clone());
-        let has_changed = match NODES.get(choice) {
-            Some(node) => scheme.move_partition(old.id, node),
-            None => scheme.maybe_split(old.id).is_some() || scheme.maybe_merge(old.id),
+    /// Splits, merges or moves the partition of `key`, unless that would change one that is on its
+    /// way.
+    fn reorganise(&mut self, key: i64, change: Change) -> Result<(), String> {
+        let old = self.scheme.partition_of(key).clone();
+        let mut scheme = self.scheme.clone();
+        let has_changed = match change {
+            Change::MoveTo(node) => scheme.move_partition(old.id, node),
+            Change::SplitOrMerge => match scheme.maybe_split(old.id) {
+                Some(_) => true,
+                None => scheme.maybe_merge(old.id),
+            },
         };
-        let is_untouched = |(_, moved): &(usize, DynamicPartition)| {
-            scheme.partition_of(moved.range_start).epoch == moved.epoch
+        let is_untouched = |Move { partition, .. }: &Move| {
+            scheme.partition_of(partition.range_start).epoch == partition.epoch
         };
         if !has_changed || !self.moves.iter().all(is_untouched) {
             return Ok(());
         }
-        let mut next = i128::from(i64::MIN);
-        let is_adjacent = |partition: &DynamicPartition| {
-            let start = std::mem::replace(&mut next, i128::from(partition.range_end) + 1);
-            start == partition.range_start.into() && start < next
-        };
+
         let partitions = scheme.partitions();
-        if !partitions.iter().all(is_adjacent) || next <= i64::MAX.into() {
+        if !covers_each_key_once(partitions) {
             return Err(format!(
                 "the partitions are {partitions:?}, expected each key in exactly one (1.4)"
             ));
         }
+
         let new = scheme.partition_of(key).clone();
         self.scheme = scheme;
         if new.node != old.node {
-            self.moves.push((index_of(&old.node), new.clone()));
+            self.moves.push(Move {
+                from: index_of(&old.node),
+                partition: new.clone(),
+            });
             self.repeat_moves();
         }
-        // Of a third of the changes, the client hears from the coordinator.
+        // The coordinator announces only every third change, so the client needs redirects too.
         if new.epoch.is_multiple_of(3) {
             self.send("an update of the map", Message::Map(new));
         }
@@ -184,8 +231,8 @@ impl Table<'_> {
     }
 
     fn repeat_moves(&mut self) {
-        for (from, partition) in self.moves.clone() {
-            self.send("hand_over", Message::HandOver(from, partition));
+        for unfinished in self.moves.clone() {
+            self.send("hand_over", Message::HandOver(unfinished));
         }
     }
 }
@@ -208,27 +255,33 @@ fn moving_partitions(faults: &Injector) -> Result<(), String> {
     let first = Handover { partition, rows };
     table.servers[0].take_over(first.clone());
     table.send("the first take_over, again", Message::TakeOver(first));
+
     for step in 0..20 + random.below(60) as u64 {
         table.step = step;
         let key = KEYS[random.below(KEYS.len())];
         match random.below(12) {
-            choice @ 0..6 => table.reorganise(key, choice)?,
+            node @ 0..3 => table.reorganise(key, Change::MoveTo(NODES[node]))?,
+            3..6 => table.reorganise(key, Change::SplitOrMerge)?,
             6 => table.repeat_moves(),
-            choice => _ = table.write(key, (choice < 10).then(|| step.to_string()))?,
+            7..10 => _ = table.write(key, Some(step.to_string()))?,
+            _ => _ = table.write(key, None)?,
         }
         table.check_servers()?;
         table.deliver()?;
     }
+
+    // Once the faults end, every move must finish, and every key must be writable.
     faults.stop();
     table.step = u64::MAX;
     table.deliver()?;
     table.repeat_moves();
     table.deliver()?;
     for key in KEYS {
-        if !table.write(key, None)? || !table.moves.is_empty() {
+        let is_accepted = table.write(key, None)?;
+        if !is_accepted || !table.moves.is_empty() {
             return Err(format!(
-                "all messages have arrived, but the client finds no server for key {key}, or these moves are unfinished: \
-                 {:?} (1.6)",
+                "all messages have arrived, but the client finds no server for key {key}, or these \
+                 moves are unfinished: {:?} (1.6)",
                 table.moves
             ));
         }
@@ -236,29 +289,46 @@ fn moving_partitions(faults: &Injector) -> Result<(), String> {
     Ok(())
 }
 
-/// Asks again and again, either the missing partitions or all of them. An answer is its partition and the round.
+/// Draws how long a partition takes to answer, or `None` if the answer is lost. The number of
+/// milliseconds is odd, so that it never ties with the deadline or the caller's patience.
+fn draw_delay(faults: &Injector, partition: u32) -> Option<Duration> {
+    let step = format!("partition {partition} answers");
+    match faults.at(step, &[Fault::Loss, Fault::Delay]) {
+        None => Some(ms(3)),
+        Some(strike) if strike.fault == Fault::Loss => None,
+        Some(mut strike) => Some(ms(5 + 2 * strike.below(100) as u64)),
+    }
+}
+
+/// Draws how long the caller waits before it drops a query, as an even number of milliseconds.
+fn draw_patience(faults: &Injector) -> Duration {
+    match faults.at("the caller waits", &[Fault::Cancellation]) {
+        Some(mut strike) => ms(2 + 2 * strike.below(20) as u64),
+        None => ms(1_000),
+    }
+}
+
+/// Asks again and again, either the missing partitions or all of them. An answer is its partition
+/// and the round.
 async fn repeated_query(faults: &Injector) -> Result<(), String> {
     const ROUNDS: u32 = 4;
+    const DEADLINE: Duration = Duration::from_millis(100);
+
     let mut random = Random::from_seed(faults.seed());
-    let all = Vec::from_iter(0..random.below(8) as u32);
-    let (mut query, mut asked) = (ScatterGather::new(), all.clone());
+    let all: Vec<u32> = (0..random.below(8) as u32).collect();
+    let mut query = ScatterGather::new();
+    let mut asked = all.clone();
     let mut answers = BTreeMap::new();
     for round in 1..=ROUNDS {
         if round == ROUNDS {
             faults.stop();
         }
-        // Answers take an odd number of milliseconds and the caller waits an even one, so that they never tie.
-        let delay = |partition| {
-            let step = format!("partition {partition} answers");
-            match faults.at(step, &[Fault::Loss, Fault::Delay]) {
-                None => Some(ms(3)),
-                Some(strike) if strike.fault == Fault::Loss => None,
-                Some(mut strike) => Some(ms(5 + 2 * strike.below(100) as u64)),
-            }
-        };
-        let delays = BTreeMap::from_iter(asked.iter().map(|&it| (it, delay(it))));
-        let cancellation = faults.at("the caller waits", &[Fault::Cancellation]);
-        let patience = cancellation.map_or(ms(1_000), |mut it| ms(2 + 2 * it.below(20) as u64));
+        let mut delays = BTreeMap::new();
+        for &partition in &asked {
+            delays.insert(partition, draw_delay(faults, partition));
+        }
+        let patience = draw_patience(faults);
+
         let ask = |partition| {
             let delay = delays[&partition];
             async move {
@@ -269,26 +339,37 @@ async fn repeated_query(faults: &Injector) -> Result<(), String> {
                 (partition, round)
             }
         };
-        _ = timeout(patience, query.scatter_until(&asked, ask, sleep(ms(100)))).await;
-        let is_in_time = |it: &&u32| delays[it].is_some_and(|delay| delay < patience.min(ms(100)));
-        answers.extend(asked.iter().filter(is_in_time).map(|&it| (it, round)));
+        _ = timeout(patience, query.scatter_until(&asked, ask, sleep(DEADLINE))).await;
+
+        for (&partition, delay) in &delays {
+            if delay.is_some_and(|delay| delay < patience.min(DEADLINE)) {
+                answers.insert(partition, round);
+            }
+        }
         let mut missing = all.clone();
         missing.retain(|partition| !answers.contains_key(partition));
         if query.missing() != missing {
             return Err(format!(
-                "with the delays {delays:?} and {patience:?} to wait, `missing` is {:?}, expected {missing:?} (1.8)",
+                "with the delays {delays:?} and {patience:?} to wait, `missing` is {:?}, expected \
+                 {missing:?} (1.8)",
                 query.missing()
             ));
         }
+
         asked = match random.below(3) {
             0 => all.repeat(2),
             _ => missing,
         };
     }
-    let (found, expected) = (query.gather(), Vec::from_iter(answers));
-    (found == expected)
-        .then_some(())
-        .ok_or_else(|| format!("`gather` returned {found:?}, expected {expected:?} (1.8)"))
+
+    let found = query.gather();
+    let expected: Vec<_> = answers.into_iter().collect();
+    if found != expected {
+        return Err(format!(
+            "`gather` returned {found:?}, expected {expected:?} (1.8)"
+        ));
+    }
+    Ok(())
 }
 
 #[test]
