@@ -92,12 +92,12 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
 #[test]
 fn a_local_index_answers_as_the_reference() {
-    testbed::compare_sides!("local index", 75, calls, Local::new());
+    testbed::compare_sides!("local index", 75, calls, Local::default());
 }
 
 #[test]
 fn a_global_index_answers_as_the_reference() {
-    testbed::compare_sides!("global index", 75, calls, Global::new());
+    testbed::compare_sides!("global index", 75, calls, Global::default());
 }
 
 /// The result of a query, as `(partition, row)` pairs.

@@ -7,8 +7,9 @@ use api::{GlobalSecondaryIndex, LocalSecondaryIndex};
 
 pub struct Local(LocalSecondaryIndex<char, u32>);
 
-impl Local {
-    pub fn new() -> Self {
+#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
+impl Default for Local {
+    fn default() -> Self {
         Self(LocalSecondaryIndex::new())
     }
 }
@@ -88,8 +89,9 @@ impl Side<Call> for Local {
 
 pub struct Global(GlobalSecondaryIndex<char, u32>);
 
-impl Global {
-    pub fn new() -> Self {
+#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
+impl Default for Global {
+    fn default() -> Self {
         Self(GlobalSecondaryIndex::new())
     }
 }

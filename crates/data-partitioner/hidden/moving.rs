@@ -51,15 +51,16 @@ impl fmt::Debug for Call {
     }
 }
 
-/// Server a takes the partition over if it is for node a, and otherwise is asked to hand it over.
+/// An order from the coordinator. Server a takes the partition over if it is for node a, and
+/// otherwise is asked to hand it over.
 #[derive(Clone)]
-struct Request {
+struct Order {
     keys: (i64, i64),
     node: &'static str,
     epoch: u64,
 }
 
-impl fmt::Debug for Request {
+impl fmt::Debug for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             keys: (first, last),
@@ -80,18 +81,18 @@ impl fmt::Debug for Request {
     }
 }
 
-/// Generates requests for ranges that the server may have only in part.
-fn requests() -> BoxedStrategy<Vec<Request>> {
-    let request = (
+/// Generates orders for ranges that the server may have only in part.
+fn orders() -> BoxedStrategy<Vec<Order>> {
+    let order = (
         0..STARTS.len(),
         0..STARTS.len(),
         select(vec!["a", "b"]),
         0..5_u64,
     );
-    vec(request, 1..12).prop_map(|requests| {
+    vec(order, 1..12).prop_map(|orders| {
         (0..)
-            .zip(requests)
-            .map(|(number, (one, other, node, ahead))| Request {
+            .zip(orders)
+            .map(|(number, (one, other, node, ahead))| Order {
                 keys: range_of(one, other),
                 node,
                 // Epochs mostly grow, and their last two digits keep them distinct.
@@ -156,7 +157,7 @@ fn one_move_after_the_other(calls: Vec<Call>) -> Vec<Call> {
 #[test]
 fn servers_answer_as_the_reference() {
     testbed::compare_sides!("servers", 60, calls, Servers::default());
-    testbed::compare_sides!("one server", 100, requests, Server::new());
+    testbed::compare_sides!("one server", 100, orders, Server::new());
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::fmt::Debug;
 use testbed::{Side, View};
 
 use super::super::{MOVES, border_keys, key_text, moved_keys, new_node, overlap};
-use super::{Call, NODES, Request};
+use super::{Call, NODES, Order};
 use api::{DynamicPartition, Handover, PartitionServer, RouteError};
 
 pub struct Servers {
@@ -175,8 +175,8 @@ impl Server {
     }
 }
 
-impl Side<Request> for Server {
-    fn apply(&mut self, &Request { keys, node, epoch }: &Request, view: &mut View) {
+impl Side<Order> for Server {
+    fn apply(&mut self, &Order { keys, node, epoch }: &Order, view: &mut View) {
         let (range_start, range_end) = keys;
         let mut partition = DynamicPartition {
             id: epoch as u32,

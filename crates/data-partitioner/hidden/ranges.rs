@@ -6,20 +6,15 @@ use std::hash::{Hash, Hasher};
 use testbed::Steps;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 
+use self::submission_side::{ONE_PARTITION, covers_each_key_once};
 use super::{check_eq, check_items, key_text};
 use crate::{DynamicPartition, DynamicPartitionScheme};
-
-const ONE_PARTITION: &str = "Every key from `i64::MIN` to `i64::MAX` must belong to exactly one \
-    partition, and `partition_of` must return that partition. (1.4)";
 
 /// `at` is an index into `partitions()`. An index past the end stands for an unknown id.
 #[derive(Clone)]
 enum Call {
-    /// Starts a new table with these thresholds.
-    New {
-        split: usize,
-        merge: usize,
-    },
+    /// Starts a new table with this `split_threshold` and `merge_threshold`.
+    New(usize, usize),
     /// Adds a row for each key from `first` to `last`.
     Insert {
         first: i64,
@@ -46,7 +41,7 @@ impl fmt::Debug for Call {
         let keys = |first, last| format!("{}..={}", key_text(first), key_text(last));
         let id = |at| format!("id of partitions()[{at}], or an unknown one");
         match *self {
-            Self::New { split, merge } => {
+            Self::New(split, merge) => {
                 write!(f, "new(split_threshold: {split}, merge_threshold: {merge})")
             }
             Self::Insert { first, last } => {
@@ -90,7 +85,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     let split_threshold = select(vec![4, 4, 0, 1, 2, 5, 7, 7, 11, 12, usize::MAX]);
     let merge_threshold = select(vec![3, 0, 1, 1, 2, 2, usize::MAX]);
     (split_threshold, merge_threshold, vec(call, 1..60))
-        .prop_map(|(split, merge, calls)| [vec![Call::New { split, merge }], calls].concat())
+        .prop_map(|(split, merge, calls)| [vec![Call::New(split, merge)], calls].concat())
 }
 
 /// Three neighbours with up to four rows each, perhaps on different nodes. The middle one is asked
@@ -98,10 +93,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 fn merges() -> BoxedStrategy<Vec<Call>> {
     ([0..5_i64, 0..4, 0..5], 0..8_usize, 2..5_usize).prop_map(|(sizes, moved, merge)| {
         // Make four partitions of four rows each, and shrink the first three to their sizes.
-        let mut calls = vec![
-            Call::New { split: 7, merge },
-            Call::Insert { first: 0, last: 15 },
-        ];
+        let mut calls = vec![Call::New(7, merge), Call::Insert { first: 0, last: 15 }];
         calls.extend([0, 1, 0].map(|at| Call::Split { at }));
         for (start, size) in [0, 4, 8].into_iter().zip(sizes) {
             if size < 4 {
@@ -253,19 +245,6 @@ fn ranges(scheme: &DynamicPartitionScheme) -> Vec<(i64, i64)> {
         .iter()
         .map(|partition| (partition.range_start, partition.range_end))
         .collect()
-}
-
-/// Whether these ranges, in any order, cover all keys without a gap or an overlap.
-fn covers_each_key_once(mut ranges: Vec<(i64, i64)>) -> bool {
-    ranges.sort_unstable();
-    let mut first_uncovered = Some(i64::MIN);
-    for (start, end) in ranges {
-        if first_uncovered != Some(start) || end < start {
-            return false;
-        }
-        first_uncovered = end.checked_add(1);
-    }
-    first_uncovered.is_none()
 }
 
 fn is_misplaced(scheme: &DynamicPartitionScheme, key: i64) -> bool {

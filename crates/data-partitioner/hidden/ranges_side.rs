@@ -3,8 +3,24 @@
 use testbed::{Side, View};
 
 use super::super::key_text;
-use super::{Call, ONE_PARTITION, covers_each_key_once};
+use super::Call;
 use api::{DynamicPartition, DynamicPartitionScheme};
+
+pub const ONE_PARTITION: &str = "Every key from `i64::MIN` to `i64::MAX` must belong to exactly \
+    one partition, and `partition_of` must return that partition. (1.4)";
+
+/// Whether these ranges, in any order, cover all keys without a gap or an overlap.
+pub fn covers_each_key_once(mut ranges: Vec<(i64, i64)>) -> bool {
+    ranges.sort_unstable();
+    let mut first_uncovered = Some(i64::MIN);
+    for (start, end) in ranges {
+        if first_uncovered != Some(start) || end < start {
+            return false;
+        }
+        first_uncovered = end.checked_add(1);
+    }
+    first_uncovered.is_none()
+}
 
 pub struct Table(DynamicPartitionScheme);
 
@@ -33,7 +49,7 @@ impl Table {
 
     fn perform(&mut self, call: &Call, view: &mut View) {
         match *call {
-            Call::New { split, merge } => self.0 = DynamicPartitionScheme::new(split, merge),
+            Call::New(split, merge) => self.0 = DynamicPartitionScheme::new(split, merge),
             Call::Insert { first, last } => {
                 let is_new: Vec<bool> = (first..=last).map(|key| self.0.insert(key)).collect();
                 view.equal(

@@ -5,14 +5,12 @@ use std::fmt;
 use testbed::Random;
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 
+use self::submission_side::NEWEST_WINS;
 use super::{STARTS, check_eq, key_text, moved, overlap, range_of};
 use crate::{
     DynamicPartition, FixedPartitionScheme, PartitionMap, PartitionRouter, PartitionStrategy,
     Partitioner,
 };
-
-const NEWEST_WINS: &str = "`lookup` must return the partition with the greatest epoch among all \
-    learned partitions that include the key. (1.5)";
 
 #[derive(Clone)]
 enum Call {
@@ -20,6 +18,8 @@ enum Call {
     Assign(u32, &'static str),
     /// Tells the router of a node.
     Update(u32, &'static str),
+    /// Tells the map of a partition with this first and last key, and this epoch.
+    Learn((i64, i64), u64),
 }
 
 impl fmt::Debug for Call {
@@ -27,23 +27,11 @@ impl fmt::Debug for Call {
         match self {
             Self::Assign(partition, node) => write!(f, "assign_partition({partition}, {node:?})"),
             Self::Update(partition, node) => write!(f, "update_routing({partition}, {node:?})"),
+            Self::Learn((first, last), epoch) => {
+                let keys = format!("{}..={}", key_text(*first), key_text(*last));
+                write!(f, "learn(keys {keys} with epoch {epoch})")
+            }
         }
-    }
-}
-
-/// Tells a `PartitionMap` of a partition.
-#[derive(Clone, Copy)]
-struct Learn {
-    /// The first and last key.
-    keys: (i64, i64),
-    epoch: u64,
-}
-
-impl fmt::Debug for Learn {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (first, last) = self.keys;
-        let keys = format!("{}..={}", key_text(first), key_text(last));
-        write!(f, "learn(keys {keys} with epoch {})", self.epoch)
     }
 }
 
@@ -86,22 +74,23 @@ fn partition_ids_may_exceed_16_bits() {
     );
 }
 
-fn map_updates() -> BoxedStrategy<Vec<Learn>> {
+fn map_updates() -> BoxedStrategy<Vec<Call>> {
     let partition = (
         0..STARTS.len(),
         0..STARTS.len(),
         edge::number(0..6_u64, u64::MAX),
     );
     vec(partition, 1..10).prop_map(|partitions| {
-        let mut updates: Vec<Learn> = Vec::new();
+        let mut updates: Vec<Call> = Vec::new();
         for (one, other, epoch) in partitions {
             let keys = range_of(one, other);
             // Different partitions with the same epoch never overlap. If this one would, repeat the
             // earlier update instead.
-            let earlier = updates
-                .iter()
-                .find(|earlier| earlier.epoch == epoch && overlap(earlier.keys, keys));
-            updates.push(earlier.copied().unwrap_or(Learn { keys, epoch }));
+            let earlier = updates.iter().find(|update| match **update {
+                Call::Learn(old_keys, old_epoch) => old_epoch == epoch && overlap(old_keys, keys),
+                _ => false,
+            });
+            updates.push(earlier.cloned().unwrap_or(Call::Learn(keys, epoch)));
         }
         updates
     })
@@ -109,7 +98,7 @@ fn map_updates() -> BoxedStrategy<Vec<Learn>> {
 
 #[test]
 fn a_map_has_the_newest_partition_of_each_key() {
-    testbed::compare_sides!("partition maps", 200, map_updates, Ranges::new());
+    testbed::compare_sides!("partition maps", 200, map_updates, Ranges::default());
 }
 
 #[test]

@@ -3,11 +3,14 @@
 use testbed::{Side, View};
 
 use super::super::{border_keys, id_of_range, key_text};
-use super::{Call, Learn, NEWEST_WINS};
+use super::Call;
 use api::{
     DynamicPartition, FixedPartitionScheme, PartitionKey, PartitionMap, PartitionRouter,
     PartitionStrategy, Partitioner,
 };
+
+pub const NEWEST_WINS: &str = "`lookup` must return the partition with the greatest epoch among \
+    all learned partitions that include the key. (1.5)";
 
 struct Key(i64);
 
@@ -43,6 +46,7 @@ impl Side<Call> for Fixed {
             Call::Update(partition, node) => {
                 self.router.update_routing(*partition, node.to_string())
             }
+            Call::Learn(..) => {}
         }
 
         for partition in 0..6 {
@@ -76,15 +80,18 @@ impl Side<Call> for Fixed {
 /// The map of a client that learns of partitions in any order.
 pub struct Ranges(PartitionMap);
 
-impl Ranges {
-    pub fn new() -> Self {
+#[allow(clippy::derivable_impls, reason = "a submission needs no `Default`")]
+impl Default for Ranges {
+    fn default() -> Self {
         Self(PartitionMap::new())
     }
 }
 
-impl Side<Learn> for Ranges {
-    fn apply(&mut self, &Learn { keys, epoch }: &Learn, view: &mut View) {
-        let (range_start, range_end) = keys;
+impl Side<Call> for Ranges {
+    fn apply(&mut self, call: &Call, view: &mut View) {
+        let Call::Learn((range_start, range_end), epoch) = *call else {
+            return;
+        };
         let partition = DynamicPartition {
             id: id_of_range(range_start),
             range_start,

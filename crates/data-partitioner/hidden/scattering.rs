@@ -13,10 +13,9 @@ use crate::ScatterGather;
 /// A call of `scatter`, or of `scatter_until` if it has a deadline.
 #[derive(Clone)]
 struct Call {
-    /// The partitions to ask, which may include duplicates.
-    partitions: Vec<u32>,
-    /// The milliseconds that each partition takes to answer, or `None` if it never does.
-    delays: BTreeMap<u32, Option<u64>>,
+    /// The partitions to ask, each with the milliseconds that it takes to answer, or `None` if it
+    /// never does. If one is listed twice, its last delay counts.
+    partitions: Vec<(u32, Option<u64>)>,
     /// When to stop waiting, in milliseconds.
     deadline: Option<u64>,
     /// Whether `gather` follows, so that the next call begins a new query.
@@ -25,8 +24,9 @@ struct Call {
 
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ids = &self.partitions;
-        let answers = self.delays.iter().map(|(id, delay)| match delay {
+        let ids: Vec<u32> = self.partitions.iter().map(|&(id, _)| id).collect();
+        let delays: BTreeMap<u32, Option<u64>> = self.partitions.iter().copied().collect();
+        let answers = delays.iter().map(|(id, delay)| match delay {
             Some(delay) => format!("{id} answers after {delay} ms"),
             None => format!("{id} never answers"),
         });
@@ -57,16 +57,15 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     );
     let gather = testbed::strategy::bool::weighted(0.35);
 
-    let call = (partitions, deadline, gather).prop_map(|(mut delays, deadline, gather)| {
+    let call = (partitions, deadline, gather).prop_map(|(mut partitions, deadline, gather)| {
         // Without a deadline, a silent partition would block the call forever.
         if deadline.is_none() {
-            for (_, delay) in &mut delays {
+            for (_, delay) in &mut partitions {
                 delay.get_or_insert(70);
             }
         }
         Call {
-            partitions: delays.iter().map(|&(partition, _)| partition).collect(),
-            delays: delays.into_iter().collect(),
+            partitions,
             deadline,
             gather,
         }

@@ -1,6 +1,7 @@
 // Makes the calls of `scattering.rs` on one implementation, `api`.
 
 use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::future::pending;
 use std::time::Duration;
 
@@ -33,10 +34,12 @@ impl Side<Call> for Query {
     fn apply(&mut self, call: &Call, view: &mut View) {
         self.calls += 1;
         let number = self.calls;
+        let ids: Vec<u32> = call.partitions.iter().map(|&(id, _)| id).collect();
+        let delays: BTreeMap<u32, Option<u64>> = call.partitions.iter().copied().collect();
         let asked = RefCell::new(Vec::new());
         let ask = |partition: u32| {
             asked.borrow_mut().push(partition);
-            let delay = call.delays[&partition];
+            let delay = delays[&partition];
             async move {
                 match delay {
                     Some(delay) => sleep(Duration::from_millis(delay)).await,
@@ -52,9 +55,9 @@ impl Side<Call> for Query {
             match call.deadline {
                 Some(deadline) => {
                     let deadline = sleep(Duration::from_millis(deadline));
-                    query.scatter_until(&call.partitions, ask, deadline).await;
+                    query.scatter_until(&ids, ask, deadline).await;
                 }
-                None => query.scatter(&call.partitions, ask).await,
+                None => query.scatter(&ids, ask).await,
             }
             start.elapsed().as_millis()
         });
