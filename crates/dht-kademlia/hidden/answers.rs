@@ -4,7 +4,7 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, edge, prop_oneof, select, vec};
 
-/// Ids by their first and last byte: no bucket gets more than three of them.
+/// Ids, by their first and last byte. No bucket gets more than k = 3 of them.
 const IDS: [(u8, u8); 8] = [
     (0x80, 1),
     (0x80, 2),
@@ -17,10 +17,11 @@ const IDS: [(u8, u8); 8] = [
     (0, 0),
 ];
 
+/// A call of `handle_message`. Senders, targets and keys are indexes into [`IDS`].
 #[derive(Clone)]
 struct Call {
-    /// An index of `IDS`.
     from: usize,
+    /// The sender's current address, if it has one.
     port: Option<u8>,
     message: Message,
 }
@@ -28,19 +29,24 @@ struct Call {
 #[derive(Debug, Clone, Copy)]
 enum Message {
     Ping,
-    FindNode {
-        target: usize,
-    },
-    Store {
-        key: usize,
-        value: &'static [u8],
-    },
-    FindValue {
-        key: usize,
-    },
-    /// An answer to a request that the node did not send.
-    StrayAnswer(usize),
+    FindNode { target: usize },
+    Store { key: usize, value: &'static [u8] },
+    FindValue { key: usize },
+    Pong,
+    StoreAck,
+    NodesFound { named: usize },
+    ValueNotFound { named: usize },
+    ValueFound,
 }
+
+/// Answers to requests that the node did not send.
+const STRAY_ANSWERS: [Message; 5] = [
+    Message::Pong,
+    Message::StoreAck,
+    Message::NodesFound { named: 0 },
+    Message::ValueNotFound { named: 1 },
+    Message::ValueFound,
+];
 
 fn id_text(index: usize) -> String {
     let (first, last) = IDS[index];
@@ -50,15 +56,12 @@ fn id_text(index: usize) -> String {
 impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let message = match self.message {
-            Message::Ping => "Ping".to_owned(),
             Message::FindNode { target } => format!("FindNode of {}", id_text(target)),
             Message::Store { key, value } => format!("Store of {value:?} under {}", id_text(key)),
             Message::FindValue { key } => format!("FindValue of {}", id_text(key)),
-            Message::StrayAnswer(0) => "Pong".to_owned(),
-            Message::StrayAnswer(1) => "StoreAck".to_owned(),
-            Message::StrayAnswer(2) => format!("NodesFound with {}", id_text(0)),
-            Message::StrayAnswer(3) => format!("ValueNotFound with {}", id_text(1)),
-            Message::StrayAnswer(_) => "ValueFound".to_owned(),
+            Message::NodesFound { named } => format!("NodesFound with {}", id_text(named)),
+            Message::ValueNotFound { named } => format!("ValueNotFound with {}", id_text(named)),
+            other => format!("{other:?}"),
         };
         write!(
             f,
@@ -72,24 +75,23 @@ impl fmt::Debug for Call {
 testbed::sides!("answers_side.rs", with world);
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    let any = || prop_oneof![0..2_usize, 0..IDS.len()];
+    // Two ids are favoured, so that a `FindValue` often follows a `Store` of its key.
+    let id = || prop_oneof![0..2_usize, 0..IDS.len()];
     let message = prop_oneof![
         2 => Just(Message::Ping),
-        3 => any().prop_map(|target| Message::FindNode { target }),
-        2 => (any(), select(edge::BYTES.to_vec())).prop_map(|(key, value)| Message::Store { key, value }),
-        3 => any().prop_map(|key| Message::FindValue { key }),
-        1 => (0..5_usize).prop_map(Message::StrayAnswer),
+        3 => id().prop_map(|target| Message::FindNode { target }),
+        2 => (id(), select(edge::BYTES.to_vec()))
+            .prop_map(|(key, value)| Message::Store { key, value }),
+        3 => id().prop_map(|key| Message::FindValue { key }),
+        1 => (0..STRAY_ANSWERS.len()).prop_map(|index| STRAY_ANSWERS[index]),
     ];
-    let call = (
-        0..IDS.len() - 1,
-        select(vec![Some(1), Some(2), None]),
+    let sender = 0..IDS.len() - 1;
+    let port = select(vec![Some(1), Some(2), None]);
+    let call = (sender, port, message).prop_map(|(from, port, message)| Call {
+        from,
+        port,
         message,
-    )
-        .prop_map(|(from, port, message)| Call {
-            from,
-            port,
-            message,
-        });
+    });
     vec(call, 1..20)
 }
 

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `answers.rs` on one implementation, `api`.
 
 use std::sync::Arc;
 
@@ -35,7 +35,8 @@ impl Default for Node {
     }
 }
 
-/// Nodes with their addresses, sorted: their order is left open.
+/// Formats nodes with their addresses. They are sorted, because the handout leaves their order
+/// open.
 fn nodes_text(nodes: &[NodeAddr]) -> String {
     let text = |node: &NodeAddr| {
         let (first, last) = (node.id.0[0], node.id.0[31]);
@@ -59,57 +60,66 @@ fn answer_text(answer: Option<KademliaMessage>) -> String {
     }
 }
 
+fn to_api(message: Message) -> KademliaMessage {
+    match message {
+        Message::Ping => KademliaMessage::Ping,
+        Message::FindNode { target } => KademliaMessage::FindNode {
+            target: NodeId(id(target)),
+        },
+        Message::Store { key, value } => KademliaMessage::Store {
+            key: Key(id(key)),
+            value: value.to_vec(),
+        },
+        Message::FindValue { key } => KademliaMessage::FindValue { key: Key(id(key)) },
+        Message::Pong => KademliaMessage::Pong,
+        Message::StoreAck => KademliaMessage::StoreAck,
+        Message::NodesFound { named } => KademliaMessage::NodesFound {
+            nodes: vec![node(named)],
+        },
+        Message::ValueNotFound { named } => KademliaMessage::ValueNotFound {
+            closer_nodes: vec![node(named)],
+        },
+        Message::ValueFound => KademliaMessage::ValueFound { value: vec![9] },
+    }
+}
+
+fn rule_for(message: Message) -> &'static str {
+    match message {
+        Message::Ping => "A node must answer a `Ping` with a `Pong`. (1.5)",
+        Message::FindNode { .. } => {
+            "A node must answer `FindNode` with the k nodes in its table that are nearest to the \
+             target, not counting the node that asks. (1.5)"
+        }
+        Message::Store { .. } => "A node must answer a `Store` with a `StoreAck`. (1.5)",
+        Message::FindValue { .. } => {
+            "A node must answer `FindValue` with the value last stored under the key. A node \
+             without a value must answer with the k nodes in its table that are nearest to the \
+             key, leaving out the sender. (1.5)"
+        }
+        _ => "`handle_message` must return `None` for a message that is itself an answer. (1.5)",
+    }
+}
+
 impl Side<Call> for Node {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let message = match call.message {
-            Message::Ping => KademliaMessage::Ping,
-            Message::FindNode { target } => KademliaMessage::FindNode {
-                target: NodeId(id(target)),
-            },
-            Message::Store { key, value } => KademliaMessage::Store {
-                key: Key(id(key)),
-                value: value.to_vec(),
-            },
-            Message::FindValue { key } => KademliaMessage::FindValue { key: Key(id(key)) },
-            Message::StrayAnswer(0) => KademliaMessage::Pong,
-            Message::StrayAnswer(1) => KademliaMessage::StoreAck,
-            Message::StrayAnswer(2) => KademliaMessage::NodesFound {
-                nodes: vec![node(0)],
-            },
-            Message::StrayAnswer(3) => KademliaMessage::ValueNotFound {
-                closer_nodes: vec![node(1)],
-            },
-            Message::StrayAnswer(_) => KademliaMessage::ValueFound { value: vec![9] },
-        };
         let mut sender = node(call.from);
-        sender.addresses = Vec::from_iter(call.port.map(|port| format!("port {port}")));
-        let answer = self.0.handle_message(sender, message);
-        let rule = match call.message {
-            Message::Ping => "A node must answer a `Ping` with a `Pong`. (1.5)",
-            Message::FindNode { .. } => {
-                "A node must answer `FindNode` with the k nodes in its table that are nearest to the target, not \
-                 counting the node that asks. (1.5)"
-            }
-            Message::Store { .. } => "A node must answer a `Store` with a `StoreAck`. (1.5)",
-            Message::FindValue { .. } => {
-                "A node must answer `FindValue` with the value last stored under the key. A node without a value \
-                 must answer with the k nodes in its table that are nearest to the key, leaving out the sender. \
-                 (1.5)"
-            }
-            Message::StrayAnswer(_) => {
-                "`handle_message` must return `None` for a message that is itself an answer. (1.5)"
-            }
-        };
+        sender.addresses = call
+            .port
+            .iter()
+            .map(|port| format!("port {port}"))
+            .collect();
+        let answer = self.0.handle_message(sender, to_api(call.message));
+
         view.text(
             "the answer of node 00…00 with k = 3",
             answer_text(answer),
-            rule,
+            rule_for(call.message),
         );
         view.text(
             "all_nodes() of its table",
             nodes_text(&self.0.routing_table().all_nodes()),
-            "The sender of every message must be added to the table, with the addresses from that message. A \
-             node that is only mentioned in a message must not be added. (1.5)",
+            "The sender of every message must be added to the table, with the addresses from that \
+             message. A node that is only mentioned in a message must not be added. (1.5)",
         );
     }
 }

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Makes the calls of `content.rs` on one implementation, `api`.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -6,15 +6,25 @@ use std::sync::{Arc, Mutex};
 use testbed::{Side, View, lock};
 
 use super::super::run;
-use super::{Call, MEMBERS};
+use super::{Call, LIE, MEMBERS};
 use api::{Dht, KademliaMessage, Key, NodeAddr, NodeId};
 use world::World;
+
+#[derive(Clone, Copy, PartialEq)]
+enum Liar {
+    ReturnsWrongData,
+    InventsNodes,
+    LosesData,
+}
+
+/// How the nodes nearest to the data lie, nearest first.
+const LIARS: [Liar; 3] = [Liar::ReturnsWrongData, Liar::InventsNodes, Liar::LosesData];
 
 /// Ten nodes that know each other.
 #[derive(Default)]
 struct Others {
-    /// The nearest one to the data first.
-    liars: Vec<u8>,
+    liars: BTreeMap<u8, Liar>,
+    /// The values, by node and key.
     stored: BTreeMap<(u8, [u8; 32]), Vec<u8>>,
 }
 
@@ -23,9 +33,10 @@ impl Others {
         if !MEMBERS.contains(&to) {
             return None;
         }
-        if let Some(rank) = self.liars.iter().position(|liar| *liar == to) {
-            return lie(rank, to, request);
+        if let Some(&liar) = self.liars.get(&to) {
+            return Some(lie(liar, to, request));
         }
+
         let nodes = || MEMBERS.into_iter().map(addr).collect();
         Some(match request {
             KademliaMessage::FindNode { .. } => KademliaMessage::NodesFound { nodes: nodes() },
@@ -46,21 +57,20 @@ impl Others {
     }
 }
 
-/// The nearest liar returns other data, the next one names nodes that do not exist, and the last one has lost its data.
-fn lie(rank: usize, by: u8, request: &KademliaMessage) -> Option<KademliaMessage> {
-    let nodes = (1..4).map(|end| {
-        let mut node = addr(by);
-        node.id.0[31] = end;
-        node
-    });
-    let nodes: Vec<NodeAddr> = if rank == 1 {
-        nodes.collect()
-    } else {
-        Vec::new()
-    };
-    Some(match request {
-        KademliaMessage::FindValue { .. } if rank == 0 => {
-            KademliaMessage::ValueFound { value: vec![9] }
+fn lie(liar: Liar, by: u8, request: &KademliaMessage) -> KademliaMessage {
+    let mut nodes = Vec::new();
+    if liar == Liar::InventsNodes {
+        for last_byte in 1..4 {
+            let mut node = addr(by);
+            node.id.0[31] = last_byte;
+            nodes.push(node);
+        }
+    }
+    match request {
+        KademliaMessage::FindValue { .. } if liar == Liar::ReturnsWrongData => {
+            KademliaMessage::ValueFound {
+                value: LIE.to_vec(),
+            }
         }
         KademliaMessage::FindValue { .. } => KademliaMessage::ValueNotFound {
             closer_nodes: nodes,
@@ -68,7 +78,7 @@ fn lie(rank: usize, by: u8, request: &KademliaMessage) -> Option<KademliaMessage
         KademliaMessage::FindNode { .. } => KademliaMessage::NodesFound { nodes },
         KademliaMessage::Store { .. } => KademliaMessage::StoreAck,
         _ => KademliaMessage::Pong,
-    })
+    }
 }
 
 fn addr(id: u8) -> NodeAddr {
@@ -98,10 +108,9 @@ impl Network {
             }
             dht
         };
-        let (writer, reader) = (dht(1), dht(2));
         Self {
-            writer,
-            reader,
+            writer: dht(1),
+            reader: dht(2),
             others,
         }
     }
@@ -122,11 +131,15 @@ impl Side<Call> for Network {
                 let key = Key::from_bytes(&[*data]);
                 let mut nearest = MEMBERS.to_vec();
                 nearest.sort_by_key(|id| id ^ key.0[0]);
-                nearest.truncate(if *liars { 3 } else { 0 });
-                lock(&self.others).liars = nearest;
+                lock(&self.others).liars = if *liars {
+                    nearest.into_iter().zip(LIARS).collect()
+                } else {
+                    BTreeMap::new()
+                };
+
                 let fetched = run(self.reader.fetch(&key));
-                let rule = "`fetch` must return the data if it was stored, even if three of ten nodes lie. If it was \
-                     never stored, `fetch` must fail with `NotFound`. (1.9)";
+                let rule = "`fetch` must return the data if it was stored, even if three of ten \
+                    nodes lie. If it was never stored, `fetch` must fail with `NotFound`. (1.9)";
                 view.equal("fetch()", fetched, rule);
             }
             Call::StoreMessage { data, value } => {
@@ -138,14 +151,15 @@ impl Side<Call> for Network {
                 view.equal(
                     "the answer to `Store`",
                     answer,
-                    "A `Dht` must answer a `Store` with `StoreAck` if the value hashes to the key, and with \
-                     `None` otherwise. (1.9)",
+                    "A `Dht` must answer a `Store` with `StoreAck` if the value hashes to the key, \
+                     and with `None` otherwise. (1.9)",
                 );
                 let kept = run(self.writer.fetch(&key));
                 view.equal(
                     "fetch() at the node that was asked to store",
                     kept,
-                    "A `Dht` must keep the value of a `Store` if it hashes to the key, and must not keep it otherwise. (1.9)",
+                    "A `Dht` must keep the value of a `Store` if it hashes to the key, and must \
+                     not keep it otherwise. (1.9)",
                 );
             }
         }

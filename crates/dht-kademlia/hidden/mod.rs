@@ -1,4 +1,14 @@
-//! The hidden tests.
+//! The hidden tests. Each criterion has a file of its own name. Where the handout fixes every
+//! result, a `_side.rs` file makes the same random calls on the submission and the reference.
+//! Lookups may choose the order of their requests, so those tests check a record of the requests.
+//!
+//! The other files are helpers:
+//!
+//! - `world` is a transport whose nodes answer by a script, in simulated time.
+//! - `peers` builds the ids and answers of those nodes.
+//! - `random_lookups` checks the rules of a lookup in small random networks.
+//! - `storage` is a network whose nodes store values, and `survival` uses it to check that a value
+//!   outlives k - 1 failures.
 
 // generated: modules
 mod answers;
@@ -7,6 +17,10 @@ mod content;
 mod fingers;
 mod joining;
 mod lookups;
+mod peers;
+mod random_lookups;
+mod storage;
+mod survival;
 mod tables;
 mod values;
 mod world;
@@ -24,7 +38,7 @@ pub(crate) fn id_text(bits: &[usize]) -> String {
     format!("id{{{}}}", bits.join(", "))
 }
 
-/// What a message says of the ids that it shows.
+/// Explains the format of [`id_text`] in a failure message.
 pub(crate) const NOTATION: &str = "an id is shown by its 1 bits, so id{0, 8} has bits 0 and 8 set";
 
 pub(crate) fn ids_text(ids: impl IntoIterator<Item = Bits>) -> String {

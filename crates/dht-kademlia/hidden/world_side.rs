@@ -1,4 +1,4 @@
-// Included once for each side of a comparison, which is `api` there.
+// A scripted transport for one implementation, `api`.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -7,15 +7,17 @@ use tokio::time::Instant;
 
 use api::{KademliaMessage, NodeAddr, NodeId, Reply, Transport};
 
-/// After what time an answer arrives.
+/// How long an answer normally takes.
 pub const ROUND_TRIP: Duration = Duration::from_millis(1);
-/// How long a node waits for one that does not come.
+/// How long the transport waits for a silent node.
 const TIMEOUT: Duration = Duration::from_millis(10);
+/// How long the answer of a slow node takes.
+const SLOW_ROUND_TRIP: Duration = Duration::from_millis(12);
 
 /// What each node answers to a request.
 type Script = Box<dyn FnMut(NodeId, &KademliaMessage) -> Option<KademliaMessage> + Send>;
 
-/// The network of one node. It answers by a script, and keeps a record.
+/// The network as one node sees it. It answers by a script, and records the requests.
 #[derive(Clone)]
 pub struct World(Arc<Mutex<State>>);
 
@@ -27,17 +29,47 @@ struct State {
     most_open: usize,
 }
 
+impl State {
+    /// Records a request that is sent now, and returns the answer that it will get.
+    fn send(&mut self, to: NodeAddr, message: KademliaMessage) -> Option<KademliaMessage> {
+        let answer = (self.script)(to.id, &message);
+        let duration = match answer {
+            None => TIMEOUT,
+            Some(_) if self.slow.contains(&to.id) => SLOW_ROUND_TRIP,
+            Some(_) => ROUND_TRIP,
+        };
+        let sent = Instant::now();
+        self.requests.push(Request {
+            to: to.id,
+            addresses: to.addresses,
+            sent,
+            ends: sent + duration,
+            message,
+            outcome: None,
+        });
+        answer
+    }
+}
+
 /// A request of the node under test.
 #[derive(Debug, Clone)]
 pub struct Request {
     pub to: NodeId,
     pub addresses: Vec<String>,
     pub sent: Instant,
-    /// When the answer arrives, or the time is over.
+    /// When the answer arrives or the request times out.
     pub ends: Instant,
     pub message: KademliaMessage,
-    /// `None` while the node waits, and if it stops waiting.
+    /// What the transport returned, which is `Some(None)` after a timeout. It is `None` while the
+    /// request is open, and stays so if the node drops it.
     pub outcome: Option<Option<KademliaMessage>>,
+}
+
+impl Request {
+    /// The answer, if the node has received one.
+    pub fn answer(&self) -> Option<&KademliaMessage> {
+        self.outcome.as_ref()?.as_ref()
+    }
 }
 
 #[allow(dead_code, reason = "each side uses a part of it")]
@@ -68,11 +100,12 @@ impl World {
         self.state().requests.clone()
     }
 
-    /// How many requests were open at a time.
+    /// The greatest number of requests that were open at once.
     pub fn most_open(&self) -> usize {
         self.state().most_open
     }
 
+    /// Clears the record of requests.
     pub fn forget(&self) {
         let mut state = self.state();
         state.requests.clear();
@@ -101,31 +134,19 @@ impl Drop for Open {
 
 impl Transport for World {
     fn call(&self, to: &NodeAddr, message: KademliaMessage) -> Reply {
-        let (world, addresses, to) = (self.clone(), to.addresses.clone(), to.id);
+        let world = self.clone();
+        let to = to.clone();
         Box::pin(async move {
-            let open = Open::new(world);
+            let _open = Open::new(world.clone());
             let (index, ends, answer) = {
-                let mut state = open.0.state();
-                let answer = (state.script)(to, &message);
-                let (sent, outcome) = (Instant::now(), None);
-                let ends = sent
-                    + match answer {
-                        None => TIMEOUT,
-                        Some(_) if state.slow.contains(&to) => TIMEOUT + 2 * ROUND_TRIP,
-                        Some(_) => ROUND_TRIP,
-                    };
-                state.requests.push(Request {
-                    to,
-                    addresses,
-                    sent,
-                    ends,
-                    message,
-                    outcome,
-                });
-                (state.requests.len() - 1, ends, answer)
+                let mut state = world.state();
+                let index = state.requests.len();
+                let answer = state.send(to, message);
+                (index, state.requests[index].ends, answer)
             };
+
             tokio::time::sleep_until(ends).await;
-            if let Some(request) = open.0.state().requests.get_mut(index) {
+            if let Some(request) = world.state().requests.get_mut(index) {
                 request.outcome = Some(answer.clone());
             }
             answer

@@ -1,9 +1,10 @@
 //! A network in memory, for your own tests too.
 
-use crate::{KademliaMessage, KademliaNode, NodeAddr, NodeId, Reply, Transport};
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
+
+use crate::{KademliaMessage, KademliaNode, NodeAddr, NodeId, Reply, Transport};
 
 /// All nodes that can be reached. Remove one, and it no longer answers.
 pub type Nodes = Arc<Mutex<HashMap<NodeId, KademliaNode>>>;
@@ -17,11 +18,15 @@ struct Connection {
 
 impl Transport for Connection {
     fn call(&self, to: &NodeAddr, request: KademliaMessage) -> Reply {
+        let sent = self.sent.fetch_add(1, Ordering::Relaxed);
         assert!(
-            self.sent.fetch_add(1, Ordering::Relaxed) < 100_000,
+            sent < 100_000,
             "one node has sent 100,000 requests: does a lookup ask the same nodes again and again?"
         );
-        let (from, to, nodes) = (self.from.clone(), to.id, Arc::clone(&self.nodes));
+
+        let from = self.from.clone();
+        let to = to.id;
+        let nodes = Arc::clone(&self.nodes);
         Box::pin(async move {
             let answer = nodes
                 .lock()
@@ -44,7 +49,8 @@ pub fn addr(first: u8) -> NodeAddr {
     }
 }
 
-/// A node that can reach these nodes, with k = 3. Insert it into `nodes`, and they can reach it too.
+/// A node that can reach these nodes, with k = 3. Insert it into `nodes`, and they can reach it
+/// too.
 pub fn node(first: u8, nodes: &Nodes) -> KademliaNode {
     KademliaNode::with_transport(addr(first).id, connection(first, nodes), 3, 3)
 }

@@ -19,7 +19,8 @@ fn the_nearest_node_is_the_one_with_the_least_xor() {
     assert_eq!(
         first_bytes(&table.closest(&addr(0b0011).id, 3)),
         [0b0111, 0b0100, 0b1000],
-        "the bucket of 0b0011 is empty, so `closest` should return the nodes of the other buckets, at distances 4, 7 and 11"
+        "the bucket of 0b0011 is empty, so `closest` should return the nodes of the other buckets, \
+         at distances 4, 7 and 11"
     );
 }
 

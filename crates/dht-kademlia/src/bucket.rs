@@ -8,7 +8,8 @@ pub struct KBucket {
     // solution
     /// In the order of their last message, the oldest first.
     nodes: Vec<NodeAddr>,
-    /// The replacement cache: at most k newcomers, in the same order. It is empty unless `nodes` is full.
+    /// The replacement cache: at most k newcomers, in the same order. It is empty unless `nodes` is
+    /// full.
     waiting: Vec<NodeAddr>,
     k: usize,
     // end solution

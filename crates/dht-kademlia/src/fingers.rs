@@ -11,7 +11,8 @@ use crate::NodeId;
 pub struct FingerTable {
     // solution
     local: NodeId,
-    /// The fingers by their clockwise distance from `local`. A node that is the finger for several i occurs once.
+    /// The fingers by their clockwise distance from `local`. A node that is the finger for several
+    /// i occurs once.
     fingers: BTreeMap<NodeId, NodeId>,
     // end solution
 }

@@ -3,23 +3,28 @@
 //!
 //! # Design
 //!
-//! Node ids and keys are numbers of 256 bits, and the distance between two of them is their XOR. Bucket i of the
-//! routing table holds up to k nodes that share exactly i leading bits with the local id. A node thus knows its
-//! neighbourhood well and the rest of the space coarsely, and each round of a lookup typically gains at least one bit.
+//! Node ids and keys are numbers of 256 bits, and the distance between two of them is their XOR.
+//! Bucket i of the routing table holds up to k nodes that share exactly i leading bits with the
+//! local id. A node thus knows its neighbourhood well and the rest of the space coarsely, and each
+//! round of a lookup typically gains at least one bit.
 //!
-//! A lookup is iterative: the asking node keeps up to α requests in flight, always to the nearest nodes that it has not
-//! asked, and stops when the k nearest that are not silent have answered. A full bucket prefers its old nodes. A
-//! newcomer waits until the oldest node fails a ping, so a flood of new ids cannot displace nodes that work.
+//! A lookup is iterative: the asking node keeps up to α requests in flight, always to the nearest
+//! nodes that it has not asked, and stops when the k nearest that are not silent have answered. A
+//! full bucket prefers its old nodes. A newcomer waits until the oldest node fails a ping, so a
+//! flood of new ids cannot displace nodes that work.
 //!
-//! `Dht` stores data under its hash. A reader can then check a value, and goes on searching if a node lies.
+//! `Dht` stores data under its hash. A reader can then check a value, and goes on searching if a
+//! node lies.
 //!
 //! # Limits
 //!
-//! - Values never expire, and have no versions: after a second `put`, a `get` may still find the first value.
-//! - No task runs in the background. The caller has to call `check_oldest` and `republish`, and the transport sets the
-//!   timeouts.
+//! - Values never expire, and have no versions: after a second `put`, a `get` may still find the
+//!   first value.
+//! - No task runs in the background. The caller has to call `check_oldest` and `republish`, and the
+//!   transport sets the timeouts.
 //! - Ids are free to choose, so an attacker with k ids next to a key can hide that key.
-//! - `closest` sorts the whole routing table for every request. The table has only O(k log n) entries.
+//! - `closest` sorts the whole routing table for every request. The table has only O(k log n)
+//!   entries.
 //!
 //! # Reading order
 //!

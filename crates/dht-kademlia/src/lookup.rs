@@ -22,8 +22,9 @@ pub(crate) struct Lookup {
     local_id: NodeId,
     target: NodeId,
     k: usize,
-    /// Every node that the lookup has heard of, by its distance to the target. None is ever removed: a far
-    /// candidate may have to replace a silent one, and a silent one must not be asked again.
+    /// Every node that the lookup has heard of, by its distance to the target. None is ever
+    /// removed: a far candidate may have to replace a silent one, and a silent one must not be
+    /// asked again.
     candidates: BTreeMap<NodeId, Candidate>,
 }
 
@@ -56,7 +57,8 @@ impl Lookup {
         candidates.filter(|c| c.state != State::Silent).take(self.k)
     }
 
-    /// Picks the nearest candidate that has not been asked. Returns `None` if all of the k nearest have been.
+    /// Picks the nearest candidate that has not been asked. Returns `None` if all of the k nearest
+    /// have been.
     pub(crate) fn next_to_ask(&mut self) -> Option<NodeAddr> {
         let next = self.nearest().find(|c| c.state == State::New)?.node.clone();
         self.set_state(&next.id, State::Asked);

@@ -7,8 +7,8 @@ use crate::{KBucket, NodeAddr, NodeId};
 pub struct RoutingTable {
     // solution
     local_id: NodeId,
-    /// 256 buckets. Bucket i has the nodes that share exactly i leading bits with `local_id`. The paper
-    /// numbers its buckets from the other end.
+    /// 256 buckets. Bucket i has the nodes that share exactly i leading bits with `local_id`. The
+    /// paper numbers its buckets from the other end.
     buckets: Vec<KBucket>,
     // end solution
 }
@@ -58,7 +58,7 @@ impl RoutingTable {
         buckets.filter_map(KBucket::oldest).cloned().collect()
     }
 
-    /// Replaces the oldest node of the bucket in which `id` is.
+    /// Replaces the oldest node of the bucket that `id` belongs to.
     pub(crate) fn replace_oldest(&mut self, id: &NodeId) {
         let index = self.bucket_index(id);
         self.buckets[index].replace_oldest();

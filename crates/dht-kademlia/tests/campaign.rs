@@ -11,9 +11,13 @@ use testbed::{Random, lock};
 #[test]
 fn the_guarantees_hold_under_the_faults_of_the_handout() {
     Campaign::new(include_str!("../README.md"))
-        .scenario("nodes", 80, |faults| run(faults, None))
-        .scenario("content addressing", 15, |faults| run(faults, Some(3..9)))
-        .scenario("full buckets", 2, |faults| run(faults, Some(42..50)))
+        .scenario("nodes", 80, |faults| run(faults, Nodes::Plain))
+        .scenario("content addressing", 15, |faults| {
+            run(faults, Nodes::Hashed { count: 3..9 })
+        })
+        .scenario("full buckets", 2, |faults| {
+            run(faults, Nodes::Hashed { count: 42..50 })
+        })
         .run();
 }
 
@@ -27,6 +31,23 @@ fn republish_restores_the_copies_but_k_crashed_nodes_can_hide_them() {
         misses += result.unwrap_or_else(|error| panic!("seed {seed}: {error}"));
     }
     assert!(misses > 0, "no lookup has met the limit that 1.1 describes");
+}
+
+/// The k that every `Dht` uses.
+const DHT_K: usize = 20;
+
+/// The nodes that a scenario asks for.
+enum Nodes {
+    /// A few `KademliaNode`s, with a random k and α.
+    Plain,
+    /// `Dht`s, whose number is drawn from `count`.
+    Hashed { count: Range<usize> },
+}
+
+#[derive(Clone, Copy)]
+enum PeerConfig {
+    Plain { k: usize, alpha: usize },
+    Hashed,
 }
 
 enum Peer {
@@ -57,6 +78,25 @@ fn addr(id: u8) -> NodeAddr {
     NodeAddr { id, addresses }
 }
 
+/// A request that arrives after its call has ended.
+struct LateRequest {
+    from: u8,
+    to: u8,
+    request: KademliaMessage,
+}
+
+/// Names more than k nodes that do not exist, all of them next to the key.
+fn invent_nodes(liar: u8, key: Key) -> KademliaMessage {
+    let invented = (0..30).map(|number| {
+        let mut node = addr(liar);
+        node.id = key.to_node_id();
+        node.id.0[31] = number;
+        node
+    });
+    let closer_nodes = invented.collect();
+    KademliaMessage::ValueNotFound { closer_nodes }
+}
+
 #[derive(Default)]
 struct Network {
     /// The running nodes, less the one that is making a call.
@@ -66,8 +106,7 @@ struct Network {
     crashes_left: usize,
     /// The nodes that have crashed, missed a request or lied.
     failed: BTreeSet<u8>,
-    /// Requests that arrive after their call has ended: sender, receiver and request.
-    late: Vec<(u8, u8, KademliaMessage)>,
+    late: Vec<LateRequest>,
 }
 
 impl Network {
@@ -76,71 +115,85 @@ impl Network {
         let Some(faults) = &self.faults else {
             return peer.handle(from, request);
         };
-        let mut possible = vec![Fault::Loss, Fault::Delay];
-        possible.extend((self.crashes_left > 0).then_some(Fault::Crash));
+
         let (kind, key) = match &request {
             KademliaMessage::FindValue { key } => ("FindValue", Some(*key)),
             KademliaMessage::Store { key, .. } => ("Store", Some(*key)),
             KademliaMessage::FindNode { .. } => ("FindNode", None),
             _ => ("Ping", None),
         };
-        let can_forge = key.is_some() && matches!(peer, Peer::Hashed(_));
-        possible.extend(can_forge.then_some(Fault::Forgery));
+        let mut possible = vec![Fault::Loss, Fault::Delay];
+        if self.crashes_left > 0 {
+            possible.push(Fault::Crash);
+        }
+        if key.is_some() && matches!(peer, Peer::Hashed(_)) {
+            possible.push(Fault::Forgery);
+        }
         let step = format!("{kind} from node {from} to node {to}");
         let Some(mut injection) = faults.at(step, &possible) else {
             return peer.handle(from, request);
         };
+
         self.failed.insert(to);
         match (injection.fault, key) {
-            (Fault::Delay, _) => self.late.push((from, to, request)),
+            (Fault::Delay, _) => self.late.push(LateRequest { from, to, request }),
             (Fault::Crash, _) => {
                 self.crashes_left -= 1;
                 self.peers.remove(&to);
             }
-            (Fault::Forgery, Some(key)) if kind == "FindValue" && injection.below(2) == 0 => {
-                let invented = (0..30).map(|number| {
-                    let mut node = addr(to);
-                    node.id = key.to_node_id();
-                    node.id.0[31] = number;
-                    node
-                });
-                let closer_nodes = invented.collect();
-                return Some(KademliaMessage::ValueNotFound { closer_nodes });
-            }
             (Fault::Forgery, Some(key)) => {
-                let value = b"a lie".to_vec();
-                let store = KademliaMessage::Store {
-                    key,
-                    value: value.clone(),
-                };
-                let lies = self.peers.keys().map(|&victim| (to, victim, store.clone()));
-                self.late.extend(lies);
-                return Some(KademliaMessage::ValueFound { value });
+                let is_lookup = matches!(request, KademliaMessage::FindValue { .. });
+                if is_lookup && injection.below(2) == 0 {
+                    return Some(invent_nodes(to, key));
+                }
+                return Some(self.spread_wrong_value(to, key));
             }
-            // Only the answer is lost.
-            _ if injection.below(2) == 0 => drop(peer.handle(from, request)),
-            _ => {}
+            _ => {
+                let is_only_answer_lost = injection.below(2) == 0;
+                if is_only_answer_lost {
+                    peer.handle(from, request);
+                }
+            }
         }
         None
     }
 
+    /// Sends every node a `Store` of wrong data, and returns an answer with the same data.
+    fn spread_wrong_value(&mut self, from: u8, key: Key) -> KademliaMessage {
+        let value = b"a lie".to_vec();
+        for &to in self.peers.keys() {
+            let value = value.clone();
+            let request = KademliaMessage::Store { key, value };
+            self.late.push(LateRequest { from, to, request });
+        }
+        KademliaMessage::ValueFound { value }
+    }
+
     fn deliver_late_requests(&mut self) {
-        for (from, to, request) in std::mem::take(&mut self.late) {
-            if let Some(peer) = self.peers.get_mut(&to).filter(|_| from != to) {
+        for LateRequest { from, to, request } in std::mem::take(&mut self.late) {
+            if from != to
+                && let Some(peer) = self.peers.get_mut(&to)
+            {
                 peer.handle(from, request);
             }
         }
     }
 }
 
-struct Connection(u8, Arc<Mutex<Network>>);
+struct Connection {
+    from: u8,
+    network: Arc<Mutex<Network>>,
+}
 
 impl Transport for Connection {
     fn call(&self, to: &NodeAddr, request: KademliaMessage) -> Reply {
+        // An invented node never answers.
         if *to != addr(to.id.0[0]) {
             return Box::pin(async { None });
         }
-        let (from, to, network) = (self.0, to.id.0[0], Arc::clone(&self.1));
+        let from = self.from;
+        let to = to.id.0[0];
+        let network = Arc::clone(&self.network);
         Box::pin(async move { lock(&network).call(from, to, request) })
     }
 }
@@ -148,13 +201,13 @@ impl Transport for Connection {
 struct Cluster {
     network: Arc<Mutex<Network>>,
     k: usize,
-    /// With so many failed nodes, the handout promises nothing.
+    /// Once this many nodes have failed, the handout promises nothing.
     too_many: usize,
     /// The values whose `put` has returned `Ok`. The key of each is its hash.
     confirmed: Vec<Vec<u8>>,
 }
 
-/// Nodes and network refer to each other.
+/// Breaks the reference cycle between the nodes and the network.
 impl Drop for Cluster {
     fn drop(&mut self) {
         lock(&self.network).peers.clear();
@@ -166,17 +219,20 @@ impl Cluster {
         lock(&self.network).peers.keys().copied().collect()
     }
 
+    /// Makes a call at a node, and checks that it drops no healthy node from its table.
     async fn at<T>(&self, id: u8, call: impl AsyncFnOnce(&mut Peer) -> T) -> T {
         let mut peer = lock(&self.network).peers.remove(&id).expect("it runs");
         let before = peer.node().routing_table().all_nodes();
         let result = call(&mut peer).await;
         let after = peer.node().routing_table().all_nodes();
+
         let mut network = lock(&self.network);
         for lost in before.iter().filter(|node| !after.contains(node)) {
             let lost = lost.id.0[0];
             assert!(
                 network.failed.contains(&lost),
-                "node {id} has dropped node {lost}, expected that a node which answers keeps its place (1.4)"
+                "node {id} has dropped node {lost}, expected that a node which answers keeps its \
+                 place (1.4)"
             );
         }
         network.peers.insert(id, peer);
@@ -184,9 +240,11 @@ impl Cluster {
     }
 
     fn holders(&self, value: &[u8]) -> Vec<u8> {
-        let (key, value) = (Key::from_bytes(value), value.to_vec());
+        let key = Key::from_bytes(value);
+        let value = value.to_vec();
         let found = Some(KademliaMessage::ValueFound { value });
-        let (ids, mut network) = (self.running(), lock(&self.network));
+        let ids = self.running();
+        let mut network = lock(&self.network);
         let holders = network.peers.iter_mut().filter_map(|(&id, peer)| {
             let asker = ids.iter().copied().find(|&other| other != id)?;
             (peer.handle(asker, KademliaMessage::FindValue { key }) == found).then_some(id)
@@ -201,23 +259,22 @@ impl Cluster {
                 .await
         };
         let result = self.at(id, put).await;
+
         let failed = lock(&self.network).failed.clone();
         let healthy = self.running().into_iter().filter(|it| !failed.contains(it));
-        let expected = match failed.len() < self.too_many {
-            true => self.k.min(healthy.count()),
-            false => 0,
-        };
+        let expected = self.k.min(healthy.count());
         let holders = self.holders(&value);
-        if result.is_ok() && holders.len() < expected
-            || result.is_err() && failed.len() < self.too_many
-        {
+        if failed.len() < self.too_many && (result.is_err() || holders.len() < expected) {
             return Err(format!(
-                "`put` at node {id} returned {result:?}, and the nodes {holders:?} have the value; expected {expected} copies, \
-                 since k is {} and only {failed:?} have failed (1.8)",
+                "`put` at node {id} returned {result:?}, and the nodes {holders:?} have the value; \
+                 expected {expected} copies, since k is {} and only {failed:?} have failed (1.8)",
                 self.k
             ));
         }
-        self.confirmed.extend(result.ok().map(|()| value));
+
+        if result.is_ok() {
+            self.confirmed.push(value);
+        }
         Ok(())
     }
 
@@ -233,8 +290,8 @@ impl Cluster {
             Ok(Some(found)) if found == value => Ok(()),
             Ok(None) | Err(_) if failed.len() >= self.too_many => Ok(()),
             _ => Err(format!(
-                "node {id} reads {result:?}, expected {value:?}: k is {}, the nodes {:?} of {:?} have it, and {failed:?} have \
-                 failed (1.8, 1.9)",
+                "node {id} reads {result:?}, expected {value:?}: k is {}, the nodes {:?} of {:?} \
+                 have it, and {failed:?} have failed (1.8, 1.9)",
                 self.k,
                 self.holders(value),
                 self.running()
@@ -243,60 +300,60 @@ impl Cluster {
     }
 }
 
-/// With `dht_sizes`, the nodes are `Dht`s, and their number is in that range.
-fn run(faults: &Injector, dht_sizes: Option<Range<usize>>) -> Result<(), String> {
+/// Makes a few random calls under faults, and then checks that the network recovers.
+fn run(faults: &Injector, nodes: Nodes) -> Result<(), String> {
     testbed::paused_runtime!().block_on(async {
         let mut random = Random::from_seed(faults.seed());
-        let mut cluster = join(&mut random, dht_sizes).await?;
+        let mut cluster = random_cluster(&mut random, nodes).await?;
         lock(&cluster.network).faults = Some(faults.clone());
+
         for step in 0..8 {
             let running = cluster.running();
             let id = running[random.below(running.len())];
-            match (random.below(8), cluster.confirmed.len()) {
-                (0..2, _) | (_, 0) => cluster.put(id, vec![step]).await?,
-                (2, _) => _ = cluster.at(id, async |it| it.node().republish().await).await,
-                (3, _) => {
+            let choice = random.below(8);
+            match choice {
+                _ if cluster.confirmed.is_empty() => cluster.put(id, vec![step]).await?,
+                0 | 1 => cluster.put(id, vec![step]).await?,
+                2 => _ = cluster.at(id, async |it| it.node().republish().await).await,
+                3 => {
                     cluster
                         .at(id, async |it| it.node().check_oldest().await)
                         .await
                 }
-                (4, _) => lock(&cluster.network).deliver_late_requests(),
-                (_, count) => {
-                    cluster
-                        .get(id, &cluster.confirmed[random.below(count)])
-                        .await?
+                4 => lock(&cluster.network).deliver_late_requests(),
+                _ => {
+                    let value = &cluster.confirmed[random.below(cluster.confirmed.len())];
+                    cluster.get(id, value).await?;
                 }
             }
         }
+
         faults.stop();
         recover(&mut cluster).await
     })
 }
 
-async fn join(random: &mut Random, dht_sizes: Option<Range<usize>>) -> Result<Cluster, String> {
-    let (k, alpha, is_hashed) = (
-        1 + random.below(5),
-        1 + random.below(4),
-        dht_sizes.is_some(),
-    );
-    let sizes = dht_sizes.unwrap_or(k + 1..k + 12);
+async fn random_cluster(random: &mut Random, nodes: Nodes) -> Result<Cluster, String> {
+    let k = 1 + random.below(5);
+    let alpha = 1 + random.below(4);
+    let (config, sizes) = match nodes {
+        Nodes::Plain => (PeerConfig::Plain { k, alpha }, k + 1..k + 12),
+        Nodes::Hashed { count } => (PeerConfig::Hashed, count),
+    };
     let size = sizes.start + random.below(sizes.len());
-    connect(random, size, k, alpha, is_hashed).await
+    connect(random, size, config).await
 }
 
 /// Builds a network of `size` nodes with random ids.
-async fn connect(
-    random: &mut Random,
-    size: usize,
-    k: usize,
-    alpha: usize,
-    is_hashed: bool,
-) -> Result<Cluster, String> {
+async fn connect(random: &mut Random, size: usize, config: PeerConfig) -> Result<Cluster, String> {
     let mut ids = BTreeSet::new();
     while ids.len() < size {
         ids.insert(random.next() as u8);
     }
-    let k = if is_hashed { 20 } else { k };
+    let k = match config {
+        PeerConfig::Plain { k, .. } => k,
+        PeerConfig::Hashed => DHT_K,
+    };
     let cluster = Cluster {
         network: Arc::default(),
         k,
@@ -304,11 +361,13 @@ async fn connect(
         confirmed: Vec::new(),
     };
     lock(&cluster.network).crashes_left = cluster.too_many - 1;
+
     for &id in &ids {
-        let transport = Arc::new(Connection(id, Arc::clone(&cluster.network)));
-        let mut peer = match is_hashed {
-            true => Peer::Hashed(Dht::with_transport(addr(id), transport)),
-            false => Peer::Plain(KademliaNode::with_transport(
+        let network = Arc::clone(&cluster.network);
+        let transport = Arc::new(Connection { from: id, network });
+        let mut peer = match config {
+            PeerConfig::Hashed => Peer::Hashed(Dht::with_transport(addr(id), transport)),
+            PeerConfig::Plain { k, alpha } => Peer::Plain(KademliaNode::with_transport(
                 addr(id).id,
                 transport,
                 k,
@@ -316,12 +375,15 @@ async fn connect(
             )),
         };
         // Joining a large network takes too long. The pings below introduce its nodes.
-        if let Some(&first) = cluster.running().first().filter(|_| size < 20) {
+        if size < 20
+            && let Some(&first) = cluster.running().first()
+        {
             let joined = peer.node().bootstrap(addr(first)).await;
             joined.map_err(|error| format!("node {id} cannot join without a fault: {error}"))?;
         }
         lock(&cluster.network).peers.insert(id, peer);
     }
+
     // The traffic of a network that has been up for a while fills the buckets, as 1.1 assumes.
     for (&id, peer) in &mut lock(&cluster.network).peers {
         for &other in ids.iter().filter(|&&other| other != id) {
@@ -331,22 +393,26 @@ async fn connect(
     Ok(cluster)
 }
 
-/// After a round of `republish`, each value that is left must survive the remaining crashes among its own nodes.
+/// After a round of `republish`, each value that is left must survive the remaining crashes among
+/// its own nodes.
 async fn recover(cluster: &mut Cluster) -> Result<(), String> {
     lock(&cluster.network).deliver_late_requests();
     let may_be_lost = lock(&cluster.network).failed.len() >= cluster.too_many;
     let mut values = cluster.confirmed.clone();
     values.retain(|value| !may_be_lost || !cluster.holders(value).is_empty());
+
     for id in cluster.running() {
         let result = cluster.at(id, async |it| it.node().republish().await).await;
         result
             .map_err(|error| format!("`republish` at node {id} fails after the faults: {error}"))?;
     }
+
     let holders = values.first().map(|value| cluster.holders(value));
     let crashes = lock(&cluster.network).crashes_left;
     for id in holders.into_iter().flatten().take(crashes) {
         lock(&cluster.network).peers.remove(&id);
     }
+
     lock(&cluster.network).failed.clear();
     for id in cluster.running() {
         for value in &values {
@@ -361,7 +427,7 @@ async fn recover(cluster: &mut Cluster) -> Result<(), String> {
 async fn crash_every_hour(seed: u64) -> Result<usize, String> {
     let mut random = Random::from_seed(seed);
     let k = 2 + random.below(2);
-    let mut cluster = connect(&mut random, 24, k, 3, false).await?;
+    let mut cluster = connect(&mut random, 24, PeerConfig::Plain { k, alpha: 3 }).await?;
     let value = seed.to_be_bytes();
     let key = Key::from_bytes(&value);
     let mut running = cluster.running();
