@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use super::peers::{answer_with, first_byte, id, introduce};
 use super::storage::{
     K, KEYS, LOCAL, LONE_NODE_STORES, MEMBERS, Network, entry, key_of, node_among, store_many,
-    value_of,
+    store_receivers, value_of,
 };
 use super::world::submission_side::World;
 use super::{run, survival};
@@ -197,6 +197,25 @@ fn values_agree_with_the_reference() {
     });
 
     put_reaches_nodes_that_the_table_lacks();
+    put_stores_at_all_of_up_to_k_nearer_nodes();
+}
+
+fn put_stores_at_all_of_up_to_k_nearer_nodes() {
+    let farthest_key = key_of(!LOCAL);
+    let value = vec![7];
+    for others in 1..=K as u8 {
+        let (mut node, world) = node_among(others, K);
+        let result = run(node.put(farthest_key, value.clone()));
+        check_eq(
+            &format!(
+                "`put` with k = {K} among the nodes 1 to {others}, which all answer and are nearer \
+                 to the key than the local node; its result, and the nodes that get a `Store`"
+            ),
+            (result, store_receivers(&world, value.len())),
+            (Ok(()), (1..=others).collect()),
+            PUT,
+        );
+    }
 }
 
 fn put_reaches_nodes_that_the_table_lacks() {
