@@ -4,6 +4,8 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, edge, prop_oneof, select, vec};
 
+use self::reference_side::{answer_text, stray_answers};
+
 /// Ids, by their first and last byte. No bucket gets more than k = 3 of them.
 const IDS: [(u8, u8); 8] = [
     (0x80, 1),
@@ -29,24 +31,19 @@ struct Call {
 #[derive(Debug, Clone, Copy)]
 enum Message {
     Ping,
-    FindNode { target: usize },
-    Store { key: usize, value: &'static [u8] },
-    FindValue { key: usize },
-    Pong,
-    StoreAck,
-    NodesFound { named: usize },
-    ValueNotFound { named: usize },
-    ValueFound,
+    FindNode {
+        target: usize,
+    },
+    Store {
+        key: usize,
+        value: &'static [u8],
+    },
+    FindValue {
+        key: usize,
+    },
+    /// An answer to a request that the node did not send, by its index in `stray_answers`.
+    StrayAnswer(usize),
 }
-
-/// Answers to requests that the node did not send.
-const STRAY_ANSWERS: [Message; 5] = [
-    Message::Pong,
-    Message::StoreAck,
-    Message::NodesFound { named: 0 },
-    Message::ValueNotFound { named: 1 },
-    Message::ValueFound,
-];
 
 fn id_text(index: usize) -> String {
     let (first, last) = IDS[index];
@@ -59,9 +56,8 @@ impl fmt::Debug for Call {
             Message::FindNode { target } => format!("FindNode of {}", id_text(target)),
             Message::Store { key, value } => format!("Store of {value:?} under {}", id_text(key)),
             Message::FindValue { key } => format!("FindValue of {}", id_text(key)),
-            Message::NodesFound { named } => format!("NodesFound with {}", id_text(named)),
-            Message::ValueNotFound { named } => format!("ValueNotFound with {}", id_text(named)),
-            other => format!("{other:?}"),
+            Message::Ping => "Ping".to_owned(),
+            Message::StrayAnswer(index) => answer_text(stray_answers().get(index).cloned()),
         };
         write!(
             f,
@@ -83,7 +79,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         2 => (id(), select(edge::BYTES.to_vec()))
             .prop_map(|(key, value)| Message::Store { key, value }),
         3 => id().prop_map(|key| Message::FindValue { key }),
-        1 => (0..STRAY_ANSWERS.len()).prop_map(|index| STRAY_ANSWERS[index]),
+        1 => (0..stray_answers().len()).prop_map(Message::StrayAnswer),
     ];
     let sender = 0..IDS.len() - 1;
     let port = select(vec![Some(1), Some(2), None]);

@@ -47,7 +47,7 @@ fn nodes_text(nodes: &[NodeAddr]) -> String {
     format!("[{}]", nodes.join(", "))
 }
 
-fn answer_text(answer: Option<KademliaMessage>) -> String {
+pub fn answer_text(answer: Option<KademliaMessage>) -> String {
     match answer {
         Some(KademliaMessage::NodesFound { nodes }) => {
             format!("NodesFound with {}", nodes_text(&nodes))
@@ -58,6 +58,21 @@ fn answer_text(answer: Option<KademliaMessage>) -> String {
         Some(other) => format!("{other:?}"),
         None => "None".to_owned(),
     }
+}
+
+/// One answer of each kind.
+pub fn stray_answers() -> [KademliaMessage; 5] {
+    [
+        KademliaMessage::Pong,
+        KademliaMessage::StoreAck,
+        KademliaMessage::NodesFound {
+            nodes: vec![node(0)],
+        },
+        KademliaMessage::ValueNotFound {
+            closer_nodes: vec![node(1)],
+        },
+        KademliaMessage::ValueFound { value: vec![9] },
+    ]
 }
 
 fn to_api(message: Message) -> KademliaMessage {
@@ -71,15 +86,7 @@ fn to_api(message: Message) -> KademliaMessage {
             value: value.to_vec(),
         },
         Message::FindValue { key } => KademliaMessage::FindValue { key: Key(id(key)) },
-        Message::Pong => KademliaMessage::Pong,
-        Message::StoreAck => KademliaMessage::StoreAck,
-        Message::NodesFound { named } => KademliaMessage::NodesFound {
-            nodes: vec![node(named)],
-        },
-        Message::ValueNotFound { named } => KademliaMessage::ValueNotFound {
-            closer_nodes: vec![node(named)],
-        },
-        Message::ValueFound => KademliaMessage::ValueFound { value: vec![9] },
+        Message::StrayAnswer(index) => stray_answers()[index].clone(),
     }
 }
 
@@ -96,7 +103,9 @@ fn rule_for(message: Message) -> &'static str {
              without a value must answer with the k nodes in its table that are nearest to the \
              key, leaving out the sender. (1.5)"
         }
-        _ => "`handle_message` must return `None` for a message that is itself an answer. (1.5)",
+        Message::StrayAnswer(_) => {
+            "`handle_message` must return `None` for a message that is itself an answer. (1.5)"
+        }
     }
 }
 

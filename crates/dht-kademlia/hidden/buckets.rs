@@ -17,7 +17,8 @@ enum Call {
     New(usize),
     Add {
         id: u8,
-        addresses: u8,
+        /// The node has an address for each port below this one.
+        port: u8,
     },
     ReplaceOldest,
 }
@@ -26,7 +27,7 @@ impl fmt::Debug for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::New(k) => write!(f, "bucket = KBucket::new({k})"),
-            Self::Add { id, addresses } => write!(f, "add(node {id} with {addresses} addresses)"),
+            Self::Add { id, port } => write!(f, "add(node {id} with {port} addresses)"),
             Self::ReplaceOldest => write!(f, "replace_oldest()"),
         }
     }
@@ -37,7 +38,7 @@ testbed::sides!("buckets_side.rs");
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         1 => (0..4_usize).prop_map(Call::New),
-        20 => (0..8_u8, 0..3_u8).prop_map(|(id, addresses)| Call::Add { id, addresses }),
+        20 => (0..8_u8, 0..3_u8).prop_map(|(id, port)| Call::Add { id, port }),
         5 => Just(Call::ReplaceOldest),
     ];
     vec(call, 1..30)
@@ -45,7 +46,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
 #[test]
 fn buckets_agree_with_the_reference_and_k_newcomers_wait() {
-    testbed::compare_sides!("buckets", 190, calls, Bucket::new(3));
+    testbed::compare_sides!("buckets", 190, calls, Bucket::default());
     only_the_last_k_newcomers_wait();
 }
 
@@ -71,7 +72,7 @@ fn only_the_last_k_newcomers_wait() {
 
 #[test]
 fn no_newcomer_takes_the_place_of_another_node() {
-    testbed::compare_bounds!("places", 190, calls, Bucket::new(3));
+    testbed::compare_bounds!("places", 190, calls, Bucket::default());
 }
 
 /// A node in this bucket of the node with id 0. Its number is the last byte of its id.

@@ -10,8 +10,14 @@ pub struct Bucket {
     k: usize,
 }
 
+impl Default for Bucket {
+    fn default() -> Self {
+        Self::new(3)
+    }
+}
+
 impl Bucket {
-    pub fn new(k: usize) -> Self {
+    fn new(k: usize) -> Self {
         Self {
             bucket: KBucket::new(k),
             k,
@@ -58,7 +64,7 @@ impl Side<Call> for Bucket {
     fn apply(&mut self, call: &Call, view: &mut View) {
         match *call {
             Call::New(k) => *self = Self::new(k),
-            Call::Add { id, addresses } => self.add(id, addresses, view),
+            Call::Add { id, port } => self.add(id, port, view),
             Call::ReplaceOldest => self.bucket.replace_oldest(),
         }
 

@@ -6,13 +6,12 @@ use std::sync::Arc;
 use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, vec};
 use testbed::{check, check_eq, forge};
 
+use self::submission_side::LIE;
 use super::peers::answer_with;
 use super::run;
 use super::world::submission_side::World;
 use crate::{Dht, DhtError, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
 
-/// Data that a lying node returns. It hashes to none of the keys that the tests use.
-const LIE: [u8; 1] = [9];
 const VALID_ADDRESS: &str = "/ip4/127.0.0.1/tcp/4001";
 
 const EXPECTED_ERROR: &str =

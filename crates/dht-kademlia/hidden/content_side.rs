@@ -6,9 +6,12 @@ use std::sync::{Arc, Mutex};
 use testbed::{Side, View, lock};
 
 use super::super::run;
-use super::{Call, LIE, MEMBERS};
+use super::{Call, MEMBERS};
 use api::{Dht, KademliaMessage, Key, NodeAddr, NodeId};
 use world::World;
+
+/// Data that a lying node returns. It hashes to none of the keys that the tests use.
+pub const LIE: [u8; 1] = [9];
 
 #[derive(Clone, Copy, PartialEq)]
 enum Liar {

@@ -4,11 +4,9 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 
+use self::submission_side::LOCAL;
 use super::{Bits, bytes, id_text, ids};
 use crate::{NodeAddr, NodeId, RoutingTable};
-
-/// The id of the table that is compared, by its 1 bits.
-const LOCAL: [usize; 3] = [1, 8, 255];
 
 #[derive(Clone)]
 enum Call {

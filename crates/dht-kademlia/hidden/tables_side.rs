@@ -3,8 +3,11 @@
 use testbed::{Side, View};
 
 use super::super::{NOTATION, bits, bytes, id_text, ids_text};
-use super::{Call, LOCAL};
+use super::Call;
 use api::{NodeAddr, NodeId, RoutingTable};
+
+/// The id of the table that is compared, by its 1 bits.
+pub const LOCAL: [usize; 3] = [1, 8, 255];
 
 /// A table that has room for all nodes of the test.
 pub struct Table(RoutingTable);
