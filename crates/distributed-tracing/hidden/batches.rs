@@ -3,20 +3,51 @@
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::time::{Duration, Instant};
 
-use testbed::{MANY, block_on};
+use testbed::{MANY, block_on, ms};
 
-use super::fixture::{Fixture, Outcome, Probe, end_spans, limits, names, stats};
-use super::waiting::{GUARD, HOUR, eventually_lists, let_threads_run};
-use super::{check, check_eq, check_text};
-use crate::{
-    BatchConfig, ExportError, OpenTelemetryLayer, Span, SpanContext, SpanExporter, SpanId, TraceId,
-    TracerProvider, TracingSubscriber,
+use super::fixture::{
+    Fixture, Outcome, Probe, context_with_flags, end_spans, export_stats, limits, names,
+    new_context,
 };
+use super::waiting::{GUARD, HOUR, eventually_lists, let_threads_run};
+use super::{check, check_eq};
+use crate::{
+    BatchConfig, ExportError, OpenTelemetryLayer, Span, SpanContext, SpanExporter, TracerProvider,
+    TracingSubscriber,
+};
+
+/// Creates a provider with one exporter, whose spans wait at most `scheduled_delay` for a batch.
+fn with_delay(mut config: BatchConfig, scheduled_delay: Duration) -> Fixture {
+    config.scheduled_delay = scheduled_delay;
+    Fixture::new(config, 1)
+}
+
+/// The parts of an exported span that the provider must set or preserve.
+#[derive(Debug, PartialEq)]
+struct Exported<'a> {
+    service: &'a str,
+    tracer: &'a str,
+    name: &'a str,
+    user: Option<&'a str>,
+    has_ended: bool,
+}
+
+impl<'a> From<&'a Span> for Exported<'a> {
+    fn from(span: &'a Span) -> Self {
+        Self {
+            service: &span.service_name,
+            tracer: &span.tracer_name,
+            name: &span.name,
+            user: span.attributes.get("user").map(String::as_str),
+            has_ended: span.end_time.is_some(),
+        }
+    }
+}
 
 #[test]
 fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
     let fixture = Fixture::new(limits(8, 8), 2);
-    let remote = SpanContext::new(TraceId::generate(), SpanId::generate());
+    let remote = new_context();
     let mut order = fixture.provider.tracer("orders").start("order");
     let mut mail = fixture
         .provider
@@ -31,28 +62,27 @@ fn each_exporter_gets_a_span_after_its_end_with_all_its_data() {
     order.set_attribute("user", "ada");
     mail.end();
     order.end();
+    // A second `end` must change nothing.
     order.end();
     fixture.flush(HOUR);
-    let summary = |span: &Span| {
-        let (user, ended) = (span.attributes.get("user"), span.end_time.is_some());
-        format!(
-            "{}/{}/{} {user:?} {ended}",
-            span.service_name, span.tracer_name, span.name
-        )
+
+    let expected = |tracer, name, user| Exported {
+        service: "shop",
+        tracer,
+        name,
+        user,
+        has_ended: true,
     };
     for probe in &fixture.probes {
-        check_text(
-            "the service, tracer, name, attribute and presence of an end time of the spans that an exporter received",
-            probe
-                .spans()
-                .iter()
-                .map(summary)
-                .collect::<Vec<_>>()
-                .join(", ")
-                .as_str(),
-            r#"shop/mailer/mail None true, shop/orders/order Some("ada") true"#,
-            "Each exporter must get each ended span exactly once, in the order in which the spans ended. Each \
-             span must have its `service_name` and `tracer_name` set. (1.6)",
+        check_eq(
+            "the spans that an exporter received",
+            probe.spans().iter().map(Exported::from).collect(),
+            vec![
+                expected("mailer", "mail", None),
+                expected("orders", "order", Some("ada")),
+            ],
+            "Each exporter must get each ended span exactly once, in the order in which the spans \
+             ended. Each span must have its `service_name` and `tracer_name` set. (1.6)",
         );
     }
 }
@@ -62,8 +92,7 @@ fn unsampled_spans_are_neither_exported_nor_counted() {
     let fixture = Fixture::new(limits(8, 8), 1);
     let tracer = fixture.provider.tracer("checkout");
     for flags in 0..4 {
-        let mut parent = SpanContext::new(TraceId::generate(), SpanId::generate());
-        parent.trace_flags = flags;
+        let parent = context_with_flags(flags);
         tracer
             .start_with_context(&format!("flags {flags}"), &parent)
             .end();
@@ -72,17 +101,21 @@ fn unsampled_spans_are_neither_exported_nor_counted() {
     check_eq(
         "the exported spans and the counts, after spans with the flags 0 to 3",
         (fixture.probes[0].names().join(", "), fixture.stats()),
-        ("flags 1, flags 3".to_owned(), vec![stats(0, 2, 0, 0)]),
-        "A span is sampled exactly if bit 0x01 of its flags is set. Unsampled spans are neither exported nor counted. (1.6)",
+        (
+            "flags 1, flags 3".to_owned(),
+            vec![export_stats!(exported = 2)],
+        ),
+        "A span is sampled exactly if bit 0x01 of its flags is set. Unsampled spans are neither \
+         exported nor counted. (1.6)",
     );
+
     fixture.shutdown(HOUR);
-    let mut parent = SpanContext::new(TraceId::generate(), SpanId::generate());
-    parent.trace_flags = 0;
+    let parent = context_with_flags(0);
     tracer.start_with_context("late", &parent).end();
     check_eq(
         "the counts after a shutdown and another unsampled span",
         fixture.stats(),
-        vec![stats(0, 2, 0, 0)],
+        vec![export_stats!(exported = 2)],
         "An unsampled span must not be counted as dropped, even after a shutdown. (1.6)",
     );
 }
@@ -97,12 +130,14 @@ fn full_batches_leave_without_a_flush_and_the_rest_waits() {
     fixture.end_spans(1..100);
     probe.expect_batches(
         &[100],
-        "A batch must wait until it has `max_batch_size` spans, here 100, and must then be exported without a flush. (1.6)",
+        "A batch must wait until it has `max_batch_size` spans, here 100, and must then be \
+         exported without a flush. (1.6)",
     );
+
     fixture.end_spans(100..1250);
     probe.release();
-    let rule = "Full batches that pile up must be exported without a flush. The remaining spans must wait until \
-                their batch is full. (1.6)";
+    let rule = "Full batches that pile up must be exported without a flush. The remaining spans \
+        must wait until their batch is full. (1.6)";
     probe.expect_batches(&[100; 12], rule);
     let_threads_run();
     probe.expect_batches(&[100; 12], rule);
@@ -112,6 +147,11 @@ fn full_batches_leave_without_a_flush_and_the_rest_waits() {
         &probe.names()[..3],
         "the spans 0 to 1199, in the order in which they ended (1.6)",
     );
+
+    a_large_batch_is_not_split();
+}
+
+fn a_large_batch_is_not_split() {
     let fixture = Fixture::new(limits(MANY, MANY), 1);
     fixture.end_spans(0..MANY);
     fixture.probes[0].expect_batches(
@@ -124,21 +164,17 @@ fn full_batches_leave_without_a_flush_and_the_rest_waits() {
 fn a_lone_span_leaves_after_the_delay_each_time() {
     for (millis, rounds) in [(0, 1), (30, 3)] {
         let scheduled_delay = Duration::from_millis(millis);
-        let fixture = Fixture::new(
-            BatchConfig {
-                scheduled_delay,
-                ..limits(8, 8)
-            },
-            1,
-        );
+        let fixture = with_delay(limits(8, 8), scheduled_delay);
         for round in 0..rounds {
             let mut span = fixture.provider.tracer("checkout").start("order");
+            // The span lasts longer than the delay, which must count from its end.
             let_threads_run();
             let ended = Instant::now();
             span.end();
+
             let rule = format!(
-                "A span that does not fill a batch must be exported `scheduled_delay` after its end, here \
-                 {millis} ms. Batches are never empty. (1.6)"
+                "A span that does not fill a batch must be exported `scheduled_delay` after its \
+                 end, here {millis} ms. Batches are never empty. (1.6)"
             );
             fixture.probes[0].expect_batches(&vec![1; round + 1], &rule);
             let waited = ended.elapsed();
@@ -155,73 +191,73 @@ fn a_lone_span_leaves_after_the_delay_each_time() {
 #[test]
 fn new_spans_do_not_postpone_the_export_of_the_oldest() {
     let scheduled_delay = Duration::from_millis(250);
-    let fixture = Fixture::new(
-        BatchConfig {
-            scheduled_delay,
-            ..limits(5000, 5000)
-        },
-        1,
-    );
-    let (started, mut previous) = (Instant::now(), Instant::now());
-    let (mut ended, mut before_stall, mut exported) = (0, 0, 0);
+    let fixture = with_delay(limits(5000, 5000), scheduled_delay);
+
+    // If this thread stalls for a whole delay, even a wrong queue exports the spans so far. Only
+    // the spans after the last such stall prove anything.
+    let started = Instant::now();
+    let mut previous_round = started;
+    let mut ended = 0;
+    let mut before_stall = 0;
+    let mut exported = 0;
     while exported <= before_stall && started.elapsed() < GUARD {
         let round = Instant::now();
         end_spans(&fixture.provider, 0..1);
         ended += 1;
         std::thread::sleep(Duration::from_millis(2));
         exported = fixture.probes[0].batch_sizes().iter().sum();
-        // If this thread has stalled for the whole delay, the spans so far leave by either rule.
-        if previous.elapsed() >= scheduled_delay {
+        if previous_round.elapsed() >= scheduled_delay {
             before_stall = ended;
         }
-        previous = round;
+        previous_round = round;
     }
+
     check(
         exported > before_stall,
-        "the number of spans exported in 4 s, while a span ends every 2 ms and `scheduled_delay` is 250 ms",
+        "the number of spans exported in 4 s, while a span ends every 2 ms and `scheduled_delay` \
+         is 250 ms",
         &exported.saturating_sub(before_stall),
-        "at least one. The delay is counted from the end of the oldest waiting span, so newer spans must not \
-         postpone the export. (1.6)",
+        "at least one. The delay is counted from the end of the oldest waiting span, so newer \
+         spans must not postpone the export. (1.6)",
     );
 }
 
-/// How long after the exporter's release a span leaves that has waited for `scheduled_delay` behind two full batches.
+/// Lets a span wait for `scheduled_delay` behind two full batches, and measures how much longer it
+/// waits once the exporter is released.
 fn wait_of_an_overdue_span(scheduled_delay: Duration) -> Duration {
-    let fixture = Fixture::new(
-        BatchConfig {
-            scheduled_delay,
-            ..limits(8, 2)
-        },
-        1,
-    );
+    let fixture = with_delay(limits(8, 2), scheduled_delay);
     let probe = &fixture.probes[0];
     probe.hold_after(0);
     fixture.end_spans(0..5);
     std::thread::sleep(scheduled_delay);
+
     let released = Instant::now();
     probe.release();
-    let rule = "A span must be exported once it has waited for `scheduled_delay` and the exporter is free. (1.6)";
+    let rule = "A span must be exported once it has waited for `scheduled_delay` and the exporter \
+        is free. (1.6)";
     eventually_lists("the exported spans", || probe.names(), names(0..5), rule);
     released.elapsed()
 }
 
 #[test]
 fn the_delay_counts_while_a_span_waits_behind_other_batches() {
-    // A delay that starts again is too late in each round. The longer rounds are for a busy machine.
+    // A queue that restarts the delay is late in every round. The longer rounds give a correct one
+    // more time on a busy machine.
     let mut waits = Vec::new();
-    let in_time = [150, 600, 2000]
-        .map(Duration::from_millis)
-        .into_iter()
-        .any(|delay| {
-            let wait = wait_of_an_overdue_span(delay);
-            waits.push((delay, wait));
-            wait < delay
-        });
+    for delay in [150, 600, 2000].map(ms) {
+        let wait = wait_of_an_overdue_span(delay);
+        waits.push((delay, wait));
+        if wait < delay {
+            break;
+        }
+    }
     check(
-        in_time,
-        "`scheduled_delay`, and how long an overdue span still waited after the exporter became free",
+        waits.iter().any(|(delay, wait)| wait < delay),
+        "`scheduled_delay`, and how long an overdue span still waited after the exporter became \
+         free",
         &waits,
-        "no further delay. The delay is counted from the end of the span, not from the previous batch. (1.6)",
+        "no further delay. The delay is counted from the end of the span, not from the previous \
+         batch. (1.6)",
     );
 }
 
@@ -234,10 +270,12 @@ fn a_flush_waits_for_the_answer_to_its_last_batch_and_no_longer() {
     let flush = fixture.in_background(|provider| provider.force_flush(HOUR));
     probe.expect_batches(
         &[10, 10, 5],
-        "A flush must export all spans that ended before it, even if the last batch is not full. (1.6)",
+        "A flush must export all spans that ended before it, even if the last batch is not \
+         full. (1.6)",
     );
     let_threads_run();
-    let what = "whether the flush has returned while the second exporter is still working on its last batch";
+    let what = "whether the flush has returned while the second exporter is still working on its \
+        last batch";
     check_eq(
         what,
         flush.has_returned(),
@@ -263,8 +301,10 @@ fn a_flush_that_times_out_says_so_and_loses_nothing() {
         what,
         fixture.flush(Duration::from_millis(20)),
         false,
-        "`force_flush` must return `false` if earlier spans are still pending when its timeout expires. (1.6)",
+        "`force_flush` must return `false` if earlier spans are still pending when its timeout \
+         expires. (1.6)",
     );
+
     probe.release();
     let what = "the next flush, after the exporter has answered";
     check_eq(
@@ -279,9 +319,17 @@ fn a_flush_that_times_out_says_so_and_loses_nothing() {
         names(0..15),
         "A flush that times out must not drop any spans. (1.6)",
     );
+
+    all_flushes_that_wait_for_one_batch_return(&fixture);
+}
+
+/// Continues with a `fixture` that has exported two batches.
+fn all_flushes_that_wait_for_one_batch_return(fixture: &Fixture) {
+    let probe = &fixture.probes[0];
     probe.hold_after(2);
     fixture.end_spans(15..16);
-    let flushes = [(); 3].map(|()| fixture.in_background(|provider| provider.force_flush(HOUR)));
+    let flush = || fixture.in_background(|provider| provider.force_flush(HOUR));
+    let flushes = [flush(), flush(), flush()];
     let_threads_run();
     probe.release();
     for flush in flushes {
@@ -303,20 +351,23 @@ fn batches_fill_again_after_a_flush_even_if_it_failed() {
         what,
         fixture.flush(HOUR),
         true,
-        "`force_flush` returns `true` once the earlier spans are no longer pending, even if their export failed. (1.6)",
+        "`force_flush` returns `true` once the earlier spans are no longer pending, even if their \
+         export failed. (1.6)",
     );
+
     fixture.end_spans(3..4);
     let_threads_run();
     fixture.end_spans(4..13);
     probe.expect_batches(
         &[3, 10],
-        "A flush exports only the spans that ended before it was called, here 3. Spans that end later must wait \
-         for a full batch, even if the export of the flushed spans failed. (1.6)",
+        "A flush exports only the spans that ended before it was called, here 3. Spans that end \
+         later must wait for a full batch, even if the export of the flushed spans failed. (1.6)",
     );
 }
 
 /// An exporter whose client library is instrumented, with both kinds of spans.
 struct Instrumented<E> {
+    /// The provider that owns this exporter, once it has been built.
     provider: Arc<OnceLock<Weak<TracerProvider>>>,
     inner: E,
     /// Spans that were started on another thread.
@@ -331,11 +382,13 @@ impl<E: SpanExporter> SpanExporter for Instrumented<E> {
             provider.tracer("client").start("resolve").end();
             drop(entered);
             connect.end();
+
             block_on(
                 SpanContext::from_span(&connect)
                     .instrument(async { provider.tracer("client").start("call").end() }),
             );
             self.open.lock().unwrap().iter_mut().for_each(Span::end);
+
             let layer = OpenTelemetryLayer::new("client").with_provider(&provider);
             let dispatch = TracingSubscriber::new().with_layer(layer).into_dispatch();
             tracing::dispatcher::with_default(&dispatch, || {
@@ -348,7 +401,8 @@ impl<E: SpanExporter> SpanExporter for Instrumented<E> {
 
 #[test]
 fn the_spans_of_an_exporter_itself_are_not_exported() {
-    let (probe, handle) = (Probe::default(), Arc::new(OnceLock::new()));
+    let probe = Probe::default();
+    let handle = Arc::new(OnceLock::new());
     let open = Arc::new(Mutex::new(Vec::new()));
     let exporter = Instrumented {
         open: Arc::clone(&open),
@@ -361,42 +415,48 @@ fn the_spans_of_an_exporter_itself_are_not_exported() {
         probes: vec![probe],
     };
     handle.get_or_init(|| Arc::downgrade(&fixture.provider));
+
     let other = Fixture::new(limits(8, 8), 1);
     open.lock()
         .unwrap()
         .push(other.provider.tracer("client").start("session"));
+
     fixture.probes[0].script([Outcome::Panic]);
     for round in 0..2 {
         fixture.end_spans(round..round + 1);
         fixture.flush(HOUR);
     }
+
     check_eq(
-        "the exported spans and the counts, with an exporter that ends nested spans in each call, and panics in the first",
+        "the exported spans and the counts, with an exporter that ends nested spans in each call, \
+         and panics in the first",
         (fixture.probes[0].names(), fixture.stats()),
-        (names(0..2), vec![stats(0, 1, 1, 0)]),
-        "A span that ends on an exporter's thread must be neither exported nor counted, even if that thread has \
-         entered another span or an earlier export has panicked. (1.6)",
+        (names(0..2), vec![export_stats!(exported = 1, failed = 1)]),
+        "A span that ends on an exporter's thread must be neither exported nor counted, even if \
+         that thread has entered another span or an earlier export has panicked. (1.6)",
     );
     check_eq(
         "the counts of another provider, whose span has ended inside that exporter",
         other.stats(),
-        vec![stats(0, 0, 0, 0)],
-        "A span that ends on an exporter's thread is ignored, wherever it started and whichever provider it belongs to. (1.6)",
+        vec![export_stats!()],
+        "A span that ends on an exporter's thread is ignored, wherever it started and whichever \
+         provider it belongs to. (1.6)",
     );
 }
 
 #[test]
 fn a_flush_without_time_still_makes_the_batches_of_all_exporters_leave() {
     let fixture = Fixture::new(limits(8, 2), 2);
-    let rule = "Even with a timeout of 0, `force_flush` must start the export of all earlier spans. It returns `true` \
-         only if none of them is pending. (1.6)";
+    let rule = "Even with a timeout of 0, `force_flush` must start the export of all earlier \
+        spans. It returns `true` only if none of them is pending. (1.6)";
     check_eq(
         "`force_flush(0 s)` without spans",
         fixture.flush(Duration::ZERO),
         true,
         rule,
     );
-    fixture.probes.iter().for_each(|probe| probe.hold_after(0));
+
+    fixture.hold_all();
     fixture.end_spans(0..3);
     check_eq(
         "`force_flush(0 s)` of 3 spans with stuck exporters",
@@ -404,6 +464,7 @@ fn a_flush_without_time_still_makes_the_batches_of_all_exporters_leave() {
         false,
         rule,
     );
+
     for probe in fixture.probes.iter().rev() {
         probe.release();
         probe.expect_batches(&[2, 1], rule);
@@ -415,8 +476,9 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
     let fixture = Fixture::new(limits(8, 8), 1);
     let probe = &fixture.probes[0];
     let flush = || fixture.in_background(|provider| provider.force_flush(HOUR));
-    let rule = "`force_flush` must return `true` as soon as none of the spans that ended before the call is \
-                pending. If its timeout expires first, it must return `false`. (1.6)";
+    let rule = "`force_flush` must return `true` as soon as none of the spans that ended before \
+        the call is pending. If its timeout expires first, it must return `false`. (1.6)";
+
     probe.hold_after(0);
     fixture.end_spans(0..2);
     let first = flush();
@@ -427,6 +489,7 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
         false,
         rule,
     );
+
     fixture.end_spans(2..40);
     let later = [flush(), flush(), flush()];
     let_threads_run();
@@ -437,9 +500,13 @@ fn each_of_several_flushes_returns_when_its_own_spans_are_no_longer_pending() {
     check_eq(
         "the counts, and whether one of the later flushes has returned",
         (fixture.stats(), later.iter().any(|it| it.has_returned())),
-        (vec![stats(8, 2, 0, 30)], false),
+        (
+            vec![export_stats!(pending = 8, exported = 2, dropped = 30)],
+            false,
+        ),
         rule,
     );
+
     fixture.shutdown(Duration::ZERO);
     for flush in later.into_iter().chain([flush()]) {
         let what = "a flush whose spans were abandoned by a shutdown";

@@ -5,18 +5,20 @@ use std::fmt;
 use std::sync::{Arc, Barrier, Mutex, Once};
 use std::thread;
 
-use testbed::MANY;
+use testbed::{MANY, Random};
 use tracing::dispatcher::{set_default, with_default};
 use tracing::{Dispatch, Instrument};
 
 use super::collector::Collector;
-use super::fixture::{Fixture, limits};
+use super::fixture::{Fixture, context_with_flags, limits, new_context};
 use super::waiting::{Background, GUARD, HOUR, wait_briefly};
 use super::{check, check_eq, check_text};
 use crate::{
-    Layer, OpenTelemetryLayer, Span, SpanContext, SpanId, TraceId, TracingSubscriber, setup_tracing,
+    Layer, OpenTelemetryLayer, Span, SpanContext, SpanGuard, SpanId, TracingSubscriber,
+    setup_tracing,
 };
 
+/// A layer that keeps a copy of each span that it sees. Clones share the copies.
 #[derive(Clone, Default)]
 struct Recorder {
     opened: Arc<Mutex<Vec<Span>>>,
@@ -40,6 +42,17 @@ impl Recorder {
             .into_dispatch()
     }
 
+    fn opened(&self) -> Vec<Span> {
+        self.opened.lock().unwrap().clone()
+    }
+
+    /// Removes the latest span, whichever of the two callbacks has seen it.
+    fn pop(&self) -> Option<Span> {
+        let opened = self.opened.lock().unwrap().pop();
+        let closed = self.closed.lock().unwrap().pop();
+        opened.or(closed)
+    }
+
     fn closed(&self) -> Vec<Span> {
         self.closed.lock().unwrap().clone()
     }
@@ -50,9 +63,10 @@ impl Recorder {
         span.unwrap_or_else(|| panic!("no call of `on_close` for `{name}`, expected one (1.5)"))
     }
 
-    /// `child < parent` or `root` for each span, sorted.
+    /// Describes each span as `child < parent`, or by its name alone if it is a root, in sorted
+    /// order.
     fn tree(&self) -> Vec<String> {
-        let mut spans = self.opened.lock().unwrap().clone();
+        let mut spans = self.opened();
         // Which calls a layer gets is the subject of another test.
         if spans.is_empty() {
             spans = self.closed();
@@ -86,7 +100,7 @@ impl Recorder {
     }
 }
 
-fn pairs(attributes: &HashMap<String, String>) -> String {
+fn describe_attributes(attributes: &HashMap<String, String>) -> String {
     format!("{:?}", attributes.iter().collect::<BTreeMap<_, _>>())
 }
 
@@ -114,8 +128,8 @@ fn the_parent_is_the_named_span_or_none_or_the_current_span() {
             "payment < order",
             "root",
         ],
-        "A span created with `parent: span` has that span as its parent. A span created with `parent: None` has \
-         no parent. Any other span is a child of the current span. (1.5)",
+        "A span created with `parent: span` has that span as its parent. A span created with \
+         `parent: None` has no parent. Any other span is a child of the current span. (1.5)",
     );
 }
 
@@ -124,21 +138,21 @@ fn a_span_started_inside_an_entered_span_of_tracing_is_its_child() {
     for flags in [1, 0] {
         let recorder = Recorder::default();
         let _subscriber = set_default(&recorder.dispatch());
-        let mut remote = SpanContext::new(TraceId::generate(), SpanId::generate());
-        remote.trace_flags = flags;
+        let remote = context_with_flags(flags);
         let _in_remote = remote.enter();
         let handler = tracing::info_span!("handler");
         let query = handler.in_scope(|| tracing::info_span!("query"));
         let mail = tracing::info_span!("mail");
         drop((query, mail, handler));
 
-        let mut spans = recorder.opened.lock().unwrap().clone();
+        let mut spans = recorder.opened();
         spans.extend(recorder.closed());
         let find = |name: &str| spans.iter().find(|span| span.name == name);
         let handler = find("handler").map(|span| span.span_id.clone());
         check_eq(
             &format!(
-                "the parents of `handler`, of a span inside it and of a span after it, with the flags {flags}"
+                "the parents of `handler`, of a span inside it and of a span after it, with the \
+                 flags {flags}"
             ),
             ["handler", "query", "mail"]
                 .map(|name| find(name).and_then(|span| span.parent_id.clone())),
@@ -147,7 +161,8 @@ fn a_span_started_inside_an_entered_span_of_tracing_is_its_child() {
                 handler,
                 Some(remote.span_id.clone()),
             ],
-            "A new span must be a child of the current span, whether or not that span is sampled. (1.3, 1.5)",
+            "A new span must be a child of the current span, whether or not that span is \
+             sampled. (1.3, 1.5)",
         );
     }
 }
@@ -156,10 +171,12 @@ fn a_span_started_inside_an_entered_span_of_tracing_is_its_child() {
 fn both_kinds_of_spans_share_one_current_span() {
     let recorder = Recorder::default();
     let _subscriber = set_default(&recorder.dispatch());
-    let mut remote = SpanContext::new(TraceId::generate(), SpanId::generate());
-    (remote.trace_flags, remote.trace_state) = (0, "vendor=1".to_owned());
+    let mut remote = context_with_flags(0);
+    remote.trace_state = "vendor=1".to_owned();
+    let inner = new_context();
+
+    // The nesting is remote > handler > inner > query, so the two kinds of spans alternate.
     let in_remote = remote.enter();
-    let inner = SpanContext::new(TraceId::generate(), SpanId::generate());
     let span = tracing::info_span!("handler");
     let current = span.in_scope(|| {
         let current = SpanContext::current();
@@ -170,6 +187,7 @@ fn both_kinds_of_spans_share_one_current_span() {
     drop(in_remote);
     drop(tracing::info_span!(parent: &span, "named"));
     drop(span);
+
     let named = recorder.closed_span("named");
     check_eq(
         "the flags and state of a span created with `parent:`",
@@ -188,7 +206,8 @@ fn both_kinds_of_spans_share_one_current_span() {
             &*handler.trace_state,
         ),
         (&remote.trace_id, Some(&remote.span_id), 0, "vendor=1"),
-        "A `tracing` span without `parent:` must be a child of the current span, and inherit its trace id, flags and state. (1.5)",
+        "A `tracing` span without `parent:` must be a child of the current span, and inherit its \
+         trace id, flags and state. (1.5)",
     );
     check_text(
         "`SpanContext::current()` inside an entered `tracing` span",
@@ -200,7 +219,8 @@ fn both_kinds_of_spans_share_one_current_span() {
         "the parent of a span inside a `SpanContext` that was entered inside a span of `tracing`",
         recorder.closed_span("query").parent_id,
         Some(inner.span_id),
-        "The current span is the one that was entered last, whether it is a `tracing` span or a `SpanContext`. (1.5)",
+        "The current span is the one that was entered last, whether it is a `tracing` span or a \
+         `SpanContext`. (1.5)",
     );
 }
 
@@ -222,16 +242,21 @@ fn fields_become_attributes() {
         span.record("user", "");
         span.record("message", "é");
     });
-    let opened = recorder.opened.lock().unwrap().clone();
+
+    let opened = recorder.opened();
     check_eq(
         "the attributes in `on_new_span`",
-        opened.iter().map(|span| pairs(&span.attributes)).collect(),
+        opened
+            .iter()
+            .map(|span| describe_attributes(&span.attributes))
+            .collect(),
         vec![r#"{"items": "2", "user": "ada"}"#.to_owned()],
-        "When a span is created, each field that has a value must become an attribute, before `on_new_span` is called. (1.5)",
+        "When a span is created, each field that has a value must become an attribute, before \
+         `on_new_span` is called. (1.5)",
     );
     check_text(
         "the attributes in `on_close`, after `record` of four fields",
-        pairs(&recorder.closed_span("order").attributes).as_str(),
+        describe_attributes(&recorder.closed_span("order").attributes).as_str(),
         r#"{"code": "200", "items": "3", "message": "é", "user": ""}"#,
         "`record` must add the attribute, or replace its value if it exists. (1.5)",
     );
@@ -251,42 +276,52 @@ fn events_belong_to_their_span_and_errors_set_its_status() {
         tracing::info!(items = 2);
         tracing::error!(parent: None, "of no span");
         tracing::info_span!("session").in_scope(|| {
-            (0..200).for_each(|_| tracing::error!("again"));
+            // A span keeps only 128 events.
+            for _ in 0..200 {
+                tracing::error!("again");
+            }
             tracing::error!(code = 7);
         });
     });
+
     let session = recorder.closed_span("session");
     check_text(
-        "the status of a span with 200 errors and then one without a message, and whether it has at least 128 events",
+        "the status of a span with 200 errors and then one without a message, and whether it has \
+         at least 128 events",
         format!("{:?}, {}", session.status, session.events.len() >= 128),
         r#"Error(""), true"#,
-        "Every `ERROR` event must set the span's status to `Error(name)`, even if its name is empty or the span \
-         has no room for more events. (1.5)",
+        "Every `ERROR` event must set the span's status to `Error(name)`, even if its name is \
+         empty or the span has no room for more events. (1.5)",
     );
+    check_events_of_payment_and_order(&recorder);
+}
+
+fn check_events_of_payment_and_order(recorder: &Recorder) {
     let summary = |name: &str| {
         let span = recorder.closed_span(name);
         let events = span.events.iter();
         let events: Vec<_> = events
-            .map(|event| format!("{}{}", event.name, pairs(&event.attributes)))
+            .map(|event| format!("{}{}", event.name, describe_attributes(&event.attributes)))
             .collect();
         format!("{:?}: {}", span.status, events.join(", "))
     };
-    let rule = "An event belongs to the span that `event_span` returns for the event. An event below level \
-                `ERROR` must not change that span's status. (1.5)";
+
     let expected = r#"Error("card 7 refused"): card 7 refused{"attempt": "1"}, giving up{}"#;
     check_text(
         "the status and events of `payment`",
         summary("payment").as_str(),
         expected,
-        "An event's `message` field becomes its name, and the other fields become its attributes. An \
-                 `ERROR` event also sets the status of the event's span to `Error`. (1.5)",
+        "An event's `message` field becomes its name, and the other fields become its attributes. \
+         An `ERROR` event also sets the status of the event's span to `Error`. (1.5)",
     );
+
     let expected = r#"Unset: slow{}, {"items": "2"}"#;
     check_text(
         "the status and events of `order`",
         summary("order").as_str(),
         expected,
-        rule,
+        "An event belongs to the span that `event_span` returns for the event. An event below \
+         level `ERROR` must not change that span's status. (1.5)",
     );
 }
 
@@ -296,9 +331,10 @@ fn each_layer_sees_a_span_end_once_when_its_last_handle_is_dropped() {
     let subscriber = TracingSubscriber::new().with_layer(layers[0].clone());
     let _subscriber = set_default(&subscriber.with_layer(layers[1].clone()).into_dispatch());
     let calls = || {
-        let count = |layer: &Recorder| (layer.opened.lock().unwrap().len(), layer.closed().len());
+        let count = |layer: &Recorder| (layer.opened().len(), layer.closed().len());
         layers.each_ref().map(count)
     };
+
     let span = tracing::info_span!("order");
     let handle = span.clone();
     span.in_scope(|| ());
@@ -309,15 +345,18 @@ fn each_layer_sees_a_span_end_once_when_its_last_handle_is_dropped() {
         what,
         calls(),
         [(1, 0); 2],
-        "Each layer's `on_new_span` is called once, when the span is created. Leaving a span must not close it. (1.5)",
+        "Each layer's `on_new_span` is called once, when the span is created. Leaving a span must \
+         not close it. (1.5)",
     );
+
     let before_the_drop = std::time::Instant::now();
     drop(handle);
     check_eq(
         what,
         calls(),
         [(1, 1); 2],
-        "When the last handle of a span is dropped, the span ends and each layer's `on_close` is called once. (1.5)",
+        "When the last handle of a span is dropped, the span ends and each layer's `on_close` is \
+         called once. (1.5)",
     );
     let end_time = layers[1].closed_span("order").end_time;
     let expected = "the time at which the span's last handle was dropped (1.5)";
@@ -334,25 +373,28 @@ fn two_threads_may_be_inside_one_span() {
     let recorder = Recorder::default();
     let dispatch = recorder.dispatch();
     with_default(&dispatch, || {
-        let (shared, steps) = (tracing::info_span!("shared"), Barrier::new(2));
+        let shared = tracing::info_span!("shared");
+        let both_inside = Barrier::new(2);
+        let first_has_left = Barrier::new(2);
         let entered = shared.enter();
         thread::scope(|scope| {
             scope.spawn(|| {
                 let _subscriber = set_default(&dispatch);
                 let _entered = shared.enter();
-                steps.wait();
-                steps.wait();
+                both_inside.wait();
+                first_has_left.wait();
                 drop(tracing::info_span!("still inside"));
             });
-            steps.wait();
+            both_inside.wait();
             drop(entered);
             drop(tracing::info_span!("left"));
-            steps.wait();
+            first_has_left.wait();
         });
     });
     recorder.expect_tree(
         &["left", "shared", "still inside < shared"],
-        "When a thread leaves a span, only that thread's current span changes. Other threads may still be inside the span. (1.5)",
+        "When a thread leaves a span, only that thread's current span changes. Other threads may \
+         still be inside the span. (1.5)",
     );
 }
 
@@ -371,8 +413,8 @@ async fn instrumented_futures_keep_their_spans_across_awaits() {
     );
     recorder.expect_tree(
         &["one", "step", "step < one", "step < two", "two"],
-        "`tracing` enters an instrumented future's span for each poll, so the span must be current during its \
-         polls and at no other time. (1.5)",
+        "`tracing` enters an instrumented future's span for each poll, so the span must be current \
+         during its polls and at no other time. (1.5)",
     );
 }
 
@@ -388,7 +430,9 @@ fn levels_below_info_are_ignored() {
         );
         drop(tracing::info_span!("payment"));
     });
-    let rule = "Spans and events below level `INFO` must be ignored, so `order` remains the current span and gets no event. (1.5)";
+
+    let rule = "Spans and events below level `INFO` must be ignored, so `order` remains the \
+        current span and gets no event. (1.5)";
     recorder.expect_tree(&["order", "payment < order"], rule);
     check_eq(
         "the number of events",
@@ -409,13 +453,14 @@ fn each_opentelemetry_layer_exports_sampled_spans_through_its_provider() {
         subscriber =
             subscriber.with_layer(OpenTelemetryLayer::new(name).with_provider(&fixture.provider));
     }
+
     with_default(&subscriber.into_dispatch(), || {
         drop(tracing::info_span!("order"));
-        let mut unsampled = SpanContext::new(TraceId::generate(), SpanId::generate());
-        unsampled.trace_flags = 0;
+        let unsampled = context_with_flags(0);
         let _entered = unsampled.enter();
         drop(tracing::info_span!("unsampled"));
     });
+
     for (name, fixture) in &fixtures {
         fixture.flush(HOUR);
         let origin =
@@ -424,16 +469,16 @@ fn each_opentelemetry_layer_exports_sampled_spans_through_its_provider() {
             "the service, tracer and name of the exported spans",
             fixture.probes[0].spans().iter().map(origin).collect(),
             vec![format!("shop/{name}/order")],
-            "Each `OpenTelemetryLayer` must hand each sampled span to its provider once, with the layer's name \
-             as `tracer_name`. (1.5)",
+            "Each `OpenTelemetryLayer` must hand each sampled span to its provider once, with the \
+             layer's name as `tracer_name`. (1.5)",
         );
     }
 }
 
-/// Calls its function when it is formatted.
-struct Calls<F>(F);
+/// A value that calls its function whenever it is formatted.
+struct OnFormat<F>(F);
 
-impl<F: Fn()> fmt::Debug for Calls<F> {
+impl<F: Fn()> fmt::Debug for OnFormat<F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         (self.0)();
         f.write_str("value")
@@ -444,9 +489,10 @@ impl<F: Fn()> fmt::Debug for Calls<F> {
 fn a_span_started_while_a_value_is_recorded_is_a_child_of_the_entered_span() {
     let recorder = Recorder::default();
     let dispatch = recorder.dispatch();
-    let rule = "A value's `Debug` implementation may log or start spans, so `record` must not hold a lock while \
-                it formats the value. The entered span must remain the current span during the formatting. (1.3, \
-                1.5)";
+    let rule = "A value's `Debug` implementation may log or start spans, so `record` must not hold \
+        a lock while it formats the value. The entered span must remain the current span during \
+        the formatting. (1.3, 1.5)";
+
     Background::start(move || {
         let _subscriber = set_default(&dispatch);
         let order = tracing::info_span!("order", user = tracing::field::Empty).entered();
@@ -457,7 +503,7 @@ fn a_span_started_while_a_value_is_recorded_is_a_child_of_the_entered_span() {
                 order.in_scope(|| drop(tracing::info_span!("lookup")));
             })
         };
-        order.record("user", tracing::field::debug(Calls(look_up)));
+        order.record("user", tracing::field::debug(OnFormat(look_up)));
         // Whether the value is formatted at all is the subject of another test.
         look_up();
     })
@@ -468,6 +514,21 @@ fn a_span_started_while_a_value_is_recorded_is_a_child_of_the_entered_span() {
     recorder.expect_tree(&["lookup < order", "order"], rule);
 }
 
+/// Passes `format` a value to log. While that value is being formatted, `interfere` runs on another
+/// thread.
+fn while_formatting(format: impl FnOnce(&dyn fmt::Debug), interfere: impl Fn() + Sync) {
+    let once = Once::new();
+    thread::scope(|scope| {
+        format(&OnFormat(|| {
+            once.call_once(|| {
+                let other = scope.spawn(&interfere);
+                // The other thread may be waiting for a lock that this one holds.
+                wait_briefly(|| other.is_finished());
+            });
+        }));
+    });
+}
+
 #[test]
 fn events_and_fields_of_two_threads_all_reach_their_span() {
     let recorder = Recorder::default();
@@ -475,35 +536,33 @@ fn events_and_fields_of_two_threads_all_reach_their_span() {
     let _subscriber = set_default(&dispatch);
     let empty = tracing::field::Empty;
     let order = tracing::info_span!("order", a = empty, b = empty, c = empty);
-    for field in ["a", "b"] {
-        let (once, order, dispatch) = (Once::new(), &order, &dispatch);
-        thread::scope(|scope| {
-            let value = Calls(|| {
-                once.call_once(|| {
-                    let other = scope.spawn(move || {
-                        with_default(dispatch, || {
-                            tracing::info!(parent: order, "other");
-                            order.record(field, 1);
-                        })
-                    });
-                    // It may have to wait for this thread.
-                    wait_briefly(|| other.is_finished());
-                })
-            });
-            match field {
-                "a" => tracing::info!(parent: order, "{value:?}"),
-                _ => _ = order.record("c", tracing::field::debug(value)),
-            }
+    let add_event_and_field = |field: &str| {
+        with_default(&dispatch, || {
+            tracing::info!(parent: &order, "other");
+            order.record(field, 1);
         });
-    }
+    };
+
+    while_formatting(
+        |value| tracing::info!(parent: &order, "{value:?}"),
+        || add_event_and_field("a"),
+    );
+    while_formatting(
+        |value| {
+            order.record("c", tracing::field::debug(value));
+        },
+        || add_event_and_field("b"),
+    );
     drop(order);
+
     let order = recorder.closed_span("order");
     check_eq(
-        "the numbers of events and attributes of a span, when another thread adds one of each while an event and \
-         a `record` are formatting a value",
+        "the numbers of events and attributes of a span, when another thread adds one of each \
+         while an event and a `record` are formatting a value",
         (order.events.len(), order.attributes.len()),
         (3, 3),
-        "Several threads may add events and attributes to one span at the same time, and none of their changes may be lost. (1.5)",
+        "Several threads may add events and attributes to one span at the same time, and none of \
+         their changes may be lost. (1.5)",
     );
 }
 
@@ -516,17 +575,19 @@ fn the_provider_of_each_setup_counts_the_spans_that_follow_it() {
     let subscriber = TracingSubscriber::new().with_layer(OpenTelemetryLayer::new("orders"));
     let _subscriber = set_default(&subscriber.into_dispatch());
     drop(tracing::info_span!("before the setup"));
-    let mut previous = None;
+
+    let mut latest = None;
     for number in 1..=3 {
-        let provider = previous.insert(setup_tracing("shop", "no endpoint"));
+        // The previous provider is dropped after the new one is set up, and must not unset it.
+        let provider = latest.insert(setup_tracing("shop", "no endpoint"));
         drop(tracing::info_span!("order"));
         let counts = provider.stats();
         check(
             counts.iter().any(|count| *count != Default::default()),
             &format!("the counts of the provider of `setup_tracing` number {number}, after a span"),
             &counts,
-            "the span in one of the counts. A layer without a provider must use the provider of the latest \
-             `setup_tracing`. (1.5, 1.7)",
+            "the span in one of the counts. A layer without a provider must use the provider of \
+             the latest `setup_tracing`. (1.5, 1.7)",
         );
     }
 }
@@ -535,7 +596,13 @@ fn the_provider_of_each_setup_counts_the_spans_that_follow_it() {
 #[test]
 fn the_first_init_and_the_latest_setup_count() {
     let _global = testbed::lock(&GLOBAL_PROVIDER);
-    let (first, second) = (Recorder::default(), Recorder::default());
+    a_second_init_changes_nothing();
+    the_global_subscriber_follows_the_latest_setup();
+}
+
+fn a_second_init_changes_nothing() {
+    let first = Recorder::default();
+    let second = Recorder::default();
     let subscriber = TracingSubscriber::new().with_layer(OpenTelemetryLayer::new("orders"));
     subscriber.with_layer(first.clone()).init();
     TracingSubscriber::new().with_layer(second.clone()).init();
@@ -546,14 +613,20 @@ fn the_first_init_and_the_latest_setup_count() {
         (1, 0),
         "The first `init` installs the subscriber, and a second `init` must change nothing. (1.5)",
     );
+}
 
+/// Relies on the subscriber that `a_second_init_changes_nothing` has installed.
+fn the_global_subscriber_follows_the_latest_setup() {
     let collector = Collector::started();
     let shop = setup_tracing("shop", &collector.endpoint);
     drop(tracing::info_span!("order"));
+
+    // This span opens under the first provider, but closes under the second.
     let open = tracing::info_span!("order");
     let bank = setup_tracing("bank", &collector.endpoint);
     shop.shutdown(GUARD);
     drop((shop, open));
+
     let own = Fixture::new(limits(8, 8), 1);
     let layer = OpenTelemetryLayer::new("own").with_provider(&own.provider);
     with_default(
@@ -561,9 +634,11 @@ fn the_first_init_and_the_latest_setup_count() {
         || drop(tracing::info_span!("of a layer with a provider")),
     );
     bank.shutdown(GUARD);
+
     let spans = collector.spans().into_iter();
     check_eq(
-        "the service, tracer and name of the spans at the collector, after two calls of `setup_tracing`",
+        "the service, tracer and name of the spans at the collector, after two calls of \
+         `setup_tracing`",
         spans
             .map(|span| format!("{}/{}/{}", span.service, span.scope, span.item.name))
             .collect(),
@@ -571,76 +646,120 @@ fn the_first_init_and_the_latest_setup_count() {
             "shop/orders/order".to_owned(),
             "bank/orders/order".to_owned(),
         ],
-        "A layer that was given a provider with `with_provider` always uses that provider. Any other layer looks \
-         up its provider each time a span closes, and uses the one from the latest `setup_tracing`. (1.5)",
+        "A layer that was given a provider with `with_provider` always uses that provider. Any \
+         other layer looks up its provider each time a span closes, and uses the one from the \
+         latest `setup_tracing`. (1.5)",
     );
+}
+
+/// A span that comes from a `Tracer` or from `tracing`.
+enum AnySpan<'a> {
+    Own(&'a Span),
+    Bridged(&'a tracing::Span),
+}
+
+#[allow(dead_code, reason = "the guards are only dropped")]
+enum AnyGuard<'a> {
+    Own(SpanGuard),
+    Bridged(tracing::span::Entered<'a>),
+}
+
+impl<'a> AnySpan<'a> {
+    fn id(&self) -> Option<SpanId> {
+        match self {
+            Self::Own(span) => Some(span.span_id.clone()),
+            Self::Bridged(span) => Some(span.in_scope(SpanContext::current)?.span_id),
+        }
+    }
+
+    fn enter(&self) -> AnyGuard<'a> {
+        match self {
+            Self::Own(span) => AnyGuard::Own(span.enter()),
+            Self::Bridged(span) => AnyGuard::Bridged(span.enter()),
+        }
+    }
+}
+
+/// An open guard, with the number of its span.
+struct Entry<'a> {
+    span: usize,
+    guard: AnyGuard<'a>,
+}
+
+/// Draws the index of one of the four newest entries.
+fn draw_entry_to_leave(entered: &[Entry<'_>], random: &mut Random) -> usize {
+    let index = entered.len() - 1 - random.below(entered.len().min(4));
+    let drawn = &entered[index];
+    match drawn.guard {
+        AnyGuard::Own(_) => index,
+        // An exit of `tracing` undoes the latest entry of its span.
+        AnyGuard::Bridged(_) => entered
+            .iter()
+            .rposition(|entry| entry.span == drawn.span)
+            .unwrap(),
+    }
 }
 
 #[test]
 fn spans_of_both_kinds_may_be_left_in_any_order_at_any_depth() {
+    // After these steps, the test nests `MANY` spans and leaves them again.
+    const RANDOM_STEPS: usize = 2_000;
+    const UNKNOWN_SPAN: usize = usize::MAX;
+
     let recorder = Recorder::default();
     let _subscriber = set_default(&recorder.dispatch());
     let fixture = Fixture::new(limits(8, 8), 0);
     let tracer = fixture.provider.tracer("checkout");
     let own = [tracer.start("0"), tracer.start("1")];
     let bridged = [tracing::info_span!("2"), tracing::info_span!("3")];
-    let current = |span: &tracing::Span| span.in_scope(SpanContext::current).map(|it| it.span_id);
-    let ids = [
-        Some(own[0].span_id.clone()),
-        Some(own[1].span_id.clone()),
-        current(&bridged[0]),
-        current(&bridged[1]),
+    let spans = [
+        AnySpan::Own(&own[0]),
+        AnySpan::Own(&own[1]),
+        AnySpan::Bridged(&bridged[0]),
+        AnySpan::Bridged(&bridged[1]),
     ];
-    let mut random = testbed::Random::of("entries");
-    let (mut entered, mut calls) = (Vec::new(), Vec::new());
-    // Short random runs, then a deep one.
-    for step in 0..2_000 + 2 * MANY {
+    let ids = spans.each_ref().map(AnySpan::id);
+    let parent_number = |child: Span| {
+        let parent = child.parent_id?;
+        let number = ids.iter().position(|id| id.as_ref() == Some(&parent));
+        Some(number.unwrap_or(UNKNOWN_SPAN))
+    };
+
+    let mut random = Random::of("entries");
+    let mut entered = Vec::new();
+    let mut calls = Vec::new();
+    for step in 0..RANDOM_STEPS + 2 * MANY {
         if entered.is_empty() {
             calls.clear();
         }
         let enters = match step {
-            ..2_000 => random.below(5) < 2,
-            _ => step < 2_000 + MANY,
+            ..RANDOM_STEPS => random.below(5) < 2,
+            _ => step < RANDOM_STEPS + MANY,
         };
         if enters || entered.is_empty() {
-            let span = random.below(4);
-            entered.push((
-                span,
-                own.get(span).map(Span::enter),
-                (span >= 2).then(|| bridged[span - 2].enter()),
-            ));
+            let span = random.below(spans.len());
+            let guard = spans[span].enter();
+            entered.push(Entry { span, guard });
             calls.push(format!("enter {span}"));
         } else {
-            let mut index = entered.len() - 1 - random.below(entered.len().min(4));
-            let span = entered[index].0;
-            // An exit of `tracing` undoes the latest entry of its span.
-            if span >= 2 {
-                index = entered.iter().rposition(|it| it.0 == span).unwrap_or(index);
-            }
-            drop(entered.remove(index));
+            let index = draw_entry_to_leave(&entered, &mut random);
+            let Entry { span, guard } = entered.remove(index);
+            drop(guard);
             calls.push(format!("drop open guard {index}, of span {span}"));
         }
+
         drop(tracing::info_span!("child"));
-        let child = recorder
-            .opened
-            .lock()
-            .unwrap()
-            .pop()
-            .or(recorder.closed.lock().unwrap().pop());
-        let parents = [Some(tracer.start("child")), child].map(|child| {
-            let parent = Some(child?.parent_id?);
-            Some(
-                ids.iter()
-                    .position(|id| *id == parent)
-                    .unwrap_or(usize::MAX),
-            )
-        });
-        let expected = entered.last().map(|it| it.0);
+        let parents = [
+            parent_number(tracer.start("child")),
+            recorder.pop().and_then(parent_number),
+        ];
+        let expected = entered.last().map(|entry| entry.span);
         assert!(
             parents == [expected; 2],
-            "the parents of a new `Tracer` span and a new `tracing` span, with {} open guards, after {:?}: got \
-             {parents:?}, expected {expected:?}. Spans 0 and 1 come from the `Tracer`, and 2 and 3 from \
-             `tracing`. The parent must be the most recently entered span whose guard is still open. (1.3, 1.5)",
+            "the parents of a new `Tracer` span and a new `tracing` span, with {} open guards, \
+             after {:?}: got {parents:?}, expected {expected:?}. Spans 0 and 1 come from the \
+             `Tracer`, and 2 and 3 from `tracing`. The parent must be the most recently entered \
+             span whose guard is still open. (1.3, 1.5)",
             entered.len(),
             &calls[calls.len().saturating_sub(12)..]
         );

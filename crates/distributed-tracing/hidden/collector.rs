@@ -28,12 +28,16 @@ use tonic::transport::Server;
 use tonic::transport::server::TcpIncoming;
 use tonic::{Code, Request, Response, Status};
 
+/// `Answer::Reject` of this many spans comes without an error message.
+pub const REJECTED_SILENTLY: i64 = 3;
+
+/// How the collector answers one call.
 #[derive(Clone, Copy, Debug)]
 pub enum Answer {
     Accept,
     /// Accepts after 200 ms.
     AcceptLate,
-    /// Success, with a `partial_success` that rejects this many spans. It has a message unless they are 3.
+    /// Succeeds with a `partial_success` that rejects this many spans. See [`REJECTED_SILENTLY`].
     Reject(i64),
     Refuse(Code),
     Never,
@@ -54,14 +58,15 @@ struct State {
     otherwise: Option<Answer>,
     calls: usize,
     spans: Vec<Received<Span>>,
-    metrics: Vec<Received<(String, Data)>>,
+    /// Each metric's name and data, in the order of arrival.
+    metrics: Vec<(String, Received<Data>)>,
 }
 
 #[derive(Clone, Default)]
 struct Service(Arc<Mutex<State>>);
 
 impl Service {
-    /// The number of rejected spans, if the answer has one.
+    /// Plays the next answer. If it is a partial success, returns the number of rejected spans.
     async fn answer(&self) -> Result<Option<i64>, Code> {
         let answer = {
             let mut state = self.0.lock().unwrap();
@@ -71,7 +76,8 @@ impl Service {
         match answer.unwrap_or(Answer::Accept) {
             Answer::Accept => Ok(None),
             Answer::AcceptLate => {
-                // In steps, so that a caller's timeout comes first even if the whole process stalls.
+                // In steps, so that a caller's timeout comes first even if the whole process
+                // stalls.
                 for _ in 0..4 {
                     tokio::time::sleep(Duration::from_millis(50)).await;
                 }
@@ -88,6 +94,7 @@ fn refusal(code: Code) -> Status {
     Status::new(code, "refused by the test")
 }
 
+/// Returns the value of the attribute `key`, if it is a string.
 pub fn text_of(attributes: &[KeyValue], key: &str) -> Option<String> {
     let attribute = attributes.iter().find(|attribute| attribute.key == key)?;
     match attribute.value.clone()?.value? {
@@ -113,23 +120,21 @@ impl TraceService for Service {
             for group in group.scope_spans {
                 let scope = group.scope.unwrap_or_default().name;
                 for item in group.spans {
-                    let (service, scope) = (service.clone(), scope.clone());
                     state.spans.push(Received {
-                        service,
-                        scope,
+                        service: service.clone(),
+                        scope: scope.clone(),
                         item,
                     });
                 }
             }
         }
+
         let partial_success = rejected.map(|rejected_spans| ExportTracePartialSuccess {
             rejected_spans,
-            error_message: if rejected_spans == 3 {
-                ""
-            } else {
-                "a remark of the test"
-            }
-            .to_owned(),
+            error_message: match rejected_spans {
+                REJECTED_SILENTLY => String::new(),
+                _ => "a remark of the test".to_owned(),
+            },
         });
         Ok(Response::new(ExportTraceServiceResponse {
             partial_success,
@@ -149,14 +154,14 @@ impl MetricsService for Service {
             let service = service_of(group.resource);
             for group in group.scope_metrics {
                 let scope = group.scope.unwrap_or_default().name;
-                let metrics = group.metrics.into_iter();
-                for item in metrics.filter_map(|metric| Some((metric.name, metric.data?))) {
-                    let (service, scope) = (service.clone(), scope.clone());
-                    state.metrics.push(Received {
-                        service,
-                        scope,
+                for metric in group.metrics {
+                    let Some(item) = metric.data else { continue };
+                    let received = Received {
+                        service: service.clone(),
+                        scope: scope.clone(),
                         item,
-                    });
+                    };
+                    state.metrics.push((metric.name, received));
                 }
             }
         }
@@ -164,17 +169,19 @@ impl MetricsService for Service {
     }
 }
 
-/// It keeps its port from the start to its drop, so that no other test can get it.
+/// A collector that holds its port even while it is not serving, so that no other test can get it.
 pub struct Collector {
     pub endpoint: String,
     service: Service,
+    /// The bound socket, until the first `start` turns it into `listener`.
     unopened: Option<TcpSocket>,
     listener: Option<std::net::TcpListener>,
+    /// Runs the server. Dropping it closes all connections.
     runtime: Option<Runtime>,
 }
 
 impl Collector {
-    /// Connections are refused until `start`.
+    /// Creates a collector that refuses connections until `start` is called.
     pub fn not_started() -> Self {
         let socket = TcpSocket::new_v4().unwrap();
         socket
@@ -222,11 +229,12 @@ impl Collector {
         self.service.0.lock().unwrap()
     }
 
-    /// The answers to the next calls.
+    /// Sets the answers to the next calls.
     pub fn script(&self, answers: impl IntoIterator<Item = Answer>) {
         self.state().script.extend(answers);
     }
 
+    /// Sets the answer to all calls beyond the script.
     pub fn always(&self, answer: Answer) {
         self.state().otherwise = Some(answer);
     }
@@ -250,12 +258,8 @@ impl Collector {
     pub fn metric(&self, scope: &str, name: &str) -> Option<Received<Data>> {
         let state = self.state();
         let mut metrics = state.metrics.iter();
-        let found = metrics.rfind(|metric| metric.scope == scope && metric.item.0 == name)?;
-        Some(Received {
-            service: found.service.clone(),
-            scope: found.scope.clone(),
-            item: found.item.1.clone(),
-        })
+        let (_, found) = metrics.rfind(|(key, metric)| key == name && metric.scope == scope)?;
+        Some(found.clone())
     }
 }
 

@@ -1,16 +1,17 @@
-// Included once for each side of the comparison, which is `api` there.
+// One side of the comparison of current spans: `api` is the reference or the submission.
 
-use super::Call;
+use super::{Call, Observation};
 use api::{Span, SpanContext, SpanId, TraceId, TracerProvider};
 
-/// After each call: the span that it has started, and the current span. Ids are replaced by positions.
-pub fn run(calls: &[Call]) -> Vec<(String, String)> {
+/// Makes the calls on a new tracer, and returns an observation for each.
+pub(super) fn run(calls: &[Call]) -> Vec<Observation> {
     let provider = TracerProvider::builder().build();
     let tracer = provider.tracer("checkout");
     let remote = SpanContext::new(TraceId::generate(), SpanId::generate());
     let mut spans = vec![tracer.start("first")];
     let mut guards = Vec::new();
-    let mut lines = Vec::new();
+    let mut observations = Vec::new();
+
     for call in calls {
         let known = spans.len();
         match *call {
@@ -29,34 +30,62 @@ pub fn run(calls: &[Call]) -> Vec<(String, String)> {
             Call::DropGuard(_) if guards.is_empty() => {}
             Call::DropGuard(index) => drop(guards.remove(index % guards.len())),
         }
-        let name = |id: &SpanId| match spans.iter().position(|span| span.span_id == *id) {
-            Some(index) => format!("span {index}"),
-            None if *id == remote.span_id => "the remote span".to_owned(),
-            None => "an unknown span".to_owned(),
+
+        let names = Names {
+            spans: &spans,
+            remote: &remote,
         };
-        let describe = |context: SpanContext| {
-            let same_trace = |span: &Span| span.trace_id == context.trace_id;
-            let trace = match spans.iter().position(same_trace) {
-                _ if context.trace_id == remote.trace_id => "the remote span".to_owned(),
-                first => format!("span {}", first.unwrap_or(usize::MAX)),
-            };
-            let (id, flags, state) = (
-                name(&context.span_id),
-                context.trace_flags,
-                context.trace_state,
-            );
-            format!("{id} in the trace of {trace}, with flags {flags} and state {state:?}")
-        };
-        let started = spans.get(known).map(|span| {
-            let parent = span.parent_id.as_ref().map_or("none".to_owned(), name);
-            format!(
-                "{}, parent: {parent}",
-                describe(SpanContext::from_span(span))
-            )
+        let started = spans.get(known).map(|span| names.describe_span(span));
+        let current = SpanContext::current().map(|context| names.describe_context(&context));
+        observations.push(Observation {
+            started: started.unwrap_or("none".to_owned()),
+            current: current.unwrap_or("none".to_owned()),
         });
-        let current = SpanContext::current().map(describe);
-        let or_none = |text: Option<String>| text.unwrap_or("none".to_owned());
-        lines.push((or_none(started), or_none(current)));
     }
-    lines
+    observations
+}
+
+/// Names spans by their indices, because their random ids differ between the two sides.
+struct Names<'a> {
+    spans: &'a [Span],
+    remote: &'a SpanContext,
+}
+
+impl Names<'_> {
+    fn name(&self, id: &SpanId) -> String {
+        match self.spans.iter().position(|span| span.span_id == *id) {
+            Some(index) => format!("span {index}"),
+            None if *id == self.remote.span_id => "the remote span".to_owned(),
+            None => "an unknown span".to_owned(),
+        }
+    }
+
+    /// Names the first span of a trace.
+    fn root(&self, id: &TraceId) -> String {
+        if *id == self.remote.trace_id {
+            return "the remote span".to_owned();
+        }
+        match self.spans.iter().position(|span| span.trace_id == *id) {
+            Some(index) => format!("span {index}"),
+            None => "an unknown span".to_owned(),
+        }
+    }
+
+    fn describe_context(&self, context: &SpanContext) -> String {
+        format!(
+            "{} in the trace of {}, with flags {} and state {:?}",
+            self.name(&context.span_id),
+            self.root(&context.trace_id),
+            context.trace_flags,
+            context.trace_state
+        )
+    }
+
+    fn describe_span(&self, span: &Span) -> String {
+        let context = self.describe_context(&SpanContext::from_span(span));
+        match &span.parent_id {
+            Some(id) => format!("{context}, parent: {}", self.name(id)),
+            None => format!("{context}, parent: none"),
+        }
+    }
 }

@@ -6,8 +6,16 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::Duration;
 
 use super::waiting::{Background, HOUR, eventually, eventually_lists};
-use crate::{BatchConfig, ExportError, ExportStats, Span, SpanExporter, TracerProvider};
+use crate::{
+    BatchConfig, ExportError, ExportStats, Span, SpanContext, SpanExporter, SpanId, TraceId,
+    TracerProvider,
+};
 
+pub const NEVER_WAITS: &str = "Ending a span must never wait for an exporter. (1.7)";
+pub const FULL_BATCH_LEAVES: &str =
+    "A full batch must be exported as soon as the exporter is free. (1.6)";
+
+/// How one call of `export` ends.
 #[derive(Clone, Copy)]
 pub enum Outcome {
     Confirm,
@@ -25,13 +33,16 @@ struct State {
     exporter_dropped: bool,
 }
 
-/// The test's side of an exporter.
+/// A handle with which a test watches and controls one exporter.
 #[derive(Clone, Default)]
-pub struct Probe(Arc<(Mutex<State>, Condvar)>);
+pub struct Probe {
+    state: Arc<Mutex<State>>,
+    hold_changed: Arc<Condvar>,
+}
 
 impl Probe {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.0.0.lock().unwrap()
+        self.state.lock().unwrap()
     }
 
     pub fn exporter(&self) -> impl SpanExporter + 'static {
@@ -41,14 +52,15 @@ impl Probe {
     /// Lets the first `calls` calls return, and no later one.
     pub fn hold_after(&self, calls: usize) {
         self.state().held_from = Some(calls);
-        self.0.1.notify_all();
+        self.hold_changed.notify_all();
     }
 
+    /// Lets all calls return.
     pub fn release(&self) {
         self.hold_after(usize::MAX);
     }
 
-    /// The outcomes of the next calls. Later calls confirm.
+    /// Sets the outcomes of the next calls. Later calls confirm.
     pub fn script(&self, outcomes: impl IntoIterator<Item = Outcome>) {
         self.state().outcomes.extend(outcomes);
     }
@@ -66,7 +78,7 @@ impl Probe {
         self.spans().into_iter().map(|span| span.name).collect()
     }
 
-    /// How many calls have got as far as their outcome.
+    /// Returns how many calls are no longer held up.
     pub fn answers(&self) -> usize {
         self.state().answers
     }
@@ -79,7 +91,7 @@ impl Probe {
             "whether the exporter was called",
             was_called,
             true,
-            "A full batch must be exported as soon as the exporter is free. (1.6)",
+            FULL_BATCH_LEAVES,
         );
         self.batch_sizes()[0]
     }
@@ -88,6 +100,7 @@ impl Probe {
         self.state().exporter_dropped
     }
 
+    /// Waits until the exporter has been called with exactly these batch sizes.
     #[track_caller]
     pub fn expect_batches(&self, sizes: &[usize], rule: &str) {
         let what = "the sizes of the batches that the exporter was called with";
@@ -103,8 +116,13 @@ impl SpanExporter for ProbedExporter {
         let call = state.batches.len();
         state.batches.push(spans);
         let outcome = state.outcomes.pop_front().unwrap_or(Outcome::Confirm);
+
         let held = |state: &mut State| state.held_from.is_some_and(|first| call >= first);
-        self.0.0.1.wait_while(state, held).unwrap().answers += 1;
+        state = self.0.hold_changed.wait_while(state, held).unwrap();
+        state.answers += 1;
+        // Unlock first, so that a panic does not poison the mutex.
+        drop(state);
+
         match outcome {
             Outcome::Confirm => Ok(()),
             Outcome::Fail => Err(ExportError("refused by the test".to_owned())),
@@ -130,7 +148,15 @@ pub fn limits(max_queue_size: usize, max_batch_size: usize) -> BatchConfig {
     }
 }
 
-/// Counts in the order in which a span passes through them.
+/// Builds an `ExportStats` from the counts that are not 0, as in `export_stats!(failed = 2)`.
+macro_rules! export_stats {
+    ($($count:ident = $value:expr),*) => {
+        crate::ExportStats { $($count: $value,)* ..Default::default() }
+    };
+}
+pub(super) use export_stats;
+
+#[allow(dead_code, reason = "instructors' overlays may use it")]
 pub fn stats(pending: u64, exported: u64, failed: u64, dropped: u64) -> ExportStats {
     ExportStats {
         pending,
@@ -138,6 +164,17 @@ pub fn stats(pending: u64, exported: u64, failed: u64, dropped: u64) -> ExportSt
         failed,
         dropped,
     }
+}
+
+/// Creates a sampled context in a new trace, as if it had come from another service.
+pub fn new_context() -> SpanContext {
+    SpanContext::new(TraceId::generate(), SpanId::generate())
+}
+
+pub fn context_with_flags(trace_flags: u8) -> SpanContext {
+    let mut context = new_context();
+    context.trace_flags = trace_flags;
+    context
 }
 
 pub fn build_provider(config: BatchConfig, probes: &[Probe]) -> TracerProvider {
@@ -151,13 +188,18 @@ pub fn build_provider(config: BatchConfig, probes: &[Probe]) -> TracerProvider {
 /// Starts and ends a span for each number, which is its name.
 pub fn end_spans(provider: &TracerProvider, numbers: std::ops::Range<usize>) {
     let tracer = provider.tracer("checkout");
-    numbers.for_each(|number| tracer.start(&number.to_string()).end());
+    for number in numbers {
+        tracer.start(&number.to_string()).end();
+    }
 }
 
+/// Returns the names that `end_spans` gives to these numbers.
 pub fn names(numbers: std::ops::Range<usize>) -> Vec<String> {
     numbers.map(|number| number.to_string()).collect()
 }
 
+/// A provider with a probe for each exporter. Its methods call the provider on another thread, so
+/// that a call which hangs fails the test with a message.
 pub struct Fixture {
     pub provider: Arc<TracerProvider>,
     pub probes: Vec<Probe>,
@@ -168,6 +210,13 @@ impl Fixture {
         let probes: Vec<Probe> = (0..exporters).map(|_| Probe::default()).collect();
         let provider = Arc::new(build_provider(config, &probes));
         Self { provider, probes }
+    }
+
+    /// Keeps every exporter from returning, until its probe is released.
+    pub fn hold_all(&self) {
+        for probe in &self.probes {
+            probe.hold_after(0);
+        }
     }
 
     pub fn in_background<T: Send + 'static>(
@@ -182,10 +231,7 @@ impl Fixture {
     pub fn end_spans(&self, numbers: std::ops::Range<usize>) {
         let what = format!("ending {} spans", numbers.len());
         self.in_background(move |provider| end_spans(provider, numbers))
-            .result(
-                &what,
-                "Ending a span must never wait for an exporter. (1.7)",
-            );
+            .result(&what, NEVER_WAITS);
     }
 
     #[track_caller]
@@ -193,8 +239,8 @@ impl Fixture {
         self.in_background(move |provider| provider.force_flush(timeout))
             .result(
                 &format!("`force_flush({timeout:?})`"),
-                "`force_flush` must return as soon as either the earlier spans are no longer pending or its \
-                 timeout expires. (1.6)",
+                "`force_flush` must return as soon as either the earlier spans are no longer \
+                 pending or its timeout expires. (1.6)",
             )
     }
 
@@ -203,7 +249,8 @@ impl Fixture {
         self.in_background(move |provider| provider.shutdown(timeout))
             .result(
                 &format!("`shutdown({timeout:?})`"),
-                "`shutdown` must return as soon as either no span is pending or its timeout expires. (1.8)",
+                "`shutdown` must return as soon as either no span is pending or its timeout \
+                 expires. (1.8)",
             )
     }
 
@@ -219,7 +266,7 @@ impl Fixture {
 impl Drop for Fixture {
     fn drop(&mut self) {
         self.probes.iter().for_each(Probe::release);
-        // A drop that hangs fails the tests of dropping, and no others.
+        // Leak the provider, so that a `Drop` that hangs fails only the tests about dropping.
         std::mem::forget(Arc::clone(&self.provider));
     }
 }

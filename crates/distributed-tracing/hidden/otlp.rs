@@ -1,16 +1,21 @@
 //! The OTLP exporter and a collector on loopback (1.9).
 
 use std::sync::Arc;
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, UNIX_EPOCH};
 
+use opentelemetry_proto::tonic::trace::v1::{self as wire, status::StatusCode};
 use tonic::Code;
 
-use super::collector::{Answer, Collector, text_of};
+use super::collector::{Answer, Collector, REJECTED_SILENTLY, Received, text_of};
 use super::fixture::{end_spans, names};
 use super::waiting::{Background, HOUR, eventually, let_threads_run};
-use super::{check, check_eq, check_text};
+use super::{check, check_eq};
 use crate::{OtlpExporter, RetryPolicy, Span, SpanExporter, SpanStatus, TraceId, TracerProvider};
 
+const SENDS_BATCH: &str = "`export` must send the batch in one request, as built by `encode`, and \
+    return `Ok` once the collector has confirmed it. (1.9)";
+
+/// Creates an exporter that retries quickly until `timeout`.
 fn exporter(endpoint: &str, timeout: Duration) -> Arc<OtlpExporter> {
     let policy = RetryPolicy {
         initial_backoff: Duration::from_millis(5),
@@ -20,6 +25,7 @@ fn exporter(endpoint: &str, timeout: Duration) -> Arc<OtlpExporter> {
     Arc::new(OtlpExporter::new(endpoint).with_retry(policy))
 }
 
+/// Exports a batch of spans with these names on another thread.
 fn start_export(
     exporter: &Arc<OtlpExporter>,
     names: Vec<String>,
@@ -29,7 +35,8 @@ fn start_export(
         span.end();
         span
     };
-    let (exporter, spans) = (Arc::clone(exporter), names.into_iter().map(ended).collect());
+    let exporter = Arc::clone(exporter);
+    let spans = names.into_iter().map(ended).collect();
     Background::start(move || exporter.export(spans).map_err(|error| error.0))
 }
 
@@ -37,7 +44,8 @@ fn start_export(
 fn export(exporter: &Arc<OtlpExporter>, names: Vec<String>) -> Result<(), String> {
     start_export(exporter, names).result(
         "`export`",
-        "`export` must return as soon as either the collector gives a final answer or the timeout expires. (1.9)",
+        "`export` must return as soon as either the collector gives a final answer or the timeout \
+         expires. (1.9)",
     )
 }
 
@@ -45,20 +53,14 @@ fn export(exporter: &Arc<OtlpExporter>, names: Vec<String>) -> Result<(), String
 async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
     let collector = Collector::started();
     collector.script([Answer::AcceptLate]);
-    let nanos = || {
-        SystemTime::now()
-            .duration_since(UNIX_EPOCH)
-            .unwrap()
-            .as_nanos() as u64
-    };
-    let before = nanos();
     let parent = Span::new("order", TraceId::generate(), None);
     let mut span = Span::new(
         "payment",
         parent.trace_id.clone(),
         Some(parent.span_id.clone()),
     );
-    (span.service_name, span.tracer_name) = ("shop".into(), "checkout".into());
+    span.service_name = "shop".into();
+    span.tracer_name = "checkout".into();
     span.set_attribute("user", "ada");
     span.add_event("refused");
     span.set_status(SpanStatus::Error("no funds".to_owned()));
@@ -67,16 +69,19 @@ async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
 
     let result = exporter(&collector.endpoint, Duration::from_secs(8)).export(vec![span]);
     let spans = collector.spans();
-    let rule = "`export` must send the batch in one request, as built by `encode`, and return `Ok` once the \
-                collector has confirmed it. (1.9)";
     let what = "the result of `export`, and the number of spans at the collector";
     check_eq(
         what,
         (result.map_err(|error| error.0), spans.len()),
         (Ok(()), 1),
-        rule,
+        SENDS_BATCH,
     );
-    let (received, span) = (&spans[0], &spans[0].item);
+    check_ids(&spans[0].item, ids);
+    check_payment_data(&spans[0]);
+    check_times(&spans[0].item);
+}
+
+fn check_ids(span: &wire::Span, expected: [String; 3]) {
     let hex = |bytes: &Vec<u8>| {
         bytes
             .iter()
@@ -87,26 +92,40 @@ async fn the_collector_has_the_spans_when_export_returns_even_in_async_code() {
     check_eq(
         "the trace id, span id and parent id at the collector",
         found,
-        ids,
-        rule,
+        expected,
+        SENDS_BATCH,
     );
-    let status = span.status.clone().unwrap_or_default();
-    let events: Vec<_> = span.events.iter().map(|event| &event.name).collect();
+}
+
+fn check_payment_data(received: &Received<wire::Span>) {
+    let what = "the service and tracer at the collector";
+    let origin = (received.service.as_str(), received.scope.as_str());
+    check_eq(what, origin, ("shop", "checkout"), SENDS_BATCH);
+
+    let span = &received.item;
+    let what = "the attribute `user` at the collector";
     let user = text_of(&span.attributes, "user");
-    check_text(
-        "the service, tracer, attribute, events and status at the collector",
-        format!(
-            "{} {} {user:?} {events:?} {} {}",
-            received.service, received.scope, status.code, status.message
-        )
-        .as_str(),
-        r#"shop checkout Some("ada") ["refused"] 2 no funds"#,
-        rule,
+    check_eq(what, user.as_deref(), Some("ada"), SENDS_BATCH);
+
+    let what = "the events at the collector";
+    let events = span.events.iter().map(|event| &*event.name).collect();
+    check_eq(what, events, vec!["refused"], SENDS_BATCH);
+
+    let status = span.status.clone().unwrap_or_default();
+    check_eq(
+        "the status at the collector",
+        (status.code(), status.message.as_str()),
+        (StatusCode::Error, "no funds"),
+        SENDS_BATCH,
     );
+}
+
+fn check_times(span: &wire::Span) {
+    let now = UNIX_EPOCH.elapsed().unwrap();
     let times = [span.start_time_unix_nano, span.end_time_unix_nano];
     let near = times
         .iter()
-        .all(|time| time.abs_diff(before) < HOUR.as_nanos() as u64);
+        .all(|time| Duration::from_nanos(*time).abs_diff(now) < HOUR);
     check(
         near,
         "the start and end times at the collector",
@@ -120,22 +139,25 @@ fn the_same_batch_is_sent_again_after_unavailable_but_not_after_a_refusal() {
     let collector = Collector::started();
     let exporter = exporter(&collector.endpoint, HOUR);
     collector.script([Answer::Refuse(Code::Unavailable); 2]);
+    let result = export(&exporter, names(0..testbed::MANY));
     check_eq(
-        "the result of `export` and the number of calls, if the collector answers `Unavailable` twice",
-        (
-            export(&exporter, names(0..testbed::MANY)),
-            collector.calls(),
-        ),
+        "the result of `export` and the number of calls, if the collector answers `Unavailable` \
+         twice",
+        (result, collector.calls()),
         (Ok(()), 3),
         "`Unavailable` is a temporary failure, so the exporter must send the batch again. (1.9)",
     );
+
     collector.script([Answer::Refuse(Code::InvalidArgument)]);
+    let result = export(&exporter, names(0..1));
     check_eq(
-        "whether the next export fails, and the total number of calls, if the collector answers `InvalidArgument`",
-        (export(&exporter, names(0..1)).is_err(), collector.calls()),
+        "whether the next export fails, and the total number of calls, if the collector answers \
+         `InvalidArgument`",
+        (result.is_err(), collector.calls()),
         (true, 4),
         "`InvalidArgument` is a final refusal, so `export` must fail without retrying. (1.9)",
     );
+
     let arrived = collector.span_names();
     let what = "the number of spans at the collector";
     check(
@@ -153,39 +175,42 @@ fn a_span_counts_as_exported_only_if_the_collector_has_it() {
         Answer::Refuse(Code::Unavailable),
         Answer::Never,
     ];
-    for answer in answers.map(Some).into_iter().chain([None]) {
-        let mut collector = Collector::not_started();
-        if let Some(answer) = answer {
-            collector.always(answer);
-            collector.start();
-        }
-        let exporter = OtlpExporter::new(&collector.endpoint).with_retry(RetryPolicy {
-            timeout: Duration::from_millis(50),
-            ..RetryPolicy::default()
-        });
-        let provider = TracerProvider::builder().with_exporter(exporter).build();
-        end_spans(&provider, 0..2);
-        let rule = "`export` may return `Ok` only if the collector has confirmed the batch. Otherwise, lost \
-                    spans would be counted as exported. (1.7, 1.9)";
-        let counts = Background::start(move || provider.shutdown(Duration::from_millis(500)));
-        let counts = counts.result(
-            "`shutdown`",
-            "`shutdown` must return by its timeout, even if an exporter never returns. (1.8)",
-        );
+    for answer in answers {
+        let collector = Collector::started();
+        collector.always(answer);
         let how = match answer {
-            Some(Answer::Refuse(code)) => format!("always answers `{code:?}`"),
-            Some(_) => "never answers".to_owned(),
-            None => "does not listen".to_owned(),
+            Answer::Refuse(code) => format!("always answers `{code:?}`"),
+            _ => "never answers".to_owned(),
         };
-        check_eq(
-            &format!(
-                "`exported` after a shutdown, if 2 spans went to an `OtlpExporter` whose collector {how}"
-            ),
-            counts.first().map(|stats| stats.exported),
-            Some(0),
-            rule,
-        );
+        check_nothing_is_exported(&collector, &how);
     }
+    check_nothing_is_exported(&Collector::not_started(), "does not listen");
+}
+
+fn check_nothing_is_exported(collector: &Collector, how: &str) {
+    let exporter = OtlpExporter::new(&collector.endpoint).with_retry(RetryPolicy {
+        timeout: Duration::from_millis(50),
+        ..RetryPolicy::default()
+    });
+    let provider = TracerProvider::builder().with_exporter(exporter).build();
+    end_spans(&provider, 0..2);
+
+    let rule = "`export` may return `Ok` only if the collector has confirmed the batch. Otherwise, \
+        lost spans would be counted as exported. (1.7, 1.9)";
+    let counts = Background::start(move || provider.shutdown(Duration::from_millis(500)));
+    let counts = counts.result(
+        "`shutdown`",
+        "`shutdown` must return by its timeout, even if an exporter never returns. (1.8)",
+    );
+    check_eq(
+        &format!(
+            "`exported` after a shutdown, if 2 spans went to an `OtlpExporter` whose collector \
+             {how}"
+        ),
+        counts.first().map(|stats| stats.exported),
+        Some(0),
+        rule,
+    );
 }
 
 #[test]
@@ -193,25 +218,33 @@ fn rejected_spans_are_an_error_and_a_mere_warning_is_not() {
     let collector = Collector::started();
     let exporter = exporter(&collector.endpoint, HOUR);
     collector.script([Answer::Reject(1), Answer::Reject(0)]);
+    let result = export(&exporter, names(0..3));
     check_eq(
-        "whether `export` fails, and the number of calls, if `partial_success` rejects 1 of 3 spans",
-        (export(&exporter, names(0..3)).is_err(), collector.calls()),
+        "whether `export` fails, and the number of calls, if `partial_success` rejects 1 of 3 \
+         spans",
+        (result.is_err(), collector.calls()),
         (true, 1),
-        "If the collector rejects some spans, `export` must fail without retrying, because a retry would \
-         duplicate the other spans. (1.9)",
+        "If the collector rejects some spans, `export` must fail without retrying, because a retry \
+         would duplicate the other spans. (1.9)",
     );
+
     check_eq(
         "`export`, if `partial_success` has a message and rejects no span",
         export(&exporter, names(0..3)),
         Ok(()),
-        "A `partial_success` that rejects no spans is only a warning, so `export` must return `Ok`. (1.9)",
+        "A `partial_success` that rejects no spans is only a warning, so `export` must return \
+         `Ok`. (1.9)",
     );
-    collector.script([Answer::Reject(3)]);
+
+    collector.script([Answer::Reject(REJECTED_SILENTLY)]);
+    let result = export(&exporter, names(0..REJECTED_SILENTLY as usize));
     check_eq(
-        "whether a third `export` fails, and the total number of calls, if `partial_success` rejects all spans without a message",
-        (export(&exporter, names(0..3)).is_err(), collector.calls()),
+        "whether a third `export` fails, and the total number of calls, if `partial_success` \
+         rejects all spans without a message",
+        (result.is_err(), collector.calls()),
         (true, 3),
-        "If `partial_success` rejects any spans, `export` must fail without retrying, even if there is no message. (1.9)",
+        "If `partial_success` rejects any spans, `export` must fail without retrying, even if \
+         there is no message. (1.9)",
     );
 }
 
@@ -219,8 +252,8 @@ fn rejected_spans_are_an_error_and_a_mere_warning_is_not() {
 fn a_batch_survives_a_late_start_and_a_crash_of_the_collector() {
     let mut collector = Collector::not_started();
     let exporter = exporter(&collector.endpoint, HOUR);
-    let rule = "If the collector is unreachable or the connection breaks, the exporter must retry the batch \
-                until it is confirmed or the timeout expires. (1.9)";
+    let rule = "If the collector is unreachable or the connection breaks, the exporter must retry \
+        the batch until it is confirmed or the timeout expires. (1.9)";
     let early = start_export(&exporter, names(0..2));
     let_threads_run();
     collector.start();
@@ -248,7 +281,8 @@ fn a_batch_survives_a_late_start_and_a_crash_of_the_collector() {
 
 #[test]
 fn an_export_fails_in_time_if_the_collector_is_missing_or_silent_or_the_endpoint_invalid() {
-    let (missing, silent) = (Collector::not_started(), Collector::started());
+    let missing = Collector::not_started();
+    let silent = Collector::started();
     silent.always(Answer::Never);
     for (collector, how) in [(&missing, "does not listen"), (&silent, "never answers")] {
         let result = export(
@@ -258,6 +292,7 @@ fn an_export_fails_in_time_if_the_collector_is_missing_or_silent_or_the_endpoint
         let what = format!("`export` with a timeout of 100 ms, to a collector that {how}");
         check(result.is_err(), &what, &result, "an error (1.9)");
     }
+
     let result = export(&exporter("no endpoint", HOUR), names(0..1));
     check(
         matches!(&result, Err(text) if text.contains("no endpoint")),

@@ -7,6 +7,8 @@ use crate::{SpanContext, SpanId, TraceContextPropagator, TraceId};
 
 const TRACE: &str = "0af7651916cd43dd8448eb211c80319c";
 const SPAN: &str = "00ad6b7169203331";
+/// The length of the four fields of a `traceparent`, with the dashes between them.
+const FIELDS_LEN: usize = 55;
 
 fn carrier(headers: &[(&str, &str)]) -> HashMap<String, String> {
     let owned = |(key, value): &(&str, &str)| (key.to_string(), value.to_string());
@@ -22,34 +24,45 @@ fn context(trace_flags: u8, trace_state: &str) -> SpanContext {
     }
 }
 
-fn extract(headers: &[(&str, &str)]) -> String {
-    format!(
-        "{:?}",
-        TraceContextPropagator::new().extract(&carrier(headers))
-    )
+/// Checks what `extract` returns. `SpanContext` has no `PartialEq`, so this compares `Debug` texts.
+#[track_caller]
+fn check_extract(headers: &[(&str, &str)], expected: Option<SpanContext>, rule: &str) {
+    let actual = TraceContextPropagator::new().extract(&carrier(headers));
+    check_text(
+        &format!("`extract` of {headers:?}"),
+        format!("{actual:?}"),
+        format!("{expected:?}"),
+        rule,
+    );
 }
 
 #[test]
 fn sampled_and_unsampled_contexts_travel_with_their_state() {
+    // W3C allows a state of up to 32 entries.
     let long: Vec<String> = (0..32)
         .map(|number| format!("v{number}={}", "Ab".repeat(4)))
         .collect();
     for (flags, state) in [(0, "b=1,a=2"), (1, &long.join(","))] {
-        let (sent, traceparent) = (context(flags, state), format!("00-{TRACE}-{SPAN}-0{flags}"));
+        let sent = context(flags, state);
+        let traceparent = format!("00-{TRACE}-{SPAN}-0{flags}");
         let expected = [("traceparent", &*traceparent), ("tracestate", state)];
         let mut headers = carrier(&[("tracestate", "old=1")]);
         TraceContextPropagator::new().inject(&sent, &mut headers);
-        let rule = "`inject` and `extract` must carry the ids, the sampled flag and the state unchanged, whether \
-                    or not the context is sampled. (1.4)";
+        let rule = "`inject` and `extract` must carry the ids, the sampled flag and the state \
+            unchanged, whether or not the context is sampled. (1.4)";
         check_eq(
             &format!("the headers for {sent:?}"),
             headers,
             carrier(&expected),
             rule,
         );
-        let what = format!("`extract` of {expected:?}");
-        check_text(&what, extract(&expected), format!("{:?}", Some(sent)), rule);
+        check_extract(&expected, Some(sent), rule);
     }
+
+    other_flags_do_not_hide_the_sampled_bit();
+}
+
+fn other_flags_do_not_hide_the_sampled_bit() {
     let mut headers = HashMap::new();
     TraceContextPropagator::new().inject(&context(3, ""), &mut headers);
     let later = carrier(&[("traceparent", &format!("01-{TRACE}-{SPAN}-ab"))]);
@@ -82,47 +95,57 @@ fn inject_replaces_an_earlier_context() {
             &format!("the headers {before:?} after `inject` of a context without a state"),
             headers,
             carrier(&[("accept", "*/*"), ("traceparent", &traceparent)]),
-            "After `inject` of a context without a state, the carrier must have no `tracestate` header, not even \
-             an old one. Unrelated headers must stay. (1.4)",
+            "After `inject` of a context without a state, the carrier must have no `tracestate` \
+             header, not even an old one. Unrelated headers must stay. (1.4)",
         );
     }
 }
 
 #[test]
 fn only_a_well_formed_traceparent_is_extracted() {
-    let valid = format!("{:?}", Some(context(1, "")));
-    let (upper, zeros) = (TRACE.to_uppercase(), "0".repeat(32));
-    let accepted = [
-        format!("00-{TRACE}-{SPAN}-01"),
+    well_formed_headers_are_accepted();
+
+    // The current span is no substitute for a header.
+    let _entered = context(1, "").enter();
+    check_extract(
+        &[],
+        None,
+        "`extract` must return `None` if there is no `traceparent` header, even if a span is \
+         current. (1.4)",
+    );
+    malformed_headers_are_refused();
+}
+
+fn well_formed_headers_are_accepted() {
+    let check_accepted = |header: &str, state: &str, rule: &str| {
+        let headers = [("traceparent", header), ("tracestate", state)];
+        check_extract(&headers, Some(context(1, "")), rule);
+    };
+    let malformed_state = "no equals sign";
+
+    let header = format!("00-{TRACE}-{SPAN}-01");
+    let rule = "`extract` must return the ids and the flags of a valid `traceparent` header. (1.4)";
+    check_accepted(&header, "", rule);
+    let rule = "If the `tracestate` header is malformed, `extract` must still return the context \
+        from `traceparent`, but with an empty state. (1.4)";
+    check_accepted(&header, malformed_state, rule);
+
+    let rule = "`extract` must accept a `traceparent` of a version later than 00, and read its \
+        first four fields. (1.4)";
+    for header in [
         format!("01-{TRACE}-{SPAN}-01"),
         format!("cc-{TRACE}-{SPAN}-01-what-the-future-adds"),
-    ];
-    for header in accepted {
-        for state in ["", "no equals sign"] {
-            let headers = [("traceparent", &*header), ("tracestate", state)];
-            let rule = match (state.is_empty(), header.starts_with("00")) {
-                (_, false) => {
-                    "`extract` must accept a `traceparent` of a version later than 00, and read its first four \
-                     fields. (1.4)"
-                }
-                (true, true) => {
-                    "`extract` must return the ids and the flags of a valid `traceparent` header. (1.4)"
-                }
-                (false, true) => {
-                    "If the `tracestate` header is malformed, `extract` must still return the context from \
-                     `traceparent`, but with an empty state. (1.4)"
-                }
-            };
-            check_text(
-                &format!("`extract` of {headers:?}"),
-                extract(&headers),
-                valid.clone(),
-                rule,
-            );
-        }
+    ] {
+        check_accepted(&header, "", rule);
+        check_accepted(&header, malformed_state, rule);
     }
-    let fields = "`extract` must reject a `traceparent` unless it begins with four fields of exactly 2, 32, 16 and 2 \
-                  hexadecimal digits, separated by dashes. (1.4)";
+}
+
+fn malformed_headers_are_refused() {
+    let upper = TRACE.to_uppercase();
+    let zeros = "0".repeat(32);
+    let fields = "`extract` must reject a `traceparent` unless it begins with four fields of \
+        exactly 2, 32, 16 and 2 hexadecimal digits, separated by dashes. (1.4)";
     let no_zeros =
         "`extract` must reject a `traceparent` whose trace id or span id is all zeros. (1.4)";
     let mut refused = vec![
@@ -144,31 +167,22 @@ fn only_a_well_formed_traceparent_is_extracted() {
         (format!("00-{TRACE}-{}-01", &zeros[..16]), no_zeros),
         (format!("00-{}-0{SPAN}-01", &TRACE[1..]), fields),
     ];
+
+    // Damage each character of a valid header in turn.
     for valid in [
         format!("00-{TRACE}-{SPAN}-01"),
         format!("01-{TRACE}-{SPAN}-01-00"),
     ] {
-        for at in 0..55 {
-            for by in ["", "+", "g", "é", "00"] {
-                refused.push((format!("{}{by}{}", &valid[..at], &valid[at + 1..]), fields));
+        for index in 0..FIELDS_LEN {
+            for replacement in ["", "+", "g", "é", "00"] {
+                let mut header = valid.clone();
+                header.replace_range(index..=index, replacement);
+                refused.push((header, fields));
             }
         }
     }
-    // The current span is no substitute for a header.
-    let _entered = context(1, "").enter();
-    check_text(
-        "`extract` without headers",
-        extract(&[]).as_str(),
-        "None",
-        "`extract` must return `None` if there is no `traceparent` header, even if a span is current. (1.4)",
-    );
+
     for (header, rule) in refused {
-        let found = extract(&[("traceparent", &header)]);
-        check_text(
-            &format!("`extract` of {header:?}"),
-            found.as_str(),
-            "None",
-            rule,
-        );
+        check_extract(&[("traceparent", &header)], None, rule);
     }
 }

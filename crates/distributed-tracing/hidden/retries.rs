@@ -5,7 +5,7 @@ use std::future::{pending, ready};
 use std::sync::Arc;
 use std::time::Duration;
 
-use testbed::MANY;
+use testbed::{MANY, ms};
 use tokio::time::{Instant, sleep, timeout};
 use tonic::{Code, Status};
 
@@ -19,7 +19,14 @@ const POLICY: RetryPolicy = RetryPolicy {
     timeout: Duration::from_secs(120),
 };
 
-/// The result and the number of attempts, if the first two fail with `status`.
+/// The value that a successful attempt returns.
+const ANSWER: u32 = 7;
+
+fn error_codes() -> impl Iterator<Item = Code> {
+    (1..=16).map(Code::from_i32)
+}
+
+/// Lets the first two attempts fail with `status`. Returns the result and the number of attempts.
 async fn after_two_failures(status: Status) -> (Result<u32, String>, u32) {
     let attempts = Cell::new(0);
     let result = retry(POLICY, || {
@@ -27,7 +34,7 @@ async fn after_two_failures(status: Status) -> (Result<u32, String>, u32) {
         ready(if attempts.get() <= 2 {
             Err(status.clone())
         } else {
-            Ok(7)
+            Ok(ANSWER)
         })
     });
     (result.await.map_err(|error| error.0), attempts.get())
@@ -43,7 +50,7 @@ async fn only_the_six_temporary_codes_are_retried() {
         Code::Unavailable,
         Code::DataLoss,
     ];
-    for code in (1..=16).map(Code::from_i32) {
+    for code in error_codes() {
         let started = Instant::now();
         let found = after_two_failures(Status::new(code, "bad span")).await;
         let what =
@@ -52,9 +59,9 @@ async fn only_the_six_temporary_codes_are_retried() {
             check_eq(
                 &what,
                 found,
-                (Ok(7), 3),
-                "`retry` must repeat an attempt that fails with `Cancelled`, `DeadlineExceeded`, `Aborted`, \
-                 `OutOfRange`, `Unavailable` or `DataLoss`. (1.9)",
+                (Ok(ANSWER), 3),
+                "`retry` must repeat an attempt that fails with `Cancelled`, `DeadlineExceeded`, \
+                 `Aborted`, `OutOfRange`, `Unavailable` or `DataLoss`. (1.9)",
             );
         } else {
             let refused = matches!(&found, (Err(text), 1) if text.contains("bad span"));
@@ -62,15 +69,16 @@ async fn only_the_six_temporary_codes_are_retried() {
                 refused,
                 &what,
                 &found,
-                "one attempt, and an error that contains the status's message. This code is final, so it must \
-                 not be retried. (1.9)",
+                "one attempt, and an error that contains the status's message. This code is final, \
+                 so it must not be retried. (1.9)",
             );
             let what = format!("the time until `retry` returns {code:?}");
             check_eq(
                 &what,
                 started.elapsed(),
                 Duration::ZERO,
-                "After a status that is not retried, `retry` must return the error at once, without a backoff. (1.9)",
+                "After a status that is not retried, `retry` must return the error at once, \
+                 without a backoff. (1.9)",
             );
         }
     }
@@ -78,22 +86,29 @@ async fn only_the_six_temporary_codes_are_retried() {
 
 #[tokio::test(start_paused = true)]
 async fn a_broken_connection_is_retried_under_any_code() {
-    for code in (1..=16).map(Code::from_i32) {
+    for code in error_codes() {
         let mut status = Status::new(code, "transport error");
         status.set_source(Arc::new(std::io::Error::other("connection reset")));
         check_eq(
             &format!(
-                "the result and the number of attempts, if the first two fail with {code:?} and a `source()`"
+                "the result and the number of attempts, if the first two fail with {code:?} and a \
+                 `source()`"
             ),
             after_two_failures(status).await,
-            (Ok(7), 3),
-            "A status with a `source()` means that the connection broke, so `retry` must try again whatever the code is. (1.9)",
+            (Ok(ANSWER), 3),
+            "A status with a `source()` means that the connection broke, so `retry` must try again \
+             whatever the code is. (1.9)",
         );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_timeout_covers_all_attempts_and_waits() {
+    retry_keeps_trying_until_the_timeout().await;
+    the_timeout_cuts_a_wait_or_an_attempt_short().await;
+}
+
+async fn retry_keeps_trying_until_the_timeout() {
     let policy = RetryPolicy {
         timeout: Duration::from_secs(10),
         ..POLICY
@@ -120,9 +135,13 @@ async fn the_timeout_covers_all_attempts_and_waits() {
                 "whether `retry` has failed, and after how many milliseconds, if attempts {how}"
             ),
             &(failed, millis),
-            "an error at the timeout of 10 s, or at most one backoff earlier. The timeout covers all attempts and waits. (1.9)",
+            "an error at the timeout of 10 s, or at most one backoff earlier. The timeout covers \
+             all attempts and waits. (1.9)",
         );
     }
+}
+
+async fn the_timeout_cuts_a_wait_or_an_attempt_short() {
     for limit in [0, 1_500].map(Duration::from_millis) {
         for is_answered in [true, false] {
             let policy = RetryPolicy {
@@ -149,62 +168,82 @@ async fn the_timeout_covers_all_attempts_and_waits() {
 
 #[tokio::test(start_paused = true)]
 async fn waits_double_up_to_the_limit_for_any_number_of_attempts() {
-    let ms = Duration::from_millis;
-    for (initial_backoff, max_backoff, count, each_takes) in [
-        (ms(100), ms(1000), MANY, ms(0)),
-        (ms(1) / 2, 2 * HOUR, 70, HOUR),
-    ] {
-        let policy = RetryPolicy {
-            initial_backoff,
-            max_backoff,
-            timeout: 2_000 * HOUR,
-        };
-        let (started, times) = (Instant::now(), RefCell::new(Vec::new()));
-        let result = retry(policy, || {
-            times.borrow_mut().push(started.elapsed());
-            let attempts = times.borrow().len();
-            async move {
-                if !each_takes.is_zero() {
-                    sleep(each_takes).await;
-                }
-                let code = [Code::Unavailable, Code::Aborted][attempts / 3 % 2];
-                Err::<(), _>(if attempts < count {
-                    Status::new(code, "down")
-                } else {
-                    Status::internal("bad span")
-                })
+    let quick = RetryPolicy {
+        timeout: 2_000 * HOUR,
+        ..POLICY
+    };
+    let waits = measure_waits(quick, MANY, Duration::ZERO).await;
+    check_waits(quick, &waits);
+
+    // The backoff starts below a millisecond, and 70 doublings would overflow 64 bits.
+    let slow = RetryPolicy {
+        initial_backoff: Duration::from_micros(500),
+        max_backoff: 2 * HOUR,
+        ..quick
+    };
+    let waits = measure_waits(slow, 70, HOUR).await;
+    check_waits(slow, &waits);
+}
+
+/// Lets attempts fail temporarily until number `count` is refused. Returns the waits between them.
+async fn measure_waits(policy: RetryPolicy, count: usize, each_takes: Duration) -> Vec<Duration> {
+    let started = Instant::now();
+    let times = RefCell::new(Vec::new());
+    let result = retry(policy, || {
+        times.borrow_mut().push(started.elapsed());
+        let attempts = times.borrow().len();
+        async move {
+            if !each_takes.is_zero() {
+                sleep(each_takes).await;
             }
-        });
-        let is_refused = result
-            .await
-            .is_err_and(|error| error.0.contains("bad span"));
-        let times = times.into_inner();
-        check_eq(
-            &format!(
-                "whether the error has the last message, the number of attempts, and the time of the first, if \
-                 each takes {each_takes:?} and number {count} is the first with a final status"
-            ),
-            (is_refused, times.len(), times.first()),
-            (true, count, Some(&Duration::ZERO)),
-            "`retry` must make its first attempt at once, and keep trying until it gets a final status. Only the \
-             timeout, here 2,000 h, limits the attempts. (1.9)",
-        );
-        let mut backoff = initial_backoff;
-        for (index, pair) in times.windows(2).enumerate() {
-            let wait = (pair[1] - pair[0]).saturating_sub(each_takes);
-            // tokio's timers have a resolution of 1 ms, to which a solution may raise the first backoff.
-            let most = if initial_backoff < ms(1) {
-                max_backoff.min(2 * backoff)
+            // The code changes after every third attempt, which must not reset the backoff.
+            let code = [Code::Unavailable, Code::Aborted][attempts / 3 % 2];
+            Err::<(), _>(if attempts < count {
+                Status::new(code, "down")
             } else {
-                backoff
-            };
-            assert!(
-                backoff / 2 <= wait + ms(1) && wait <= most + ms(2),
-                "wait {} with {policy:?}: got {wait:?}, expected between half of {backoff:?} and all of it. The \
-                 backoff starts at `initial_backoff` and doubles up to `max_backoff`. (1.9)",
-                index + 1
-            );
-            backoff = max_backoff.min(backoff * 2);
+                Status::internal("bad span")
+            })
         }
+    });
+    let is_refused = result
+        .await
+        .is_err_and(|error| error.0.contains("bad span"));
+
+    let times = times.into_inner();
+    check_eq(
+        &format!(
+            "whether the error has the last message, the number of attempts, and the time of the \
+             first, if each takes {each_takes:?} and number {count} is the first with a final \
+             status"
+        ),
+        (is_refused, times.len(), times.first()),
+        (true, count, Some(&Duration::ZERO)),
+        "`retry` must make its first attempt at once, and keep trying until it gets a final \
+         status. Only the timeout, here 2,000 h, limits the attempts. (1.9)",
+    );
+    times
+        .windows(2)
+        .map(|pair| (pair[1] - pair[0]).saturating_sub(each_takes))
+        .collect()
+}
+
+fn check_waits(policy: RetryPolicy, waits: &[Duration]) {
+    let mut backoff = policy.initial_backoff;
+    for (index, &wait) in waits.iter().enumerate() {
+        // tokio's timers have a resolution of 1 ms, to which a solution may raise the first
+        // backoff.
+        let max_wait = if policy.initial_backoff < ms(1) {
+            policy.max_backoff.min(2 * backoff)
+        } else {
+            backoff
+        };
+        assert!(
+            backoff / 2 <= wait + ms(1) && wait <= max_wait + ms(2),
+            "wait {} with {policy:?}: got {wait:?}, expected between half of {backoff:?} and all \
+             of it. The backoff starts at `initial_backoff` and doubles up to \
+             `max_backoff`. (1.9)",
+            index + 1
+        );
+        backoff = policy.max_backoff.min(backoff * 2);
     }
 }

@@ -14,7 +14,8 @@ pub const GUARD: Duration = Duration::from_secs(4);
 /// A timeout or delay that no test reaches.
 pub const HOUR: Duration = Duration::from_secs(3600);
 
-/// Waits until `observe` returns `expected`. A value that stays below it is a stall.
+/// Waits up to [`GUARD`] until `observe` returns `expected`, and fails otherwise. A smaller value
+/// is reported as a lack of progress, and a larger one as a wrong value.
 #[track_caller]
 pub fn eventually<T: Debug + PartialOrd>(
     what: &str,
@@ -27,7 +28,7 @@ pub fn eventually<T: Debug + PartialOrd>(
     super::check_eq(&what, found, expected, rule);
 }
 
-/// As [`eventually`], for a list. Only one that lacks items at its end is a stall.
+/// Like [`eventually`], for a list. A prefix of `expected` is reported as a lack of progress.
 #[track_caller]
 pub fn eventually_lists<T: Debug + PartialEq>(
     what: &str,
@@ -48,8 +49,8 @@ fn last_observed<T: PartialEq>(mut observe: impl FnMut() -> T, expected: &T) -> 
     observe()
 }
 
-/// Gives other threads the time to do what they must not do. It waits for new threads in turn, and so for longer
-/// on a busy machine, where the other threads need longer too.
+/// Pauses so that other threads can act, usually before a test checks that they have not. It sleeps
+/// on a series of new threads, which makes the pause longer on a busy machine.
 pub fn let_threads_run() {
     for _ in 0..6 {
         thread::spawn(|| thread::sleep(Duration::from_millis(10)))
@@ -58,7 +59,8 @@ pub fn let_threads_run() {
     }
 }
 
-/// Waits until `holds`, but for a second at most: for a preparation that another test's rule could prevent.
+/// Waits up to a second until `holds`, and never fails. Use it for a setup step that an unrelated
+/// bug could prevent.
 pub fn wait_briefly(holds: impl Fn() -> bool) {
     let started = Instant::now();
     while !holds() && started.elapsed() < GUARD / 4 {
@@ -83,13 +85,14 @@ impl<T: Send + 'static> Background<T> {
         self.thread.is_finished()
     }
 
-    /// A call that does not return is a hang, which keeps the test from checking its essential rule.
+    /// Waits up to [`GUARD`] for the result. A hang fails the test, but is not reported as breaking
+    /// the test's essential rule.
     #[track_caller]
     pub fn result(self, what: &str, rule: &str) -> T {
         self.must_return(&not_returned(what), rule)
     }
 
-    /// As [`result`](Self::result), for a test whose essential rule is that this call returns.
+    /// Like [`result`](Self::result), for a test whose essential rule is that this call returns.
     #[track_caller]
     pub fn must_return(self, what: &str, rule: &str) -> T {
         match self.result.recv_timeout(GUARD) {
@@ -102,10 +105,11 @@ impl<T: Send + 'static> Background<T> {
     }
 }
 
-/// Calls `work(round)` on two threads, which begin each round together. On a busy machine that is slow, so they stop waiting
-/// for each other after a while.
+/// Calls `work(round)` on two threads, which begin each round together. On a busy machine that is
+/// slow, so they stop waiting for each other after a while.
 pub fn in_step(rounds: usize, work: impl Fn(usize) + Sync) {
-    let (begun, started) = (AtomicUsize::new(0), Instant::now());
+    let begun = AtomicUsize::new(0);
+    let started = Instant::now();
     let run = || {
         for round in 0..rounds {
             begun.fetch_add(1, SeqCst);

@@ -12,32 +12,40 @@ use crate::{
 
 const LONG: Duration = Duration::from_secs(5);
 
-/// Reports the size of each batch, then waits for permission to return. Without the sender it returns at once.
+/// Reports the size of each batch, and then hangs until the sender of `release` is dropped.
 struct Exporter {
     sizes: Sender<usize>,
-    permissions: Mutex<Receiver<()>>,
+    release: Mutex<Receiver<()>>,
 }
 
 impl SpanExporter for Exporter {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         let _ = self.sizes.send(spans.len());
-        let _ = self.permissions.lock().unwrap().recv();
+        let _ = self.release.lock().unwrap().recv();
         Ok(())
     }
 }
 
-/// A provider with room for 4 spans and batches of 2, and the other ends of its exporter's channels.
+/// Creates an exporter, the receiver of its batch sizes, and a guard. The exporter is stuck while
+/// the guard lives, so ignore the guard with `_` to get a healthy one.
+fn exporter() -> (Exporter, Receiver<usize>, Sender<()>) {
+    let (sizes, reported) = mpsc::channel();
+    let (stuck, release) = mpsc::channel();
+    let release = Mutex::new(release);
+    (Exporter { sizes, release }, reported, stuck)
+}
+
+/// Like `exporter`, but puts it in a provider with room for 4 spans and batches of 2.
 fn provider() -> (Arc<TracerProvider>, Receiver<usize>, Sender<()>) {
-    let ((sizes, reported), (permit, permissions)) = (mpsc::channel(), mpsc::channel());
+    let (exporter, sizes, stuck) = exporter();
     let config = BatchConfig {
         max_queue_size: 4,
         max_batch_size: 2,
         ..BatchConfig::default()
     };
-    let permissions = Mutex::new(permissions);
     let builder = TracerProvider::builder().with_config(config);
-    let builder = builder.with_exporter(Exporter { sizes, permissions });
-    (Arc::new(builder.build()), reported, permit)
+    let provider = builder.with_exporter(exporter).build();
+    (Arc::new(provider), sizes, stuck)
 }
 
 fn end_spans(provider: &TracerProvider, count: usize) {
@@ -63,6 +71,7 @@ fn spans_leave_in_batches() {
         Ok(2),
         "expected a full batch without a flush"
     );
+
     assert!(
         provider.force_flush(LONG),
         "expected the flush to end in time"
@@ -92,13 +101,14 @@ fn a_tracer_continues_the_current_trace() {
 /// While the exporter is stuck, spans beyond the queue's size are dropped and counted.
 #[test]
 fn a_full_queue_drops_spans() {
-    let (provider, sizes, _permit) = provider();
+    let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 2);
     assert_eq!(
         sizes.recv_timeout(LONG),
         Ok(2),
         "expected a full batch without a flush"
     );
+
     let shared = Arc::clone(&provider);
     soon(
         "expected spans to end without waiting for room in the queue",
@@ -120,7 +130,7 @@ fn a_full_queue_drops_spans() {
 /// The flush waits for the stuck exporter, and other threads do not wait for the flush.
 #[test]
 fn a_waiting_flush_holds_up_no_request() {
-    let (provider, sizes, _permit) = provider();
+    let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 1);
     let flushing = Arc::clone(&provider);
     std::thread::spawn(move || flushing.force_flush(LONG * 2));
@@ -129,6 +139,7 @@ fn a_waiting_flush_holds_up_no_request() {
         Ok(1),
         "expected the flush to export the span"
     );
+
     soon("expected a span to end during the flush", move || {
         end_spans(&provider, 1)
     });
@@ -149,12 +160,7 @@ impl SpanExporter for Picky {
 /// Section 1.7. The first exporter hangs, and its queue of 1 overflows.
 #[test]
 fn a_healthy_exporter_gets_what_a_stuck_one_loses() {
-    let exporter = || {
-        let ((sizes, reported), (permit, permissions)) = (mpsc::channel(), mpsc::channel());
-        let permissions = Mutex::new(permissions);
-        (Exporter { sizes, permissions }, reported, permit)
-    };
-    let (stuck, _, _permit) = exporter();
+    let (stuck, _, _keep_stuck) = exporter();
     let (healthy, sizes, _) = exporter();
     let config = BatchConfig {
         max_queue_size: 1,
@@ -164,6 +170,7 @@ fn a_healthy_exporter_gets_what_a_stuck_one_loses() {
     };
     let builder = TracerProvider::builder().with_config(config);
     let provider = Arc::new(builder.with_exporter(stuck).with_exporter(healthy).build());
+
     for number in 1..=4 {
         let provider = Arc::clone(&provider);
         soon("expected the span to end without waiting", move || {
@@ -190,6 +197,7 @@ fn the_last_span_leaves_with_the_shutdown() {
     for name in ["bad", "order", "last"] {
         provider.tracer("checkout").start(name).end();
     }
+
     let expected = ExportStats {
         exported: 1,
         failed: 2,
@@ -209,13 +217,14 @@ fn the_last_span_leaves_with_the_shutdown() {
 /// Section 1.8. A shutdown gives up on a stuck exporter, and says what it lost.
 #[test]
 fn a_shutdown_ends_in_time() {
-    let (provider, sizes, _permit) = provider();
+    let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 3);
     assert_eq!(
         sizes.recv_timeout(LONG),
         Ok(2),
         "expected a full batch without a flush"
     );
+
     let expected = ExportStats {
         failed: 2,
         dropped: 1,

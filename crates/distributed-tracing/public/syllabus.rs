@@ -58,6 +58,7 @@ fn a_span_records_attributes_events_and_its_duration() {
     }
     span.set_status(SpanStatus::Ok);
     span.end();
+
     let expected = attributes.map(|(key, value)| (key.to_owned(), value.to_owned()));
     assert_eq!(
         span.attributes,
@@ -101,7 +102,8 @@ fn a_trace_finds_its_root() {
 #[test]
 fn an_injected_context_is_extracted() {
     let sent = SpanContext::from_span(&info_span!("origin-span"));
-    let (propagator, mut headers) = (TraceContextPropagator::new(), HashMap::new());
+    let propagator = TraceContextPropagator::new();
+    let mut headers = HashMap::new();
     propagator.inject(&sent, &mut headers);
     let received = propagator.extract(&headers);
     assert_eq!(
@@ -114,7 +116,8 @@ fn an_injected_context_is_extracted() {
 /// Section 1.4.
 #[test]
 fn traceparent_has_version_ids_and_flags() {
-    let (trace, span) = ("0af7651916cd43dd8448eb211c80319c", "b7ad6b7169203331");
+    let trace = "0af7651916cd43dd8448eb211c80319c";
+    let span = "b7ad6b7169203331";
     let context = SpanContext::new(TraceId(trace.to_owned()), SpanId(span.to_owned()));
     let mut headers = HashMap::new();
     TraceContextPropagator::new().inject(&context, &mut headers);

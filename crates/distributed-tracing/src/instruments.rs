@@ -1,4 +1,5 @@
-//! Counters and histograms. The SDK's instruments cannot be read, so each has a local record beside it.
+//! Counters and histograms. The SDK's instruments cannot be read, so each has a local record beside
+//! it.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -48,7 +49,7 @@ impl Meter {
 
     /// Returns the histogram with this name. A new one has buckets with these upper bounds.
     pub fn histogram_with_bounds(&self, name: &str, bounds: &[f64]) -> Histogram {
-        // With any other bounds the SDK returns an instrument that records nothing.
+        // The SDK silently records nothing unless the bounds are finite, sorted and distinct.
         let mut bounds = bounds.to_vec();
         bounds.retain(|bound| bound.is_finite());
         bounds.sort_by(f64::total_cmp);
@@ -85,7 +86,8 @@ impl Counter {
         let Ok(increase) = u64::try_from(value) else {
             return;
         };
-        let (order, add) = (Ordering::Relaxed, |total: i64| total.checked_add(value));
+        let order = Ordering::Relaxed;
+        let add = |total: i64| total.checked_add(value);
         if self.total.fetch_update(order, order, add).is_ok() {
             self.sdk.add(increase, &[]);
         }

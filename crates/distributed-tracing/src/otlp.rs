@@ -1,4 +1,4 @@
-//! Spans to an OpenTelemetry collector, as OTLP over gRPC.
+//! Exports spans to an OpenTelemetry collector, as OTLP over gRPC.
 
 use opentelemetry_proto::tonic::collector::trace::v1::trace_service_client::TraceServiceClient;
 
@@ -49,7 +49,8 @@ fn send(connection: &Connection, spans: Vec<Span>, policy: RetryPolicy) -> Resul
     let client = TraceServiceClient::new(connection.channel());
     let request = encode(spans);
     let response = connection.run(retry(policy, move || {
-        let (mut client, request) = (client.clone(), request.clone());
+        let mut client = client.clone();
+        let request = request.clone();
         async move { client.export(request).await }
     }))?;
     match response.into_inner().partial_success {
@@ -100,21 +101,29 @@ mod tests {
         assert_eq!(attributes, (128, 2));
     }
 
-    /// Speaks just enough HTTP/2 to reset each stream of one connection with the next of `reasons`. Returns how many
-    /// streams the client has opened.
+    /// Speaks just enough HTTP/2 to reset each stream of one connection with the next of `reasons`.
+    /// Returns how many streams the client has opened.
     fn reset_streams(listener: &TcpListener, reasons: &[u8]) -> usize {
         const HEADERS: u8 = 1;
         const RST_STREAM: u8 = 3;
         const SETTINGS: u8 = 4;
+        const PREFACE_LEN: usize = 24;
+
         let (mut socket, _) = listener.accept().unwrap();
-        socket.read_exact(&mut [0; 24]).unwrap();
+        socket.read_exact(&mut [0; PREFACE_LEN]).unwrap();
         socket
             .write_all(&[0, 0, 0, SETTINGS, 0, 0, 0, 0, 0])
             .unwrap();
-        let (mut header, mut streams) = ([0; 9], 0);
+
+        // A frame's header has its length in 3 bytes, its type, its flags, and a 4-byte stream id.
+        let mut header = [0; 9];
+        let mut streams = 0;
         while socket.read_exact(&mut header).is_ok() {
             let length = u32::from_be_bytes([0, header[0], header[1], header[2]]);
-            if socket.read_exact(&mut vec![0; length as usize]).is_ok() && header[3] == HEADERS {
+            if socket.read_exact(&mut vec![0; length as usize]).is_err() {
+                break;
+            }
+            if header[3] == HEADERS {
                 let reason = [0, 0, 0, reasons[streams.min(reasons.len() - 1)]];
                 let frame = [&[0, 0, 4, RST_STREAM, 0], &header[5..], &reason].concat();
                 socket.write_all(&frame).unwrap();

@@ -49,7 +49,7 @@ impl TraceContextPropagator {
     }
 }
 
-/// Header names have no case. Of several spellings, the one in lower case wins.
+/// Looks up a header, ignoring case. Of several spellings, the lower-case one sorts last and wins.
 fn header<'a>(carrier: &'a HashMap<String, String>, name: &str) -> Option<&'a String> {
     let spellings = carrier
         .iter()
@@ -57,7 +57,7 @@ fn header<'a>(carrier: &'a HashMap<String, String>, name: &str) -> Option<&'a St
     spellings.max().map(|(_, value)| value)
 }
 
-/// The SDK reads each field as a number, so it accepts `1` and `+1` as ids. It also overlooks a trailing dash.
+/// Checks what the SDK does not: it accepts `1` and `+1` as ids, and overlooks a trailing dash.
 fn is_well_formed(traceparent: &str) -> bool {
     if traceparent.starts_with("00-") && traceparent.ends_with('-') {
         return false;

@@ -28,7 +28,8 @@ impl TracerProviderBuilder {
         self
     }
 
-    /// The limits for each exporter. `max_batch_size` is lowered to `max_queue_size`, and both are at least 1.
+    /// Sets the limits for each exporter. `max_batch_size` is lowered to `max_queue_size`, and both
+    /// are at least 1.
     // given
     pub fn with_config(mut self, config: BatchConfig) -> Self {
         self.config = config.normalized();
@@ -78,7 +79,8 @@ impl TracerProvider {
 
     /// A tracer for the library or module `name`.
     pub fn tracer(&self, name: &str) -> Tracer<'_> {
-        let (sink, name) = (self.sink(), Arc::<str>::from(name));
+        let sink = self.sink();
+        let name = Arc::<str>::from(name);
         Tracer {
             sink: Arc::new(move |mut span: Span| {
                 span.tracer_name = Arc::clone(&name);
@@ -93,14 +95,17 @@ impl TracerProvider {
         self.queues.iter().map(|queue| queue.stats()).collect()
     }
 
-    /// Exports the spans that have ended. Returns false if some of them are still pending after `timeout`.
+    /// Exports the spans that have ended. Returns false if some of them are still pending after
+    /// `timeout`.
     pub fn force_flush(&self, timeout: Duration) -> bool {
         let last_spans = self.queues.iter().map(|queue| queue.start_flush());
         self.wait_for(last_spans.collect(), timeout)
     }
 
-    /// Exports the spans that have ended, gives up after `timeout`, and returns the counts of each exporter.
+    /// Exports the spans that have ended, gives up after `timeout`, and returns the counts of each
+    /// exporter.
     pub fn shutdown(&self, timeout: Duration) -> Vec<ExportStats> {
+        // All queues start flushing before the wait begins, so that they work in parallel.
         let last_spans = self.queues.iter().map(|queue| queue.close());
         self.wait_for(last_spans.collect(), timeout);
         self.queues.iter().for_each(|queue| queue.abandon());
@@ -114,9 +119,11 @@ impl TracerProvider {
         queues.all(|(queue, last)| queue.wait_for(last, timeout.saturating_sub(started.elapsed())))
     }
 
-    /// Takes ended spans that have their `tracer_name`. It may outlive the provider.
+    /// Returns a sink that queues spans for all exporters. The caller sets each span's
+    /// `tracer_name`. The sink may outlive the provider.
     pub(crate) fn sink(&self) -> Sink {
-        let (queues, service_name) = (Arc::clone(&self.queues), Arc::clone(&self.service_name));
+        let queues = Arc::clone(&self.queues);
+        let service_name = Arc::clone(&self.service_name);
         Arc::new(move |mut span: Span| {
             if span.trace_flags & SAMPLED == 0 || Context::is_current_telemetry_suppressed() {
                 return;

@@ -1,4 +1,4 @@
-//! Batches that are too large for one request.
+//! Splits batches that are too large for one request.
 
 use std::collections::HashMap;
 use std::time::Instant;
@@ -9,13 +9,15 @@ use crate::span::{Span, SpanStatus};
 
 /// What gRPC servers accept by default.
 const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
-/// Upper bounds for the ids, times, tags and lengths around the texts, in OTLP and in Jaeger's format.
+/// Upper bounds for the ids, times, tags and lengths around the texts, in OTLP and in Jaeger's
+/// format.
 const SPAN_OVERHEAD: usize = 512;
 const EVENT_OVERHEAD: usize = 64;
 const ATTRIBUTE_OVERHEAD: usize = 32;
 
-/// Calls `send` for each part of `spans` that fits in a request, with what is left of the policy's timeout. A span that
-/// fits in none is sent alone, so that its refusal costs no other span. Returns the first error.
+/// Calls `send` for each part of `spans` that fits in a request, with what is left of the policy's
+/// timeout. A span that fits in none is sent alone, so that its refusal costs no other span.
+/// Returns the first error.
 pub(crate) fn send_in_parts(
     spans: Vec<Span>,
     mut policy: RetryPolicy,
@@ -24,14 +26,18 @@ pub(crate) fn send_in_parts(
     let mut result = Ok(());
     for part in split(spans) {
         let started = Instant::now();
-        result = result.and(send(part, policy));
+        // Later parts are sent even after an error.
+        let sent = send(part, policy);
+        result = result.and(sent);
         policy.timeout = policy.timeout.saturating_sub(started.elapsed());
     }
     result
 }
 
 fn split(spans: Vec<Span>) -> Vec<Vec<Span>> {
-    let (mut parts, mut part, mut bytes) = (Vec::new(), Vec::new(), 0);
+    let mut parts = Vec::new();
+    let mut part = Vec::new();
+    let mut bytes = 0;
     for span in spans {
         let size = max_encoded_size(&span);
         if bytes + size > MAX_REQUEST_BYTES && !part.is_empty() {

@@ -10,7 +10,8 @@ use crate::ExportError;
 use crate::config::RetryPolicy;
 use crate::status::{is_reset, is_too_large, retry_delay};
 
-/// Calls `attempt` until it succeeds, fails in a way that no retry can change, or the policy's timeout has passed.
+/// Calls `attempt` until it succeeds, fails in a way that no retry can change, or the policy's
+/// timeout has passed.
 pub async fn retry<T, F>(
     policy: RetryPolicy,
     mut attempt: impl FnMut() -> F,
@@ -33,6 +34,7 @@ where
             backoff = backoff.saturating_mul(2).min(policy.max_backoff);
         }
     };
+
     let result = tokio::time::timeout(policy.timeout, attempts).await;
     result.unwrap_or_else(|_| {
         let timeout = policy.timeout;
@@ -60,7 +62,7 @@ fn is_retryable(status: &Status) -> bool {
     }
 }
 
-/// Between half of `backoff` and all of it, so that the clients of a restarted collector do not return together.
+/// Shortens `backoff` at random by up to half, so that clients do not all retry at the same time.
 fn with_jitter(backoff: Duration) -> Duration {
     let per_mille = RandomState::new().hash_one(()) % 500;
     backoff - backoff / 1000 * per_mille as u32
@@ -76,9 +78,11 @@ mod tests {
 
     use crate::{RetryPolicy, retry};
 
-    /// A status whose `google.rpc.Status` has one detail of this type, with a delay of `seconds` and 500 ms.
+    /// A status whose `google.rpc.Status` has one detail of this type, with a delay of `seconds`
+    /// and 500 ms.
     fn with_detail(code: Code, type_name: &str, seconds: u8) -> Status {
         let field = |tag: u8, bytes: &[u8]| [&[tag << 3 | 2, bytes.len() as u8], bytes].concat();
+        // A protobuf `Duration`: field 1 is `seconds`, and field 2 is 500,000,000 ns as a varint.
         let delay = field(1, &[0x08, seconds, 0x10, 0x80, 0xca, 0xb5, 0xee, 0x01]);
         let url = format!("type.googleapis.com/google.rpc.{type_name}");
         let detail = [field(1, url.as_bytes()), field(2, &delay)].concat();
@@ -86,9 +90,11 @@ mod tests {
         Status::with_details(code, "slow down", details.into())
     }
 
-    /// Whether `retry` succeeds if only its first attempt fails, and after how many whole tenths of a second it ends.
+    /// Whether `retry` succeeds if only its first attempt fails, and after how many whole tenths of
+    /// a second it ends.
     async fn after_one_failure(status: Status) -> (bool, u128) {
-        let (started, mut failure) = (Instant::now(), Some(status));
+        let started = Instant::now();
+        let mut failure = Some(status);
         let attempt = || ready(failure.take().map_or(Ok(()), Err));
         let result = retry(RetryPolicy::default(), attempt).await;
         (result.is_ok(), started.elapsed().as_millis() / 100)

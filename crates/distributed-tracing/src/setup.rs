@@ -4,7 +4,8 @@ use crate::global;
 use crate::otlp::OtlpExporter;
 use crate::provider::TracerProvider;
 
-/// A provider that exports to an OTLP collector. It becomes the global provider; keep it until the program ends.
+/// Creates a provider that exports to an OTLP collector, and makes it the global provider. Keep it
+/// until the program ends.
 pub fn setup_tracing(service_name: &str, otlp_endpoint: &str) -> TracerProvider {
     let provider = TracerProvider::builder()
         .with_service_name(service_name)

@@ -7,8 +7,9 @@ use std::time::Duration;
 use prost::Message;
 use tonic::Status;
 
-/// Whether one stream was reset on a connection that lives on; the status's code then says why. A stream that the
-/// server refused before it began (`REFUSED_STREAM`) does not count: it can be retried like a failed connection.
+/// Whether one stream was reset on a connection that lives on; the status's code then says why. A
+/// stream that the server refused before it began (`REFUSED_STREAM`) does not count: it can be
+/// retried like a failed connection.
 pub(crate) fn is_reset(error: &(dyn Error + 'static)) -> bool {
     // tonic does not export the error type of its HTTP/2 library, so this reads the text.
     successors(Some(error), |&error| error.source())
@@ -16,13 +17,14 @@ pub(crate) fn is_reset(error: &(dyn Error + 'static)) -> bool {
         .any(|text| text.starts_with("stream error") && !text.contains("refused stream"))
 }
 
-/// Whether a collector built on tonic has refused the request for its size. It answers `OutOfRange`, which OTLP
-/// retries; other servers answer `ResourceExhausted`.
+/// Whether a collector built on tonic has refused the request for its size. It answers
+/// `OutOfRange`, which OTLP retries; other servers answer `ResourceExhausted`.
 pub(crate) fn is_too_large(status: &Status) -> bool {
     status.message().contains("message length too large")
 }
 
-/// How long a collector that throttles its clients asks them to wait, if the status has a `google.rpc.RetryInfo`.
+/// How long a collector that throttles its clients asks them to wait, if the status has a
+/// `google.rpc.RetryInfo`.
 pub(crate) fn retry_delay(status: &Status) -> Option<Duration> {
     let mut details = RpcStatus::decode(status.details())
         .ok()?

@@ -1,4 +1,5 @@
-//! The fault campaign: a shop ends spans and counts orders, while its exporters and its collector fail.
+//! The fault campaign: a shop ends spans and counts orders, while its exporters and its collector
+//! fail.
 
 #[path = "../hidden/collector.rs"]
 #[allow(dead_code, reason = "the hidden tests use more of it")]
@@ -10,7 +11,10 @@ use std::sync::{Arc, Condvar, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use distributed_tracing::*;
+use distributed_tracing::{
+    BatchConfig, ExportError, ExportStats, MeterProvider, OtlpExporter, RetryPolicy, Span,
+    SpanContext, SpanExporter, SpanId, TraceId, TracerProvider,
+};
 use opentelemetry_proto::tonic::metrics::v1::metric::Data;
 use opentelemetry_proto::tonic::metrics::v1::number_data_point::Value;
 use testbed::campaign::{Campaign, Fault, Injector};
@@ -33,7 +37,8 @@ fn the_providers_survive_their_faults() {
 
 /// Runs a scenario on a thread of its own, so that a call which waits for an exporter is reported.
 fn watched(faults: &Injector, scenario: fn(&Injector) -> Result<(), String>) -> Result<(), String> {
-    let (faults, (sender, result)) = (faults.clone(), mpsc::channel());
+    let faults = faults.clone();
+    let (sender, result) = mpsc::channel();
     thread::spawn(move || sender.send(scenario(&faults)));
     match result.recv_timeout(2 * LONG) {
         Ok(result) => result,
@@ -62,8 +67,9 @@ struct Probe {
 
 #[derive(Default)]
 struct Seen {
-    /// The numbers of the spans that it was given, and how many of them it has confirmed.
+    /// The numbers of the spans that the exporter was given.
     given: Vec<u64>,
+    /// How many of those spans it has confirmed.
     confirmed: u64,
     batch_sizes: Vec<usize>,
     has_had_fault: bool,
@@ -77,15 +83,25 @@ impl Probe {
     }
 }
 
-struct Exporter(usize, Arc<Probe>, Injector);
+/// An exporter that fails, panics or hangs when the campaign injects a fault.
+struct Exporter {
+    number: usize,
+    probe: Arc<Probe>,
+    faults: Injector,
+}
 
 impl SpanExporter for Exporter {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        let Self(number, probe, faults) = self;
+        let Self {
+            number,
+            probe,
+            faults,
+        } = self;
         let mut seen = lock(&probe.state);
         seen.given
             .extend(spans.iter().map(|span| span.name.parse::<u64>().unwrap()));
         seen.batch_sizes.push(spans.len());
+
         let step = format!("exporter {number} gets a batch");
         if let Some(mut injection) = faults.at(step, &[Fault::Refusal, Fault::Delay]) {
             seen.has_had_fault = true;
@@ -109,22 +125,26 @@ impl SpanExporter for Exporter {
     }
 }
 
-fn queues(faults: &Injector) -> Result<(), String> {
-    let mut random = Random::from_seed(faults.seed());
+fn draw_config(random: &mut Random) -> BatchConfig {
     let mut config = BatchConfig::default();
     if random.below(4) > 0 {
-        let most = [4, 40][random.below(2)];
-        config.max_queue_size = 1 + random.below(most);
+        let limit = [4, 40][random.below(2)];
+        config.max_queue_size = 1 + random.below(limit);
         config.max_batch_size = 1 + random.below(config.max_queue_size.min(6));
-        config.scheduled_delay =
-            [LONG, Duration::from_micros(random.below(2_000) as u64)][random.below(2)];
+        let short = Duration::from_micros(random.below(2_000) as u64);
+        config.scheduled_delay = [LONG, short][random.below(2)];
     }
-    let probes = [(); 2].map(|()| Arc::<Probe>::default());
-    let mut builder = TracerProvider::builder().with_config(config);
-    for (number, probe) in probes.iter().enumerate() {
-        builder = builder.with_exporter(Exporter(number, Arc::clone(probe), faults.clone()));
-    }
-    let (provider, mut ended) = (builder.build(), 0);
+    config
+}
+
+/// Ends spans in five bursts, and checks the counts after each. Returns the number of sampled
+/// spans.
+fn end_bursts(
+    provider: &TracerProvider,
+    config: BatchConfig,
+    random: &mut Random,
+) -> Result<u64, String> {
+    let mut ended = 0;
     for _ in 0..5 {
         for _ in 0..random.below(6) {
             provider.tracer("checkout").start(&ended.to_string()).end();
@@ -137,73 +157,116 @@ fn queues(faults: &Injector) -> Result<(), String> {
             .tracer("checkout")
             .start_with_context(&u64::MAX.to_string(), &unsampled)
             .end();
-        let is_flushed = random.below(2) == 0 && provider.force_flush(ms(1));
+
+        let mut max_pending = (config.max_queue_size + config.max_batch_size) as u64;
+        if random.below(2) == 0 {
+            let is_flushed = provider.force_flush(ms(1));
+            if is_flushed {
+                max_pending = 0;
+            }
+        }
         for stats in provider.stats() {
             let sum = stats.pending + stats.exported + stats.failed + stats.dropped;
-            let most = config.max_queue_size + config.max_batch_size;
-            let most = if is_flushed { 0 } else { most as u64 };
-            if sum != ended || stats.pending > most {
+            if sum != ended || stats.pending > max_pending {
                 return Err(format!(
-                    "{stats:?}, expected each of {ended} spans in one count, and at most {most} pending (1.6, 1.7)"
+                    "{stats:?}, expected each of {ended} spans in one count, and at most \
+                     {max_pending} pending (1.6, 1.7)"
                 ));
             }
         }
     }
+    Ok(ended)
+}
+
+/// Sends spans to two faulty exporters, and shuts down either after the faults or during them.
+fn queues(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let config = draw_config(&mut random);
+    let probes: [Arc<Probe>; 2] = Default::default();
+    let mut builder = TracerProvider::builder().with_config(config);
+    for (number, probe) in probes.iter().enumerate() {
+        builder = builder.with_exporter(Exporter {
+            number,
+            probe: Arc::clone(probe),
+            faults: faults.clone(),
+        });
+    }
+    let provider = builder.build();
+    let ended = end_bursts(&provider, config, &mut random)?;
+
+    let recover = || {
+        faults.stop();
+        for probe in &probes {
+            probe.release();
+        }
+    };
     let has_recovered = random.below(2) == 0;
     if has_recovered {
-        faults.stop();
-        probes.iter().for_each(|probe| probe.release());
+        recover();
     }
     let before = provider.stats();
     let counts = provider.shutdown(if has_recovered { LONG } else { ms(2) });
-    faults.stop();
-    probes.iter().for_each(|probe| probe.release());
-    let has_ended = || probes.iter().all(|probe| Arc::strong_count(probe) == 1);
+
+    recover();
     // Late answers may arrive now.
     thread::sleep(Duration::from_micros(300));
     let later = provider.stats();
     drop(provider);
+    let has_ended = || probes.iter().all(|probe| Arc::strong_count(probe) == 1);
     wait_until("the threads to drop their exporters (1.8)", has_ended)?;
+
     for (number, stats) in counts.iter().enumerate() {
         let seen = lock(&probes[number].state);
-        let has_had_room = ended <= config.max_queue_size as u64;
-        let expected = if (stats.pending, stats.exported + stats.failed + stats.dropped)
-            != (0, ended)
-        {
-            "each span in one count, and none pending (1.7, 1.8)"
-        } else if later[number] != *stats {
-            "no change after the shutdown (1.8)"
-        } else if !seen
-            .batch_sizes
-            .iter()
-            .all(|size| (1..=config.max_batch_size).contains(size))
-        {
-            "batches of 1 to `max_batch_size` spans (1.6)"
-        } else if !seen.given.is_sorted_by(|one, next| one < next) {
-            "each span once, in the order of their ends (1.6)"
-        } else if stats.exported > seen.confirmed
-            || stats.exported + stats.failed != seen.given.len() as u64
-        {
-            "`exported` and `failed` to be what the exporter has got (1.7)"
-        } else if has_recovered
-            && (stats.exported, stats.dropped) != (seen.confirmed, before[number].dropped)
-        {
-            "a shutdown with time to spare to deliver all pending spans (1.8)"
-        } else if has_recovered && has_had_room && !seen.has_had_fault && stats.exported != ended {
-            "no loss at a healthy exporter (1.7)"
-        } else {
-            continue;
+        let require = |holds: bool, expected: &str| {
+            if holds {
+                return Ok(());
+            }
+            Err(format!(
+                "of {ended} spans, exporter {number} got {:?} and confirmed {}, and the shutdown \
+                 returned {stats:?}; expected {expected}",
+                seen.given, seen.confirmed
+            ))
         };
-        return Err(format!(
-            "of {ended} spans, exporter {number} got {:?} and confirmed {}, and the shutdown returned {stats:?}; \
-             expected {expected}",
-            seen.given, seen.confirmed
-        ));
+
+        let given = stats.exported + stats.failed;
+        require(
+            stats.pending == 0 && given + stats.dropped == ended,
+            "each span in one count, and none pending (1.7, 1.8)",
+        )?;
+        require(
+            later[number] == *stats,
+            "no change after the shutdown (1.8)",
+        )?;
+        let sizes = 1..=config.max_batch_size;
+        require(
+            seen.batch_sizes.iter().all(|size| sizes.contains(size)),
+            "batches of 1 to `max_batch_size` spans (1.6)",
+        )?;
+        require(
+            seen.given.is_sorted_by(|one, next| one < next),
+            "each span once, in the order of their ends (1.6)",
+        )?;
+        require(
+            stats.exported <= seen.confirmed && given == seen.given.len() as u64,
+            "`exported` and `failed` to be what the exporter has got (1.7)",
+        )?;
+        if has_recovered {
+            require(
+                stats.exported == seen.confirmed && stats.dropped == before[number].dropped,
+                "a shutdown with time to spare to deliver all pending spans (1.8)",
+            )?;
+            let may_lose = seen.has_had_fault || ended > config.max_queue_size as u64;
+            require(
+                may_lose || stats.exported == ended,
+                "no loss at a healthy exporter (1.7)",
+            )?;
+        }
     }
     Ok(())
 }
 
-/// Scripts the collector's next answer, and returns it. After `Never`, the caller crashes the collector.
+/// Scripts the collector's next answer, and returns it. After `Never`, the caller crashes the
+/// collector.
 fn script_fault(faults: &Injector, collector: &Collector) -> Option<Answer> {
     let possible = [Fault::Refusal, Fault::Crash, Fault::Delay];
     let mut injection = faults.at("the collector answers", &possible)?;
@@ -221,6 +284,7 @@ fn script_fault(faults: &Injector, collector: &Collector) -> Option<Answer> {
     Some(answer)
 }
 
+/// Exports four spans one by one to a faulty collector, which has recovered before the last.
 fn spans(faults: &Injector) -> Result<(), String> {
     let mut collector = Collector::started();
     let exporter = OtlpExporter::new(&collector.endpoint).with_retry(RetryPolicy {
@@ -229,12 +293,15 @@ fn spans(faults: &Injector) -> Result<(), String> {
         timeout: LONG,
     });
     let provider = TracerProvider::builder().with_exporter(exporter).build();
-    let (mut stored, mut expected) = (Vec::new(), ExportStats::default());
+    let mut stored = Vec::new();
+    let mut expected = ExportStats::default();
+
     for number in 0..4 {
         if number == 3 {
             faults.stop();
         }
-        let (calls, answer) = (collector.calls(), script_fault(faults, &collector));
+        let calls = collector.calls();
+        let answer = script_fault(faults, &collector);
         provider.tracer("checkout").start(&number.to_string()).end();
         if let Some(Answer::Never) = answer {
             provider.force_flush(Duration::ZERO);
@@ -243,28 +310,33 @@ fn spans(faults: &Injector) -> Result<(), String> {
             })?;
             collector.crash_and_restart();
         }
-        let is_refused = matches!(answer, Some(Answer::Refuse(Code::InvalidArgument)));
-        stored.extend((!is_refused).then(|| number.to_string()));
-        match is_refused || matches!(answer, Some(Answer::Reject(_))) {
-            true => expected.failed += 1,
-            false => expected.exported += 1,
+
+        match answer {
+            Some(Answer::Refuse(Code::InvalidArgument)) => expected.failed += 1,
+            // The test's collector stores even the spans that it reports as rejected.
+            Some(Answer::Reject(_)) => {
+                stored.push(number.to_string());
+                expected.failed += 1;
+            }
+            _ => {
+                stored.push(number.to_string());
+                expected.exported += 1;
+            }
         }
-        let found = (
-            provider.force_flush(LONG),
-            provider.stats()[0],
-            collector.span_names(),
-        );
+        let is_flushed = provider.force_flush(LONG);
+        let found = (is_flushed, provider.stats()[0], collector.span_names());
         let expected = (true, expected, stored.clone());
         if found != expected {
             return Err(format!(
-                "the flush, the counts and the collector's spans after the answer {answer:?}: {found:?}, expected \
-                 {expected:?} (1.9)"
+                "the flush, the counts and the collector's spans after the answer {answer:?}: \
+                 {found:?}, expected {expected:?} (1.9)"
             ));
         }
     }
     Ok(())
 }
 
+/// Counts orders while the collector fails, and checks that each total arrives in the end.
 fn totals(faults: &Injector) -> Result<(), String> {
     let mut collector = Collector::started();
     let provider = MeterProvider::new("shop", &collector.endpoint, ms(5)).map_err(|it| it.0)?;
@@ -273,6 +345,7 @@ fn totals(faults: &Injector) -> Result<(), String> {
         Data::Sum(sum) => sum.data_points.first()?.value,
         _ => None,
     };
+
     for sum in 1..=3 {
         let answer = script_fault(faults, &collector);
         let calls = collector.calls();
@@ -287,6 +360,7 @@ fn totals(faults: &Injector) -> Result<(), String> {
             format!("the total {sum} at the collector after the answer {answer:?} (1.11)");
         wait_until(&expected, || total(&collector) == Some(Value::AsInt(sum)))?;
     }
+
     script_fault(faults, &collector);
     testbed::block_on(orders.add(1));
     // On a busy machine it may fail, but it must not succeed without the last total.
