@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 use testbed::{MANY, block_on, ms};
 
 use super::fixture::{
-    Fixture, Outcome, Probe, context_with_flags, end_spans, export_stats, limits, names,
-    new_context,
+    FULL_BATCH_LEAVES, Fixture, Outcome, Probe, context_with_flags, end_spans, export_stats,
+    limits, names, new_context,
 };
 use super::waiting::{GUARD, HOUR, eventually_lists, let_threads_run};
 use super::{check, check_eq};
@@ -263,6 +263,33 @@ fn the_delay_counts_while_a_span_waits_behind_other_batches() {
 
 #[test]
 fn a_flush_waits_for_the_answer_to_its_last_batch_and_no_longer() {
+    later_spans_do_not_prolong_a_flush();
+    later_spans_do_not_cut_a_flush_short();
+}
+
+fn later_spans_do_not_cut_a_flush_short() {
+    let fixture = Fixture::new(limits(100, 10), 1);
+    let probe = &fixture.probes[0];
+    probe.hold_after(0);
+    fixture.end_spans(0..20);
+    let flush = fixture.in_background(|provider| provider.force_flush(HOUR));
+    let_threads_run();
+
+    // The first of the flush's two batches is confirmed after more spans have ended.
+    fixture.end_spans(20..40);
+    probe.hold_after(1);
+    probe.expect_batches(&[10, 10], FULL_BATCH_LEAVES);
+    let_threads_run();
+    check_eq(
+        "whether a flush of 20 spans has returned, when 10 are confirmed and 20 more have ended",
+        flush.has_returned(),
+        false,
+        "`force_flush` must wait for all spans that ended before it was called, however many end \
+         later. (1.6)",
+    );
+}
+
+fn later_spans_do_not_prolong_a_flush() {
     let fixture = Fixture::new(limits(100, 10), 2);
     let probe = &fixture.probes[1];
     probe.hold_after(2);

@@ -209,22 +209,15 @@ impl fmt::Debug for Call {
     }
 }
 
-/// Describes the span that a call has started and the span that is current afterwards.
-struct Observation {
-    started: String,
-    current: String,
-}
-
-impl Observation {
-    fn report(self, view: &mut testbed::View) {
-        let rule = "A new span inherits the trace id, flags and state of its parent, which is the \
-            current span unless `start_with_context` names another. A span without a parent begins \
-            a new, sampled trace. (1.3)";
-        view.text("the new span", self.started, rule);
-        let rule = "The current span is the most recently entered span whose guard has not been \
-            dropped. Guards may be dropped in any order. (1.3)";
-        view.text("the current span", self.current, rule);
-    }
+/// Reports what one side has observed after a call.
+fn report(view: &mut testbed::View, (started, current): (String, String)) {
+    let rule = "A new span inherits the trace id, flags and state of its parent, which is the \
+        current span unless `start_with_context` names another. A span without a parent begins a \
+        new, sampled trace. (1.3)";
+    view.text("the new span", started, rule);
+    let rule = "The current span is the most recently entered span whose guard has not been \
+        dropped. Guards may be dropped in any order. (1.3)";
+    view.text("the current span", current, rule);
 }
 
 testbed::sides!("current_span_side.rs");
@@ -280,8 +273,8 @@ fn parents_and_current_spans_agree_with_the_reference() {
         let mut reference = reference.unwrap().into_iter();
         let mut submission = submission.unwrap().into_iter();
         testbed::lockstep_with(calls, |_, expected, found| {
-            reference.next().unwrap().report(expected);
-            submission.next().unwrap().report(found);
+            report(expected, reference.next().unwrap());
+            report(found, submission.next().unwrap());
             testbed::Step::Compare
         })
     });

@@ -1,10 +1,11 @@
 // One side of the comparison of current spans: `api` is the reference or the submission.
 
-use super::{Call, Observation};
+use super::Call;
 use api::{Span, SpanContext, SpanId, TraceId, TracerProvider};
 
-/// Makes the calls on a new tracer, and returns an observation for each.
-pub(super) fn run(calls: &[Call]) -> Vec<Observation> {
+/// Makes the calls on a new tracer. For each call, describes the span that it has started and the
+/// span that is current afterwards.
+pub fn run(calls: &[Call]) -> Vec<(String, String)> {
     let provider = TracerProvider::builder().build();
     let tracer = provider.tracer("checkout");
     let remote = SpanContext::new(TraceId::generate(), SpanId::generate());
@@ -37,10 +38,8 @@ pub(super) fn run(calls: &[Call]) -> Vec<Observation> {
         };
         let started = spans.get(known).map(|span| names.describe_span(span));
         let current = SpanContext::current().map(|context| names.describe_context(&context));
-        observations.push(Observation {
-            started: started.unwrap_or("none".to_owned()),
-            current: current.unwrap_or("none".to_owned()),
-        });
+        let or_none = |text: Option<String>| text.unwrap_or("none".to_owned());
+        observations.push((or_none(started), or_none(current)));
     }
     observations
 }

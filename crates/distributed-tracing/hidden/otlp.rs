@@ -8,10 +8,12 @@ use tonic::Code;
 
 use super::collector::{Answer, Collector, REJECTED_SILENTLY, Received, text_of};
 use super::fixture::{end_spans, names};
-use super::waiting::{Background, HOUR, eventually, let_threads_run};
+use super::waiting::{Background, GUARD, HOUR, eventually, let_threads_run};
 use super::{check, check_eq};
 use crate::{OtlpExporter, RetryPolicy, Span, SpanExporter, SpanStatus, TraceId, TracerProvider};
 
+const RETURNS: &str = "`export` must return as soon as either the collector gives a final answer \
+    or the timeout expires. (1.9)";
 const SENDS_BATCH: &str = "`export` must send the batch in one request, as built by `encode`, and \
     return `Ok` once the collector has confirmed it. (1.9)";
 
@@ -42,11 +44,7 @@ fn start_export(
 
 #[track_caller]
 fn export(exporter: &Arc<OtlpExporter>, names: Vec<String>) -> Result<(), String> {
-    start_export(exporter, names).result(
-        "`export`",
-        "`export` must return as soon as either the collector gives a final answer or the timeout \
-         expires. (1.9)",
-    )
+    start_export(exporter, names).result("`export`", RETURNS)
 }
 
 #[tokio::test]
@@ -139,7 +137,9 @@ fn the_same_batch_is_sent_again_after_unavailable_but_not_after_a_refusal() {
     let collector = Collector::started();
     let exporter = exporter(&collector.endpoint, HOUR);
     collector.script([Answer::Refuse(Code::Unavailable); 2]);
-    let result = export(&exporter, names(0..testbed::MANY));
+    // Sending so many spans three times takes seconds on a busy machine.
+    let large = start_export(&exporter, names(0..testbed::MANY)).with_limit(2 * GUARD);
+    let result = large.result("`export`", RETURNS);
     check_eq(
         "the result of `export` and the number of calls, if the collector answers `Unavailable` \
          twice",

@@ -72,20 +72,30 @@ pub fn wait_briefly(holds: impl Fn() -> bool) {
 pub struct Background<T> {
     result: Receiver<T>,
     thread: JoinHandle<()>,
+    limit: Duration,
 }
 
 impl<T: Send + 'static> Background<T> {
     pub fn start(call: impl FnOnce() -> T + Send + 'static) -> Self {
         let (sender, result) = mpsc::channel();
         let thread = thread::spawn(move || drop(sender.send(call())));
-        Self { result, thread }
+        Self {
+            result,
+            thread,
+            limit: GUARD,
+        }
+    }
+
+    /// Replaces the time limit of [`GUARD`], for a call that has a lot of work to do.
+    pub fn with_limit(self, limit: Duration) -> Self {
+        Self { limit, ..self }
     }
 
     pub fn has_returned(&self) -> bool {
         self.thread.is_finished()
     }
 
-    /// Waits up to [`GUARD`] for the result. A hang fails the test, but is not reported as breaking
+    /// Waits a limited time for the result. A hang fails the test, but is not reported as breaking
     /// the test's essential rule.
     #[track_caller]
     pub fn result(self, what: &str, rule: &str) -> T {
@@ -95,11 +105,12 @@ impl<T: Send + 'static> Background<T> {
     /// Like [`result`](Self::result), for a test whose essential rule is that this call returns.
     #[track_caller]
     pub fn must_return(self, what: &str, rule: &str) -> T {
-        match self.result.recv_timeout(GUARD) {
+        let limit = self.limit;
+        match self.result.recv_timeout(limit) {
             Ok(result) => result,
             Err(RecvTimeoutError::Disconnected) => resume_unwind(self.thread.join().unwrap_err()),
             Err(RecvTimeoutError::Timeout) => {
-                panic!("{what}: still running after {GUARD:?}, expected it to return. {rule}")
+                panic!("{what}: still running after {limit:?}, expected it to return. {rule}")
             }
         }
     }
