@@ -1,20 +1,20 @@
-// Included once for each side, which is `api` there.
+// Included once for the submission and once for the reference. `api` names the crate under test.
 
 use std::sync::Arc;
 
 use node_kit::{Cluster, Machine, Network, Program};
 use tokio::time::Duration;
 
-use super::{REGIONS, address};
+use super::{NODES, REGIONS, address};
 use api::{Member, OrderConfig, ResilientOrderSystem};
 
-/// Starts five nodes that send each other a message at each interval, and are silent after `timeout`.
+/// Starts five nodes with this `sync_interval` and `heartbeat_timeout`.
 pub(crate) fn start(
     network: &Network,
     interval: Duration,
     timeout: Duration,
 ) -> Cluster<ResilientOrderSystem> {
-    let nodes: Vec<_> = (0..5)
+    let nodes: Vec<_> = (0..NODES)
         .map(|node| Member {
             region: REGIONS[node].to_owned(),
             address: address(node),

@@ -10,11 +10,14 @@ use testbed::FailingStep;
 pub(crate) struct FailsOnce {
     disk: MemoryDisk,
     step: Option<FailingStep>,
-    /// What a failed sync goes back to, as Linux does: the next sync succeeds without the data. `None` keeps the data.
+    /// The content at the last sync, if it is tracked. A failed sync then reverts to it, as on
+    /// Linux, so that the next sync succeeds without the data.
     synced: Mutex<Option<Vec<u8>>>,
 }
 
 impl FailsOnce {
+    /// Wraps `disk` so that `step` fails. With `loses_unsynced`, a failed sync drops the unsynced
+    /// data.
     pub(crate) fn new(disk: &MemoryDisk, step: &FailingStep, loses_unsynced: bool) -> Arc<Self> {
         Arc::new(Self {
             disk: disk.clone(),
@@ -32,7 +35,8 @@ impl FailsOnce {
         })
     }
 
-    /// What a crash leaves if a shorter length has reached the disk, and no write since the last sync.
+    /// What a crash leaves if a shorter length has reached the disk, and no write since the last
+    /// sync.
     pub(crate) fn crash_after_truncation(&self) -> MemoryDisk {
         let mut left = self
             .synced
@@ -62,8 +66,12 @@ impl Disk for FailsOnce {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let tear = |_: &io::Error| drop(self.disk.write(offset, &bytes[..bytes.len() / 2]));
-        self.take_step().inspect_err(tear)?.write(offset, bytes)
+        if let Err(error) = self.take_step() {
+            // A failed write is torn.
+            let _ = self.disk.write(offset, &bytes[..bytes.len() / 2]);
+            return Err(error);
+        }
+        self.disk.write(offset, bytes)
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {

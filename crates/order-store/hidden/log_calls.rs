@@ -16,6 +16,17 @@ pub(super) struct Trade {
     pub(super) quantity: f64,
 }
 
+impl Trade {
+    /// One unit at a price of 1.
+    pub(super) fn of(symbol: &str) -> Self {
+        Self {
+            symbol: symbol.to_owned(),
+            price: 1.0,
+            quantity: 1.0,
+        }
+    }
+}
+
 impl Debug for Trade {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         let Self {
@@ -30,7 +41,7 @@ impl Debug for Trade {
 #[derive(Clone)]
 pub(super) enum Call {
     Trade(Trade),
-    /// So many small trades.
+    /// This many small trades.
     Trades(u64),
     /// A trade that is appended to the log itself.
     Append(Trade),
@@ -41,7 +52,7 @@ pub(super) enum Call {
     },
     /// From this operation on the disk fails, until it is repaired or replaced.
     DiskFailsAt(u64),
-    /// The disk has room for so many more bytes.
+    /// The disk has room for this many more bytes.
     DiskIsNearlyFull(u64),
     DiskWorksAgain,
     Restart,
@@ -54,7 +65,7 @@ pub(super) enum Call {
         at: u64,
         seed: u64,
     },
-    /// A file grows before its content arrives.
+    /// A crash leaves this many zeros, because the file grew before its content was written.
     ZerosAtTheEnd(u64),
 }
 
@@ -132,7 +143,8 @@ pub(super) fn calls() -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..25)
 }
 
-/// What happens to a disk between the trades. Returns whether the log must be opened again.
+/// Applies a call's fault to the disk, and updates `is_faulty`, which says whether writes may fail.
+/// Returns whether the machine has restarted, so that the log must be opened again.
 pub(super) fn happens_to(disk: &mut MemoryDisk, is_faulty: &mut bool, call: &Call) -> bool {
     match call {
         Call::Trade(_) | Call::Trades(_) | Call::Append(_) | Call::TradeWhileDiskFails { .. } => {
@@ -172,6 +184,8 @@ pub(super) fn happens_to(disk: &mut MemoryDisk, is_faulty: &mut bool, call: &Cal
             grown.and_then(|()| disk.sync()).expect("the disk works");
         }
     }
+
+    // A machine restarts with a disk that works.
     disk.mend();
     disk.capacity(None);
     *is_faulty = false;

@@ -4,6 +4,9 @@ use testbed::View;
 
 use super::log_calls::{Call, Trade, happens_to, short};
 
+pub(super) const DURABLE: &str = "Every trade that was confirmed must still be in the log, \
+                                  unchanged and in order, after any crash or restart. (1.3)";
+
 /// A trade in a log.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) struct Entry {
@@ -21,10 +24,13 @@ testbed::sides!(pub(super) "the_log_side.rs");
 pub(super) struct Logs {
     reference: reference_side::Machine,
     submission: submission_side::Machine,
+    /// Whether writes to the submission's disk may fail now.
     is_faulty: bool,
-    /// Whether the disk has failed since the log was opened. Its content is unknown then, so the log may refuse trades.
+    /// Whether the disk has failed since the log was opened. Its content is unknown then, so the
+    /// log may refuse trades.
     has_failed: bool,
-    /// What was tried in vain since the last success: a crash may leave one of them in the log.
+    /// The trades that have failed since the last success. A crash may leave one of them in the
+    /// log.
     unconfirmed: Vec<Trade>,
 }
 
@@ -39,27 +45,24 @@ impl Logs {
         }
     }
 
-    pub(super) fn apply(&mut self, call: &Call, right: &mut View, found: &mut View) {
+    pub(super) fn apply(&mut self, call: &Call, expected: &mut View, actual: &mut View) {
         self.has_failed |= matches!(
             call,
             Call::DiskFailsAt(_) | Call::TradeWhileDiskFails { .. }
         );
         match call {
-            Call::Trade(trade) => self.trade(trade, right, found),
+            Call::Trade(trade) => self.trade(trade, expected, actual),
             Call::Trades(count) => {
-                let trade = Trade {
-                    symbol: "one of many".to_owned(),
-                    price: 1.0,
-                    quantity: 1.0,
-                };
-                (0..*count).for_each(|_| self.trade(&trade, right, found));
+                for _ in 0..*count {
+                    self.trade(&Trade::of("one of many"), expected, actual);
+                }
             }
-            Call::Append(trade) => self.append(trade, right, found),
+            Call::Append(trade) => self.append(trade, expected, actual),
             Call::TradeWhileDiskFails { operation, trade } => {
                 if !self.is_faulty {
                     self.submission.disk.fail_at(*operation);
                     self.is_faulty = true;
-                    self.trade(trade, right, found);
+                    self.trade(trade, expected, actual);
                     self.submission.disk.mend();
                     self.is_faulty = false;
                 }
@@ -68,106 +71,105 @@ impl Logs {
                 let mut is_unsynced = self.is_faulty || !self.unconfirmed.is_empty();
                 let disk = &mut self.submission.disk;
                 if happens_to(disk, &mut is_unsynced, call) {
-                    self.open(right, found);
+                    self.open(expected, actual);
                 }
                 self.is_faulty = is_unsynced;
             }
         }
-        let rule = "The engine must hold every confirmed trade, and no trade that returned an error. (1.3)";
-        let (expected, shown) = (self.reference.last_trade(), self.submission.last_trade());
-        right.equal("the number of trades", expected.0, rule);
-        found.equal("the number of trades", shown.0, rule);
-        right.text(
-            "the last trade",
-            expected.1.as_ref().map_or("none".to_owned(), text),
-            rule,
-        );
-        found.text(
-            "the last trade",
-            shown.1.as_ref().map_or("none".to_owned(), text),
-            rule,
-        );
+
+        show_last_trade(self.reference.last_trade(), expected);
+        show_last_trade(self.submission.last_trade(), actual);
     }
 
-    fn trade(&mut self, trade: &Trade, right: &mut View, found: &mut View) {
+    fn trade(&mut self, trade: &Trade, expected: &mut View, actual: &mut View) {
         let id = self.submission.trade(trade);
-        if id.is_err() && (self.is_faulty || self.has_failed || !is_number(trade)) {
+        if id.is_err() && (self.is_faulty || self.has_failed || !is_finite(trade)) {
             self.unconfirmed.push(trade.clone());
             return;
         }
         self.unconfirmed.clear();
-        let rule = "`execute_trade` returns the id of the new trade. Ids start at 1 and increase by 1, even \
-                    across restarts. (1.3)";
-        right.equal(
+        let rule = "`execute_trade` returns the id of the new trade. Ids start at 1 and increase \
+                    by 1, even across restarts. (1.3)";
+        expected.equal(
             "execute_trade",
             self.reference.trade(&stand_in(trade)),
             rule,
         );
-        found.equal("execute_trade", id, rule);
+        actual.equal("execute_trade", id, rule);
     }
 
-    fn append(&mut self, trade: &Trade, right: &mut View, found: &mut View) {
-        if self.is_faulty || !is_number(trade) {
+    fn append(&mut self, trade: &Trade, expected: &mut View, actual: &mut View) {
+        if self.is_faulty || !is_finite(trade) {
             return;
         }
-        // First what a failed trade has left.
-        self.open(right, found);
+        // Reopening settles whether a failed trade is in the log, which decides the next id.
+        self.open(expected, actual);
         let id = self.reference.trades().len() as u64 + 1;
-        let rule = "`append` returns the sequence number of the new record. These numbers start at 1 and \
-                    increase by 1, even across restarts. (1.3)";
-        right.equal("append", self.reference.append(trade, id), rule);
-        found.equal("append", self.submission.append(trade, id), rule);
+        let rule = "`append` returns the sequence number of the new record. These numbers start \
+                    at 1 and increase by 1, even across restarts. (1.3)";
+        expected.equal("append", self.reference.append(trade, id), rule);
+        actual.equal("append", self.submission.append(trade, id), rule);
     }
 
-    fn open(&mut self, right: &mut View, found: &mut View) {
-        let shown = self.submission.open();
+    fn open(&mut self, expected: &mut View, actual: &mut View) {
+        let opened = self.submission.open();
         self.has_failed = false;
-        let count = self.reference.trades().len();
-        // An unconfirmed trade may be in the log: then it counts.
-        let last = shown.iter().flatten().nth(count);
-        let kept = last.and_then(|last| {
-            let mut tried = self.unconfirmed.iter();
-            let numbers = (finite(last.price), finite(last.quantity));
-            let is_it = |trade: &&Trade| {
-                trade.symbol == last.symbol
-                    && (finite(trade.price), finite(trade.quantity)) == numbers
-            };
-            tried.find(is_it).cloned()
-        });
-        if let Some(kept) = kept {
-            let _ = self.reference.trade(&stand_in(&kept));
+
+        // If an unconfirmed trade has survived in the submission's log, it counts from now on.
+        let confirmed = self.reference.trades().len();
+        if let Ok(entries) = &opened
+            && let Some(extra) = entries.get(confirmed)
+            && let Some(trade) = self.unconfirmed.iter().find(|trade| records(extra, trade))
+        {
+            let _ = self.reference.trade(&stand_in(trade));
         }
         self.unconfirmed.clear();
-        let rule = "Every trade that was confirmed must still be in the log, unchanged and in order, after any \
-                    crash or restart. (1.3)";
-        let texts = |trades: Vec<Entry>| trades.iter().map(text).collect::<Vec<_>>();
+
+        let rule = DURABLE;
+        let texts = |trades: Vec<Entry>| trades.iter().map(describe).collect::<Vec<_>>();
         let name = "the trades in the log";
-        right.equal(name, Ok::<_, String>(texts(self.reference.trades())), rule);
-        found.equal(name, shown.map(texts), rule);
+        expected.equal(name, Ok::<_, String>(texts(self.reference.trades())), rule);
+        actual.equal(name, opened.map(texts), rule);
         let name = "WriteAheadLog::recover";
-        right.equal(name, self.reference.recover().map(texts), rule);
-        found.equal(name, self.submission.recover().map(texts), rule);
+        expected.equal(name, self.reference.recover().map(texts), rule);
+        actual.equal(name, self.submission.recover().map(texts), rule);
     }
 }
 
-fn is_number(trade: &Trade) -> bool {
+fn show_last_trade((count, last): (usize, Option<Entry>), view: &mut View) {
+    let rule =
+        "The engine must hold every confirmed trade, and no trade that returned an error. (1.3)";
+    view.equal("the number of trades", count, rule);
+    let last = last.as_ref().map_or("none".to_owned(), describe);
+    view.text("the last trade", last, rule);
+}
+
+/// Whether `entry` is the log's record of `trade`.
+fn records(entry: &Entry, trade: &Trade) -> bool {
+    entry.symbol == trade.symbol
+        && finite_or_zero(entry.price) == finite_or_zero(trade.price)
+        && finite_or_zero(entry.quantity) == finite_or_zero(trade.quantity)
+}
+
+fn is_finite(trade: &Trade) -> bool {
     trade.price.is_finite() && trade.quantity.is_finite()
 }
 
-/// The reference refuses prices that are no numbers. A submission may keep them.
+/// The trade with 0 for each number that is not finite. The reference refuses such numbers, but a
+/// submission may store them.
 pub(super) fn stand_in(trade: &Trade) -> Trade {
     Trade {
         symbol: trade.symbol.clone(),
-        price: finite(trade.price),
-        quantity: finite(trade.quantity),
+        price: finite_or_zero(trade.price),
+        quantity: finite_or_zero(trade.quantity),
     }
 }
 
-fn finite(number: f64) -> f64 {
+fn finite_or_zero(number: f64) -> f64 {
     if number.is_finite() { number } else { 0.0 }
 }
 
-fn text(entry: &Entry) -> String {
+fn describe(entry: &Entry) -> String {
     let Entry {
         sequence,
         trade_id,
@@ -177,6 +179,6 @@ fn text(entry: &Entry) -> String {
         quantity,
     } = entry;
     let symbol = short(symbol);
-    let (price, quantity) = (finite(*price), finite(*quantity));
+    let (price, quantity) = (finite_or_zero(*price), finite_or_zero(*quantity));
     format!("sequence {sequence}, trade_id {trade_id}, {side} {quantity:?} {symbol} at {price:?}")
 }

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use tokio::time::{Duration, sleep, timeout};
 
 use super::check;
-use super::cluster::{Answer, ThreeRegions, shown};
+use super::cluster::{Answer, NODES, ThreeRegions, shown};
 
 const SECOND: Duration = Duration::from_secs(1);
 
@@ -15,13 +15,8 @@ async fn with_node_4_behind() -> ThreeRegions {
     let cluster = ThreeRegions::new().await;
     cluster.machines.part(&[4], &[0, 1, 2, 3]);
     let set = cluster.ask(0, Method::PUT, "/prices/BTC/USD", "1").await;
-    let done = "PUT /prices/BTC/USD while one node is cut off";
-    check(
-        set.0 == 200,
-        done,
-        &set,
-        "status 200: a majority answers (1.7)",
-    );
+    let action = "PUT /prices/BTC/USD while one node is cut off";
+    set.check_status(action, 200, "a majority answers (1.7)");
     cluster
 }
 
@@ -39,12 +34,13 @@ async fn the_lag_is_how_long_a_node_has_lacked_something() {
     for path in ["/prices/A", "/prices/BTC/USD"] {
         cluster.ask(0, Method::PUT, path, "2").await;
     }
+
     let lag = reported(&cluster, 0, 4, "lag_ms").await;
-    let done =
+    let action =
         "lag_ms of a node that missed a price half a second ago, and has just missed two more";
     check(
         lag >= Some(400),
-        done,
+        action,
         &lag,
         "about 500, because the lag is measured from the oldest change that the node lacks (1.6)",
     );
@@ -57,21 +53,24 @@ async fn the_nodes_count_three_copies_of_each_order() {
         cluster.order(0, "BTC/USD").await;
     }
     sleep(SECOND).await;
+
     let mut counts = Vec::new();
-    for node in 0..5 {
+    for node in 0..NODES {
         counts.push(reported(&cluster, node, node, "orders").await.unwrap_or(0));
     }
-    let done = "`orders` that each node reports of itself, 1 s after ten orders";
+    let action = "`orders` that each node reports of itself, 1 s after ten orders";
     let rule = "at least 30 in total, because all three homes of an order must get it soon (1.5)";
-    check(counts.iter().sum::<u64>() >= 30, done, &counts, rule);
+    check(counts.iter().sum::<u64>() >= 30, action, &counts, rule);
+
     for (node, count) in counts.into_iter().enumerate() {
-        let done = format!("`orders` of node {node}, as node 0 reports it");
+        let action = format!("`orders` of node {node}, as node 0 reports it");
         let found = reported(&cluster, 0, node, "orders").await;
         testbed::check_eq(
-            &done,
+            &action,
             found,
             Some(count),
-            "The field `orders` of a `ReplicaStatus` is the number of orders that the described node has. (1.2)",
+            "The field `orders` of a `ReplicaStatus` is the number of orders that the described \
+             node has. (1.2)",
         );
     }
 }
@@ -82,29 +81,29 @@ async fn recovering_a_node_ends_once_it_has_confirmed() {
     let node = cluster.machines.node(0).expect("node 0 runs");
     let mut recovering = Box::pin(node.recover_replica(4));
     let early = timeout(SECOND * 3, &mut recovering).await.is_ok();
-    let done = "whether recover_replica() returns while the node is cut off";
+    let action = "whether recover_replica() returns while the node is cut off";
     check(
         !early,
-        done,
+        action,
         &early,
         "false: the node has not confirmed what it lacks",
     );
-    cluster.machines.network().heal();
+
+    cluster.heal();
     let ended = timeout(5 * SECOND, recovering).await.is_ok();
-    let done = "whether recover_replica() returns within 5 s after the partition heals";
-    check(ended, done, &ended, "true: the node has confirmed it");
+    let action = "whether recover_replica() returns within 5 s after the partition heals";
+    check(ended, action, &ended, "true: the node has confirmed it");
 }
 
 #[tokio::test(start_paused = true)]
 async fn recovering_a_node_that_does_not_answer_is_refused() {
     let cluster = with_node_4_behind().await;
     let answer = cluster.ask(0, Method::POST, "/replication/4", "").await;
-    let done = "POST /replication/4 while node 4 is cut off";
-    check(
-        answer.0 == 503,
-        done,
-        &answer,
-        "status 503, because the node that should be recovered does not answer (1.6)",
+    let action = "POST /replication/4 while node 4 is cut off";
+    answer.check_status(
+        action,
+        503,
+        "the node that should be recovered does not answer (1.6)",
     );
 }
 
@@ -118,16 +117,20 @@ async fn recovering_a_node_sends_what_it_has_confirmed_before() {
         })
         .await;
     sleep(SECOND).await;
-    cluster.machines.kill(4, 1);
+
+    // Node 4 loses the order without getting a new disk, so the others have no reason to resend it.
+    cluster.crash(4);
     let disk = cluster.machines.machine(4).disk();
     disk.set_len(0)
         .and(disk.write(0, &backup))
         .and(disk.sync())
         .expect("the disk works");
     cluster.machines.start(4);
+
     cluster.ask(0, Method::POST, "/replication/4", "").await;
     cluster.isolate(&[4]);
-    let when = "while it is cut off, after it was restored from an old backup and node 0 got POST /replication/4";
+    let when = "while it is cut off, after it was restored from an old backup and node 0 got POST \
+                /replication/4";
     cluster
         .check_order(4, id, &shown("BTC/USD", "Pending"), when)
         .await;

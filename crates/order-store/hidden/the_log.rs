@@ -3,19 +3,22 @@
 use std::fmt::{self, Debug, Formatter};
 use std::sync::Arc;
 
-use node_kit::{Disk, MemoryDisk, Network};
+use node_kit::{Disk, MemoryDisk};
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, vec};
 use testbed::{MANY, Step, check_eq, failing_steps};
 
-use super::cluster::{ThreeRegions, address};
+use super::cluster::{LARGE_SYMBOL_LEN, ThreeRegions};
 use super::failing_disk::FailsOnce;
 use super::log_calls::{Call, Trade, calls, happens_to, short};
-use super::log_comparison::{Logs, stand_in, submission_side};
+use super::log_comparison::{DURABLE, Logs, submission_side};
+use super::lone_node::{fill_order, has_status, open_alone};
 use super::{BrokenRule, check, until_broken};
-use crate::{
-    DurableTradingEngine, Member, OrderConfig, OrderStatus, ResilientOrderSystem, TradeEntry,
-    WriteAheadLog,
-};
+use crate::{DurableTradingEngine, OrderStatus, ResilientOrderSystem, TradeEntry, WriteAheadLog};
+
+const REFUSED: &str = "A trade for which `execute_trade` returned an error must not count, \
+                       neither right away nor after a restart. (1.3)";
+const NODE_IS_DURABLE: &str = "Everything that a node has confirmed must stay in its log, \
+                               whenever its disk fails or the node crashes. (1.3)";
 
 #[test]
 fn a_record_may_be_of_any_kind() {
@@ -47,11 +50,7 @@ fn what_was_confirmed_survives_a_crash_at_any_moment() {
     let name = "what_was_confirmed_survives_a_crash_at_any_moment";
     testbed::compare(name, 75, calls, |calls| {
         let mut machine = submission_side::Machine::new();
-        let first = stand_in(&Trade {
-            symbol: "the first trade".to_owned(),
-            price: 1.0,
-            quantity: 1.0,
-        });
+        let first = Trade::of("the first trade");
         let mut confirmed = Vec::new();
         if machine.trade(&first).is_ok() {
             confirmed.push(first.symbol);
@@ -62,15 +61,16 @@ fn what_was_confirmed_survives_a_crash_at_any_moment() {
             &confirmed,
             "a confirmed trade",
         );
+
         let mut is_faulty = false;
         until_broken(calls, |call| {
-            survives(&mut machine, &mut confirmed, &mut is_faulty, call)
+            apply_and_check(&mut machine, &mut confirmed, &mut is_faulty, call)
         })
     });
 }
 
 /// Makes the call, and looks for the confirmed trades after a crash.
-fn survives(
+fn apply_and_check(
     machine: &mut submission_side::Machine,
     confirmed: &mut Vec<String>,
     is_faulty: &mut bool,
@@ -88,36 +88,45 @@ fn survives(
         }
         return Ok(());
     }
-    if !happens_to(&mut machine.disk, is_faulty, call) {
+
+    let has_restarted = happens_to(&mut machine.disk, is_faulty, call);
+    if !has_restarted {
         return Ok(());
     }
+
     let broken = |found: String| BrokenRule {
         what: "the list of symbols in the log after the restart".to_owned(),
         found,
-        expected: format!("the confirmed trades, {}", shorts(confirmed)),
-        rule: "Every trade that was confirmed must still be in the log, unchanged and in order, after any crash or restart. (1.3)",
+        expected: format!("the confirmed trades, {}", describe_symbols(confirmed)),
+        rule: DURABLE,
     };
     let found = machine
         .open()
         .map_err(|error| broken(format!("the error `{error}`")))?;
     let found: Vec<_> = found.into_iter().map(|entry| entry.symbol).collect();
-    let mut rest = found.iter();
-    if confirmed
-        .iter()
-        .all(|symbol| rest.any(|found| found == symbol))
-    {
-        return Ok(());
+    match first_missing(confirmed, &found) {
+        None => Ok(()),
+        Some(_) => Err(broken(describe_symbols(&found))),
     }
-    Err(broken(shorts(&found)))
 }
 
-fn shorts(symbols: &[String]) -> String {
+/// The index of the first `confirmed` symbol that is missing from `log`, or out of order. The log
+/// may have other symbols in between.
+fn first_missing(confirmed: &[String], mut log: &[String]) -> Option<usize> {
+    for (index, symbol) in confirmed.iter().enumerate() {
+        match log.iter().position(|logged| logged == symbol) {
+            Some(position) => log = &log[position + 1..],
+            None => return Some(index),
+        }
+    }
+    None
+}
+
+fn describe_symbols(symbols: &[String]) -> String {
     let symbols: Vec<_> = symbols.iter().map(|symbol| short(symbol)).collect();
     format!("[{}]", symbols.join(", "))
 }
 
-/// Logs with the place where something else is written over them: in thousandths of what stands before
-/// the last record.
 fn damaged_logs() -> BoxedStrategy<Vec<Damage>> {
     let sizes = vec(prop_oneof![4 => 0..200_usize, 1 => Just(9_000)], 2..6);
     let bytes = prop_oneof![
@@ -134,10 +143,12 @@ fn damaged_logs() -> BoxedStrategy<Vec<Damage>> {
     vec(damage, 1)
 }
 
+/// A log that is overwritten somewhere before its last record.
 #[derive(Clone)]
 struct Damage {
     /// How long the symbols of the trades are.
     symbols: Vec<usize>,
+    /// Where the damage begins, in thousandths of the bytes before the last record.
     place: usize,
     /// What is written there.
     bytes: Vec<u8>,
@@ -148,7 +159,8 @@ impl Debug for Damage {
         let Self { symbols, bytes, .. } = self;
         write!(
             f,
-            "trades with symbols of {symbols:?} bytes; {} bytes somewhere before the last record are overwritten",
+            "trades with symbols of {symbols:?} bytes; {} bytes somewhere before the last record \
+             are overwritten",
             bytes.len()
         )
     }
@@ -158,95 +170,93 @@ impl Debug for Damage {
 fn damage_is_an_error_and_never_a_shorter_log() {
     let name = "damage_is_an_error_and_never_a_shorter_log";
     testbed::compare(name, 75, damaged_logs, |damages| {
-        let trade = Trade {
-            symbol: "BTC/USD".to_owned(),
-            price: 1.0,
-            quantity: 1.0,
-        };
-        let traded = submission_side::Machine::new().trade(&trade);
+        let traded = submission_side::Machine::new().trade(&Trade::of("BTC/USD"));
         check(
             traded == Ok(1),
             "execute_trade with a new disk",
             &traded,
             "Ok(1): ids are counted from 1 on",
         );
-        until_broken(damages, |damage| {
-            let mut machine = submission_side::Machine::new();
-            let mut before = 0;
-            for length in &damage.symbols {
-                before = machine.disk.bytes().len();
-                let trade = Trade {
-                    symbol: "x".repeat(*length),
-                    price: 1.0,
-                    quantity: 1.0,
-                };
-                // That it succeeds is tested elsewhere.
-                let _ = machine.trade(&trade);
-            }
-            let whole = machine.trades().len();
-            // Damage to the last record looks like a crash.
-            let place = before * damage.place / 1_000;
-            let mut bytes = machine.disk.bytes();
-            for (byte, damage) in bytes[place..before].iter_mut().zip(&damage.bytes) {
-                *byte = *damage;
-            }
-            if damage.place % 3 == 0 {
-                // A later crash has left zeros.
-                bytes.extend([0; 20]);
-            }
-            let length = bytes.len();
-            machine.disk = MemoryDisk::with(bytes);
-            // An attempt that fails must not remove the damage for the next one.
-            let recovered = machine.recover();
-            drop(WriteAheadLog::new(Arc::new(machine.disk.clone())));
-            let attempts = [recovered, machine.open(), machine.open()];
-            match attempts.iter().flatten().map(Vec::len).min() {
-                Some(found) if found != whole => Err(BrokenRule {
-                    what: format!(
-                        "recovering or repeatedly opening a log of {length} bytes that was overwritten from byte {place} on"
-                    ),
-                    found: format!("Ok with {found} trades"),
-                    expected: format!("an error, or all {whole} trades"),
-                    rule: "A crash can tear only the last record. If a whole record follows an invalid record, \
-                           the log is damaged. Opening a damaged log must return an error instead of a shorter \
-                           log. (1.3)",
-                }),
-                _ => Ok(()),
-            }
-        })
+        until_broken(damages, check_damage)
     });
+}
+
+fn check_damage(damage: &Damage) -> Result<(), BrokenRule> {
+    let mut machine = submission_side::Machine::new();
+    let mut last_record = 0;
+    for length in &damage.symbols {
+        last_record = machine.disk.bytes().len();
+        // That it succeeds is tested elsewhere.
+        let _ = machine.trade(&Trade::of(&"x".repeat(*length)));
+    }
+    let total = machine.trades().len();
+
+    // The last record stays intact, because damage to it looks like a crash.
+    let place = last_record * damage.place / 1_000;
+    let mut bytes = machine.disk.bytes();
+    for (byte, damage) in bytes[place..last_record].iter_mut().zip(&damage.bytes) {
+        *byte = *damage;
+    }
+    // In a third of the logs, a later crash has left zeros too.
+    if damage.place.is_multiple_of(3) {
+        bytes.extend([0; 20]);
+    }
+    let length = bytes.len();
+    machine.disk = MemoryDisk::with(bytes);
+
+    // An attempt that fails must not remove the damage for the next one.
+    let recovered = machine.recover();
+    drop(WriteAheadLog::new(Arc::new(machine.disk.clone())));
+    let attempts = [recovered, machine.open(), machine.open()];
+    match attempts.iter().flatten().map(Vec::len).min() {
+        Some(found) if found != total => Err(BrokenRule {
+            what: format!(
+                "recovering or repeatedly opening a log of {length} bytes that was overwritten \
+                 from byte {place} on"
+            ),
+            found: format!("Ok with {found} trades"),
+            expected: format!("an error, or all {total} trades"),
+            rule: "A crash can tear only the last record. If a whole record follows an invalid \
+                   record, the log is damaged. Opening a damaged log must return an error instead \
+                   of a shorter log. (1.3)",
+        }),
+        _ => Ok(()),
+    }
 }
 
 #[test]
 fn the_error_says_where_the_damage_is() {
     let disk = MemoryDisk::new();
-    let open = DurableTradingEngine::new(Arc::new(disk.clone()));
-    let mut open = open.expect("the disk is new");
+    let mut engine = DurableTradingEngine::new(Arc::new(disk.clone())).expect("the disk is new");
     let mut ends = vec![0];
     for n in 0..30 {
         let symbol = format!("symbol {n}");
-        open.execute_trade(&symbol, "BUY", 42000.5, 0.25)
+        engine
+            .execute_trade(&symbol, "BUY", 42000.5, 0.25)
             .expect("the disk works");
         ends.push(disk.bytes().len());
     }
+
+    // The offset of a late record is too large to be mistaken for another number in the message.
     let mut bytes = disk.bytes();
     let place = usize::midpoint(ends[20], ends[21]);
     bytes[place] ^= 1;
-    let fault = DurableTradingEngine::new(Arc::new(MemoryDisk::with(bytes)));
-    let told = fault
+
+    let opened = DurableTradingEngine::new(Arc::new(MemoryDisk::with(bytes)));
+    let message = opened
         .err()
         .map(|error| error.to_string())
         .unwrap_or_default();
-    let numbers = told.split(|letter: char| !letter.is_ascii_digit());
+    let numbers = message.split(|letter: char| !letter.is_ascii_digit());
     let mut numbers = numbers.filter_map(|number| number.parse::<usize>().ok());
-    let done = format!(
+    let action = format!(
         "opening a log whose record from byte {} on is damaged",
         ends[20]
     );
     check(
         numbers.any(|number| (ends[20]..=place).contains(&number)),
-        &done,
-        &told,
+        &action,
+        &message,
         "an error that names the byte where this record begins",
     );
 }
@@ -269,9 +279,11 @@ async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
         own.expect("get_replication_status() lists all nodes, this one too (1.2)")
             .orders
     };
-    let whole = cluster.machines.node(0).map_or(0, orders);
-    cluster.machines.kill(0, 1);
-    // What stood there before the later orders has whole records behind it.
+    let total = cluster.machines.node(0).map_or(0, orders);
+    cluster.crash(0);
+
+    // Only the bytes that the later orders left unchanged are sure to have whole records after
+    // them.
     let stable = before
         .iter()
         .zip(&bytes)
@@ -282,28 +294,16 @@ async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
         damaged[place] ^= 1;
         let opened = open_alone(Arc::new(MemoryDisk::with(damaged)));
         let found = opened.as_ref().map(orders).map_err(ToString::to_string);
-        let done = format!(
+        let action = format!(
             "the number of orders of a node whose log has a flipped bit in byte {place} of {}",
             bytes.len()
         );
         let rule = format!(
-            "either an error or all {whole} orders. A node must never open a damaged log and silently lose records. (1.3)"
+            "either an error or all {total} orders. A node must never open a damaged log and \
+             silently lose records. (1.3)"
         );
-        check(found.is_err() || found == Ok(whole), &done, &found, &rule);
+        check(found.is_err() || found == Ok(total), &action, &found, &rule);
     }
-}
-
-/// Node 0, whose peers all refuse connections.
-fn open_alone(disk: Arc<dyn Disk>) -> std::io::Result<ResilientOrderSystem> {
-    let member = |node| Member {
-        region: "eu".to_owned(),
-        address: address(node),
-    };
-    let config = OrderConfig {
-        nodes: (0..5).map(member).collect(),
-        ..OrderConfig::default()
-    };
-    ResilientOrderSystem::open(config, disk, Network::new(1).peers(&address(0)))
 }
 
 /// The symbols of the trades on a disk.
@@ -322,12 +322,16 @@ fn execute(disk: Arc<dyn Disk>, symbols: &[&str]) -> Vec<String> {
     let Ok(mut engine) = DurableTradingEngine::new(disk) else {
         return Vec::new();
     };
-    let confirmed = symbols
-        .iter()
-        .filter(|symbol| engine.execute_trade(symbol, "BUY", 1.0, 1.0).is_ok());
-    confirmed.map(|symbol| (*symbol).to_owned()).collect()
+    let mut confirmed = Vec::new();
+    for &symbol in symbols {
+        if engine.execute_trade(symbol, "BUY", 1.0, 1.0).is_ok() {
+            confirmed.push(symbol.to_owned());
+        }
+    }
+    confirmed
 }
 
+/// Fails unless the `confirmed` trades survive a crash of the disk.
 fn check_kept(disk: &MemoryDisk, confirmed: &[String], after: &str) {
     check(
         !confirmed.is_empty(),
@@ -335,19 +339,10 @@ fn check_kept(disk: &MemoryDisk, confirmed: &[String], after: &str) {
         confirmed,
         "at least one, because a trade must succeed while the disk works (1.3)",
     );
-    let lost = symbols_on(&disk.crash(0)).map(|found| {
-        let mut rest = found.iter();
-        confirmed
-            .iter()
-            .position(|symbol| !rest.any(|found| found == symbol))
-    });
-    let done = format!("the index of the first confirmed trade that is missing after {after}");
-    check_eq(
-        &done,
-        lost,
-        Ok(None),
-        "Every trade that was confirmed must still be in the log, unchanged and in order, after any crash or restart. (1.3)",
-    );
+
+    let lost = symbols_on(&disk.crash(0)).map(|log| first_missing(confirmed, &log));
+    let action = format!("the index of the first confirmed trade that is missing after {after}");
+    check_eq(&action, lost, Ok(None), DURABLE);
 }
 
 #[test]
@@ -371,31 +366,34 @@ fn one_failed_operation_loses_no_confirmed_trade() {
 
 #[test]
 fn a_refused_trade_does_not_count() {
+    a_refused_trade_is_not_listed();
+    a_refused_trade_does_not_return_after_a_restart();
+}
+
+fn a_refused_trade_is_not_listed() {
     for step in failing_steps(40) {
         let disk = FailsOnce::new(&MemoryDisk::new(), &step, false);
         if let Ok(mut engine) = DurableTradingEngine::new(disk)
             && engine.execute_trade("refused", "BUY", 1.0, 1.0).is_err()
         {
-            let done = format!("the number of trades after the only one has failed, at {step}");
-            let rule = "A trade for which `execute_trade` returned an error must not count, neither right away \
-                        nor after a restart. (1.3)";
-            check_eq(&done, engine.get_trades().len(), 0, rule);
+            let action = format!("the number of trades after the only one has failed, at {step}");
+            check_eq(&action, engine.get_trades().len(), 0, REFUSED);
         }
     }
-    for seed in 0..6 {
+}
+
+fn a_refused_trade_does_not_return_after_a_restart() {
+    // The first restart is a clean one, which keeps all unsynced data.
+    for crash_seed in [None, Some(1), Some(2), Some(3), Some(4), Some(5)] {
         for step in failing_steps(40) {
-            let disk = MemoryDisk::new();
+            let mut disk = MemoryDisk::new();
             let mut confirmed = execute(Arc::new(disk.clone()), &["first"]);
             confirmed.extend(execute(FailsOnce::new(&disk, &step, false), &["second"]));
-            let disk = if seed == 0 { disk } else { disk.crash(seed) };
-            let done = format!("the trades after the disk failed once, at {step}, and a restart");
-            check_eq(
-                &done,
-                symbols_on(&disk),
-                Ok(confirmed),
-                "A trade for which `execute_trade` returned an error must not count, neither right away nor \
-                 after a restart. (1.3)",
-            );
+            if let Some(seed) = crash_seed {
+                disk = disk.crash(seed);
+            }
+            let action = format!("the trades after the disk failed once, at {step}, and a restart");
+            check_eq(&action, symbols_on(&disk), Ok(confirmed), REFUSED);
         }
     }
 }
@@ -407,7 +405,10 @@ fn a_torn_trade_is_removed() {
     let mut torn = disk.bytes();
     torn.truncate(torn.len().saturating_sub(5));
     let disk = MemoryDisk::with(torn.clone());
-    let is_removed = symbols_on(&disk).is_ok_and(|found| found.len() == 2) || disk.bytes() != torn;
+
+    // In a format that pads its records, both trades may still be whole.
+    let has_both = symbols_on(&disk).is_ok_and(|found| found.len() == 2);
+    let is_removed = has_both || disk.bytes() != torn;
     check_eq(
         "whether opening a log with a torn record changes the file",
         is_removed,
@@ -418,8 +419,16 @@ fn a_torn_trade_is_removed() {
 
 #[test]
 fn long_logs_and_unusual_records_survive_a_crash() {
-    let (disk, long) = (MemoryDisk::new(), "x".repeat(1_100_000));
-    let mut confirmed = execute(
+    a_long_log_survives();
+    damage_to_a_long_record_is_an_error();
+    a_price_that_is_not_finite_harms_no_other_trade();
+    empty_and_binary_records_harm_no_others();
+}
+
+fn a_long_log_survives() {
+    let disk = MemoryDisk::new();
+    let long = "x".repeat(1_100_000);
+    let confirmed = execute(
         Arc::new(disk.clone()),
         &[vec!["a"; MANY], vec![&long, "last"]].concat(),
     );
@@ -428,32 +437,36 @@ fn long_logs_and_unusual_records_survive_a_crash() {
         &confirmed,
         &format!("{MANY} trades and one with a symbol of 1.1 MB"),
     );
+}
 
+fn damage_to_a_long_record_is_an_error() {
     let disk = MemoryDisk::new();
-    let count = execute(Arc::new(disk.clone()), &[&long[..70_000], "last"]).len();
+    let count = execute(Arc::new(disk.clone()), &[&"x".repeat(70_000), "last"]).len();
     let mut damaged = disk.bytes();
     if count == 2 {
         damaged.iter_mut().take(40).for_each(|byte| *byte = 0xff);
         let found = symbols_on(&MemoryDisk::with(damaged)).map(|found| found.len());
-        let done = "the number of trades after damage to the first of two, which has 70 KB";
+        let action = "the number of trades after damage to the first of two, which has 70 KB";
         check(
             matches!(found, Err(_) | Ok(2)),
-            done,
+            action,
             &found,
-            "either an error or both trades. Opening a damaged log must never silently lose records. (1.3)",
+            "either an error or both trades. Opening a damaged log must never silently lose \
+             records. (1.3)",
         );
     }
+}
 
+fn a_price_that_is_not_finite_harms_no_other_trade() {
     let disk = MemoryDisk::new();
-    confirmed = execute(Arc::new(disk.clone()), &["first"]);
+    let mut confirmed = execute(Arc::new(disk.clone()), &["first"]);
     let mut log = WriteAheadLog::new(Arc::new(disk.clone())).expect("the log is whole");
     for (trade_id, price) in (2..).zip([f64::NAN, f64::INFINITY, 1.0]) {
-        let (symbol, side) = (price.to_string(), "BUY".to_owned());
         let entry = TradeEntry {
             sequence: 0,
             trade_id,
-            symbol,
-            side,
+            symbol: price.to_string(),
+            side: "BUY".to_owned(),
             price,
             quantity: 1.0,
         };
@@ -466,8 +479,11 @@ fn long_logs_and_unusual_records_survive_a_crash() {
         &confirmed,
         "`append` with the prices NaN, infinity and 1",
     );
+}
 
-    let (mut disk, mut last) = (MemoryDisk::new(), 0);
+fn empty_and_binary_records_harm_no_others() {
+    let mut disk = MemoryDisk::new();
+    let mut last = 0;
     for record in [&b"a"[..], b"", &[0; 16], b"\xff\n\xfe", b"b", b"c"] {
         let log = WriteAheadLog::new(Arc::new(disk.clone()));
         // A record that is refused is not lost.
@@ -485,29 +501,12 @@ fn long_logs_and_unusual_records_survive_a_crash() {
     }
 }
 
-/// Opens node 0 alone, sets the order to `Filled` if `fills` says so, and returns whether it has a status past `Failed`.
-async fn has_status(
-    disk: Arc<dyn Disk>,
-    id: u64,
-    fills: impl FnOnce() -> bool,
-) -> Result<bool, String> {
-    let node = open_alone(disk).map_err(|error| error.to_string())?;
-    let work = async {
-        if fills() {
-            let filling = node.update_order_status(id, OrderStatus::Filled);
-            let _ = tokio::time::timeout(std::time::Duration::from_millis(5), filling).await;
-        }
-        let order = node.get_order(id).await.ok().flatten();
-        order.is_some_and(|order| {
-            matches!(order.status, OrderStatus::Cancelled | OrderStatus::Filled)
-        })
-    };
-    tokio::select! {
-        biased;
-        found = work => Ok(found),
-        () = node.run() => Ok(false),
-    }
-}
+// The reference compacts its log in place, which is most fragile at these two disk operations of
+// the change that triggers it. For other designs, they are just two more moments to fail.
+const SYNC_OF_THE_OVERWRITE: u64 = 6;
+const TRUNCATION: u64 = 7;
+/// A disk operation that a single change does not reach.
+const AFTER_THE_CHANGE: u64 = 99;
 
 #[tokio::test(start_paused = true)]
 async fn a_node_keeps_its_orders_whenever_its_disk_fails() {
@@ -520,96 +519,111 @@ async fn a_node_keeps_its_orders_whenever_its_disk_fails() {
         .await;
     cluster.set_status(0, id, "Cancelled").await;
     let disk = cluster.machines.machine(0).disk().clone();
+
     // Whether a node without peers shows its own copy is tested elsewhere.
-    let shows = has_status(Arc::new(MemoryDisk::with(disk.bytes())), id, || false).await;
-    let rule = "Everything that a node has confirmed must stay in its log, whenever its disk fails or the node crashes. (1.3)";
-    for step in failing_steps(8) {
-        let found = has_status(
-            FailsOnce::new(&MemoryDisk::with(disk.bytes()), &step, false),
-            id,
-            || false,
-        )
-        .await;
-        let done = format!("whether a node has its order if {step} of opening its disk fails");
-        check(
-            found.is_err() || found == shows,
-            &done,
-            &found,
-            &format!("an error, or true. {rule}"),
-        );
-    }
-    // The next status takes the log past 256 KiB, most of which is outdated: a node may rewrite it then.
-    let Ok(large) = cluster
-        .node(0)
-        .place_order(&"x".repeat(67_000), 1.0, 1.0)
-        .await
-    else {
+    let baseline = has_status(disk_with(&disk.bytes()), id).await;
+    a_failure_while_opening_loses_nothing(&disk, id, &baseline).await;
+
+    // Write three versions of a large order. The fourth may trigger a compaction.
+    let node = cluster.node(0);
+    let symbol = "x".repeat(LARGE_SYMBOL_LEN);
+    let Ok(large) = node.place_order(&symbol, 1.0, 1.0).await else {
         return;
     };
     for status in [OrderStatus::Failed, OrderStatus::Cancelled] {
-        let _ = cluster.node(0).update_order_status(large, status).await;
+        let _ = node.update_order_status(large, status).await;
     }
-    let before = disk.bytes();
+    let long_log = disk.bytes();
+
+    let crashed = cancel_after_a_failed_compaction(cluster, large, later).await;
+    if let Some(crashed) = crashed
+        && baseline == Ok(true)
+    {
+        let action = "whether a node with a long log has a status that it confirmed between a \
+                      disk failure and a crash";
+        check_status_is_kept(action, crashed, later).await;
+    }
+
+    if has_status(disk_with(&long_log), large).await == Ok(true) {
+        a_crash_during_compaction_loses_nothing(&long_log, large).await;
+        compaction_on_a_full_disk_loses_nothing(&long_log, large).await;
+    }
+}
+
+fn disk_with(log: &[u8]) -> Arc<MemoryDisk> {
+    Arc::new(MemoryDisk::with(log.to_vec()))
+}
+
+async fn check_status_is_kept(action: &str, disk: MemoryDisk, id: u64) {
+    let found = has_status(Arc::new(disk), id).await;
+    check_eq(action, found, Ok(true), NODE_IS_DURABLE);
+}
+
+async fn a_failure_while_opening_loses_nothing(
+    disk: &MemoryDisk,
+    id: u64,
+    baseline: &Result<bool, String>,
+) {
+    for step in failing_steps(8) {
+        let failing = FailsOnce::new(&MemoryDisk::with(disk.bytes()), &step, false);
+        let found = has_status(failing, id).await;
+        let action = format!("whether a node has its order if {step} of opening its disk fails");
+        check(
+            found.is_err() || found == *baseline,
+            &action,
+            &found,
+            &format!("an error, or true. {NODE_IS_DURABLE}"),
+        );
+    }
+}
+
+/// Makes the disk of node 0 fail while the order `large` is filled, and then cancels the order
+/// `id`. If that is confirmed, returns what a crash leaves of the disk.
+async fn cancel_after_a_failed_compaction(
+    cluster: ThreeRegions,
+    large: u64,
+    id: u64,
+) -> Option<MemoryDisk> {
+    let disk = cluster.machines.machine(0).disk();
     // With one other node in reach, whatever is confirmed is on this disk.
     cluster.isolate(&[0, 1]);
-    disk.fail_at(7);
+    disk.fail_at(TRUNCATION);
     let _ = cluster
         .node(0)
         .update_order_status(large, OrderStatus::Filled)
         .await;
     disk.mend();
-    let is_confirmed = cluster.set_status(0, later, "Cancelled").await.0 == 200;
-    let after = Arc::new(disk.crash(1));
-    drop(cluster);
-    if is_confirmed && shows == Ok(true) {
-        let done = "whether a node with a long log has a status that it confirmed between a disk failure and a crash";
-        check_eq(
-            done,
-            has_status(after, later, || false).await,
-            Ok(true),
-            rule,
-        );
-    }
-    if has_status(Arc::new(MemoryDisk::with(before.clone())), large, || false).await != Ok(true) {
-        return;
-    }
-    // A rewrite in place is most fragile when it overwrites the old records, and when it shortens the file.
-    for (operation, is_torn) in [(6, true), (7, false), (99, false)] {
-        let disk = MemoryDisk::with(before.clone());
+
+    let answer = cluster.set_status(0, id, "Cancelled").await;
+    let crashed = disk.crash(1);
+    (answer.status() == 200).then_some(crashed)
+}
+
+async fn a_crash_during_compaction_loses_nothing(log: &[u8], id: u64) {
+    for operation in [SYNC_OF_THE_OVERWRITE, TRUNCATION, AFTER_THE_CHANGE] {
+        let disk = MemoryDisk::with(log.to_vec());
         let watched = FailsOnce::watch(&disk);
-        let _ = has_status(watched.clone(), large, || {
-            disk.fail_at(operation);
-            true
-        })
-        .await;
-        let left = if is_torn {
+        fill_order(watched.clone(), id, || disk.fail_at(operation)).await;
+        let crashed = if operation == SYNC_OF_THE_OVERWRITE {
             disk.crash(1)
         } else {
             watched.crash_after_truncation()
         };
-        let done = format!(
-            "whether a node has a confirmed status after a crash at disk operation {operation} of the next change"
+        let action = format!(
+            "whether a node has a confirmed status after a crash at disk operation {operation} of \
+             the next change"
         );
-        check_eq(
-            &done,
-            has_status(Arc::new(left), large, || false).await,
-            Ok(true),
-            rule,
-        );
+        check_status_is_kept(&action, crashed, id).await;
     }
+}
+
+async fn compaction_on_a_full_disk_loses_nothing(log: &[u8], id: u64) {
     // There is room for the change, but not for a second copy of the order.
-    let disk = MemoryDisk::with(before.clone());
-    disk.capacity(Some(before.len() as u64 + 70_000));
-    let _ = has_status(Arc::new(disk.clone()), large, || {
-        disk.fail_at(7);
-        true
-    })
-    .await;
-    let done = "whether a node has a confirmed status after a crash on a disk that is nearly full";
-    check_eq(
-        done,
-        has_status(Arc::new(disk.crash(1)), large, || false).await,
-        Ok(true),
-        rule,
-    );
+    let disk = MemoryDisk::with(log.to_vec());
+    disk.capacity(Some((log.len() + LARGE_SYMBOL_LEN + 3_000) as u64));
+    fill_order(Arc::new(disk.clone()), id, || disk.fail_at(TRUNCATION)).await;
+
+    let action =
+        "whether a node has a confirmed status after a crash on a disk that is nearly full";
+    check_status_is_kept(action, disk.crash(1), id).await;
 }

@@ -1,4 +1,4 @@
-// Included once for each side of the comparison, which is `api` there.
+// Included once for the submission and once for the reference. `api` names the crate under test.
 
 use std::sync::Arc;
 

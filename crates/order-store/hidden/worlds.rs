@@ -1,20 +1,24 @@
-//! Five nodes, and what was accepted: the truth that the essential rules are about.
+//! A cluster with a record of what it has confirmed, against which the essential rules are checked.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::panic::resume_unwind;
 
 use futures_util::future::join_all;
-use proptest::strategy::{NewTree, Strategy, ValueTree};
-use proptest::test_runner::TestRunner;
+use proptest::strategy::Strategy;
 use tokio::runtime::Runtime;
 use tokio::time::{Duration, Instant, sleep};
 
-use super::cluster::{Answer, ThreeRegions, address};
+use super::cluster::{NODES, ThreeRegions};
+pub(crate) use super::shrinking::Shortened;
 use super::{BrokenRule, check, until_broken};
 
 /// The statuses, from the lowest to the highest.
 pub(crate) const STATUSES: [&str; 4] = ["Pending", "Failed", "Cancelled", "Filled"];
+// Indices of `STATUSES`.
+const PENDING: usize = 0;
+pub(crate) const CANCELLED: usize = 2;
+pub(crate) const FILLED: usize = 3;
 
 /// An accepted order.
 #[derive(Debug, Clone)]
@@ -26,23 +30,25 @@ pub(crate) struct Accepted {
     pub(crate) tried: usize,
 }
 
-pub(crate) const UNIQUE_IDS: &str = "No two orders may get the same id. A node with a new disk no longer knows which ids it has used. It must \
-     answer 503 until it has learned those ids from all other nodes. (1.5)";
+pub(crate) const UNIQUE_IDS: &str = "No two orders may get the same id. A node with a new disk no \
+                                     longer knows which ids it has used. It must answer 503 until \
+                                     it has learned those ids from all other nodes. (1.5)";
 
 pub(crate) struct World {
     pub(crate) cluster: ThreeRegions,
     pub(crate) orders: BTreeMap<u64, Accepted>,
     /// The ids of the accepted orders, oldest first.
     ids: Vec<u64>,
-    count: usize,
+    /// How many orders were sent. Each has its number in its symbol.
+    orders_sent: usize,
 }
 
-/// Nodes send fewer messages than by default, because each message costs the test time. What takes 1 s by
-/// default may take this long.
-pub(crate) const SETTLED: Duration = Duration::from_millis(2_500);
+/// Five times the default `sync_interval`, because each message costs the test time.
 const INTERVAL: Duration = Duration::from_millis(250);
-/// The essential rules are about what is lost, not about time: what comes later than the handout allows breaks only the
-/// rules that name a limit, which have tests of their own. What has not come after this time never comes.
+/// The time allowed at this slower pace for what takes 1 s by default.
+pub(crate) const SETTLED: Duration = Duration::from_millis(2_500);
+/// A change that is still missing after this time counts as lost. It far exceeds the handout's
+/// limits, which have their own tests, because being slow breaks no essential rule.
 pub(crate) const EVENTUALLY: Duration = Duration::from_secs(12);
 
 impl World {
@@ -53,7 +59,7 @@ impl World {
                 cluster: ThreeRegions::with_intervals(INTERVAL, INTERVAL * 2),
                 orders: BTreeMap::new(),
                 ids: Vec::new(),
-                count: 0,
+                orders_sent: 0,
             };
             sleep(INTERVAL).await;
             let first = world.order_soon(0).await;
@@ -79,30 +85,29 @@ impl World {
         count: usize,
     ) -> Result<Vec<u64>, BrokenRule> {
         let symbols: Vec<_> = (0..count)
-            .map(|n| format!("order {}", self.count + n))
+            .map(|n| format!("order {}", self.orders_sent + n))
             .collect();
-        self.count += count;
-        let tried = join_all(
-            symbols
-                .iter()
-                .map(|symbol| self.cluster.try_order(node, symbol)),
-        );
-        let tried = tried.await;
+        self.orders_sent += count;
+        let requests = symbols
+            .iter()
+            .map(|symbol| self.cluster.try_order(node, symbol));
+        let answers = join_all(requests).await;
+
         let mut ids = Vec::new();
-        for (symbol, Answer(status, answer)) in symbols.into_iter().zip(tried) {
-            let Some(id) = answer["id"].as_u64().filter(|_| status == 201) else {
+        for (symbol, answer) in symbols.into_iter().zip(answers) {
+            let (201, Some(id)) = (answer.status(), answer.id()) else {
                 continue;
             };
             if let Some(other) = self.orders.get(&id) {
                 let other = format!("an id other than that of `{}`", other.symbol);
                 let what = format!("the id of `{symbol}`, accepted at node {node},");
-                return Err(id_broken(what, id.to_string(), other));
+                return Err(duplicate_id(what, id.to_string(), other));
             }
             ids.push(id);
             let order = Accepted {
                 symbol,
-                confirmed: 0,
-                tried: 0,
+                confirmed: PENDING,
+                tried: PENDING,
             };
             self.orders.insert(id, order);
             self.ids.push(id);
@@ -110,7 +115,7 @@ impl World {
         Ok(ids)
     }
 
-    /// The same until it is accepted, for at most 5 s.
+    /// Tries to place an order until one is accepted, for at most 5 s.
     pub(crate) async fn order_soon(&mut self, node: usize) -> Result<Option<u64>, BrokenRule> {
         let start = Instant::now();
         while start.elapsed() < Duration::from_secs(5) {
@@ -123,13 +128,13 @@ impl World {
         Ok(None)
     }
 
-    /// Fails if a node shows another order by an id.
+    /// Fails if a node shows a different order under the id of an accepted one.
     pub(crate) async fn check_ids(&self, node: usize) -> Result<(), BrokenRule> {
         for (id, order) in &self.orders {
             let found = self.cluster.look(node, *id).await;
             if let Some((symbol, _)) = found.filter(|(symbol, _)| *symbol != order.symbol) {
                 let what = format!("order {id} at node {node}");
-                return Err(id_broken(
+                return Err(duplicate_id(
                     what,
                     symbol,
                     format!("`{}`, which was accepted with this id", order.symbol),
@@ -141,11 +146,13 @@ impl World {
 
     /// Sets the status of an order, and notes whether that was confirmed.
     pub(crate) async fn set(&mut self, node: usize, id: u64, status: usize) -> bool {
-        let set = self.cluster.set_status(node, id, STATUSES[status]).await;
-        self.note(id, status, set.0 == 200);
-        set.0 == 200
+        let answer = self.cluster.set_status(node, id, STATUSES[status]).await;
+        let is_confirmed = answer.status() == 200;
+        self.note(id, status, is_confirmed);
+        is_confirmed
     }
 
+    /// Records an attempt to set an order's status.
     pub(crate) fn note(&mut self, id: u64, status: usize, is_confirmed: bool) {
         if let Some(order) = self.orders.get_mut(&id) {
             order.tried = order.tried.max(status);
@@ -161,7 +168,7 @@ impl World {
         STATUSES.iter().position(|known| *known == status)
     }
 
-    /// The order that was accepted last, or one before it.
+    /// The id of the order that was accepted `back` orders before the latest, wrapping around.
     pub(crate) fn recent(&self, back: usize) -> u64 {
         let found = self.ids.iter().rev().nth(back % self.ids.len().max(1));
         found.copied().unwrap_or_default()
@@ -169,28 +176,29 @@ impl World {
 
     /// Cuts these nodes off from the others, and ends all other cuts.
     pub(crate) fn cut_off(&self, nodes: &BTreeSet<usize>) {
-        self.cluster.isolate(&Vec::from_iter(nodes.iter().copied()));
+        let nodes: Vec<_> = nodes.iter().copied().collect();
+        self.cluster.isolate(&nodes);
     }
 
-    /// How long a message takes between a node and all others, and between it and one of them.
-    pub(crate) fn distances(&self, node: usize, all: u64, late: usize, millis: u64) {
-        for other in (0..5).filter(|other| *other != node) {
-            let way = Duration::from_millis(if other == late { millis } else { all });
-            let network = self.cluster.machines.network();
-            network.distance(&address(node), &address(other), way);
+    /// Sets the delay between `node` and the `slow` node to `slow_ms`, and that of its other links
+    /// to `usual_ms`.
+    pub(crate) fn distances(&self, node: usize, usual_ms: u64, slow: usize, slow_ms: u64) {
+        for other in (0..NODES).filter(|other| *other != node) {
+            let delay = Duration::from_millis(if other == slow { slow_ms } else { usual_ms });
+            self.cluster.set_distance(node, other, delay);
         }
     }
 
     /// Starts the nodes that were killed.
     pub(crate) fn start_all(&mut self) {
         let running: BTreeSet<_> = self.cluster.machines.running().collect();
-        for node in (0..5).filter(|node| !running.contains(node)) {
+        for node in (0..NODES).filter(|node| !running.contains(node)) {
             self.cluster.machines.start(node);
         }
     }
 }
 
-fn id_broken(what: String, found: String, expected: String) -> BrokenRule {
+fn duplicate_id(what: String, found: String, expected: String) -> BrokenRule {
     BrokenRule {
         what,
         found,
@@ -199,75 +207,15 @@ fn id_broken(what: String, found: String, expected: String) -> BrokenRule {
     }
 }
 
-/// Lists that are shortened when a test has failed: first by half, then by less. The calls that are left stay as
-/// they are, because each attempt starts the nodes anew.
-#[derive(Debug)]
-pub(crate) struct Shortened<S>(pub(crate) S);
-
-impl<E: Clone + Debug, S: Strategy<Value = Vec<E>>> Strategy for Shortened<S> {
-    type Tree = Shorter<E>;
-    type Value = Vec<E>;
-
-    fn new_tree(&self, runner: &mut TestRunner) -> NewTree<Self> {
-        let list = self.0.new_tree(runner)?.current();
-        Ok(Shorter {
-            left_out: Vec::new(),
-            at: list.len(),
-            count: list.len().div_ceil(2),
-            list,
-        })
-    }
-}
-
-#[derive(Debug)]
-pub(crate) struct Shorter<E> {
-    list: Vec<E>,
-    /// What the last attempt leaves out, and where it was in the list.
-    left_out: Vec<E>,
-    at: usize,
-    /// How many events an attempt leaves out.
-    count: usize,
-}
-
-impl<E: Clone + Debug> ValueTree for Shorter<E> {
-    type Value = Vec<E>;
-
-    fn current(&self) -> Vec<E> {
-        self.list.clone()
-    }
-
-    fn simplify(&mut self) -> bool {
-        self.left_out.clear();
-        while self.count > 0 {
-            let start = self.at.saturating_sub(self.count);
-            if self.at > 0 && self.at - start < self.list.len() {
-                self.left_out = self.list.drain(start..self.at).collect();
-                self.at = start;
-                return true;
-            }
-            self.count /= 2;
-            self.at = self.list.len();
-        }
-        false
-    }
-
-    fn complicate(&mut self) -> bool {
-        let left_out = std::mem::take(&mut self.left_out);
-        let is_changed = !left_out.is_empty();
-        self.list.splice(self.at..self.at, left_out);
-        is_changed && self.simplify()
-    }
-}
-
-/// Lets as many lists of events happen, each to a world of its own, until the rule is broken. Another rule that
-/// is broken ends the events: it has a test of its own.
+/// Applies each of `sequences` random lists of events to a new world, and fails if `rule` is
+/// broken. A run that breaks a different rule is abandoned, since that rule has its own test.
 #[track_caller]
 pub(crate) fn compare_worlds<S, E>(
     name: &str,
     sequences: u32,
     rule: &'static str,
     events: impl FnOnce() -> S + Send + 'static,
-    happen: impl AsyncFn(&mut World, &E) -> Result<(), BrokenRule> + Send + 'static,
+    apply: impl AsyncFn(&mut World, &E) -> Result<(), BrokenRule> + Send + 'static,
 ) where
     S: Strategy<Value = Vec<E>>,
     E: Clone + Debug + Send + 'static,
@@ -277,11 +225,11 @@ pub(crate) fn compare_worlds<S, E>(
         let runtime = testbed::paused_runtime!();
         let mut world = World::new(&runtime);
         until_broken(events, |event| {
-            let happened = runtime.block_on(happen(&mut world, event));
-            if happened.as_ref().is_err_and(|broken| broken.rule != rule) {
+            let result = runtime.block_on(apply(&mut world, event));
+            if result.as_ref().is_err_and(|broken| broken.rule != rule) {
                 resume_unwind(Box::new("another rule"));
             }
-            happened
+            result
         })
     });
 }

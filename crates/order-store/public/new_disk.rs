@@ -91,7 +91,8 @@ async fn a_late_message_of_the_dead_disk_changes_no_order() {
         assert_eq!(
             cluster.get(node, &order).await.1["symbol"],
             "BTC/USD",
-            "node {node} should show the accepted order, not one that the dead disk sent with the same id"
+            "node {node} should show the accepted order, not one that the dead disk sent with the \
+             same id"
         );
     }
 }

@@ -12,7 +12,8 @@ pub(crate) enum Item {
     Prices(String, Vec<PriceUpdate>),
 }
 
-/// Identifies an item. All orders sort before all prices, by their ids: `State` relies on that for its range queries.
+/// Identifies an item. All orders sort before all prices, by their ids: `State` relies on that for
+/// its range queries.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) enum Key {
     Order(u64),

@@ -1,4 +1,5 @@
-//! The records in a node's write-ahead log. Requests that arrive together share one record and one sync (group commit).
+//! The records in a node's write-ahead log. Requests that arrive together share one record and one
+//! sync (group commit).
 
 mod compaction;
 mod migration;
@@ -15,14 +16,15 @@ use crate::item::Item;
 use crate::sessions::Sender;
 use crate::{OrderError, WriteAheadLog, log};
 
-/// How many requests share one write at the most.
+/// The maximum number of requests that share one write.
 const BATCH: usize = 1000;
 
 #[derive(Serialize, Deserialize)]
 enum Record {
     /// The first record: a random id, by which other nodes notice that the disk was replaced.
     Disk(Uuid),
-    /// All other nodes have sent this disk what it should have. Holds the last id that the node had given by then.
+    /// All other nodes have sent this disk what it should have. Holds the last id that the node had
+    /// given by then.
     #[serde(rename = "Whole")]
     Recovered(u64),
     Items(Vec<Item>),
@@ -52,7 +54,8 @@ pub(crate) struct Journal {
 /// The result of replaying the log at a start.
 pub(crate) struct LogContents {
     pub(crate) disk: Uuid,
-    /// False for a new disk, and for one whose node stopped before all others had sent it their items.
+    /// False for a new disk, and for one whose node stopped before all others had sent it their
+    /// items.
     pub(crate) is_recovered: bool,
     /// The last id given at the time of the recovery. Later ids are found among `items`.
     pub(crate) last_id: u64,
@@ -111,7 +114,7 @@ impl Journal {
         if !self.is_recovered
             && let Ok(record) = serde_json::to_vec(&Record::Recovered(last_id))
         {
-            // Without room for it the next start waits for the others again.
+            // If the disk is full, the node waits for the others again at its next start.
             self.is_recovered = self.log.append_record(&record).is_ok();
         }
     }

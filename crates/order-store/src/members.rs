@@ -12,16 +12,19 @@ use crate::{NodeStatus, OrderConfig};
 /// How many nodes keep an order.
 const HOMES: usize = 3;
 
-/// The answer to a `SyncBatch`. It describes the receiver, and confirms that the items are synced if it has the batch's token.
+/// The answer to a `SyncBatch`. It describes the receiver, and confirms that the items are synced
+/// if it has the batch's token.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct SyncAck {
     /// The id of the receiver's disk, which changes when the disk is replaced.
     pub(crate) disk: Uuid,
     /// How many orders it keeps.
     pub(crate) orders: usize,
-    /// The highest id that the receiver has seen among those that the sender gave; 0 if there is none.
+    /// The highest id that the receiver has seen among those that the sender gave; 0 if there is
+    /// none.
     pub(crate) last_id: u64,
-    /// The token that the sender's batches must carry; `None` from a node whose version has no sessions.
+    /// The token that the sender's batches must carry; `None` from a node whose version has no
+    /// sessions.
     pub(crate) token: Option<Uuid>,
     /// Whether the receiver's disk is new, and not recovered yet.
     #[serde(default)]
@@ -80,8 +83,8 @@ impl Members {
         }
     }
 
-    /// Takes nodes that have failed off the ring, and puts those on it that are back. Says whether there
-    /// were any.
+    /// Removes failed nodes from the ring, and adds those that have returned. Returns whether the
+    /// ring has changed.
     pub(crate) fn update_ring(&mut self) -> bool {
         let mut changed = false;
         for (node, member) in self.config.nodes.iter().enumerate() {
@@ -110,7 +113,8 @@ impl Members {
         ids.filter_map(Result::ok).collect()
     }
 
-    /// Sorts nodes for a read: healthy ones first, then this node, then its region, then by round-trip time.
+    /// Sorts nodes for a read: healthy ones first, then this node, then its region, then by
+    /// round-trip time.
     pub(crate) fn nearest_first(&self, mut nodes: Vec<usize>) -> Vec<usize> {
         let me = self.config.node_id;
         let region = |node: usize| &self.config.nodes[node].region;

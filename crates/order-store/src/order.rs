@@ -33,7 +33,8 @@ pub struct Order {
 }
 
 impl Order {
-    /// Merges another copy: the later status wins, in the order `Pending`, `Failed`, `Cancelled`, `Filled`.
+    /// Merges another copy: the later status wins, in the order `Pending`, `Failed`, `Cancelled`,
+    /// `Filled`.
     pub fn merge(&mut self, other: &Order) {
         if rank(other.status) > rank(self.status) {
             self.status = other.status;

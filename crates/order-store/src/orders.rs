@@ -12,12 +12,13 @@ impl Node {
         price: f64,
         quantity: f64,
     ) -> Result<u64, OrderError> {
-        // JSON has no such numbers: neither the log nor a message could be read again. The prototype has no error for
-        // an invalid argument; of its errors, only `Disk` says that this node cannot store the order.
+        // JSON has no such numbers: neither the log nor a message could be read again. The
+        // prototype has no error for an invalid argument; of its errors, only `Disk` says that this
+        // node cannot store the order.
         if !price.is_finite() || !quantity.is_finite() {
             let why = format!(
-                "its log holds finite numbers only, not {quantity} at a price of {price}; nothing was written, so \
-                 correct the order and place it again"
+                "its log holds finite numbers only, not {quantity} at a price of {price}; nothing \
+                 was written, so correct the order and place it again"
             );
             return Err(OrderError::Disk(why));
         }
@@ -62,7 +63,8 @@ impl Node {
         Ok(as_order(self.find(&Key::Order(id)).await?))
     }
 
-    /// Merges the replicas of two homes. If both lack the order, a sloppy quorum may have stored it elsewhere.
+    /// Merges the replicas of two homes. If both lack the order, a sloppy quorum may have stored it
+    /// elsewhere.
     pub(crate) async fn get_order_by_quorum(&self, id: u64) -> Result<Option<Order>, OrderError> {
         match self.read_quorum(&Key::Order(id), quorum()).await? {
             None => self.get_order(id).await,

@@ -16,7 +16,8 @@ impl Node {
         Ok(updates(prices))
     }
 
-    /// Reads a majority first, so that the new update replaces every price that was confirmed before it.
+    /// Reads a majority first, so that the new update replaces every price that was confirmed
+    /// before it.
     pub(crate) async fn set_price(
         &self,
         symbol: &str,
@@ -28,7 +29,7 @@ impl Node {
             // Two updates of one node never have the same clock.
             let _one_at_a_time = self.pricing.lock().await;
             known.extend(updates(self.state().get(&key).cloned()));
-            // A new disk does not know what the old one has counted, so it counts for itself.
+            // The writer's name includes the disk, since a new disk has lost the old one's counter.
             let disk = self.disk.simple().to_string();
             let writer = format!("{}-{}", self.config.node_id, &disk[..8]);
             let mut seen = VectorClock::new();

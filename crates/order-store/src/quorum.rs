@@ -29,7 +29,8 @@ impl QuorumCluster {
         }
     }
 
-    /// Waits for all nodes at once. Returns the number of confirmations as soon as they are a quorum.
+    /// Waits for all nodes at once. Returns the number of confirmations as soon as they are a
+    /// quorum.
     pub async fn write<F: Future<Output = bool>>(
         &self,
         nodes: Vec<F>,

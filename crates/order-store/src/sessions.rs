@@ -1,8 +1,9 @@
 //! Fences off the messages of a disk that was replaced.
 //!
-//! A receiver gives the disk of each other node a random token, and takes items only from batches that carry it. It draws a
-//! new token as soon as it hears of another disk at that node. A dead disk never learns the new token, so its late batches
-//! are refused. Tokens need not be stored: a restart makes all of them invalid.
+//! A receiver gives the disk of each other node a random token, and takes items only from batches
+//! that carry it. It draws a new token as soon as it hears of another disk at that node. A dead
+//! disk never learns the new token, so its late batches are refused. Tokens need not be stored: a
+//! restart makes all of them invalid.
 
 use std::collections::BTreeMap;
 
@@ -31,7 +32,8 @@ pub(crate) struct Sessions {
 }
 
 impl Sessions {
-    /// Begins a session with this disk of a node, unless there is one. Returns whether that ends the session of another disk.
+    /// Begins a session with this disk of a node, unless there is one. Returns whether that ends
+    /// the session of another disk.
     pub(crate) fn begin(&mut self, node: usize, disk: Uuid) -> bool {
         if self.by_node.get(&node).is_some_and(|it| it.disk == disk) {
             return false;

@@ -1,5 +1,5 @@
-//! Clients place orders and set statuses and prices while the handout's faults strike, and the answers are checked against
-//! its guarantees.
+//! Clients place orders and set statuses and prices while the handout's faults strike, and the
+//! answers are checked against its guarantees.
 
 #[allow(dead_code, reason = "three campaigns share this module")]
 #[path = "../../node-kit/tests/injection/mod.rs"]
@@ -23,8 +23,33 @@ const HAVE_RUN: &str = "all nodes have run for 1 s (1.5)";
 const STATUSES: [&str; 4] = ["Pending", "Failed", "Cancelled", "Filled"];
 const PRICES: &str = "/prices/BTC";
 const REQUESTS: usize = 24;
-/// How long the nodes may take to agree again and to refill a new disk, after any number of faults (1.4, 1.5).
+/// How long the nodes may take to agree again and to refill a new disk, after any number of faults
+/// (1.4, 1.5).
 const RECOVERY: Duration = Duration::from_secs(1);
+
+/// The kinds of request, repeated in proportion to their share.
+const MIX: [Request; 10] = [
+    Request::Place,
+    Request::Place,
+    Request::Place,
+    Request::Read,
+    Request::QuorumRead,
+    Request::SetStatus,
+    Request::SetPrice,
+    Request::SetPrice,
+    Request::ReadPrices,
+    Request::ReadPrices,
+];
+
+#[derive(Clone, Copy)]
+enum Request {
+    Place,
+    Read,
+    QuorumRead,
+    SetStatus,
+    SetPrice,
+    ReadPrices,
+}
 
 type Desk = FaultyCluster<ResilientOrderSystem>;
 
@@ -48,6 +73,7 @@ async fn start(random: &mut Random, faults: &Injector) -> Desk {
         nodes: regions.map(member).collect(),
         ..OrderConfig::default()
     };
+    // Most runs use longer intervals than the default, which are faster to simulate.
     if random.below(8) > 0 {
         config.sync_interval = Duration::from_millis(120 + random.below(131) as u64);
         config.heartbeat_timeout =
@@ -55,7 +81,8 @@ async fn start(random: &mut Random, faults: &Injector) -> Desk {
     }
     let (interval, timeout) = (config.sync_interval, config.heartbeat_timeout);
     faults.note(format_args!("interval {interval:?}, timeout {timeout:?}"));
-    let addresses = Vec::from_iter(config.nodes.iter().map(|it| it.address.clone()));
+
+    let addresses: Vec<_> = config.nodes.iter().map(|it| it.address.clone()).collect();
     let boot = move |node_id: usize, machine: &Machine| {
         let config = OrderConfig {
             node_id,
@@ -71,6 +98,7 @@ async fn start(random: &mut Random, faults: &Injector) -> Desk {
             run: Box::pin(async move { running.run().await }),
         }
     };
+
     let network = Network::new(faults.seed());
     network.delay(Duration::from_millis(1)..Duration::from_millis(10));
     let machines = Cluster::new(&network, &addresses, boot);
@@ -82,36 +110,44 @@ async fn trade(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let mut desk = start(&mut random, faults).await;
     let pause = Duration::from_millis([20, 60][random.below(2)]);
-    // A run that is mostly about orders, or about prices, has more requests that meet.
-    let kinds = [0..10, 0..6, 0..3, 5..10][random.below(4)].clone();
+    // A run that is limited to orders, to new orders, or mostly to prices has more conflicts.
+    let kinds = [&MIX[..], &MIX[..6], &MIX[..3], &MIX[5..]][random.below(4)];
     let requests_between_repairs = [4, 8, usize::MAX][random.below(3)];
+
     for number in 1..=REQUESTS {
-        let kind = kinds.start + random.below(kinds.len());
+        let kind = kinds[random.below(kinds.len())];
         send_request(&mut desk, &mut random, kind, number);
         desk.pass(pause).await;
         if number.is_multiple_of(requests_between_repairs) && desk.has_injected(Fault::DiskLoss) {
             desk.repair();
             sleep(RECOVERY).await;
-            // Messages may still be lost, so the copies need not be complete yet. A new disk accepts no order until
-            // all nodes have sent it what it should have.
+            // Messages may still be lost, so the copies need not be complete yet. A new disk
+            // accepts no order until all nodes have sent it what it should have.
             let is_refilled = place_at(&mut desk, &ALL, HAVE_RUN).await.is_ok();
             if is_refilled && wait_for_copies(&desk).await.is_ok() {
                 desk.allow_disk_loss();
             }
         }
     }
+
+    // The faults end, and the nodes must agree.
     desk.calm();
     wait_for_clients(&desk).await;
     sleep(RECOVERY).await;
     check_agreement(&mut desk).await?;
     place_at(&mut desk, &ALL, HAVE_RUN).await?;
+
+    // The delayed messages arrive during one more partition.
     desk.release();
     place_on_both_sides(&mut desk, random.below(NODES)).await?;
     wait_for_copies(&desk).await?;
     check_agreement(&mut desk).await?;
     desk.call(random.below(NODES), Method::GET, PRICES, Value::Null)
         .await;
+    check_history(&desk)
+}
 
+fn check_history(desk: &Desk) -> Result<(), String> {
     let history = desk.clients.history();
     for call in history.iter() {
         // A paused node cannot answer in time. Each way to the client takes up to 10 ms.
@@ -128,20 +164,20 @@ async fn trade(faults: &Injector) -> Result<(), String> {
     Ok(())
 }
 
-fn send_request(desk: &mut Desk, random: &mut Random, kind: usize, number: usize) {
+fn send_request(desk: &mut Desk, random: &mut Random, kind: Request, number: usize) {
     let node = random.below(NODES);
     let accepted = accepted(desk);
     // One of the latest, which may not have reached all its homes yet.
     let recent = accepted.iter().rev().nth(random.below(3));
     let (method, path, body) = match (kind, recent.map(order_path)) {
-        (3, Some(path)) => (Method::GET, path, Value::Null),
-        (4, Some(path)) => (Method::GET, path + "?read=quorum", Value::Null),
-        (5, Some(path)) => {
+        (Request::Read, Some(path)) => (Method::GET, path, Value::Null),
+        (Request::QuorumRead, Some(path)) => (Method::GET, path + "?read=quorum", Value::Null),
+        (Request::SetStatus, Some(path)) => {
             let status = STATUSES[random.below(4)];
             (Method::PUT, path + "/status", json!(status))
         }
-        (6 | 7, _) => (Method::PUT, PRICES.to_owned(), json!(number as f64)),
-        (8 | 9, _) => (Method::GET, PRICES.to_owned(), Value::Null),
+        (Request::SetPrice, _) => (Method::PUT, PRICES.to_owned(), json!(number as f64)),
+        (Request::ReadPrices, _) => (Method::GET, PRICES.to_owned(), Value::Null),
         _ => (Method::POST, "/orders".to_owned(), order(number)),
     };
     desk.send(node, method, &path, &[], body);
@@ -204,8 +240,8 @@ async fn wait_for_copies(desk: &Desk) -> Result<(), String> {
             None => return Ok(()),
             Some(status) if start.elapsed() >= RECOVERY => {
                 return Err(format!(
-                    "a node reports {status:?}; expected a healthy node with all its copies within 1 s (1.4, \
-                     1.5)"
+                    "a node reports {status:?}; expected a healthy node with all its copies \
+                     within 1 s (1.4, 1.5)"
                 ));
             }
             Some(_) => {}
@@ -223,7 +259,8 @@ async fn place_on_both_sides(desk: &mut Desk, first: usize) -> Result<(), String
     Ok(())
 }
 
-/// Checks that all nodes show each accepted order with the same status, which is no lower than any confirmed one.
+/// Checks that all nodes show each accepted order with the same status, which is no lower than any
+/// confirmed one.
 async fn check_agreement(desk: &mut Desk) -> Result<(), String> {
     let orders = accepted(desk);
     let first = desk.clients.history().len();
@@ -233,18 +270,23 @@ async fn check_agreement(desk: &mut Desk) -> Result<(), String> {
         }
     }
     wait_for_clients(desk).await;
+
     let history = desk.clients.history();
     for placed in &orders {
         let changes = calls_about(placed, &history).filter(|call| call.is_success());
         let confirmed = changes.filter_map(|call| rank(&call.body)).max();
         let reads = calls_about(placed, &history[first..]);
-        let shown = Vec::from_iter(reads.map(|read| rank(&read.answer["status"])));
+        let shown: Vec<_> = reads.map(|read| rank(&read.answer["status"])).collect();
         let expected = shown.iter().flatten().chain(&confirmed).max().unwrap_or(&0);
         if shown.iter().any(|it| *it != Some(*expected)) {
-            let shown = Vec::from_iter(shown.iter().map(|it| it.map(|rank| STATUSES[rank])));
+            let shown: Vec<_> = shown
+                .iter()
+                .map(|it| it.map(|rank| STATUSES[rank]))
+                .collect();
             let (path, expected) = (order_path(placed), STATUSES[*expected]);
             return Err(format!(
-                "the nodes show {path} as {shown:?}; expected {expected} at all nodes within 1 s (1.4)"
+                "the nodes show {path} as {shown:?}; expected {expected} at all nodes within 1 s \
+                 (1.4)"
             ));
         }
     }
@@ -280,18 +322,23 @@ fn check_prices(read: &Call, history: &[Call]) -> Result<(), String> {
         return Ok(());
     }
     let updates = read.answer.as_array().map_or(&[][..], Vec::as_slice);
-    let prices = Vec::from_iter(updates.iter().map(|update| &update["price"]));
+    let prices: Vec<_> = updates.iter().map(|update| &update["price"]).collect();
     let fail = |expected| {
         Err(format!(
             "{read} with {}; expected {expected}",
             json!(prices)
         ))
     };
+
     let writes = history.iter().filter(|call| call.path == PRICES);
-    let shown = Vec::from_iter(writes.clone().filter(|it| prices.contains(&&it.body)));
+    let shown: Vec<_> = writes
+        .clone()
+        .filter(|it| prices.contains(&&it.body))
+        .collect();
     if shown.len() != updates.len() {
         return fail("prices that clients have set, each once (1.7)".to_owned());
     }
+
     let is_confirmed = |call: &&Call| call.method == Method::PUT && call.is_success();
     for write in writes.filter(is_confirmed).filter(|it| it.precedes(read)) {
         if shown.iter().all(|other| other.precedes(write)) {

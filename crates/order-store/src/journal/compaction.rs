@@ -1,4 +1,5 @@
-//! Beyond the handout: when a node's log is compacted, and to what. A solution may let its log grow.
+//! Beyond the handout: when a node's log is compacted, and to what. A solution may let its log
+//! grow.
 
 use super::{Journal, Record};
 use crate::item::Item;
@@ -7,8 +8,8 @@ use crate::item::Item;
 pub(super) const MIN_BYTES: u64 = 1 << 18;
 
 impl Journal {
-    /// Replaces a long log by one record, if that takes at most half of its bytes. `contents` returns all items that
-    /// the node keeps, and the last id that it is known to have given.
+    /// Replaces a long log by one record, if that takes at most half of its bytes. `contents`
+    /// returns all items that the node keeps, and the last id that it is known to have given.
     pub(crate) fn compact_if_due(&mut self, contents: impl FnOnce() -> (Vec<Item>, u64)) {
         if self.log.len() < self.compact_at {
             return;
@@ -25,7 +26,7 @@ impl Journal {
         };
         let length = all.len() as u64;
         if 2 * length <= self.log.len() {
-            // After a failure the old log goes on, and is tried again when it has grown.
+            // After a failure the old log stays valid, and is compacted once it has grown further.
             let _ = self.log.replace(&all, &disk);
         }
         let grown = self.log.len() + MIN_BYTES / 2;

@@ -7,7 +7,8 @@ use super::Record;
 
 /// Reads a record without the orders that have no price or no quantity.
 ///
-/// Version 0.1.0 wrote `null` for numbers such as `NaN`. No other node could read such an order, so none was accepted.
+/// Version 0.1.0 wrote `null` for numbers such as `NaN`. No other node could read such an order, so
+/// none was accepted.
 pub(super) fn read_record(record: &[u8]) -> serde_json::Result<Record> {
     let read = serde_json::from_slice(record);
     if read.is_ok() {

@@ -1,5 +1,5 @@
-//! Beyond the handout: replaces all records of a log by one, in place, because a `Disk` is a single file and cannot be
-//! renamed. A solution may let its log grow.
+//! Beyond the handout: replaces all records of a log by one, in place, because a `Disk` is a single
+//! file and cannot be renamed. A solution may let its log grow.
 
 use std::io;
 
@@ -14,10 +14,11 @@ impl WriteAheadLog {
         self.end
     }
 
-    /// Replaces all records by one that says the same in at most half as many bytes, and shortens the file.
+    /// Replaces all records by an equivalent one of at most half their size, and shortens the file.
     ///
-    /// The new record is written behind the old ones first, and then over them: one of the two is whole whenever the
-    /// power fails. `last` is any record. It follows the new one, so that damage to that does not look like a crash.
+    /// The new record is first appended, and then written over the old ones, so that one copy is
+    /// whole whenever the power fails. The record `last` follows it, because damage to the last
+    /// record of a log would look like a crash.
     pub(crate) fn replace(&mut self, record: &[u8], last: &[u8]) -> io::Result<()> {
         let restart =
             |position: u64| frame(&[&RESTART[..], &position.to_le_bytes()[..], record].concat());
@@ -30,7 +31,7 @@ impl WriteAheadLog {
             let _ = self.remove_dirty_tail();
         }
         added?;
-        // After a failure here the log goes on behind the record that was just added.
+        // If this fails, the log continues after the record that was just appended.
         self.disk.write(0, &shorter)?;
         self.disk.sync()?;
         self.end = shorter.len() as u64;
@@ -45,8 +46,8 @@ pub(super) fn replacement(record: &[u8], position: usize) -> Option<&[u8]> {
     (u64::from_le_bytes(*at) == position as u64).then_some(content)
 }
 
-/// The position of the first replacement after an invalid record: a crash during [`WriteAheadLog::replace`] harms only
-/// the records before it.
+/// The position of the first replacement after an invalid record: a crash during
+/// [`WriteAheadLog::replace`] harms only the records before it.
 pub(super) fn next_replacement(bytes: &[u8], invalid: usize) -> Option<usize> {
     (invalid..bytes.len()).find(|&at| {
         let record = record_at(bytes, at);
