@@ -7,7 +7,6 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use tokio::sync::watch;
 use tokio::time::{Duration, Instant, sleep};
 
-use super::check;
 use super::cluster::{
     LARGE_SYMBOL_LEN, MAX_ORDERS_TRIED, NODES, ORDER, ThreeRegions, address, shown,
 };
@@ -16,6 +15,7 @@ use super::request_calls::{Call, SETTLE, some_nodes};
 use super::requests::compare;
 use super::unique_ids::{self, events};
 use super::worlds::{SETTLED, UNIQUE_IDS, compare_worlds};
+use super::{check, request_rules};
 use crate::{NodeStatus, OrderConfig, OrderStatus};
 
 /// A silence after which a node has failed, in a cluster whose `heartbeat_timeout` is 300 ms.
@@ -499,6 +499,21 @@ async fn a_pair_with_a_broken_disk_refuses(
 
 #[tokio::test(start_paused = true)]
 async fn a_new_disk_has_its_orders_within_a_second_each_time() {
+    ids_on_a_first_disk_start_at_1().await;
+    a_replaced_disk_is_refilled_each_time().await;
+}
+
+async fn ids_on_a_first_disk_start_at_1() {
+    let cluster = ThreeRegions::new().await;
+    // A refused order may use up an id, so only the first attempt counts.
+    let placed = cluster.try_order(0, "first").await;
+    if placed.status() == 201 {
+        let action = "the id of the first order at node 0 of a new cluster";
+        testbed::check_eq(action, placed.id(), Some(1), request_rules::ID);
+    }
+}
+
+async fn a_replaced_disk_is_refilled_each_time() {
     let mut cluster = ThreeRegions::new().await;
     let mut own = Vec::new();
     for (id, order) in place(&cluster, 40).await {

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use futures_util::future::join_all;
 use http::Method;
+use node_kit::Fate;
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select};
-use tokio::time::{Duration, sleep};
+use tokio::time::{Duration, Instant, sleep, sleep_until};
 
 use super::check;
-use super::cluster::{Answer, NODES, ThreeRegions};
+use super::cluster::{Answer, NODES, ThreeRegions, address};
 use super::price_calls::{Pure, Update, function_calls};
 use super::request_calls::{Call, some_nodes, with_faults};
 use super::requests::compare;
@@ -19,6 +20,8 @@ const PATH: &str = "/prices/BTC/USD";
 const ON_EVERY_NODE: &str = "Every node must keep every price, including conflicting prices. If a \
                              node has missed a price or lost its disk, it must get the missing \
                              prices from the other nodes. (1.7)";
+const WITH_NEW_DISK: &str = "while it reaches only node 3, which also missed the last price, and \
+                             node 0, which has a new disk";
 
 /// Sets the price at a node, and returns the HTTP status.
 async fn set_price(cluster: &ThreeRegions, node: usize, price: u32) -> u16 {
@@ -148,6 +151,9 @@ async fn a_confirmed_price_has_a_majority_and_is_not_lost() {
     conflicting_prices_are_both_shown(&cluster).await;
     two_disks_confirm_no_price(&cluster).await;
     a_new_disk_hides_no_price(&mut cluster).await;
+    drop(cluster);
+
+    a_delayed_request_does_not_complete_a_refill().await;
 }
 
 async fn conflicting_prices_are_both_shown(cluster: &ThreeRegions) {
@@ -190,6 +196,92 @@ async fn a_new_disk_hides_no_price(cluster: &mut ThreeRegions) {
     for node in [0, 4] {
         check_shown(cluster, node, &[4], when).await;
     }
+
+    // With these orders, the refill may take several messages.
+    join_all((0..300).map(|_| cluster.node(1).place_order("BTC/USD", 1.0, 1.0))).await;
+    sleep(Duration::from_millis(1_500)).await;
+    hearing_from_all_nodes_is_not_enough(cluster, 4).await;
+    a_partial_refill_is_not_enough(cluster, 4).await;
+}
+
+/// Connects node 0 to all nodes, but keeps nodes 3 and 4 from the two that still have the price.
+fn connect_through_node_0(cluster: &ThreeRegions) {
+    cluster.heal();
+    cluster.machines.part(&[1, 2], &[3, 4]);
+}
+
+/// Chooses the fate of each request that one of the `senders` makes. Responses are delivered.
+fn intercept_requests(
+    cluster: &ThreeRegions,
+    senders: &[usize],
+    fate: impl Fn() -> Fate + Send + Sync + 'static,
+) {
+    let senders: Vec<_> = senders.iter().map(|&node| address(node)).collect();
+    cluster.machines.network().intercept(move |message| {
+        if !message.is_response && senders.iter().any(|sender| sender == message.from) {
+            fate()
+        } else {
+            Fate::Deliver
+        }
+    });
+}
+
+/// The new disk gets an answer from every node, but nothing that nodes 1 and 2 send on their own.
+async fn hearing_from_all_nodes_is_not_enough(cluster: &ThreeRegions, price: u64) {
+    intercept_requests(cluster, &[1, 2], || Fate::Lose);
+    connect_through_node_0(cluster);
+    sleep(Duration::from_millis(1_500)).await;
+
+    let when =
+        format!("{WITH_NEW_DISK}. Nodes 1 and 2 answer node 0, but their own requests are lost");
+    check_shown(cluster, 4, &[price], &when).await;
+}
+
+/// Reads the price again and again while the new disk is refilled over slow links.
+async fn a_partial_refill_is_not_enough(cluster: &ThreeRegions, price: u64) {
+    for node in [1, 2] {
+        cluster.set_distance(0, node, Duration::from_millis(100));
+    }
+    cluster.machines.network().intercept(|_| Fate::Deliver);
+
+    let when = format!("{WITH_NEW_DISK}. Nodes 1 and 2 are still refilling that disk");
+    let reads = (0..25).map(async |turn| {
+        sleep(Duration::from_millis(40) * turn).await;
+        check_shown(cluster, 4, &[price], &when).await;
+    });
+    join_all(reads).await;
+}
+
+/// Nodes 1 and 2 send requests before node 0 has asked them for anything with its new disk, and
+/// these arrive after it has.
+async fn a_delayed_request_does_not_complete_a_refill() {
+    // Longer than the `sync_interval`, so that each node sends a request in each phase.
+    const PHASE: Duration = Duration::from_millis(400);
+    let mut cluster = ThreeRegions::quiet().await;
+    cluster.isolate(&[3, 4]);
+    if set_price(&cluster, 0, 1).await != 200 {
+        return;
+    }
+    sleep(PHASE).await;
+
+    intercept_requests(&cluster, &[0], || Fate::Lose);
+    cluster.replace_disk(0);
+    connect_through_node_0(&cluster);
+    sleep(PHASE).await;
+
+    let arrival = Instant::now() + PHASE * 3;
+    intercept_requests(&cluster, &[0, 1, 2], move || {
+        Fate::Hold(Box::pin(sleep_until(arrival)))
+    });
+    sleep(PHASE).await;
+
+    intercept_requests(&cluster, &[1, 2], || Fate::Lose);
+    sleep_until(arrival + PHASE).await;
+
+    let when = format!(
+        "{WITH_NEW_DISK}. Some requests of nodes 1 and 2 were delayed, and the later ones lost"
+    );
+    check_shown(&cluster, 4, &[1], &when).await;
 }
 
 #[tokio::test(start_paused = true)]
