@@ -153,6 +153,7 @@ async fn a_confirmed_price_has_a_majority_and_is_not_lost() {
     a_new_disk_hides_no_price(&mut cluster).await;
     drop(cluster);
 
+    a_new_disk_hides_no_first_price().await;
     a_delayed_request_does_not_complete_a_refill().await;
 }
 
@@ -202,6 +203,17 @@ async fn a_new_disk_hides_no_price(cluster: &mut ThreeRegions) {
     sleep(Duration::from_millis(1_500)).await;
     hearing_from_all_nodes_is_not_enough(cluster, 4).await;
     a_partial_refill_is_not_enough(cluster, 4).await;
+}
+
+/// The symbol has no older price here. Otherwise the new disk might pass that on to nodes 1 and 2,
+/// and learn the latest from their responses.
+async fn a_new_disk_hides_no_first_price() {
+    let mut cluster = ThreeRegions::quiet().await;
+    cluster.isolate(&[3, 4]);
+    if set_price(&cluster, 0, 1).await == 200 {
+        cluster.replace_disk(0);
+        hearing_from_all_nodes_is_not_enough(&cluster, 1).await;
+    }
 }
 
 /// Connects node 0 to all nodes, but keeps nodes 3 and 4 from the two that still have the price.
