@@ -2,26 +2,26 @@
 
 use std::cell::Cell;
 
+use testbed::{check_eq, ms};
 use tokio::time::{Duration, Instant, sleep};
 
+use super::answer::{THROWAWAY, in_background};
 use super::check;
-use super::cluster::{LIMIT, TestCluster, check_kept, id_of};
+use super::checks::{check_in_time, check_kept, check_served};
+use super::cluster::{LIMIT, TestCluster, concurrently, id_of};
 
 #[tokio::test(start_paused = true)]
 async fn all_nodes_list_the_same_products_in_the_same_order() {
     let cluster = TestCluster::new(3).await;
-    let asked: Vec<_> = (0..30)
-        .map(|n| tokio::spawn(cluster.create(n % 3, &format!("product {n}"))))
-        .collect();
-    for answer in asked {
-        let answer = answer.await.expect("a request does not panic");
-        check(
-            answer.0 == 201,
+    let requests = (0..30).map(|n| cluster.create(n % 3, &format!("product {n}")));
+    for answer in concurrently(requests.collect()).await {
+        check_served(
             "POST /api/products, one of 30 concurrent requests",
             &answer,
-            "201, since all nodes are running",
+            201,
         );
     }
+
     let (took, names) = cluster.agreement().await;
     check(
         names.len() == 30,
@@ -29,74 +29,62 @@ async fn all_nodes_list_the_same_products_in_the_same_order() {
         &names,
         "30 products, each once",
     );
-    check(
-        took <= LIMIT,
-        "the time until all lists are equal",
-        &took,
-        "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
-         within that time. (1.4)",
-    );
+    check_in_time("the time until all lists are equal", took);
 }
 
 #[tokio::test(start_paused = true)]
 async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
     let cluster = TestCluster::new(5).await;
-    // The leader is first in the minority, then in the majority.
-    for small in [true, false] {
-        let leader = cluster.leader().await;
-        let others = cluster.others(leader);
-        let few = if small {
-            vec![leader, others[0]]
-        } else {
-            vec![others[0], others[1]]
-        };
-        let many: Vec<_> = cluster.nodes().filter(|node| !few.contains(node)).collect();
-        cluster.machines.part(&few, &many);
-        sleep(Duration::from_secs(1)).await;
-        for &node in &few {
-            let answer = cluster.create(node, &format!("minority {small}")).await;
-            check(
-                answer.0 != 201,
-                "POST /api/products at a node of the minority (2 of 5 nodes)",
-                &answer,
-                "any status but 201, since only a majority can create products",
-            );
-        }
-        // An attempt that ends with 504 may create a product too, so each has a name of its own.
-        let attempts = Cell::new(0);
-        let name = || format!("majority {small}, attempt {}", attempts.get());
-        let took = cluster.until("a product is created", async |cluster| {
-            attempts.set(attempts.get() + 1);
-            cluster.create(many[0], &name()).await.0 == 201
-        });
-        let took = took.await;
+    let leader = cluster.leader().await;
+    let with_the_leader = [leader, cluster.others(leader)[0]];
+    only_the_majority_creates(&cluster, &with_the_leader, "tea").await;
+
+    let followers = cluster.others(cluster.leader().await);
+    only_the_majority_creates(&cluster, &followers[..2], "coffee").await;
+}
+
+/// Cuts `minority` off, tries to create `product` on both sides, and heals the partition.
+async fn only_the_majority_creates(cluster: &TestCluster, minority: &[usize], product: &str) {
+    let majority: Vec<_> = cluster
+        .nodes()
+        .filter(|node| !minority.contains(node))
+        .collect();
+    cluster.machines.part(minority, &majority);
+    sleep(Duration::from_secs(1)).await;
+    for &node in minority {
+        let answer = cluster.create(node, &format!("minority's {product}")).await;
         check(
-            took <= LIMIT,
-            "the time until the majority creates a product",
-            &took,
-            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
-             within that time. (1.4)",
-        );
-        cluster.machines.network().heal();
-        let (took, names) = cluster.agreement().await;
-        check(
-            took <= LIMIT,
-            "the time until all five lists are equal after the partition heals",
-            &took,
-            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
-             within that time. (1.4)",
-        );
-        let wanted = names.iter().filter(|found| **found == name()).count();
-        check(
-            wanted == 1,
-            "the list of products after the partition heals",
-            &names,
-            &format!(
-                "{:?} once: the majority has answered 201 for it (1.4)",
-                name()
-            ),
+            answer.status() != 201,
+            "POST /api/products at a node of the minority (2 of 5 nodes)",
+            &answer,
+            "any status but 201, since only a majority can create products",
         );
     }
+
+    // An attempt that ends with 504 may create a product too, so each has a name of its own.
+    let attempts = Cell::new(0);
+    let name = || format!("majority's {product}, attempt {}", attempts.get());
+    let took = cluster
+        .until("a product is created", async |cluster| {
+            attempts.set(attempts.get() + 1);
+            cluster.create(majority[0], &name()).await.status() == 201
+        })
+        .await;
+    check_in_time("the time until the majority creates a product", took);
+    let created = name();
+
+    cluster.heal();
+    let (took, names) = cluster.agreement().await;
+    check_in_time(
+        "the time until all five lists are equal after the partition heals",
+        took,
+    );
+    check(
+        names.iter().filter(|name| **name == created).count() == 1,
+        "the list of products after the partition heals",
+        &names,
+        &format!("{created:?} once: the majority has answered 201 for it (1.4)"),
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -104,57 +92,71 @@ async fn nobody_hears_created_because_of_somebody_elses_product() {
     let cluster = TestCluster::new(3).await;
     let old = cluster.leader().await;
     let others = cluster.others(old);
-    cluster.machines.part(&[old], &others);
+    cluster.isolate(old);
     let asked: Vec<_> = (0..5)
-        .map(|n| tokio::spawn(cluster.create(old, &format!("cut off {n}"))))
+        .map(|n| in_background(cluster.create(old, &format!("cut off {n}"))))
         .collect();
+
+    // The next leader commits other events at the indices for which those clients are waiting.
     cluster
         .until("the other nodes create a product", async |cluster| {
-            cluster.create(others[0], "by others").await.0 == 201
+            cluster.create(others[0], "by others").await.status() == 201
         })
         .await;
     for n in 0..5 {
-        drop(cluster.create(others[0], &format!("by others {n}")).await);
+        cluster.create(others[0], &format!("by others {n}")).await;
     }
-    cluster.machines.network().heal();
-    let mut told = Vec::new();
+    cluster.heal();
+
+    let mut confirmed = Vec::new();
     for answer in asked {
-        let answer = answer.await.expect("a request does not panic");
-        told.extend(
-            answer.1["name"]
-                .as_str()
-                .filter(|_| answer.0 == 201)
-                .map(str::to_owned),
-        );
+        let answer = answer.await;
+        if answer.status() == 201
+            && let Some(name) = answer.body()["name"].as_str()
+        {
+            confirmed.push(name.to_owned());
+        }
     }
     let (_, names) = cluster.agreement().await;
-    let wrong: Vec<_> = told
+    let wrong: Vec<_> = confirmed
         .iter()
         .filter(|name| !name.starts_with("cut off") || !names.contains(name))
         .collect();
-    let done = "products in a 201 of the old leader that are another client's or not in the list";
+    let action = "products in a 201 of the old leader that are another client's or not in the list";
     check(
         wrong.is_empty(),
-        done,
+        action,
         &wrong,
-        "none, since a client may get 201 only for its own event, and only after that event is committed (1.4)",
+        "none, since a client may get 201 only for its own event, and only after that event is \
+         committed (1.4)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_next_product_is_created_two_seconds_after_the_leader_died_at_the_latest() {
-    for seed in 0..4 {
-        let mut cluster = TestCluster::with(3 + 2 * (seed as usize % 2), seed, |_, _| {});
+    // A crashed machine refuses connections; a machine that is cut off does not answer at all.
+    enum Failure {
+        Crash,
+        CutOff,
+    }
+    let cases = [
+        (3, Failure::Crash),
+        (5, Failure::CutOff),
+        (3, Failure::CutOff),
+        (5, Failure::Crash),
+    ];
+    for (seed, (nodes, failure)) in (0..).zip(cases) {
+        let mut cluster = TestCluster::with(nodes, seed, |_, _| {});
         let leader = cluster.leader().await;
-        sleep(Duration::from_millis(37 * seed)).await;
-        let alive = cluster.others(leader);
-        // A crashed machine refuses connections; a machine that is cut off does not answer at all.
-        if seed % 3 == 0 {
-            cluster.machines.kill(leader, seed);
-        } else {
-            cluster.machines.part(&[leader], &alive);
+        // Each case fails at a different moment between two heartbeats.
+        sleep(ms(37 * seed)).await;
+        match failure {
+            Failure::Crash => cluster.machines.kill(leader, seed),
+            Failure::CutOff => cluster.isolate(leader),
         }
-        cluster.create_in_time(alive[0], "the leader failed").await;
+
+        let follower = cluster.others(leader)[0];
+        cluster.create_in_time(follower, "the leader failed").await;
     }
 }
 
@@ -162,51 +164,49 @@ async fn the_next_product_is_created_two_seconds_after_the_leader_died_at_the_la
 async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_it() {
     let mut cluster = TestCluster::new(5).await;
     let leader = cluster.leader().await;
-    let dead = &cluster.others(leader)[..3];
+    let followers = cluster.others(leader);
+    let dead = &followers[..3];
     for &node in dead {
-        cluster.machines.kill(node, 1);
+        cluster.crash(node);
     }
+
     let mut refused = Vec::new();
-    for n in 0..3 {
-        let (start, name) = (Instant::now(), format!("refused {n}"));
-        let node = if n % 2 == 0 {
-            leader
-        } else {
-            cluster.others(leader)[3]
-        };
+    for (n, node) in [leader, followers[3], leader].into_iter().enumerate() {
+        let name = format!("refused {n}");
+        let start = Instant::now();
         let answer = cluster.create(node, &name).await;
-        let done = "POST /api/products with 3 of 5 nodes down";
+        let action = "POST /api/products with 3 of 5 nodes down";
         check(
-            matches!(answer.0, 503 | 504),
-            done,
+            answer.is_unavailable(),
+            action,
             &answer,
             "503 or 504, since there is no majority",
         );
         let took = start.elapsed();
         check(
-            took <= LIMIT + Duration::from_millis(50),
+            took <= LIMIT + ms(50),
             "the time until a POST with 3 of 5 nodes down is answered",
             &took,
             "at most 2 s, since a node must answer every request within `request_timeout_ms` (1.8)",
         );
-        if answer.0 == 503 {
+        if answer.status() == 503 {
             refused.push(name);
         }
     }
+
     for &node in dead {
         cluster.machines.start(node);
     }
-    let took = cluster.until("a product is created", async |cluster| {
-        cluster.create(leader, "with a majority").await.0 == 201
-    });
-    let took = took.await;
-    check(
-        took <= LIMIT,
+    let took = cluster
+        .until("a product is created", async |cluster| {
+            cluster.create(leader, "with a majority").await.status() == 201
+        })
+        .await;
+    check_in_time(
         "the time until the next creation after the majority is back",
-        &took,
-        "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
-         within that time. (1.4)",
+        took,
     );
+
     let (_, names) = cluster.agreement().await;
     let wrong: Vec<_> = refused.iter().filter(|name| names.contains(name)).collect();
     check(
@@ -219,24 +219,26 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
 
 #[tokio::test(start_paused = true)]
 async fn any_majority_that_returns_serves_again() {
-    for returns in 0..2 {
+    for returning in 0..2 {
         let mut cluster = TestCluster::new(3).await;
         let leader = cluster.leader().await;
         let others = cluster.others(leader);
         // Let the timers from the election expire.
         sleep(Duration::from_secs(1)).await;
+
         // Only the leader and the first follower have this product.
         cluster.machines.part(&[leader], &others[1..]);
         let answer = cluster.create(leader, "at two nodes").await;
-        let expected = "201, since two of three nodes are a majority";
-        check(answer.0 == 201, "POST /api/products", &answer, expected);
+        check_served("POST /api/products", &answer, 201);
+
         for &other in &others {
-            cluster.machines.kill(other, 1);
+            cluster.crash(other);
         }
-        cluster.machines.network().heal();
+        cluster.heal();
         // This is long enough for a leader without followers to step down.
         sleep(Duration::from_secs(2)).await;
-        cluster.machines.start(others[returns]);
+
+        cluster.machines.start(others[returning]);
         let failure = "one of two crashed followers was restarted";
         cluster.create_in_time(leader, failure).await;
         let names = cluster.acknowledged().await;
@@ -244,61 +246,63 @@ async fn any_majority_that_returns_serves_again() {
             names.contains(&"at two nodes".to_owned()),
             "the list of products",
             &names,
-            "a list that includes the product that was acknowledged before the followers crashed (1.3)",
+            "a list that includes the product that was acknowledged before the followers crashed \
+             (1.3)",
         );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_follower_that_was_cut_off_has_the_snapshot_soon() {
-    let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 5);
-    for (round, millis) in [150, 1_350, 2_550, 13_000, 60].into_iter().enumerate() {
+    let mut cluster = TestCluster::with_snapshot_threshold(5);
+    // The leader sends the snapshot into the partition, either at once or after an earlier request
+    // has timed out.
+    for partition in [150, 1_350, 2_550, 13_000].map(ms) {
         let leader = cluster.leader().await;
-        let others = cluster.others(leader);
-        // In the last round the follower first refuses connections, and so is sent the snapshot
-        // many times.
-        let is_down = round == 4;
-        if is_down {
-            cluster.machines.kill(others[0], 1);
-        } else {
-            cluster.isolate(others[0]);
-        }
-        for n in 0..12 {
-            let answer = cluster
-                .create(leader, &format!("product {round} {n}"))
-                .await;
-            let done = "POST /api/products while one follower is cut off";
-            let expected = "201, since two of three nodes are a majority";
-            check(answer.0 == 201, done, &answer, expected);
-        }
-        if is_down {
-            sleep(Duration::from_millis(300)).await;
-            cluster.isolate(others[0]);
-            cluster.machines.start(others[0]);
-        }
-        // The leader sends the snapshot into the partition, either at once or after an earlier
-        // request has timed out.
-        sleep(Duration::from_millis(millis)).await;
-        if is_down {
-            let address = |node| cluster.machines.machine(node).address();
-            let (network, far) = (cluster.machines.network(), Duration::from_millis(30));
-            network.distance(address(leader), address(others[0]), far);
-        }
-        cluster.machines.network().heal();
-        let (took, _) = cluster.agreement().await;
-        let done = "the time until all lists are equal after the partition heals";
-        check(
-            took <= LIMIT,
-            done,
-            &took,
-            "at most 2 s, even if a message with the snapshot was lost (1.4)",
+        cluster.isolate(cluster.others(leader)[0]);
+        create_enough_for_a_snapshot(&cluster, leader).await;
+        sleep(partition).await;
+        heal_and_check_catch_up(&cluster).await;
+    }
+
+    // This follower first refuses connections, and so is sent the snapshot many times.
+    let leader = cluster.leader().await;
+    let follower = cluster.others(leader)[0];
+    cluster.crash(follower);
+    create_enough_for_a_snapshot(&cluster, leader).await;
+    sleep(ms(300)).await;
+    cluster.isolate(follower);
+    cluster.machines.start(follower);
+    sleep(ms(60)).await;
+    cluster.set_distance(leader, follower, ms(30));
+    heal_and_check_catch_up(&cluster).await;
+}
+
+async fn create_enough_for_a_snapshot(cluster: &TestCluster, leader: usize) {
+    for n in 0..12 {
+        let answer = cluster.create(leader, &format!("product {n}")).await;
+        check_served(
+            "POST /api/products while one follower is cut off",
+            &answer,
+            201,
         );
     }
 }
 
+async fn heal_and_check_catch_up(cluster: &TestCluster) {
+    cluster.heal();
+    let (took, _) = cluster.agreement().await;
+    check(
+        took <= LIMIT,
+        "the time until all lists are equal after the partition heals",
+        &took,
+        "at most 2 s, even if a message with the snapshot was lost (1.4)",
+    );
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
-    let mut cluster = TestCluster::with(3, 1, |_, config| config.max_payload_entries = 22);
+    let mut cluster = TestCluster::configured(3, |_, config| config.max_payload_entries = 22);
     let mut created = Vec::new();
     // The first partition is too short for an election.
     for numbers in [0..5, 5..1_100] {
@@ -310,27 +314,25 @@ async fn a_long_log_reaches_a_follower_soon_and_survives_a_restart() {
             "/api/products/{}",
             id_of(&cluster.create(leader, "last").await)
         );
-        sleep(Duration::from_millis(100)).await;
-        cluster.machines.network().heal();
+        sleep(ms(100)).await;
+
+        cluster.heal();
         let took = cluster
             .until("a follower catches up", async |cluster| {
-                cluster.get(away, &last).await.0 == 200
+                cluster.get(away, &last).await.status() == 200
             })
             .await;
-        let done = format!(
-            "the time until a follower has the {} events that it missed in a partition, with `max_payload_entries` 22",
+        let action = format!(
+            "the time until a follower has the {} events that it missed in a partition, with \
+             `max_payload_entries` 22",
             numbers.len()
         );
-        check(
-            took <= LIMIT,
-            &done,
-            &took,
-            "at most 2 s. A majority must accept writes within that time, and every reachable node must catch up \
-             within that time. (1.4)",
-        );
+        check_in_time(&action, took);
     }
-    cluster.machines.kill(2, 1);
-    (0..2).for_each(|node| cluster.restart(node));
+
+    cluster.crash(2);
+    cluster.restart(0);
+    cluster.restart(1);
     check_kept(
         &created,
         &cluster.acknowledged().await,
@@ -343,7 +345,7 @@ async fn an_old_leader_applies_nothing_that_was_overwritten() {
     // With 12 later events, the old leader gets a snapshot. With none, the new log is shorter than
     // its own.
     for (restarts, later) in [(true, 0), (true, 12), (false, 12)] {
-        let mut cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 6);
+        let mut cluster = TestCluster::with_snapshot_threshold(6);
         let old = cluster.leader().await;
         cluster.isolate(old);
         cluster.create_many(old, 100..120).await;
@@ -351,15 +353,17 @@ async fn an_old_leader_applies_nothing_that_was_overwritten() {
             cluster.restart(old);
         }
         let names = cluster.names(old).await;
-        let done = "the list of a leader that was cut off before all creations";
+        let action = "the list of a leader that was cut off before all creations";
         check(
             names.is_empty(),
-            done,
+            action,
             &names,
             "no product, since an event is committed only when a majority has stored it (1.4)",
         );
+
+        // The old leader must end up with the same list as the others, and keep it over a restart.
         cluster.create_many((old + 1) % 3, 0..later).await;
-        cluster.machines.network().heal();
+        cluster.heal();
         cluster.agreement().await;
         cluster.restart(old);
         cluster.agreement().await;
@@ -368,30 +372,29 @@ async fn an_old_leader_applies_nothing_that_was_overwritten() {
 
 #[tokio::test(start_paused = true)]
 async fn service_returns_each_time_that_the_disks_work_again() {
-    let cluster = TestCluster::with(3, 1, |_, config| config.snapshot_threshold = 6);
+    let cluster = TestCluster::with_snapshot_threshold(6);
     let mut created = Vec::new();
     for round in 0..3 {
         let leader = cluster.leader().await;
         created.extend(cluster.create_many(leader, round * 3..round * 3 + 3).await);
-        for is_broken in [true, false] {
-            for node in cluster.nodes() {
-                cluster.machines.machine(node).store().fill_up(is_broken);
-            }
-            cluster.create(leader, "asked").await;
-        }
+        cluster.fill_disks(&[0, 1, 2]);
+        cluster.create(leader, THROWAWAY).await;
+        cluster.free_disks();
+        cluster.create(leader, THROWAWAY).await;
     }
+
     cluster.leader().await;
     let (_, mut names) = cluster.agreement().await;
     names.retain(|name| created.contains(name));
     names.sort();
     created.sort();
-    let done = "the acknowledged products in the list after all disks have failed three times";
-    testbed::check_eq(
-        done,
+    let action = "the acknowledged products in the list after all disks have failed three times";
+    check_eq(
+        action,
         names,
         created,
-        "Every node must apply each acknowledged event exactly once, even if it has to reload its store after a \
-         failed commit. (1.3, 1.4)",
+        "Every node must apply each acknowledged event exactly once, even if it has to reload its \
+         store after a failed commit. (1.3, 1.4)",
     );
 }
 
@@ -399,23 +402,18 @@ async fn service_returns_each_time_that_the_disks_work_again() {
 async fn a_node_with_the_longer_log_and_one_with_the_later_term_elect_a_leader() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.leader().await;
-    let slow = Duration::from_millis(20);
-    cluster.machines.network().delay(slow..slow);
+    let delay = ms(20);
+    cluster.set_delay(delay);
     cluster.isolate(old);
     tokio::spawn(cluster.create(old, "at one node"));
-    let successor =
-        |cluster: &TestCluster| cluster.leaders().into_iter().find(|(_, node)| *node != old);
-    cluster
-        .until("another node leads", async |cluster| {
-            successor(cluster).is_some()
-        })
-        .await;
+
     // The successor crashes before its voter has an entry of the new term.
-    let (_, new) = successor(&cluster).expect("it was just seen");
+    let new = cluster.successor_of(old).await;
     cluster.isolate(new);
-    cluster.machines.kill(new, 1);
+    cluster.crash(new);
     cluster.restart(old);
-    sleep(slow * 2).await;
-    cluster.machines.network().heal();
+    sleep(delay * 2).await;
+
+    cluster.heal();
     cluster.leader().await;
 }

@@ -2,57 +2,60 @@
 
 use http::Method;
 use serde_json::json;
-use tokio::time::{Duration, Instant, sleep};
+use testbed::{check_eq, ms};
+use tokio::time::{Instant, sleep};
 
-use super::catalogues::{compare, requests};
+use super::calls::{UNKNOWN_ID, requests};
+use super::catalogues::compare;
 use super::check;
-use super::cluster::{Answer, LIMIT, TestCluster, concurrently, id_of};
+use super::checks::check_in_time;
+use super::cluster::{Answer, LIMIT, STRONG_LIST, TestCluster, concurrently, id_of};
 use crate::ReadConsistency;
-
-const UNKNOWN: &str = "7b0a2f60-1f4e-4a8c-9a64-0d7a1b1a0009";
 
 #[tokio::test(start_paused = true)]
 async fn a_created_product_is_answered_whole_and_can_be_read() {
     let cluster = TestCluster::new(3).await;
     let long = "\u{1}".repeat(9_999) + "é";
     let created = cluster.create(1, &long).await;
-    let done = "the status of POST /api/products with a name of 10,000 characters";
+    let action = "the status of POST /api/products with a name of 10,000 characters";
     check(
-        created.1["name"] == long,
-        done,
-        &created.0,
+        created.body()["name"] == long,
+        action,
+        &created.status(),
         "201 with the whole name (1.8)",
     );
+
     for node in 0..3 {
         // A price that loses its last digit in an inexact number parser.
         let body = r#"{"name": "Test Product", "price": 0.1234567890123457}"#;
         let created = cluster
             .ask(node, Method::POST, "/api/products", None, body)
             .await;
-        let wanted = json!({
-            "id": created.1["id"],
+        let product = json!({
+            "id": created.body()["id"],
             "name": "Test Product",
             "price": 0.123_456_789_012_345_7,
             "stock": 0,
         });
-        let done = format!("POST /api/products at node {}", node + 1);
+        let action = format!("POST /api/products at node {}", node + 1);
         check(
-            created == Answer(201, wanted.clone()),
-            &done,
+            created == Answer(201, product.clone()),
+            &action,
             &created,
             "201 with an id, this name and price, and stock 0 (1.8)",
         );
+
         cluster.agreement().await;
         for reader in 0..3 {
             let read = cluster
                 .get(reader, &format!("/api/products/{}", id_of(&created)))
                 .await;
-            let done = format!("GET /api/products/{{id}} at node {}", reader + 1);
+            let action = format!("GET /api/products/{{id}} at node {}", reader + 1);
             check(
-                read == Answer(200, wanted.clone()),
-                &done,
+                read == Answer(200, product.clone()),
+                &action,
                 &read,
-                &format!("200 with the same product at every node, {wanted}"),
+                &format!("200 with the same product at every node, {product}"),
             );
         }
     }
@@ -62,48 +65,34 @@ async fn a_created_product_is_answered_whole_and_can_be_read() {
 async fn wrong_requests_are_refused_and_change_nothing() {
     let cluster = TestCluster::new(3).await;
     let id = id_of(&cluster.create(0, "tea").await);
-    let post = |body: &str| (Method::POST, "/api/products".to_owned(), body.to_owned());
-    let put = |id: &str, what: &str, body: &str| {
-        (
-            Method::PUT,
-            format!("/api/products/{id}/{what}"),
-            body.to_owned(),
-        )
-    };
-    let cases = [
-        (post(r#"{"name": "", "price": 1}"#), 400),
-        (post(r#"{"name": "x", "price": 0.009}"#), 400),
-        (post(r#"{"name": "x", "price": -5}"#), 400),
-        (post(r#"{"name": "x"}"#), 400),
-        (post("not JSON"), 400),
-        (put(&id, "price", "{}"), 400),
-        (put(&id, "stock", "{}"), 400),
-        (put(&id, "price", r#"{"price": 0.009}"#), 400),
-        (put(&id, "price", r#"{"price": 0}"#), 400),
-        (put(&id, "stock", r#"{"stock": -1}"#), 400),
-        (put(UNKNOWN, "price", r#"{"price": 2}"#), 404),
-        (put(UNKNOWN, "stock", r#"{"stock": 2}"#), 404),
-        (
-            (
-                Method::GET,
-                format!("/api/products/{UNKNOWN}"),
-                String::new(),
-            ),
-            404,
-        ),
-    ];
-    for ((method, path, body), status) in cases {
-        for node in 0..3 {
-            let answer = cluster.ask(node, method.clone(), &path, None, &body).await;
-            let done = format!("{method} {path} with `{body}` at node {}", node + 1);
-            let reason = match status {
-                404 => "the product does not exist",
-                _ => "the request is not valid",
-            };
-            let expected = format!("{status}, since {reason} (1.8)");
-            check(answer.0 == status, &done, &answer, &expected);
-        }
+    let price = format!("/api/products/{id}/price");
+    let stock = format!("/api/products/{id}/stock");
+    for body in [
+        r#"{"name": "", "price": 1}"#,
+        r#"{"name": "x", "price": 0.009}"#,
+        r#"{"name": "x", "price": -5}"#,
+        r#"{"name": "x"}"#,
+        "not JSON",
+    ] {
+        check_refused(&cluster, Method::POST, "/api/products", body, 400).await;
     }
+    for (path, body) in [
+        (&price, "{}"),
+        (&stock, "{}"),
+        (&price, r#"{"price": 0.009}"#),
+        (&price, r#"{"price": 0}"#),
+        (&stock, r#"{"stock": -1}"#),
+    ] {
+        check_refused(&cluster, Method::PUT, path, body, 400).await;
+    }
+
+    let unknown = format!("/api/products/{UNKNOWN_ID}");
+    for (field, body) in [("price", r#"{"price": 2}"#), ("stock", r#"{"stock": 2}"#)] {
+        let path = format!("{unknown}/{field}");
+        check_refused(&cluster, Method::PUT, &path, body, 404).await;
+    }
+    check_refused(&cluster, Method::GET, &unknown, "", 404).await;
+
     cluster.agreement().await;
     let Answer(_, list) = cluster.get(0, "/api/products").await;
     let tea = list
@@ -120,45 +109,53 @@ async fn wrong_requests_are_refused_and_change_nothing() {
     );
 }
 
+/// Sends a request to every node, and expects `status`, which is 400 or 404.
+async fn check_refused(cluster: &TestCluster, method: Method, path: &str, body: &str, status: u16) {
+    let reason = match status {
+        404 => "the product does not exist",
+        _ => "the request is not valid",
+    };
+    let expected = format!("{status}, since {reason} (1.8)");
+    for node in cluster.nodes() {
+        let answer = cluster.ask(node, method.clone(), path, None, body).await;
+        let action = format!("{method} {path} with `{body}` at node {}", node + 1);
+        check(answer.status() == status, &action, &answer, &expected);
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_request_outlives_its_leader() {
-    for is_cut_off in [false, true] {
-        let mut answers = Vec::new();
-        for seed in 0..6 {
-            let mut cluster = TestCluster::with(3, seed, |_, _| {});
-            let leader = cluster.leader().await;
-            let others = cluster.others(leader);
-            // A crashed program refuses connections; a machine without power or network does not
-            // answer.
-            if is_cut_off {
-                cluster.machines.part(&[leader], &others);
-            } else {
-                cluster.machines.kill(leader, seed);
-            }
-            let node = others[seed as usize % 2];
-            let both = vec![
-                cluster.create(node, "during an election"),
-                cluster.get(node, "/api/products?consistency=strong"),
-            ];
-            let both = concurrently(both).await;
-            answers.push((both[0].0, both[1].0));
-        }
-        let created = answers
-            .iter()
-            .filter(|status| **status == (201, 200))
-            .count();
-        let how = if is_cut_off { "was cut off" } else { "crashed" };
-        let done = format!(
-            "the statuses of a POST and a strong read just after the leader {how}, in 6 clusters"
-        );
-        check(
-            created >= 4,
-            &done,
-            &answers,
-            "201 and 200 in at least 4 of them. A new leader is elected before the request times out, and the \
-             node must forward the request to it. (1.8)",
-        );
+    // A crashed program refuses connections; a machine without power or network does not answer.
+    requests_reach_the_next_leader("crashed", TestCluster::crash).await;
+    requests_reach_the_next_leader("was cut off", |cluster, leader| cluster.isolate(leader)).await;
+}
+
+async fn requests_reach_the_next_leader(failure: &str, fail: fn(&mut TestCluster, usize)) {
+    let mut statuses = Vec::new();
+    for seed in 0..6 {
+        let mut cluster = TestCluster::with(3, seed, |_, _| {});
+        let leader = cluster.leader().await;
+        fail(&mut cluster, leader);
+
+        let follower = cluster.others(leader)[seed as usize % 2];
+        let write = cluster.create(follower, "during an election");
+        let read = cluster.get(follower, STRONG_LIST);
+        let answers = concurrently(vec![write, read]).await;
+        statuses.push((answers[0].status(), answers[1].status()));
     }
+
+    // Split votes can make an election outlast a request, so a few failures are allowed.
+    let served = statuses.iter().filter(|&&both| both == (201, 200)).count();
+    let action = format!(
+        "the statuses of a POST and a strong read just after the leader {failure}, in 6 clusters"
+    );
+    check(
+        served >= 4,
+        &action,
+        &statuses,
+        "201 and 200 in at least 4 of them. A new leader is elected before the request times out, \
+         and the node must forward the request to it. (1.8)",
+    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -168,22 +165,16 @@ async fn a_leader_that_hears_no_answer_is_replaced() {
         let leader = cluster.leader().await;
         let others = cluster.others(leader);
         // The followers still hear the leader, but it does not hear them.
-        let address = |node: usize| cluster.machines.machine(node).address();
         for &other in &others {
-            let network = cluster.machines.network();
-            network.cut(address(other), address(leader));
+            cluster.cut(other, leader);
         }
         let failure = format!("the leader of {nodes} nodes stopped receiving messages");
         cluster.create_in_time(others[0], &failure).await;
-        cluster.machines.network().heal();
+
+        cluster.heal();
         let (took, _) = cluster.agreement().await;
-        let done = "the time until all lists are equal after the leader can be reached again";
-        check(
-            took <= LIMIT,
-            done,
-            &took,
-            "at most 2 s, since every node must catch up within that time after a partition heals (1.4)",
-        );
+        let action = "the time until all lists are equal after the leader can be reached again";
+        check_in_time(action, took);
     }
 }
 
@@ -194,7 +185,7 @@ fn requests_are_answered_as_the_table_says() {
 
 #[tokio::test(start_paused = true)]
 async fn a_node_without_a_majority_answers_within_the_configured_time() {
-    let mut cluster = TestCluster::with(4, 1, |_, config| {
+    let mut cluster = TestCluster::configured(4, |_, config| {
         config.request_timeout_ms = 400;
         config.read_consistency = ReadConsistency::Strong;
     });
@@ -203,71 +194,80 @@ async fn a_node_without_a_majority_answers_within_the_configured_time() {
     let others = cluster.others(leader);
     cluster.machines.part(&[leader, others[0]], &others[1..]);
     cluster.restart(others[2]);
-    let eventual = "/api/products?consistency=eventually";
+
+    // A node that has restarted or stepped down does not know what is committed.
+    let may_refuse_reads = [others[2], leader];
     for _ in 0..2 {
-        let start = Instant::now();
-        let requests = cluster.nodes().flat_map(|node| {
-            [
-                cluster.set_price(node, &id, 2),
-                cluster.get(node, "/api/products?consistency=strong"),
-                cluster.get(node, eventual),
-            ]
-        });
-        let answers = concurrently(requests.collect()).await;
-        let (done, took) = (
-            "a PUT, a strong and an eventual read in a cluster of 4 that is split in halves",
-            start.elapsed(),
-        );
-        check(
-            took.as_millis() <= 450,
-            done,
-            &took,
-            "answers within `request_timeout_ms`, here 400 (1.8)",
-        );
-        for (node, answers) in answers.chunks(3).enumerate() {
-            let is_refused = |n: usize| matches!(answers[n].0, 503 | 504);
-            let is_right = is_refused(0)
-                && is_refused(1)
-                && (answers[2].0 == 200 || node == others[2] || node == leader);
-            check(
-                is_right,
-                done,
-                answers,
-                "503 or 504 for the PUT and the strong read, and 200 for the eventual read. A write and a strong \
-                 read need a majority. An eventual read returns what the node has already applied. (1.5, 1.8)",
-            );
-        }
-        sleep(Duration::from_millis(900)).await;
+        all_nodes_answer_in_time(&cluster, &id, &may_refuse_reads).await;
+        sleep(ms(900)).await;
     }
-    let done =
+
+    let action =
         "the number of leaders in a cluster of 4 that has been split in halves for about 2 s";
-    testbed::check_eq(
-        done,
+    check_eq(
+        action,
         cluster.leaders().len(),
         0,
         "A leader must step down when no majority has answered it for two election timeouts. (1.8)",
     );
 }
 
+/// Sends a write and both kinds of read to every node of a cluster that has no majority.
+async fn all_nodes_answer_in_time(cluster: &TestCluster, id: &str, may_refuse_reads: &[usize]) {
+    let start = Instant::now();
+    let requests = cluster.nodes().flat_map(|node| {
+        [
+            cluster.set_price(node, id, 2),
+            cluster.get(node, STRONG_LIST),
+            cluster.get(node, "/api/products?consistency=eventually"),
+        ]
+    });
+    let answers = concurrently(requests.collect()).await;
+    let took = start.elapsed();
+    let action = "a PUT, a strong and an eventual read in a cluster of 4 that is split in halves";
+    check(
+        took.as_millis() <= 450,
+        action,
+        &took,
+        "answers within `request_timeout_ms`, here 400 (1.8)",
+    );
+
+    let (by_node, _) = answers.as_chunks();
+    for (node, [write, strong, eventual]) in by_node.iter().enumerate() {
+        let is_eventual_right = eventual.status() == 200 || may_refuse_reads.contains(&node);
+        check(
+            write.is_unavailable() && strong.is_unavailable() && is_eventual_right,
+            action,
+            &[write, strong, eventual],
+            "503 or 504 for the PUT and the strong read, and 200 for the eventual read. A write \
+             and a strong read need a majority. An eventual read returns what the node has already \
+             applied. (1.5, 1.8)",
+        );
+    }
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_strong_read_does_not_wait_at_a_deposed_leader() {
-    let cluster = TestCluster::with(3, 1, |_, config| config.request_timeout_ms = 8_000);
-    for millis in [550, 1_300] {
+    let cluster = TestCluster::configured(3, |_, config| config.request_timeout_ms = 8_000);
+    // The partition heals before the leader steps down by itself, and then after it.
+    for partition in [ms(550), ms(1_300)] {
         let old = cluster.leader().await;
         cluster.isolate(old);
-        let read = tokio::spawn(cluster.get(old, "/api/products?consistency=strong"));
-        sleep(Duration::from_millis(millis)).await;
-        cluster.machines.network().heal();
+        let read = tokio::spawn(cluster.get(old, STRONG_LIST));
+        sleep(partition).await;
+
+        cluster.heal();
         let took = cluster
             .until("a read is answered", async |_| read.is_finished())
             .await;
-        let done = "the time until a strong read at a leader that was cut off is answered, once the partition heals";
+        let action = "the time until a strong read at a leader that was cut off is answered, once \
+            the partition heals";
         check(
             took <= LIMIT * 2,
-            done,
+            action,
             &took,
-            "at most 4 s. A strong read must stop waiting as soon as its node is no longer the leader. It must \
-             not wait for the request timeout of 8 s. (1.10)",
+            "at most 4 s. A strong read must stop waiting as soon as its node is no longer the \
+             leader. It must not wait for the request timeout of 8 s. (1.10)",
         );
     }
 }

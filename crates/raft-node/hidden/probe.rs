@@ -9,6 +9,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::Request;
 use node_kit::{Bounds, MemoryStore, Pairs, Peers, Reply, Store, StoreError, Writes};
+use testbed::lock;
 
 /// The injected faults and the recorded activity, shared by all nodes of a cluster.
 #[derive(Debug, Default)]
@@ -18,9 +19,16 @@ pub(crate) struct Probe {
     only_thread: Mutex<Option<ThreadId>>,
     resumed: Condvar,
     commits: Mutex<Vec<(usize, Writes)>>,
-    /// A node, and a countdown to its commit that will take effect but return an error.
-    false_failure: Mutex<Option<(usize, u32)>>,
+    failing_sync: Mutex<Option<FailingSync>>,
     bodies: Mutex<Vec<Bytes>>,
+}
+
+/// A future commit that will take effect but return an error.
+#[derive(Debug)]
+struct FailingSync {
+    node: usize,
+    /// Each commit of the node counts down, and the one that reaches 0 fails.
+    countdown: u32,
 }
 
 impl Probe {
@@ -31,60 +39,70 @@ impl Probe {
     /// Makes one of the node's future commits take effect but return an error. `nth` is 1 for the
     /// next commit.
     pub(crate) fn fail_after_storing(&self, node: usize, nth: u32) {
-        *self.false_failure.lock().expect("no node panics") = Some((node, nth));
+        *lock(&self.failing_sync) = Some(FailingSync {
+            node,
+            countdown: nth,
+        });
     }
 
     fn confirm_commit(&self, node: usize) -> Result<(), StoreError> {
-        let mut planned = self.false_failure.lock().expect("no node panics");
-        let is_due = |(failing, left): &mut (usize, u32)| {
-            *left -= u32::from(*failing == node);
-            *left == 0
-        };
-        match planned.take_if(is_due) {
-            Some(_) => Err(StoreError::Disk(std::io::Error::other("a sync has failed"))),
-            None => Ok(()),
+        let mut planned = lock(&self.failing_sync);
+        if let Some(failure) = planned.as_mut()
+            && failure.node == node
+        {
+            failure.countdown -= 1;
+            if failure.countdown == 0 {
+                *planned = None;
+                return Err(StoreError::Disk(std::io::Error::other("a sync has failed")));
+            }
         }
+        Ok(())
     }
 
+    /// Starts or stops holding up the commits of all threads but the caller's.
     pub(crate) fn stall_background_commits(&self, stall: bool) {
-        *self.only_thread.lock().expect("no node panics") = stall.then(|| thread::current().id());
+        *lock(&self.only_thread) = stall.then(|| thread::current().id());
         self.resumed.notify_all();
     }
 
     /// Blocks a background thread while commits are stalled. The stall ends by itself after a
     /// second, since a node may block the test's thread until its commit returns.
     fn wait_while_stalled(&self) {
-        let only = self.only_thread.lock().expect("no node panics");
+        let only = lock(&self.only_thread);
         let waited = self
             .resumed
             .wait_timeout_while(only, Duration::from_secs(1), |only| {
                 only.is_some_and(|only| only != thread::current().id())
             });
         let (mut only, wait) = waited.expect("no node panics");
-        only.take_if(|_| wait.timed_out());
+        if wait.timed_out() {
+            *only = None;
+        }
     }
 
     /// The successful commits so far, each with its node.
     pub(crate) fn commits(&self) -> Vec<(usize, Writes)> {
-        self.commits.lock().expect("no node panics").clone()
+        lock(&self.commits).clone()
     }
 
     /// The bodies of the requests between nodes since the last call.
     pub(crate) fn take_bodies(&self) -> Vec<Bytes> {
-        std::mem::take(&mut self.bodies.lock().expect("no node panics"))
+        std::mem::take(&mut lock(&self.bodies))
     }
 }
 
+/// A node's connections, which record each request in the probe.
 pub(crate) struct WatchedPeers(pub(crate) Arc<dyn Peers>, pub(crate) Arc<Probe>);
 
 impl Peers for WatchedPeers {
     fn call(&self, to: &str, request: Request<Bytes>) -> Reply {
-        let body = request.body().clone();
-        self.1.bodies.lock().expect("no node panics").push(body);
-        self.0.call(to, request)
+        let Self(peers, probe) = self;
+        lock(&probe.bodies).push(request.body().clone());
+        peers.call(to, request)
     }
 }
 
+/// A node's store, which records its commits in the probe and fails as the probe says.
 #[derive(Debug)]
 pub(crate) struct WatchedStore {
     pub(crate) store: MemoryStore,
@@ -103,7 +121,7 @@ impl Store for WatchedStore {
             return self.store.commit(writes);
         }
         self.probe.wait_while_stalled();
-        let mut commits = self.probe.commits.lock().expect("no node panics");
+        let mut commits = lock(&self.probe.commits);
         self.store.commit(writes.clone())?;
         commits.push((self.node, writes));
         self.probe.confirm_commit(self.node)
@@ -117,6 +135,7 @@ fn fail_read_if(fails: bool) -> Result<(), StoreError> {
     Ok(())
 }
 
+/// A store that asks `fails` before each read whether to return an error.
 pub(crate) struct FailingReads {
     pub(crate) store: MemoryStore,
     pub(crate) fails: Box<dyn Fn() -> bool + Send + Sync>,

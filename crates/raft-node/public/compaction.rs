@@ -60,12 +60,14 @@ async fn a_follower_that_is_far_behind_catches_up_in_time() {
         cluster.isolate(away);
         cluster.add_many(leader, products).await;
         sleep(Duration::from_millis(2_550)).await;
+
         cluster.machines.network().heal();
         sleep(Duration::from_secs(2)).await;
         assert_eq!(
             cluster.names(away).await.len(),
             products,
-            "a follower should have all products 2 s after the partition heals, although {difficulty}"
+            "a follower should have all products 2 s after the partition heals, although \
+             {difficulty}"
         );
     }
 }
@@ -81,7 +83,8 @@ async fn a_large_snapshot_arrives_and_is_stored() {
     });
     let leader = cluster.wait_for_leader().await;
     cluster.machines.kill(1, 1);
-    // JSON has 6 bytes for each of these characters, and each remembered answer has the name too (1.7).
+    // JSON has 6 bytes for each of these characters, and each remembered answer has the name too
+    // (1.7).
     let name = format!("tea {}", "\u{1}".repeat(10_000));
     for _ in 0..4 {
         let tea = cluster.add(leader, &name).await;
@@ -89,13 +92,15 @@ async fn a_large_snapshot_arrives_and_is_stored() {
             cluster.set_price(leader, &tea, price).await;
         }
     }
+
     cluster.machines.kill(2, 1);
     cluster.machines.start(1);
     sleep(Duration::from_secs(4)).await;
     assert_eq!(
         cluster.create(leader, "coffee").await.0,
         201,
-        "nodes 1 and 2 should be a majority again: node 2 gets a snapshot, which may have more than 2 MB"
+        "nodes 1 and 2 should be a majority again: node 2 gets a snapshot, which may have more \
+         than 2 MB"
     );
 
     cluster.machines.kill(leader, 1);
@@ -126,6 +131,7 @@ async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
                 break;
             }
         }
+
         cluster.isolate(node);
         // With an even seed, the commit that has failed is not on the disk.
         cluster.machines.kill(node, 0);
@@ -149,24 +155,27 @@ async fn a_received_snapshot_brings_the_keys() {
         config.election_timeout_ms = [300, 5_000, 300][node];
     });
     let leader = cluster.wait_for_leader().await;
-    let away = 2 - leader;
+    let away = if leader == 0 { 2 } else { 0 };
     cluster.add(leader, "coffee").await;
     sleep(Duration::from_millis(200)).await;
+
     cluster.isolate(away);
     let first = cluster.create_with_key(leader, "cocoa", 7).await;
     cluster.add_many(leader, 12).await;
     cluster.machines.network().heal();
     sleep(Duration::from_secs(3)).await;
+
     cluster.stop_leader().await;
     sleep(Duration::from_secs(11)).await;
     assert_eq!(
         cluster.create_with_key(away, "cocoa", 7).await,
         first,
-        "a repeated request should get the first answer, even from a node that learned its key from a snapshot"
+        "a repeated request should get the first answer, even from a node that learned its key \
+         from a snapshot"
     );
 }
 
-/// Each commit counts down. The one that reaches 0 takes effect, but returns an error.
+/// A store whose commits count down. The one that reaches 0 takes effect, but returns an error.
 #[derive(Debug)]
 struct FailingSync {
     store: MemoryStore,
@@ -207,13 +216,15 @@ async fn a_snapshot_that_a_failed_commit_has_stored_is_applied() {
         cluster.machines.kill(away, 1);
         let names = cluster.add_many(leader, 12).await;
         sleep(Duration::from_millis(250)).await;
+
         cluster.machines.start(away);
         countdowns[away].store(failing, Ordering::SeqCst);
         sleep(Duration::from_secs(10)).await;
         assert_eq!(
             cluster.names(away).await,
             names,
-            "a follower should have all products, although its commit {failing} returned an error after it took effect"
+            "a follower should have all products, although its commit {failing} returned an error \
+             after it took effect"
         );
     }
 }

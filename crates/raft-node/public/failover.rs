@@ -50,7 +50,12 @@ async fn a_write_in_doubt_is_not_reported_as_refused() {
 /// Section 1.8, hint 4.
 #[tokio::test(start_paused = true)]
 async fn a_forwarded_write_stays_in_doubt() {
-    for fault in ["steps down", "crashes"] {
+    #[derive(PartialEq)]
+    enum Fault {
+        StepDown,
+        Crash,
+    }
+    for (fault, description) in [(Fault::StepDown, "steps down"), (Fault::Crash, "crashes")] {
         let mut cluster = TestCluster::new(5).await;
         let leader = cluster.wait_for_leader().await;
         let others = cluster.others(leader);
@@ -60,14 +65,14 @@ async fn a_forwarded_write_stays_in_doubt() {
             cluster.machines.kill(node, 1);
         }
         let client = tokio::spawn(cluster.create(others[0], "coffee"));
-        if fault == "crashes" {
+        if fault == Fault::Crash {
             sleep(Duration::from_millis(100)).await;
             cluster.machines.kill(leader, 1);
         }
         let (status, _) = client.await.expect("a request does not panic");
 
         // Only a node that has the entry can win an election.
-        if fault == "crashes" {
+        if fault == Fault::Crash {
             cluster.machines.start(leader);
         }
         cluster.machines.start(others[1]);
@@ -75,8 +80,8 @@ async fn a_forwarded_write_stays_in_doubt() {
         let names = cluster.names(others[0]).await;
         assert!(
             status == 504 || names == ["tea"],
-            "coffee was forwarded to a leader that appends it and then {fault}, and got {status}, \
-             but the list is {names:?}; expected 504, whatever later attempts say"
+            "coffee was forwarded to a leader that appends it and then {description}, and got \
+             {status}, but the list is {names:?}; expected 504, whatever later attempts say"
         );
     }
 }
@@ -92,9 +97,11 @@ async fn a_failed_commit_leaves_a_write_in_doubt() {
     let leader = cluster.wait_for_leader().await;
     cluster.add(leader, "tea").await;
     sleep(Duration::from_millis(200)).await;
+
     cluster.isolate(leader);
     cluster.fill_disks(&[leader], true);
     let (status, _) = cluster.create(leader, "coffee").await;
+
     cluster.fill_disks(&[leader], false);
     // After this restart, the store has the commit that failed.
     cluster.restart(&[leader]);
@@ -161,14 +168,18 @@ async fn overwritten_entries_leave_the_store_too() {
     let old = cluster.wait_for_leader().await;
     cluster.add(old, "tea").await;
     cluster.isolate(old);
-    let clients = Vec::from_iter((0..8).map(|_| tokio::spawn(cluster.create(old, "cocoa"))));
+    let clients: Vec<_> = (0..8)
+        .map(|_| tokio::spawn(cluster.create(old, "cocoa")))
+        .collect();
     let new = cluster.wait_for_leader_among(&cluster.others(old)).await;
     clients.iter().for_each(tokio::task::JoinHandle::abort);
     cluster.machines.network().heal();
     sleep(Duration::from_secs(2)).await;
 
     // Only the old and the new leader have coffee.
-    let third = 3 - old - new;
+    let third = (0..3)
+        .find(|node| ![old, new].contains(node))
+        .expect("there are three nodes");
     cluster.isolate(third);
     let (status, _) = cluster.create(new, "coffee").await;
     cluster.machines.kill(new, 1);
@@ -178,8 +189,8 @@ async fn overwritten_entries_leave_the_store_too() {
     let names = cluster.names(third).await;
     assert!(
         status != 201 || names.contains(&"coffee".to_owned()),
-        "coffee was created, but the list is {names:?}. Overwritten entries must be removed from the store too. \
-         If they come back after a restart, the node's log ends in an old term, and it votes for a candidate \
-         that lacks coffee."
+        "coffee was created, but the list is {names:?}. Overwritten entries must be removed from \
+         the store too. If they come back after a restart, the node's log ends in an old term, and \
+         it votes for a candidate that lacks coffee."
     );
 }

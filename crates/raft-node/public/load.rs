@@ -10,6 +10,7 @@ async fn concurrent_clients_share_a_write_to_disk() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
     sleep(Duration::from_millis(200)).await;
+
     let store = cluster.machines.machine(leader).store();
     let before = store.commits();
     let clients: Vec<_> = (0..100)
@@ -24,6 +25,7 @@ async fn concurrent_clients_share_a_write_to_disk() {
         commits <= 4,
         "100 concurrent requests cost the leader {commits} commits; expected at most 4"
     );
+
     let metrics = cluster.get(leader, "/raft/metrics").await;
     assert_eq!(
         metrics["healthy_nodes"], 3,

@@ -45,8 +45,9 @@ async fn a_request_keeps_its_key_when_it_is_forwarded() {
     let names = cluster.names(others[0]).await;
     assert!(
         names == ["tea", "coffee"] || names == ["tea"],
-        "the list is {names:?}, but no product should appear twice. A follower must forward the client's key. If \
-         the client sent none, the follower must use the same new key for every attempt."
+        "the list is {names:?}, but no product should appear twice. A follower must forward the \
+         client's key. If the client sent none, the follower must use the same new key for every \
+         attempt."
     );
 }
 
@@ -58,10 +59,12 @@ async fn a_key_outlasts_thousands_of_later_ones() {
     cluster.machines.kill(cluster.others(leader)[0], 1);
     let first = cluster.create_with_key(leader, "tea", 0).await;
     assert_eq!(first.0, 201, "tea should be created: two nodes run");
+
     for batch in 0..42_u32 {
         let create =
             |n: u32| tokio::spawn(cluster.create_with_key(leader, "coffee", batch * 100 + n));
-        for client in Vec::from_iter((1..=100).map(create)) {
+        let clients: Vec<_> = (1..=100).map(create).collect();
+        for client in clients {
             client.await.expect("a request does not panic");
         }
     }

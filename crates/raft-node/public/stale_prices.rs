@@ -69,7 +69,8 @@ async fn replies_to_earlier_heartbeats_confirm_no_read() {
         cluster.set_distance(Duration::from_millis(20));
         sleep(Duration::from_millis(moment)).await;
 
-        // The leader is suspended. When it continues, it finds the read, and the replies that were on their way.
+        // The leader is suspended. When it continues, it finds the read, and the replies that were
+        // on their way.
         cluster.machines.machine(old).stop(true);
         sleep(Duration::from_millis(60)).await;
         cluster.isolate(old);
@@ -81,8 +82,8 @@ async fn replies_to_earlier_heartbeats_confirm_no_read() {
         assert_ne!(
             read,
             Some(1.0),
-            "a leader that was suspended while price 2 was acknowledged must not show price 1: only \
-             replies to messages sent after the read began confirm that it leads"
+            "a leader that was suspended while price 2 was acknowledged must not show price 1: \
+             only replies to messages sent after the read began confirm that it leads"
         );
     }
 }
@@ -105,7 +106,7 @@ async fn a_new_leader_first_learns_what_is_committed() {
     assert_ne!(
         read_price(&cluster, new, &tea).await,
         Some(1.0),
-        "the new leader must not show price 1 after the old one has acknowledged price 2: it should \
-         first commit an entry of its own term"
+        "the new leader must not show price 1 after the old one has acknowledged price 2: it \
+         should first commit an entry of its own term"
     );
 }

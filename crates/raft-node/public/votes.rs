@@ -48,6 +48,7 @@ async fn a_vote_waits_for_the_disk() {
         );
         sleep(Duration::from_millis(10)).await;
     }
+
     cluster.fill_disks(&[1, 2], false);
     sleep(Duration::from_secs(5)).await;
     assert!(
@@ -56,17 +57,18 @@ async fn a_vote_waits_for_the_disk() {
     );
 }
 
-/// A store of which one read fails. The first read is 1.
+/// A store whose read number `failing` fails, counting from 1.
 #[derive(Debug)]
 struct FailingRead {
     store: MemoryStore,
     reads: AtomicU32,
-    failing: u32,
+    failing: Option<u32>,
 }
 
 impl Store for FailingRead {
     fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError> {
-        if self.reads.fetch_add(1, Relaxed) + 1 == self.failing {
+        let read = self.reads.fetch_add(1, Relaxed) + 1;
+        if self.failing == Some(read) {
             return Err(StoreError::Disk(std::io::Error::other("a read has failed")));
         }
         self.store.range(table, range)
@@ -98,13 +100,14 @@ async fn a_failed_read_is_not_an_empty_store() {
         let _ = timeout(Duration::from_millis(10), node.run()).await;
         Some((node.metrics().current_term, node.metrics().log_size_entries))
     };
-    let stored = open(0).await;
+
+    let stored = open(None).await;
     for failing in 1..=10 {
-        let found = open(failing).await;
+        let found = open(Some(failing)).await;
         assert!(
             found.is_none() || found == stored,
-            "if read {failing} of the store fails, `open` should return the error, or a node with the \
-             stored term and log size {stored:?}; got {found:?}"
+            "if read {failing} of the store fails, `open` should return the error, or a node with \
+             the stored term and log size {stored:?}; got {found:?}"
         );
     }
 }

@@ -5,10 +5,10 @@ mod disk;
 mod history;
 mod message;
 mod node;
+mod observed;
 mod picture;
 mod products;
 mod server;
-mod sight;
 
 use std::rc::Rc;
 
@@ -24,14 +24,17 @@ use products::PRODUCTS;
 
 impl Playable for Node {
     const NODES: &str = "1 2 3";
-    const INTRODUCTION: &str = "Each node is a `RaftNode` with a disk in memory. `disk` has the products in its stored \
-        log, `lists` those that it has applied, and `answer` what its latest client got. A node's clock moves only while the \
-        node acts, so `wait` does nothing: `timeout 1` runs node 1 until its next heartbeat, election or answer. \
-        Try `elect 1 2`, `do 1 create tea`, and then `settle`.";
-    const LEGEND: &str = "Each node is a `RaftNode`. `disk` has the products in its stored log, `lists` those that it has \
-        applied (`?` if it refuses to say), and `answer` what its latest client got. `read` is a strong read of all products. \
-        Requests to create the same product have the same idempotency key. After `fill-disk`, every commit to the store fails \
-        until `free-disk` or a restart. The next timer is the node's heartbeat, its election, or a request's timeout.";
+    const INTRODUCTION: &str = "Each node is a `RaftNode` with a disk in memory. `disk` has the \
+        products in its stored log, `lists` those that it has applied, and `answer` what its \
+        latest client got. A node's clock moves only while the node acts, so `wait` does nothing: \
+        `timeout 1` runs node 1 until its next heartbeat, election or answer. Try `elect 1 2`, `do \
+        1 create tea`, and then `settle`.";
+    const LEGEND: &str = "Each node is a `RaftNode`. `disk` has the products in its stored log, \
+        `lists` those that it has applied (`?` if it refuses to say), and `answer` what its latest \
+        client got. `read` is a strong read of all products. Requests to create the same product \
+        have the same idempotency key. After `fill-disk`, every commit to the store fails until \
+        `free-disk` or a restart. The next timer is the node's heartbeat, its election, or a \
+        request's timeout.";
     const KINDS: &[&str] = &["request", "response"];
     const TIMERS: &[&str] = &["next"];
     const INPUTS: &[(&str, &str)] = &[
@@ -47,9 +50,10 @@ impl Playable for Node {
         (
             "elect NODE VOTER",
             "hold elections until NODE leads, and stop there",
-            // The voter times out first: it may refuse a PreVote while it has heard a leader lately.
-            "timeout $2; drop $2 *; \
-             until $1 leads = yes: timeout $1; deliver $1 $2; deliver $2 $1; deliver $1 $2; deliver $2 $1",
+            // The voter times out first: it may refuse a PreVote while it has heard a leader
+            // lately.
+            "timeout $2; drop $2 *; until $1 leads = yes: timeout $1; deliver $1 $2; deliver $2 \
+             $1; deliver $1 $2; deliver $2 $1",
         ),
         (
             "sync LEADER FOLLOWER…",
@@ -161,7 +165,7 @@ impl Playable for Node {
 
     fn stress_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
         // Writes alternate with full disks and with the reads that would reveal a lost write.
-        match (self.sight.leads, turn.is_multiple_of(2)) {
+        match (self.observed.leads, turn.is_multiple_of(2)) {
             (true, true) => vec![format!("create {}", PRODUCTS[turn / 2 % PRODUCTS.len()])],
             (true, false) => vec!["read".to_owned()],
             (false, true) => Vec::new(),

@@ -1,4 +1,5 @@
-//! Clients create and list products while the handout's faults strike, and the answers are checked against its guarantees.
+//! Clients create and list products while the handout's faults strike, and the answers are checked
+//! against its guarantees.
 
 #[allow(dead_code, reason = "three campaigns share this module")]
 #[path = "../../node-kit/tests/injection/mod.rs"]
@@ -21,7 +22,8 @@ const PRODUCTS: &str = "/api/products";
 const STRONG: &str = "/api/products?consistency=strong";
 const EVENTUAL: &str = "/api/products?consistency=eventually";
 const REQUESTS: usize = 20;
-/// How long a majority may take to serve again, and all nodes to catch up, after any number of faults (1.4).
+/// How long a majority may take to serve again, and all nodes to catch up, after any number of
+/// faults (1.4).
 const RECOVERY: Duration = Duration::from_secs(2);
 
 type Shop = FaultyCluster<RaftNode>;
@@ -36,9 +38,15 @@ fn the_catalogue_keeps_its_guarantees_under_all_faults() {
 }
 
 fn draw_config(random: &mut Random) -> RaftConfig {
-    let nodes = 0..[3, 3, 3, 3, 5, 2 + random.below(6)][random.below(6)];
+    // Most clusters have three nodes.
+    let any_size = 2 + random.below(6);
+    let size = match random.below(6) {
+        0..4 => 3,
+        4 => 5,
+        _ => any_size,
+    };
     let default = RaftConfig {
-        cluster_nodes: nodes.map(|node| format!("node-{node}")).collect(),
+        cluster_nodes: (0..size).map(|node| format!("node-{node}")).collect(),
         ..RaftConfig::default()
     };
     if random.below(4) == 0 {
@@ -57,7 +65,8 @@ fn draw_config(random: &mut Random) -> RaftConfig {
 fn start(config: RaftConfig, faults: &Injector) -> Shop {
     let network = Network::new(faults.seed());
     network.delay(Duration::from_millis(1)..Duration::from_millis(10));
-    let (addresses, injector) = (config.cluster_nodes.clone(), faults.clone());
+    let addresses = config.cluster_nodes.clone();
+    let injector = faults.clone();
     let boot = move |node: usize, machine: &Machine| {
         let config = RaftConfig {
             node_id: node as u32 + 1,
@@ -85,9 +94,12 @@ async fn products(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let config = draw_config(&mut random);
     faults.note(format_args!("{config:?}"));
-    let (nodes, timeout) = (config.cluster_nodes.len(), config.request_timeout_ms);
+    let nodes = config.cluster_nodes.len();
+    let timeout = config.request_timeout_ms;
     let mut shop = start(config, faults);
     shop.pass(Duration::from_millis(300)).await;
+
+    // Clients send requests while faults are injected.
     let mut keys = Vec::new();
     let pause = Duration::from_millis([10, 50, 100][random.below(3)]);
     for number in 0..REQUESTS {
@@ -97,11 +109,15 @@ async fn products(faults: &Injector) -> Result<(), String> {
     while shop.clients.are_waiting() && !shop.has_injected(Fault::Pause) {
         shop.pass(Duration::from_millis(100)).await;
     }
+
+    // Once the faults end, a bare majority must serve requests, and then all nodes must catch up.
     shop.calm();
     let node = leave_a_majority(&mut shop, &mut random, faults);
     create_eventually(&mut shop, node, "with a majority").await?;
     shop.calm();
     agreement(&mut shop).await?;
+
+    // The messages that were held back arrive now, and must do no harm.
     shop.release();
     sleep(Duration::from_millis(50)).await;
     create_eventually(&mut shop, random.below(nodes), "after the late messages").await?;
@@ -123,13 +139,18 @@ async fn products(faults: &Injector) -> Result<(), String> {
     Ok(())
 }
 
-/// Crashes or cuts off as many nodes as the cluster can spare, often including its leader. Returns a node of the majority.
+/// Crashes or cuts off as many nodes as the cluster can spare, often including its leader. Returns
+/// a node of the majority.
 fn leave_a_majority(shop: &mut Shop, random: &mut Random, faults: &Injector) -> usize {
-    let mut nodes = Vec::from_iter(0..shop.machines.size());
+    let mut nodes: Vec<_> = (0..shop.machines.size()).collect();
     let any = random.below(nodes.len());
     let metrics = shop.machines.node(any).expect("all nodes run").metrics();
-    let leader = metrics.current_leader.filter(|_| random.below(2) == 0);
-    nodes.rotate_left(leader.map_or(any, |id| id as usize - 1));
+    let first_victim = match metrics.current_leader {
+        Some(id) if random.below(2) == 0 => id as usize - 1,
+        _ => any,
+    };
+    nodes.rotate_left(first_victim);
+
     let (minority, majority) = nodes.split_at((nodes.len() - 1) / 2);
     for &node in minority {
         if random.below(2) == 0 {
@@ -143,7 +164,8 @@ fn leave_a_majority(shop: &mut Shop, random: &mut Random, faults: &Injector) -> 
     majority[random.below(majority.len())]
 }
 
-/// A read, or a creation with a name of its own. A creation with a key is named after the key, and may be repeated.
+/// Sends a read, or a creation with a name of its own. A creation with a key is named after the
+/// key, and may be repeated.
 fn send_request(shop: &mut Shop, random: &mut Random, number: usize, keys: &mut Vec<String>) {
     let node = random.below(shop.machines.size());
     let key = match random.below(8) {
@@ -206,33 +228,53 @@ fn listed(read: &Call) -> &[Value] {
     read.answer.as_array().map_or(&[], Vec::as_slice)
 }
 
+/// Checks a POST against all other calls, and against the final `list` of products.
 fn check_creation(call: &Call, history: &[Call], list: &[Value]) -> Result<(), String> {
-    let copies = Vec::from_iter(list.iter().filter(|it| it["name"] == call.body["name"]));
-    let is_refused = |it: &Call| matches!(it.status, Ok(503) | Err(PeerError::NotSent { .. }));
-    let mut attempts = history.iter().filter(|other| other.body == call.body);
-    let place = |call: &Call| list.iter().position(|product| *product == call.answer);
-    let confirmed_before = |other: &&Call| other.status == Ok(201) && other.precedes(call);
-    let is_first_attempt = attempts.clone().all(|other| other.sent >= call.sent);
-    let mut earlier = history.iter().filter(confirmed_before);
-    let rule = if copies.len() > 1 {
-        "one product at most: a request is executed once (1.7)"
-    } else if attempts.all(is_refused) && !copies.is_empty() {
-        "none: every call of this request was refused, and a 503 has no effect (1.8)"
-    } else if call.is_success() && place(call).is_none() {
-        "the product of this answer: a confirmed product never disappears (1.3)"
-    } else if call.is_success() && is_first_attempt && earlier.any(|it| place(it) > place(call)) {
-        "it after all products that were confirmed before it (1.4)"
-    } else if matches!(call.status, Ok(201 | 503 | 504) | Err(_)) {
-        return Ok(());
-    } else {
-        "the status 201, 503 or 504 (1.8)"
+    let copies: Vec<_> = list
+        .iter()
+        .filter(|product| product["name"] == call.body["name"])
+        .collect();
+    let attempts: Vec<_> = history
+        .iter()
+        .filter(|other| other.body == call.body)
+        .collect();
+    let fail = |expected: &str| {
+        let copies = json!(copies);
+        Err(format!(
+            "{call}; the last list has {copies}, expected {expected}"
+        ))
     };
-    let copies = json!(copies);
-    Err(format!(
-        "{call}; the last list has {copies}, expected {rule}"
-    ))
+
+    if copies.len() > 1 {
+        return fail("one product at most: a request is executed once (1.7)");
+    }
+    let is_refused = |it: &&Call| matches!(it.status, Ok(503) | Err(PeerError::NotSent { .. }));
+    if attempts.iter().all(is_refused) && !copies.is_empty() {
+        return fail("none: every call of this request was refused, and a 503 has no effect (1.8)");
+    }
+
+    if call.is_success() {
+        let position = |call: &Call| list.iter().position(|product| *product == call.answer);
+        if position(call).is_none() {
+            return fail("the product of this answer: a confirmed product never disappears (1.3)");
+        }
+        let is_first_attempt = attempts.iter().all(|other| other.sent >= call.sent);
+        let is_out_of_order = history
+            .iter()
+            .filter(|other| other.status == Ok(201) && other.precedes(call))
+            .any(|earlier| position(earlier) > position(call));
+        if is_first_attempt && is_out_of_order {
+            return fail("it after all products that were confirmed before it (1.4)");
+        }
+    }
+
+    match call.status {
+        Ok(201 | 503 | 504) | Err(_) => Ok(()),
+        Ok(_) => fail("the status 201, 503 or 504 (1.8)"),
+    }
 }
 
+/// Checks that a read shows a prefix of the final `list`, and is as recent as it has to be.
 fn check_read(read: &Call, history: &[Call], list: &[Value]) -> Result<(), String> {
     let shown = listed(read);
     if !list.starts_with(shown) {
@@ -242,8 +284,11 @@ fn check_read(read: &Call, history: &[Call], list: &[Value]) -> Result<(), Strin
             json!(list)
         ));
     }
-    let earlier = history.iter();
-    for earlier in earlier.filter(|it| it.is_success() && it.precedes(read)) {
+
+    for earlier in history
+        .iter()
+        .filter(|it| it.is_success() && it.precedes(read))
+    {
         let is_missing = match (earlier.path.as_str(), read.path.as_str()) {
             (PRODUCTS, STRONG) => !shown.contains(&earlier.answer),
             (STRONG, STRONG) => shown.len() < listed(earlier).len(),

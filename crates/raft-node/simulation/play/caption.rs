@@ -6,7 +6,7 @@ use stories::{Step, and_list};
 use super::history::{ONCE, ORDER, STRONG_READS};
 use super::message::Body;
 use super::node::Node;
-use super::sight::Answer;
+use super::observed::Answer;
 
 pub(super) const HARMS: &[(&str, &str)] = &[
     (STRONG_READS, "A read missed a confirmed product."),
@@ -15,6 +15,12 @@ pub(super) const HARMS: &[(&str, &str)] = &[
 ];
 
 pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
+    describe_role(step);
+    describe_products(node, step);
+    describe_answer(node, step);
+}
+
+fn describe_role(step: &mut Step<'_, Node>) {
     let term = step.after("term");
     let asks = step
         .sent
@@ -27,6 +33,10 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
         (None, Some(_)) => step.say(format!("moves on to term {term}")),
         (None, None) => {}
     }
+}
+
+fn describe_products(node: &Node, step: &mut Step<'_, Node>) {
+    // Besides products, the columns hold markers for a full disk and for a refused read.
     let products = |mut items: Vec<&str>| {
         items.retain(|item| !["(full)", "?"].contains(item));
         Some(and_list(items)).filter(|text| !text.is_empty())
@@ -48,6 +58,9 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     if let Some(applied) = products(step.added("lists")) {
         step.say(format!("adds {applied} to its list of products"));
     }
+}
+
+fn describe_answer(node: &Node, step: &mut Step<'_, Node>) {
     // A new client may get the same answer as the last one.
     let is_asked = matches!(step.input, ["create" | "read", ..]);
     if is_asked || step.changed("answer").is_some() {

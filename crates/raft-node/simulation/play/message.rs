@@ -1,5 +1,6 @@
-//! HTTP between nodes, as messages. The protocol is the student's own, so a message is described by what any protocol
-//! shows: the end of the path, the status, flags such as `success`, and the names of products.
+//! HTTP between nodes, as messages. The protocol is the student's own, so a message is described by
+//! what any protocol shows: the end of the path, the status, flags such as `success`, and the names
+//! of products.
 
 use std::fmt;
 

@@ -1,30 +1,33 @@
-//! A server with its role, what it has stored and applied, and the answers that the clients got, in their order.
+//! A server with its role, what it has stored and applied, and the answers that the clients got, in
+//! their order.
 
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
 use super::node::Node;
 
 pub(super) fn of(node: &Node) -> Picture {
-    let sight = &node.sight;
-    let picture = if sight.leads {
+    let observed = &node.observed;
+    let picture = if observed.leads {
         Picture::new(Shape::Leader, "leader")
     } else {
         Picture::new(Shape::Server, "follower")
     };
     let full = Item::new("disk full").mark(Mark::Refused);
+
     // The two lists can be matched only by their names, since a node's formats are its own.
-    let mut unapplied = sight.stored.clone();
-    unapplied.retain(|product| sight.applied.iter().all(|name| name != product));
-    let applied = sight.applied.iter().enumerate().map(|(index, name)| {
-        Item::value(name).mark_if(sight.applied[..index].contains(name), Mark::Wrong)
+    let mut unapplied = observed.stored.clone();
+    unapplied.retain(|product| observed.applied.iter().all(|name| name != product));
+    let applied = observed.applied.iter().enumerate().map(|(index, name)| {
+        Item::value(name).mark_if(observed.applied[..index].contains(name), Mark::Wrong)
     });
     let unapplied = unapplied
         .iter()
         .map(|name| Item::value(name).mark(Mark::Tentative));
-    let entries = Vec::from_iter(applied.chain(unapplied));
+    let entries: Vec<_> = applied.chain(unapplied).collect();
+
     let answers = node.game.answers.borrow();
     picture
-        .term("term", sight.term)
+        .term("term", observed.term)
         .holds(node.is_disk_full.then_some(full))
         .with(Part::log("Replicated products", 0, &entries, |_, item| {
             item.clone()

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 pub(super) const PRODUCTS: [&str; 3] = ["tea", "coffee", "cocoa"];
 
-/// The key follows from the product, so a second request for one product is a retry.
+/// Builds a POST. The key follows from the product, so a second request for one product is a retry.
 pub(super) fn create_request(product: &str) -> Request<Bytes> {
     let number = PRODUCTS.iter().take_while(|it| **it != product).count() + 1;
     let key = format!("00000000-0000-4000-8000-{number:012}");
@@ -23,7 +23,7 @@ pub(super) fn list_request(consistency: &str) -> Request<Bytes> {
         .expect("the path is valid")
 }
 
-/// `Null` if the body is no JSON.
+/// Parses the body, or returns `Null` if it is not JSON.
 pub(super) fn json_of(response: &Response<Bytes>) -> Value {
     serde_json::from_slice(response.body()).unwrap_or_default()
 }
@@ -36,8 +36,8 @@ pub(super) fn listed(response: &Response<Bytes>) -> Option<Vec<String>> {
     (response.status() == StatusCode::OK).then(|| names.collect())
 }
 
-/// The products whose names can be read in a message or a stored value. The handout leaves these formats open, so this
-/// is only for the reader: no guarantee and no story depends on it.
+/// The products whose names can be read in a message or a stored value. The handout leaves these
+/// formats open, so this is only for the reader: no guarantee and no story depends on it.
 pub(super) fn named_in(bytes: &[u8]) -> Vec<&'static str> {
     let words = bytes.split(|byte| !byte.is_ascii_lowercase());
     words

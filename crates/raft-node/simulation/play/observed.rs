@@ -8,7 +8,7 @@ use testbed::NodeId;
 
 /// What a server showed after its last step. Asking it again would move its clock.
 #[derive(Default)]
-pub(super) struct Sight {
+pub(super) struct Observed {
     pub(super) leads: bool,
     pub(super) term: u64,
     pub(super) stored: Vec<&'static str>,
@@ -36,6 +36,7 @@ impl fmt::Display for Answer {
     }
 }
 
+/// Draws the answer to a POST.
 pub(super) fn creation(node: NodeId, product: &str, status: StatusCode) -> Item {
     let item = Item::new(format!("create {product}")).colour_of(product);
     let item = item.note(format!("{} from {node}", status.as_u16()));
@@ -47,7 +48,7 @@ pub(super) fn creation(node: NodeId, product: &str, status: StatusCode) -> Item 
     })
 }
 
-/// `required` has what was confirmed before the read began.
+/// Draws the answer to a strong read. `required` has what was confirmed before the read began.
 pub(super) fn strong_read(node: NodeId, names: &[String], required: &[&str]) -> Item {
     let is_listed = |product: &&str| names.iter().any(|name| name == product);
     Item::new(format!("read [{}]", names.join(" ")))
