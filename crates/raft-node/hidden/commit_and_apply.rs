@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use testbed::{check_eq, ms};
+use testbed::{check_eq, ms, no_progress};
 use tokio::time::{Duration, Instant, sleep};
 
 use super::answer::{THROWAWAY, in_background};
@@ -29,7 +29,7 @@ async fn all_nodes_list_the_same_products_in_the_same_order() {
         &names,
         "30 products, each once",
     );
-    check_in_time("the time until all lists are equal", took);
+    check_in_time(&no_progress("the time until all lists are equal"), took);
 }
 
 #[tokio::test(start_paused = true)]
@@ -70,13 +70,16 @@ async fn only_the_majority_creates(cluster: &TestCluster, minority: &[usize], pr
             cluster.create(majority[0], &name()).await.status() == 201
         })
         .await;
-    check_in_time("the time until the majority creates a product", took);
+    check_in_time(
+        &no_progress("the time until the majority creates a product"),
+        took,
+    );
     let created = name();
 
     cluster.heal();
     let (took, names) = cluster.agreement().await;
     check_in_time(
-        "the time until all five lists are equal after the partition heals",
+        &no_progress("the time until all five lists are equal after the partition heals"),
         took,
     );
     check(

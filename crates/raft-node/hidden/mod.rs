@@ -2,6 +2,9 @@
 //! submission chooses its own formats for the store and for messages, so the tests judge it by its
 //! answers to clients and by its metrics.
 //!
+//! A test of safety needs a cluster that works. If it is merely slow or refuses a request, the
+//! failure is marked with `no_progress`, so that the report does not call a safety rule broken.
+//!
 //! These modules are helpers, and each of the others tests one criterion:
 //!
 //! - `cluster` starts the nodes, injects faults and sends requests, each of which gets an `answer`.

@@ -1,9 +1,8 @@
 //! Criterion "repeated requests": a request takes effect only once, however often it is sent.
 
-use std::time::Duration;
-
 use http::Method;
 use testbed::{MANY, check_eq, ms};
+use tokio::time::{Duration, sleep};
 use uuid::Uuid;
 
 use super::answer::in_background;
@@ -220,6 +219,7 @@ async fn a_request_without_a_key_is_executed_once_if_its_leader_dies() {
 async fn a_forwarded_request_that_may_still_commit_gets_no_503() {
     no_503_after_the_leader_crashes().await;
     no_503_after_the_leader_steps_down().await;
+    no_503_after_the_leader_restarts().await;
 }
 
 async fn no_503_after_the_leader_crashes() {
@@ -240,21 +240,38 @@ async fn no_503_after_the_leader_crashes() {
 }
 
 async fn no_503_after_the_leader_steps_down() {
+    no_503_without_a_majority("stepped down without a majority", |_, _| {}).await;
+}
+
+/// The restarted node knows nothing of the first attempt, so it may well refuse the next with 503.
+async fn no_503_after_the_leader_restarts() {
+    no_503_without_a_majority("restarted", TestCluster::restart).await;
+}
+
+/// Sends a POST to the only follower that a leader of five nodes has left. Calls `fail` with the
+/// leader once that has had time to append the event.
+async fn no_503_without_a_majority(failure: &str, fail: fn(&mut TestCluster, usize)) {
     let mut cluster = TestCluster::new(5).await;
-    let others = cluster.others(cluster.leader().await);
+    let leader = cluster.leader().await;
+    let others = cluster.others(leader);
     cluster.agreement().await;
     for &node in &others[1..] {
         cluster.crash(node);
     }
-    let answer = cluster.create(others[0], "tea").await;
+    let asked = in_background(cluster.create(others[0], "tea"));
+    sleep(ms(100)).await;
+    fail(&mut cluster, leader);
+    let answer = asked.await;
 
     // Of these three nodes, only one that has the event can be elected.
     cluster.machines.start(others[1]);
     let names = cluster.acknowledged().await;
+    let action = format!(
+        "POST /api/products, forwarded to a leader that appended the event and then {failure}"
+    );
     check(
         answer.status() != 503 || names.is_empty(),
-        "POST /api/products, forwarded to a leader that appended the event and then stepped down \
-         without a majority",
+        &action,
         &answer,
         "504, since the product is created later. Even if a later attempt to forward the request \
          is refused, the first attempt can still take effect. (1.8)",

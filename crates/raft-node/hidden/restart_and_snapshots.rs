@@ -21,9 +21,11 @@ async fn snapshot_and_rest_are_the_whole_at_every_point() {
     let mut created = Vec::new();
     for n in 0..12 {
         let name = format!("product {n}");
-        while cluster.create(n % 3, &name).await.status() != 201 {
-            sleep(ms(20)).await;
-        }
+        cluster
+            .until("a product is created", async |cluster| {
+                cluster.create(n % 3, &name).await.status() == 201
+            })
+            .await;
         created.push(name);
 
         let node = (n * 2) % 3;
@@ -197,7 +199,7 @@ async fn a_snapshot_from_the_leader_survives_a_restart() {
         "log_size_entries of a node that got a snapshot and later entries, after its restart";
     let expected =
         format!("{entries_before}, since a node restarts with the log that it had before (1.6)");
-    // A node may shorten its log when it starts, so only an empty log is certainly wrong.
+    // The exact size is not compared: only a log that has become empty fails.
     check(
         entries > 0 || entries_before == 0,
         action,

@@ -106,6 +106,8 @@ async fn writes_wait_for_no_heartbeat_and_an_idle_leader_still_sends_heartbeats(
 
 #[tokio::test(start_paused = true)]
 async fn the_metrics_say_how_the_cluster_is_doing() {
+    a_new_node_is_in_term_0().await;
+
     let mut cluster = TestCluster::configured(3, |node, config| {
         config.node_reconnect_timeout_ms = 1_500;
         config.election_timeout_ms = [300, 700, 700][node];
@@ -137,6 +139,17 @@ async fn the_metrics_say_how_the_cluster_is_doing() {
     cluster.machines.start(away);
     cluster.agreement().await;
     metrics_follow_a_change_of_leader(&cluster, leader).await;
+}
+
+async fn a_new_node_is_in_term_0() {
+    let cluster = TestCluster::configured(3, |_, _| {});
+    sleep(ms(10)).await;
+    check_eq(
+        "current_term of a node that started with an empty store 10 ms ago",
+        cluster.metrics(1).unwrap_or_default().current_term,
+        0,
+        "A new node has seen no term, and no election starts before the first timeout. (1.2, 1.10)",
+    );
 }
 
 async fn check_leader_metrics(cluster: &TestCluster, leader: usize, healthy: u32) {
@@ -237,6 +250,8 @@ async fn metrics_follow_a_change_of_leader(cluster: &TestCluster, leader: usize)
 
 #[tokio::test(start_paused = true)]
 async fn the_prometheus_route_has_the_same_metrics_as_the_json_route() {
+    prometheus_names_no_leader_before_the_first_election().await;
+
     let cluster = TestCluster::new(3).await;
     let leader = cluster.leader().await;
     // An earlier scrape must neither freeze the values nor be added to them.
@@ -266,6 +281,23 @@ async fn the_prometheus_route_has_the_same_metrics_as_the_json_route() {
             "`GET /metrics` must report the same values as `GET /raft/metrics`. (1.8)",
         );
     }
+}
+
+/// Prometheus has no `None`, so a node may omit the sample, or use any value that is not an id.
+async fn prometheus_names_no_leader_before_the_first_election() {
+    let cluster = TestCluster::configured(3, |_, _| {});
+    let leader = sample(&scrape(&cluster, 1).await, "current_leader");
+    let is_leader_known = cluster
+        .metrics(1)
+        .unwrap_or_default()
+        .current_leader
+        .is_some();
+    check(
+        is_leader_known || !leader.is_some_and(|id| (1.0..=3.0).contains(&id)),
+        "raft_current_leader of a node whose `current_leader` is `None`",
+        &leader,
+        "no sample, or a value that is not the id of a node, such as 0 (1.8)",
+    );
 }
 
 /// Returns the text of `GET /metrics`, which is empty if the node does not answer.

@@ -8,7 +8,7 @@ use tokio::time::{Duration, Instant, sleep};
 
 use super::check;
 use super::checks::{check_kept, check_served};
-use super::cluster::{LIMIT, Leaders, TestCluster, names_in};
+use super::cluster::{LIMIT, Leaders, TestCluster};
 use super::probe::FailingReads;
 use super::random_faults::run_with_random_faults;
 use crate::{RaftConfig, RaftMetrics, RaftNode};
@@ -308,8 +308,15 @@ async fn failed_commit_takes_effect(write: u32) {
 
     // The handout sets no limit for the recovery from a failed commit.
     sleep(Duration::from_secs(10)).await;
-    let list = cluster.get(node, "/api/products").await;
-    check_kept(&created, &names_in(&list), &after);
+    // A follower that is only behind has lost nothing, so first wait for the last product.
+    let goal = format!("the follower lists the last product after {after}");
+    cluster
+        .until(&goal, async |cluster| {
+            let names = cluster.names(node).await;
+            created.last().is_none_or(|last| names.contains(last))
+        })
+        .await;
+    check_kept(&created, &cluster.names(node).await, &after);
 }
 
 #[tokio::test(start_paused = true)]

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 
 use serde_json::Value;
-use testbed::ms;
+use testbed::{ms, no_progress_if};
 use tokio::time::sleep;
 
 use super::answer::in_background;
@@ -43,11 +43,11 @@ async fn a_strong_read_at_any_node_shows_the_last_acknowledged_price() {
         check_served("PUT …/price", &written, 200);
 
         let node = (price + 1) % 3;
-        let read = cluster.price(node, &id).await;
+        let read = cluster.strong_read(node, &id).await;
         let action = format!("the price in a strong read at node {}", node + 1);
         check(
-            read == Some(price as f64),
-            &action,
+            read.price() == Some(price as f64),
+            &no_progress_if(!matches!(read.status(), 200 | 404), action),
             &read,
             &format!("{price}, which was acknowledged before the read began"),
         );

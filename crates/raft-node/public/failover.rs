@@ -54,8 +54,13 @@ async fn a_forwarded_write_stays_in_doubt() {
     enum Fault {
         StepDown,
         Crash,
+        Restart,
     }
-    for (fault, description) in [(Fault::StepDown, "steps down"), (Fault::Crash, "crashes")] {
+    for (fault, description) in [
+        (Fault::StepDown, "steps down"),
+        (Fault::Crash, "crashes"),
+        (Fault::Restart, "restarts"),
+    ] {
         let mut cluster = TestCluster::new(5).await;
         let leader = cluster.wait_for_leader().await;
         let others = cluster.others(leader);
@@ -65,9 +70,11 @@ async fn a_forwarded_write_stays_in_doubt() {
             cluster.machines.kill(node, 1);
         }
         let client = tokio::spawn(cluster.create(others[0], "coffee"));
-        if fault == Fault::Crash {
-            sleep(Duration::from_millis(100)).await;
-            cluster.machines.kill(leader, 1);
+        sleep(Duration::from_millis(100)).await;
+        match fault {
+            Fault::StepDown => {}
+            Fault::Crash => cluster.machines.kill(leader, 1),
+            Fault::Restart => cluster.restart(&[leader]),
         }
         let (status, _) = client.await.expect("a request does not panic");
 
