@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use node_kit::{MemoryStore, Network};
 use raft_core::{RaftConfig, RaftCore, RaftState};
-use tokio::time::{Duration, timeout};
+use tokio::time::{Duration, sleep, timeout};
 
 use crate::RaftNode;
 
@@ -52,5 +52,15 @@ async fn a_node_that_hears_no_leader_asks_for_votes() {
         "after 1 s without a leader the node should have asked both others for a vote; it sent \
          {} requests",
         network.requests()
+    );
+
+    sleep(Duration::from_millis(10)).await;
+    let before = network.requests();
+    sleep(Duration::from_secs(2)).await;
+    assert_eq!(
+        network.requests(),
+        before,
+        "the node should send no more requests once `run` is dropped: run the event loop inside \
+         that future, and not in a spawned task"
     );
 }
