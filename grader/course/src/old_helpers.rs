@@ -25,6 +25,12 @@ pub(super) fn restore(
         if let Some(module) = hidden.get_mut(&path) {
             module.push('\n');
             module.push_str(&text);
+        } else if path.ends_with("_side.rs") {
+            // Such a file is not a module, and a suite must have no file that it does not use.
+            let quoted = format!("\"{path}\"");
+            if overlay.values().any(|test| test.contains(&quoted)) {
+                hidden.insert(path, text);
+            }
         } else {
             overlay.entry(path).or_insert(text);
         }

@@ -20,7 +20,9 @@ fn helpers(checkout: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let course = course.with_overlay(overlay.path()).unwrap();
     let mut helpers = BTreeMap::new();
     for exercise in course.written() {
-        std::fs::create_dir(overlay.path().join(exercise)).unwrap();
+        let tests = overlay.path().join(exercise);
+        std::fs::create_dir(&tests).unwrap();
+        std::fs::write(tests.join("ours.rs"), include_listed_sides(exercise)).unwrap();
         for (path, text) in course.exercise(exercise).unwrap().hidden_files().unwrap() {
             let items = syn::parse_file(&text).unwrap().items;
             let mut names = BTreeSet::new();
@@ -30,12 +32,29 @@ fn helpers(checkout: &Path) -> BTreeMap<String, BTreeSet<String>> {
                     names.extend(declared);
                 }
             }
+            if path == "mod.rs" {
+                names.remove("ours");
+            }
             if !names.is_empty() {
                 helpers.insert(format!("{exercise}/{path}"), names);
             }
         }
     }
     helpers
+}
+
+/// Returns a test file that includes each released side file, since a renamed one is restored only
+/// on demand.
+fn include_listed_sides(exercise: &str) -> String {
+    let mut text = String::new();
+    for word in read(&root().join(LIST)).split_whitespace() {
+        if let Some(file) = word.strip_prefix(&format!("{exercise}/"))
+            && file.ends_with("_side.rs")
+        {
+            text += &format!("testbed::sides!({file:?});\n");
+        }
+    }
+    text
 }
 
 fn declaration(item: &Item) -> Option<(&Visibility, Vec<String>)> {
