@@ -25,7 +25,7 @@ enum Focus {
     Outcomes,
 }
 
-testbed::sides!("calls_side.rs", with scripted_network);
+testbed::sides!("caller_side.rs", with scripted_network);
 
 /// Checks one essential rule. A caller that never returns would satisfy it trivially, so this first
 /// checks that a simple call succeeds.
