@@ -31,7 +31,7 @@ enum Call {
     WriteAll(Vec<(&'static str, &'static str)>),
 }
 
-testbed::sides!("faults_side.rs");
+testbed::sides!("fail_points_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     // `db_write_fail` is listed twice, so that more writes fail.

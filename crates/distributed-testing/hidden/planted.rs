@@ -1,4 +1,4 @@
-// Replicated data types with planted bugs. `replicas_side.rs` includes this file, so `api` is
+// Replicated data types with planted bugs. `planted_side.rs` includes this file, so `api` is
 // either the reference or the submission.
 
 use super::Mistake;
