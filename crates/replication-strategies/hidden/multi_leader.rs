@@ -10,7 +10,7 @@ use testbed::{Difference, block_on, check_eq, in_setup};
 use super::{DIFFERING_KEYS, keys, time, times};
 use crate::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
 
-testbed::sides!(pub(super) "multi_leader_side.rs");
+testbed::sides!(pub(super) "leaders_side.rs");
 
 const LEADERS: [&str; 3] = ["paris", "tokyo", "lima"];
 
