@@ -59,7 +59,7 @@ impl fmt::Debug for Call {
     }
 }
 
-testbed::sides!("measuring_side.rs");
+testbed::sides!("samples_side.rs");
 
 fn sample(starts: Vec<f64>, offsets: Vec<f64>, reply_delays: Vec<f64>) -> BoxedStrategy<Call> {
     let request_delay = select(vec![0.0, 0.25, 1.0, 1000.0]);

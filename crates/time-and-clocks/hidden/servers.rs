@@ -17,7 +17,7 @@ const TOLERANCE: f64 = 1e-3;
 /// How many seconds the machine's clock is ahead in the scripted scenarios.
 const CLOCK_AHEAD: f64 = 7.0;
 
-testbed::sides!("servers_side.rs");
+testbed::sides!("client_side.rs");
 
 #[test]
 fn the_client_agrees_with_the_reference() {

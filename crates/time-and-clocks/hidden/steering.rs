@@ -48,7 +48,7 @@ impl fmt::Debug for Call {
     }
 }
 
-testbed::sides!("steering_side.rs");
+testbed::sides!("steered_clock_side.rs");
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     // These errors lie on both sides of `MAX_SLEWED_ERROR`.

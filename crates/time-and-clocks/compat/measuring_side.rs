@@ -1,0 +1,82 @@
+// The released version of `samples_side.rs`, for overlays that include it under this name.
+
+// This file is compiled twice: once with `api` as the reference, and once as the submission.
+
+use std::time::{Duration, SystemTime};
+
+use testbed::{Side, View};
+
+use super::super::world::at;
+use super::super::{ROUNDING, outside};
+use super::Call;
+use api::{NtpSample, NtpTimestamp, best_sample};
+
+pub struct Samples;
+
+fn sample(times: [f64; 4]) -> NtpSample {
+    let [t1, t2, t3, t4] = times.map(|seconds| NtpTimestamp::of(at(seconds)));
+    NtpSample { t1, t2, t3, t4 }
+}
+
+impl Side<Call> for Samples {
+    fn apply(&mut self, call: &Call, view: &mut View) {
+        match call {
+            Call::Sample {
+                start,
+                ahead,
+                there,
+                processing,
+                back,
+            } => {
+                let received = start + there;
+                let sent = received + processing;
+                let sample = sample([*start, received + ahead, sent + ahead, sent + back]);
+                let rule = "The delay is (t4 - t1) - (t3 - t2), or 0 if that is negative. This must also hold \
+                            when the timestamps wrap around in 2036. (1.1, 1.3)";
+                view.near(
+                    "offset()",
+                    sample.offset(),
+                    ROUNDING,
+                    "The offset is ((t2 - t1) + (t3 - t4)) / 2. This must also hold when the timestamps wrap \
+                     around in 2036. (1.1, 1.3)",
+                );
+                view.near("delay()", sample.delay(), ROUNDING, rule);
+                let bounds = sample.bounds();
+                let rule = "A sample's lower bound is offset - delay / 2, and its upper bound is offset + delay / 2. (1.3)";
+                view.near("bounds().0", bounds.0, ROUNDING, rule);
+                view.near("bounds().1", bounds.1, ROUNDING, rule);
+                if *back >= 0.0 {
+                    let rule = "The true offset must lie within a sample's bounds, however the delay is divided between \
+                         the request and the reply. (1.3)";
+                    let outside = outside(bounds, *ahead);
+                    view.at_most("how far the true offset is outside bounds()", outside, rule);
+                }
+            }
+            Call::BestSample(delays) => {
+                let samples: Vec<_> = delays
+                    .iter()
+                    .map(|back| sample([0.0, 0.0, 0.0, *back]))
+                    .collect();
+                let best = best_sample(&samples);
+                let rule = "`best_sample` returns the sample with the least delay among the last eight, or `None` if \
+                     there are no samples. (1.3)";
+                view.equal("best_sample().is_some()", best.is_some(), rule);
+                let delay = best.map_or(0.0, NtpSample::delay);
+                view.near("the delay of best_sample()", delay, ROUNDING, rule);
+            }
+            Call::TimestampOf(seconds) => {
+                let time = SystemTime::UNIX_EPOCH + Duration::from_secs_f64(*seconds);
+                let shown = NtpTimestamp::of(time).0 as f64 / (1_u64 << 32) as f64;
+                let rule = "An NTP timestamp is the number of seconds since 1900, multiplied by 2^32. It wraps \
+                            around to 0 in 2036. (1.2)";
+                view.near("the seconds of the timestamp", shown, ROUNDING, rule);
+            }
+            Call::Since { later, earlier } => {
+                let since = NtpTimestamp(*later).since(NtpTimestamp(*earlier));
+                let rule = "`since` returns the signed difference between two timestamps, even if the wraparound of \
+                     2036 lies between them. (1.3)";
+                view.near("since() in seconds", since, ROUNDING, rule);
+            }
+        }
+    }
+}
