@@ -34,7 +34,8 @@ pub struct ReplicationConfig {
     pub self_node: ReplicaNode,
     /// Address of the leader to follow; `None` if this node is the leader.
     pub leader_address: Option<String>,
-    /// The followers that the leader expects. Until its first request, a follower lacks every change.
+    /// The followers that the leader expects. Until its first request, a follower lacks every
+    /// change.
     pub followers: Vec<ReplicaNode>,
     /// When a follower polls its leader.
     pub timing: ReplicationTiming,
