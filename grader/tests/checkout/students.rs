@@ -78,10 +78,11 @@ fn handout_and_starter_describe_each_item_alike() {
         let files = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
         // The starter keeps the comments of the reference.
         let starter: String = files.map(|path| read(&path)).collect();
-        let starter: BTreeSet<&str> = doc_lines(&starter).collect();
+        // The two may wrap their lines differently.
+        let starter = doc_lines(&starter).collect::<String>().replace("///", "");
         let contract = read(&root().join(format!("spec/{exercise}/contract.rs")));
         let others: Vec<&str> = doc_lines(&contract)
-            .filter(|line| !starter.contains(line))
+            .filter(|line| !starter.contains(&line.replace("///", "")))
             .collect();
         assert!(
             others.is_empty(),
