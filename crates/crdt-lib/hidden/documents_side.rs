@@ -1,4 +1,4 @@
-// Implements `Subject` for the documents of one implementation, `api`. See `side.rs`.
+// Implements `Subject` for the documents of one implementation, `api`. See `basic_side.rs`.
 
 use api::{AutoCommit, Value};
 

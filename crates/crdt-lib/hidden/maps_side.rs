@@ -1,4 +1,4 @@
-// Implements `Subject` for the maps of one implementation, `api`. See `side.rs`.
+// Implements `Subject` for the maps of one implementation, `api`. See `basic_side.rs`.
 
 use api::CrdtMap;
 

@@ -2,7 +2,7 @@
 //!
 //! - `replicas` makes random changes and merges at three replicas of any `Subject`. `agree`
 //!   compares the submission with the reference, and `converge` checks the laws of merging.
-//! - `sides` implements `Subject` for the types of both, in `side.rs`, `maps_side.rs` and
+//! - `sides` implements `Subject` for the types of both, in `basic_side.rs`, `maps_side.rs` and
 //!   `documents_side.rs`.
 //! - `explore` visits every state of a small set.
 //! - `texts` checks lists. They cannot be compared with the reference, because the handout leaves

@@ -25,7 +25,7 @@ pub(super) fn restore(
         if let Some(module) = hidden.get_mut(&path) {
             module.push('\n');
             module.push_str(&text);
-        } else if path.ends_with("_side.rs") {
+        } else if path.ends_with("side.rs") {
             // Such a file is not a module, and a suite must have no file that it does not use.
             let quoted = format!("\"{path}\"");
             if overlay.values().any(|test| test.contains(&quoted)) {

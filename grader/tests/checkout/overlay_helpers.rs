@@ -49,7 +49,7 @@ fn include_listed_sides(exercise: &str) -> String {
     let mut text = String::new();
     for word in read(&root().join(LIST)).split_whitespace() {
         if let Some(file) = word.strip_prefix(&format!("{exercise}/"))
-            && file.ends_with("_side.rs")
+            && file.ends_with("side.rs")
         {
             text += &format!("testbed::sides!({file:?});\n");
         }
