@@ -11,7 +11,7 @@ mod replicas;
 mod sides {
     pub(crate) mod maps {
         use crdt_lib as api;
-        include!("../hidden/side.rs");
+        include!("../hidden/basic_side.rs");
         include!("../hidden/maps_side.rs");
         include!("../hidden/documents_side.rs");
     }
