@@ -2,13 +2,14 @@
 
 use testbed::ms;
 
-use super::simulation::plan::{FaultKind, Mix};
+use super::simulation::plan::{FaultKind, Mix, Plan};
 use super::simulation::scenarios::{Stage, departure, script};
 use super::simulation::sweep::sweep;
 use super::{
     check, check_busy_outages, check_every_step, check_outages, check_random, check_replicas,
     has_transaction_in_move, seed, standard,
 };
+use crate::Key;
 
 #[test]
 fn transactions_between_moves_survive_a_fault_at_any_step() {
@@ -29,13 +30,22 @@ fn a_transaction_is_atomic_at_whatever_step_its_shards_move() {
 fn a_transaction_that_is_held_up_ends_after_its_shard_has_moved() {
     check_outages("both, outages", Stage::Both);
     check_busy_outages("both, a minute", Stage::Both, 60);
-    check_random("a held-up transaction", 400, Stage::Both, |plan| {
-        let last = plan.calls.iter().rfind(|call| call.is_move());
-        plan.faults.iter().any(|fault| {
-            matches!(fault.kind, FaultKind::Random(Mix::Obstacles))
-                && last.is_some_and(|call| fault.at < call.at)
-        })
-    });
+    check_random(
+        "a held-up transaction",
+        400,
+        Stage::Both,
+        has_obstacle_before_move,
+    );
+}
+
+/// Returns whether messages begin to be lost or delayed before the last move starts.
+fn has_obstacle_before_move(plan: &Plan) -> bool {
+    let Some(last_move) = plan.calls.iter().rfind(|call| call.is_move()) else {
+        return false;
+    };
+    plan.faults.iter().any(|fault| {
+        matches!(fault.kind, FaultKind::Random(Mix::Obstacles)) && fault.at < last_move.at
+    })
 }
 
 #[test]
@@ -54,21 +64,28 @@ fn no_transaction_needs_a_group_that_has_left() {
     });
 }
 
-/// An order can differ only where several things wait. So group 2 is cut off, and requests pile up behind a transaction.
+/// A nondeterministic order, such as a `HashMap`'s, shows only when several requests are waiting.
 #[test]
 fn replicas_stay_equal_through_transactions_and_moves() {
     let mut plans = Vec::new();
     for keys in [&[0][..], &[0, 1], &[0, 2]] {
-        for start in (0..24).step_by(4) {
-            let mut plan = standard("requests pile up");
-            plan.write(0, 1, &[0, 1]);
-            plan.add_fault(start, 500, FaultKind::Partition(vec![plan.layout.group(2)]));
-            for client in 2..=4 {
-                plan.write(40, client, keys);
-                plan.move_shards(0, client, &[(client as usize - 2, client % 3 + 1)]);
-            }
-            plans.push(plan);
+        for cut_at in (0..24).step_by(4) {
+            plans.push(pile_up(keys, cut_at));
         }
     }
     check_replicas("both, replicas", Stage::Both, plans);
+}
+
+/// Cuts off group 2 during a transaction, so that three other clients' writes to `keys` queue up
+/// behind it. Each of those clients then moves a shard.
+fn pile_up(keys: &[Key], cut_at: u64) -> Plan {
+    let mut plan = standard("requests pile up");
+    plan.write(0, 1, &[0, 1]);
+    let partition = FaultKind::Partition(vec![plan.layout.group(2)]);
+    plan.add_fault(cut_at, 500, partition);
+    for (client, shard, group) in [(2, 0, 3), (3, 1, 1), (4, 2, 2)] {
+        plan.write(40, client, keys);
+        plan.move_shards(0, client, &[(shard, group)]);
+    }
+    plan
 }

@@ -1,5 +1,6 @@
 //! Stage 1: the shards stay where they are, and each transaction is within one group.
 
+use super::simulation::layout::Layout;
 use super::simulation::plan::{Plan, transaction};
 use super::simulation::scenarios::{Stage, script};
 use super::simulation::workload::workload;
@@ -12,16 +13,7 @@ use super::{
 fn transactions_report_what_they_find_and_write_if_their_expectations_hold() {
     let mut plans = Vec::new();
     for layout in unusual_layouts() {
-        let mut plan = Plan::new(layout.clone(), seed("unusual values"));
-        let (last, other) = (u64::MAX, u64::MAX - layout.setup.owners.len() as u64);
-        plan.read(0, 1, &[last]);
-        plan.ask(100, 1, transaction(&[last], &[last], &[last], ""));
-        plan.ask(200, 2, transaction(&[], &[last], &[other], "refused"));
-        plan.ask(300, 2, transaction(&[], &[last], &[other], "größer, 大"));
-        plan.ask(400, 1, transaction(&[], &[last, other], &[last], "refused"));
-        plan.ask(500, 3, transaction(&[], &[other], &[], ""));
-        plan.ask(600, 3, transaction(&[], &[other], &[], ""));
-        plans.push(plan);
+        plans.push(unusual_keys_and_values(layout.clone()));
         plans.push(workload(
             Stage::OneGroup,
             layout,
@@ -30,6 +22,30 @@ fn transactions_report_what_they_find_and_write_if_their_expectations_hold() {
         ));
     }
     check(&plans);
+}
+
+/// Tries expectations on the two largest keys of a shard. A client always expects the version that
+/// it has last seen.
+fn unusual_keys_and_values(layout: Layout) -> Plan {
+    let last = u64::MAX;
+    let other = last - layout.setup.owners.len() as u64;
+    let mut plan = Plan::new(layout, seed("unusual values"));
+
+    // Writing the empty value raises the version too.
+    plan.read(0, 1, &[last]);
+    plan.ask(100, 1, transaction(&[last], &[last], &[last], ""));
+
+    // Client 2 learns the new version from its refusal, so its second attempt commits.
+    plan.ask(200, 2, transaction(&[], &[last], &[other], "refused"));
+    plan.ask(300, 2, transaction(&[], &[last], &[other], "größer, 大"));
+
+    // Only one of these two expectations holds.
+    plan.ask(400, 1, transaction(&[], &[last, other], &[last], "refused"));
+
+    // A transaction without writes is also refused at first, and then commits.
+    plan.ask(500, 3, transaction(&[], &[other], &[], ""));
+    plan.ask(600, 3, transaction(&[], &[other], &[], ""));
+    plan
 }
 
 #[test]

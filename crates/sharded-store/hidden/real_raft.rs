@@ -9,6 +9,7 @@ use super::simulation::scenarios::Stage;
 use super::simulation::workload::workload;
 use super::{check_with, draw};
 
+/// The random requests of a run start within this many milliseconds.
 const SPAN: usize = 1_000;
 
 fn layout() -> Layout {
@@ -18,7 +19,8 @@ fn layout() -> Layout {
     }
 }
 
-/// The first leader of the group can still talk to clients and other groups.
+/// Cuts the group's first leader off from its followers. It can still talk to clients and other
+/// groups.
 fn cut_off_leader(plan: &mut Plan, group: u64, at: u64, lasting: u64) {
     let leader = plan.layout.group(group);
     for follower in [leader + 1, leader + 2] {
@@ -52,10 +54,15 @@ fn a_leader_in_a_minority_does_no_harm() {
         }
         plan
     });
-    let mut stale = Plan::new(layout(), plans[0].seed);
-    cut_off_leader(&mut stale, 1, 100, 2_500);
-    stale.write(1_000, 1, &[0]);
-    stale.read(2_000, 2, &[0]);
-    plans.push(stale);
+    plans.push(read_at_deposed_leader(plans[0].seed));
     check_with::<RaftNode>(&plans, &|run| run.finish());
+}
+
+/// A new leader commits a write. A later read also reaches the old leader, which has missed it.
+fn read_at_deposed_leader(seed: u64) -> Plan {
+    let mut plan = Plan::new(layout(), seed);
+    cut_off_leader(&mut plan, 1, 100, 2_500);
+    plan.write(1_000, 1, &[0]);
+    plan.read(2_000, 2, &[0]);
+    plan
 }

@@ -1,5 +1,5 @@
-//! The tests that come with the exercise: enough to start with, not enough to be sure. `cargo xtask replay sharded-store`
-//! tries many more faults.
+//! The tests that come with the exercise: enough to start with, not enough to be sure. `cargo xtask
+//! replay sharded-store` tries many more faults.
 
 // generated: modules
 mod across_groups;

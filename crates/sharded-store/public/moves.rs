@@ -55,7 +55,8 @@ fn a_retry_at_the_new_owner_does_not_write_again() {
     assert_eq!(
         store.finish(1),
         found(&[(0, 0, "")]),
-        "the answer was lost, and then the shard moved; the client should get the answer to its first try"
+        "the answer was lost, and then the shard moved; the client should get the answer to its \
+         first try"
     );
 }
 
@@ -74,7 +75,8 @@ fn old_messages_do_no_harm_to_a_shard_that_has_returned() {
     assert_eq!(
         store.ask(3, read(&[0])),
         found(&[(0, 2, "b")]),
-        "every message and proposal was delivered a second time, which should not have changed the key"
+        "every message and proposal was delivered a second time, which should not have changed the \
+         key"
     );
 }
 
@@ -85,7 +87,7 @@ fn a_move_survives_a_restart_at_any_step() {
         let mut store = Cluster::new();
         store.ask(1, write(&[(0, "a")]));
         store.start(2, move_shards(&[(0, 2)]));
-        (0..steps).for_each(|_| _ = store.deliver_next());
+        store.deliver_up_to(steps);
         store.restart_groups();
         store.finish(2);
         assert_eq!(

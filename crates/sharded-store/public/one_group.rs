@@ -48,7 +48,8 @@ fn a_retry_after_a_lost_answer_does_not_write_again() {
     assert_eq!(
         store.finish(1),
         found(&[(0, 0, "")]),
-        "the answers were lost for a second; the client should still get the answer to its first try"
+        "the answers were lost for a second; the client should still get the answer to its first \
+         try"
     );
     assert_eq!(
         store.ask(2, read(&[0])),
@@ -70,7 +71,8 @@ fn a_deposed_leader_gives_no_stale_answer() {
     assert_eq!(
         store.finish(2),
         found(&[(0, 2, "new")]),
-        "the read began after the second write, but reached a deposed leader first; it should find the new value"
+        "the read began after the second write, but reached a deposed leader first; it should find \
+         the new value"
     );
 }
 
@@ -95,9 +97,14 @@ fn another_replica_reaches_the_same_state() {
     let mut store = Cluster::new();
     for round in 0..10 {
         let value = round.to_string();
-        (1..=4).for_each(|client| store.start(client, write(&[(0, &value), (3 * client, &value)])));
-        (1..=4).for_each(|client| drop(store.finish(client)));
+        for client in 1..=4 {
+            store.start(client, write(&[(0, &value), (3 * client, &value)]));
+        }
+        for client in 1..=4 {
+            store.finish(client);
+        }
     }
+
     let mut replica = State::new(1, &store.setup);
     for packet in &store.packets {
         if let Packet::Proposal(1, command) = packet {
@@ -105,7 +112,8 @@ fn another_replica_reaches_the_same_state() {
         }
     }
     assert_eq!(
-        replica, store.groups[&1].1,
+        &replica,
+        store.state(1),
         "a new replica that applies the log of group 1 should reach the state of its leader"
     );
 }

@@ -6,7 +6,7 @@ use super::history::{Operation, label};
 use super::violation::{Outcome, SERIALIZABLE, Violation};
 
 impl Edge {
-    /// The lightest cycle shows the most basic anomaly.
+    /// Ranks the kinds of edge so that the lightest cycle shows the most basic anomaly.
     fn weight(self) -> u64 {
         match self.reason {
             Reason::WriteWrite(..) => 1,
@@ -17,7 +17,8 @@ impl Edge {
     }
 
     fn explain(self) -> String {
-        let (from, to) = (label(self.from), label(self.to));
+        let from = label(self.from);
+        let to = label(self.to);
         match self.reason {
             Reason::WriteWrite(key, version) => {
                 format!("{from} wrote v{version} of key {key}, and {to} overwrote it")
@@ -39,17 +40,22 @@ pub(crate) fn check_order(operations: &[Operation], mut edges: Vec<Edge>) -> Out
     if stuck.is_empty() {
         return Ok(());
     }
+
+    // There is a cycle. Finding it needs the real-time order as explicit edges.
     for &from in &stuck {
-        let later = |to: &&usize| operations[from].ended() < operations[**to].started;
-        let reason = Reason::RealTime;
-        let to_later = stuck.iter().filter(later);
-        edges.extend(to_later.map(|&to| Edge { from, to, reason }));
+        for &to in &stuck {
+            if operations[from].ended() < operations[to].started {
+                let reason = Reason::RealTime;
+                edges.push(Edge { from, to, reason });
+            }
+        }
     }
     let cycle = lightest_cycle(&stuck, operations.len(), &edges);
     Err(draw(name(&cycle), &cycle))
 }
 
-/// Takes away operations that nothing has to precede, and returns those that are left.
+/// Sorts the operations topologically, and returns those that are left because they are in or after
+/// a cycle.
 fn unordered(operations: &[Operation], edges: &[Edge]) -> Vec<usize> {
     let mut predecessors = vec![0; operations.len()];
     let mut successors = vec![Vec::new(); operations.len()];
@@ -57,59 +63,79 @@ fn unordered(operations: &[Operation], edges: &[Edge]) -> Vec<usize> {
         predecessors[edge.to] += 1;
         successors[edge.from].push(edge.to);
     }
-    let mut left = Vec::from_iter(0..operations.len());
+
+    let mut left: Vec<usize> = (0..operations.len()).collect();
     loop {
-        let first_end = left.iter().map(|place| operations[*place].ended()).min();
-        let is_free = |place: &usize| {
-            predecessors[*place] == 0 && Some(operations[*place].started) <= first_end
+        let first_end = left.iter().map(|index| operations[*index].ended()).min();
+        let is_free = |index: &usize| {
+            predecessors[*index] == 0 && Some(operations[*index].started) <= first_end
         };
         let Some(free) = left.iter().position(is_free) else {
             return left;
         };
-        for next in &successors[left.remove(free)] {
+        let sorted = left.remove(free);
+        for next in &successors[sorted] {
             predecessors[*next] -= 1;
         }
     }
 }
 
-/// Floyd and Warshall's algorithm, on `nodes` that have a cycle.
+/// The lightest known path from one operation to another.
+#[derive(Clone, Copy)]
+struct Path {
+    weight: u64,
+    first_edge: Edge,
+}
+
+/// Finds the lightest cycle among `nodes`, which must have one, with the Floyd-Warshall algorithm.
+/// `count` is the length of the history.
 fn lightest_cycle(nodes: &[usize], count: usize, edges: &[Edge]) -> Vec<Edge> {
-    // The weight and the first edge of the lightest path from one operation to another.
-    let mut paths: Vec<Vec<Option<(u64, Edge)>>> = vec![vec![None; count]; count];
-    let offer = |path: &mut Option<(u64, Edge)>, weight, first| {
-        if path.is_none_or(|(known, _)| weight < known) {
-            *path = Some((weight, first));
+    let mut paths: Vec<Vec<Option<Path>>> = vec![vec![None; count]; count];
+    let relax = |path: &mut Option<Path>, weight, first_edge| {
+        if path.is_none_or(|known| weight < known.weight) {
+            *path = Some(Path { weight, first_edge });
         }
     };
     for &edge in edges {
-        offer(&mut paths[edge.from][edge.to], edge.weight(), edge);
+        relax(&mut paths[edge.from][edge.to], edge.weight(), edge);
     }
     for &via in nodes {
         for &from in nodes {
-            let Some((head, first)) = paths[from][via] else {
+            let Some(head) = paths[from][via] else {
                 continue;
             };
             for &to in nodes {
-                if let Some((tail, _)) = paths[via][to] {
-                    offer(&mut paths[from][to], head + tail, first);
+                if let Some(tail) = paths[via][to] {
+                    relax(
+                        &mut paths[from][to],
+                        head.weight + tail.weight,
+                        head.first_edge,
+                    );
                 }
             }
         }
     }
+
+    // A cycle is a path from a node to itself.
     let cycles = nodes.iter().filter_map(|&node| paths[node][node]);
-    let lightest = cycles.min_by_key(|(weight, _)| *weight);
-    let mut edge = lightest.expect("these nodes have a cycle").1;
+    let lightest = cycles.min_by_key(|path| path.weight);
+    let mut edge = lightest.expect("these nodes have a cycle").first_edge;
     let start = edge.from;
     let mut cycle = vec![edge];
     while edge.to != start {
-        edge = paths[edge.to][start].expect("the cycle leads back").1;
+        edge = paths[edge.to][start]
+            .expect("the cycle leads back")
+            .first_edge;
         cycle.push(edge);
     }
     cycle
 }
 
+/// Names the anomaly by the kinds of edge in its cycle.
 fn name(cycle: &[Edge]) -> &'static str {
-    let (mut reads, mut overwritten_reads, mut real_time) = (0, 0, 0);
+    let mut reads = 0;
+    let mut overwritten_reads = 0;
+    let mut real_time = 0;
     for edge in cycle {
         match edge.reason {
             Reason::WriteWrite(..) => {}
@@ -128,15 +154,16 @@ fn name(cycle: &[Edge]) -> &'static str {
     }
 }
 
+/// Returns a violation whose text shows the cycle, with one edge on each line.
 pub(crate) fn draw(name: &'static str, cycle: &[Edge]) -> Violation {
     let mut text =
         format!("{name}: each of these must come before the next, which no order allows");
-    for (place, edge) in cycle.iter().enumerate() {
-        let margin = if place == 0 { "┌─▶" } else { "│  " };
+    for (index, edge) in cycle.iter().enumerate() {
+        let margin = if index == 0 { "┌─▶" } else { "│  " };
         text += &format!("\n{margin} {:<3} {}", label(edge.from), edge.explain());
     }
     text += "\n└───┘";
-    let operations = Vec::from_iter(cycle.iter().map(|edge| edge.from));
+    let operations: Vec<_> = cycle.iter().map(|edge| edge.from).collect();
     Violation::new(SERIALIZABLE, text, &operations).with_evidence(Evidence::Cycle {
         anomaly: name,
         edges: cycle.to_vec(),

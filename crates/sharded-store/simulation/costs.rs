@@ -13,21 +13,30 @@ use crate::{GroupId, Key, Request};
 
 /// How long a store may clean up after its last request.
 pub(crate) const CLEANUP: Duration = ms(5_000);
-/// A store that is silent for so long is idle, and not waiting for a timeout.
+/// A store that is silent for this long is idle, and not waiting for a timeout.
 pub(crate) const LONG_SILENCE: Duration = ms(11_000);
 /// A message takes 2 ms, and a log entry 4 ms.
 const ROUND_TRIP: Duration = ms(4);
+/// How long an idle store is watched to measure its background traffic.
+const IDLE_SAMPLE: Duration = ms(2_000);
+/// The pause after each measured request. It is not a multiple of a tick, so the requests start at
+/// different points between two ticks.
+const REQUEST_GAP: Duration = ms(313);
+/// The number of values in a shard whose move is measured (1.8).
+pub(crate) const SHARD_VALUES: u64 = 16;
+/// The size of each value in a shard whose move is measured (1.8).
+pub(crate) const VALUE_BYTES: usize = 1_000;
 
 /// The averages for a transaction that writes one key in each of several groups.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct TransactionCost {
     pub(crate) messages: f64,
     pub(crate) entries: f64,
-    /// Until the answer. A log entry counts as one.
+    /// The round trips until the answer. A log entry counts as one.
     pub(crate) round_trips: f64,
 }
 
-/// Bytes for each byte of the moved shard's values.
+/// The cost of a move, in bytes for each byte of the moved shard's values.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct MoveCost {
     pub(crate) sent: f64,
@@ -53,7 +62,7 @@ pub(crate) const REFERENCE_MOVE: MoveCost = MoveCost {
     logged: 1.0,
 };
 
-/// A figure to one decimal place, and then the reference's.
+/// Formats a figure to one decimal place, followed by the reference's in brackets.
 fn compare(own: f64, reference: f64) -> String {
     format!("{} ({reference})", (own * 10.0).round() / 10.0)
 }
@@ -102,17 +111,20 @@ pub(crate) fn state_bytes(run: &Run<'_, Node>, group: GroupId) -> usize {
     state.map_or(0, |state| encode(state).len())
 }
 
-/// Runs until no group has proposed anything for the time `silence`.
+/// Runs until no group has proposed anything for the time `silence`. Fails if one still proposes
+/// after [`CLEANUP`].
 pub(crate) fn wait_until_idle(run: &mut Run<'_, Node>, silence: Duration) -> Outcome {
     let start = run.world.now();
     let mut silent_since = start;
     while run.world.now() < silent_since + silence {
-        let (since, before) = (run.world.now(), total(run).proposals);
+        let since = run.world.now();
+        let before = total(run).proposals;
         run.run_for(ms(1_000))?;
         let count = total(run).proposals - before;
         if count > 0 && since >= start + CLEANUP {
             let text = format!(
-                "{} s after the last answer and the last fault, the groups make {count} proposal(s) within a second",
+                "{} s after the last answer and the last fault, the groups make {count} \
+                 proposal(s) within a second",
                 (since - start).as_secs()
             );
             return Err(Violation::excess(IDLE, text));
@@ -124,53 +136,63 @@ pub(crate) fn wait_until_idle(run: &mut Run<'_, Node>, silence: Duration) -> Out
     Ok(())
 }
 
-/// What `requests` cost, less the messages that the store also sends while it is idle, and the time until their answers.
-fn measure(run: &mut Run<'_, Node>, requests: Vec<Request>) -> Outcome<([f64; 4], Duration)> {
-    let counts = |run: &Run<'_, Node>| {
-        let sum = total(run);
-        [
-            sum.messages,
-            sum.sent_bytes,
-            sum.proposals,
-            sum.proposed_bytes,
-        ]
-        .map(|count| count as f64)
-    };
+/// The total cost of some requests, including their cleanup.
+struct Usage {
+    messages: f64,
+    sent_bytes: f64,
+    proposals: f64,
+    proposed_bytes: f64,
+    /// How long the client waited for the answers.
+    waited: Duration,
+}
+
+/// Makes the requests one by one. Messages that an idle store would also send do not count.
+fn measure(run: &mut Run<'_, Node>, requests: Vec<Request>) -> Outcome<Usage> {
     run.run_for(CLEANUP)?;
-    let (idle_time, before_idling) = (ms(2_000), counts(run));
-    run.run_for(idle_time)?;
-    let (start, before) = (run.world.now(), counts(run));
+    let before_idling = total(run);
+    run.run_for(IDLE_SAMPLE)?;
+    let before = total(run);
+
+    let start = run.world.now();
     let mut waited = Duration::ZERO;
     for request in requests {
         let asked = run.world.now();
         run.ask(1, request)?;
         waited += run.world.now() - asked;
-        run.run_for(ms(313))?;
+        run.run_for(REQUEST_GAP)?;
     }
     run.run_for(CLEANUP)?;
-    let idle_share = (run.world.now() - start).div_duration_f64(idle_time);
-    let mut costs = counts(run);
-    for (place, cost) in costs.iter_mut().enumerate() {
-        let when_idle = before[place] - before_idling[place];
-        *cost -= before[place]
-            + if place < 2 {
-                when_idle * idle_share
-            } else {
-                0.0
-            };
-    }
-    Ok((costs, waited))
+    let after = total(run);
+
+    let idle_samples = (run.world.now() - start).div_duration_f64(IDLE_SAMPLE);
+    let above_idle = |count: fn(Tally) -> u64| {
+        let background = (count(before) as f64 - count(before_idling) as f64) * idle_samples;
+        count(after) as f64 - (count(before) as f64 + background)
+    };
+    Ok(Usage {
+        messages: above_idle(|tally| tally.messages),
+        sent_bytes: above_idle(|tally| tally.sent_bytes),
+        proposals: after.proposals as f64 - before.proposals as f64,
+        proposed_bytes: after.proposed_bytes as f64 - before.proposed_bytes as f64,
+        waited,
+    })
 }
 
+/// Measures a transaction that writes one key in each of this many groups.
 pub(crate) fn of_transaction(run: &mut Run<'_, Node>, groups: usize) -> Outcome<TransactionCost> {
     const COUNT: f64 = 10.0;
-    let keys = Vec::from_iter(0..groups as Key);
+    let keys: Vec<_> = (0..groups as Key).collect();
     let write = |number| transaction(&[], &[], &keys, &format!("{groups}.{number}"));
+    // The first write is not measured, because the client may have to look up the owners.
     run.ask(1, write(0))?;
+
     let requests = (1..=COUNT as u32).map(write).collect();
-    let ([messages, _, entries, _], waited) = measure(run, requests)?;
-    let round_trips = waited.div_duration_f64(ROUND_TRIP);
-    Ok(cost(messages / COUNT, entries / COUNT, round_trips / COUNT))
+    let usage = measure(run, requests)?;
+    Ok(TransactionCost {
+        messages: usage.messages / COUNT,
+        entries: usage.proposals / COUNT,
+        round_trips: usage.waited.div_duration_f64(ROUND_TRIP) / COUNT,
+    })
 }
 
 /// A transaction that writes `bytes` bytes to a key.
@@ -178,19 +200,24 @@ pub(crate) fn large_write(key: Key, bytes: usize) -> Request {
     transaction(&[], &[], &[key], &"x".repeat(bytes))
 }
 
-/// Moves shard 0 back and forth between two groups, each of which has another shard that is ten times as large.
+/// Moves shard 0 back and forth between two groups, each of which has another shard that is ten
+/// times as large.
 pub(crate) fn of_move(run: &mut Run<'_, Node>) -> Outcome<MoveCost> {
-    for row in 0..16 {
-        for (shard, bytes) in [(3, 10_000), (1, 10_000), (0, 1_000)] {
-            run.ask(1, large_write(100 * 6 + 6 * row + shard, bytes))?;
+    // These rows do not overlap with the keys that `of_transaction` writes.
+    const FIRST_ROW: u64 = 100;
+    let shards = Layout::standard().setup.owners.len() as Key;
+    for row in FIRST_ROW..FIRST_ROW + SHARD_VALUES {
+        for (shard, scale) in [(3, 10), (1, 10), (0, 1)] {
+            run.ask(1, large_write(shards * row + shard, scale * VALUE_BYTES))?;
         }
     }
+
     let targets = [2, 1, 2, 1];
     let moves = targets.map(|group| Request::Move([(0, group)].into()));
-    let ([_, sent, _, logged], _) = measure(run, moves.to_vec())?;
-    let moved = (targets.len() * 16 * 1_000) as f64;
+    let usage = measure(run, moves.to_vec())?;
+    let moved = (targets.len() * SHARD_VALUES as usize * VALUE_BYTES) as f64;
     Ok(MoveCost {
-        sent: sent / moved,
-        logged: logged / moved,
+        sent: usage.sent_bytes / moved,
+        logged: usage.proposed_bytes / moved,
     })
 }

@@ -31,12 +31,14 @@ pub(crate) fn name_faults(failed: &mut Failed, failure: &Failure) {
                 continue;
             }
         };
-        let (at, lasting) = (planned.begins, planned.ends - planned.begins);
+        let at = planned.begins;
+        let lasting = planned.ends - at;
         faults.push(Fault { at, lasting, kind });
     }
 }
 
-/// Returns the plan of the run, with one more fault for each message that testbed has lost, delayed or repeated.
+/// Returns the plan of the run, with one more fault for each message that testbed has lost, delayed
+/// or repeated.
 pub(crate) fn message_by_message(failed: &Failed, failure: &Failure) -> Plan {
     let mut plan = failed.plan.clone();
     let mut is_repeated = false;
@@ -59,7 +61,8 @@ pub(crate) fn message_by_message(failed: &Failed, failure: &Failure) -> Plan {
                 };
                 add((*from, event.node), *sent_at, message, fate);
             }
-            // Unlike the partitions of a plan, those of testbed also lose the messages that are under way.
+            // Unlike the partitions of a plan, those of testbed also lose the messages that are
+            // under way.
             What::Lost {
                 to,
                 sent_at,
@@ -70,22 +73,25 @@ pub(crate) fn message_by_message(failed: &Failed, failure: &Failure) -> Plan {
             }
             _ => {}
         }
+        // Testbed records this event just before it delivers a duplicate.
         is_repeated = matches!(event.what, What::Late { is_copy: true, .. });
     }
     plan.faults.extend(still_held_back(failed, failure));
     plan
 }
 
-/// Returns a delay for each message that is overdue at the end of the run, and so appears in none of its steps.
+/// Returns a delay for each message that is overdue at the end of the run, and so appears in none
+/// of its steps.
 fn still_held_back(failed: &Failed, failure: &Failure) -> Vec<Fault> {
     let mut seen = BTreeSet::new();
     for event in &failure.schedule {
         match event.what {
             What::Received { from, sent_at, .. } => seen.insert((sent_at, (from, event.node))),
             What::Lost { to, sent_at, .. } => seen.insert((sent_at, (event.node, to))),
-            _ => false,
+            _ => continue,
         };
     }
+
     let mut held = failed.sent.clone();
     held.retain(|sent| sent.at + sent.delay < failed.end && !seen.contains(&(sent.at, sent.link)));
     let delay = |sent: Sent| Fault {

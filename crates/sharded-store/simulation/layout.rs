@@ -7,15 +7,21 @@ use testbed::NodeId;
 
 use crate::{Address, CONTROLLER, ClientId, GroupId, Key, Setup, Shard};
 
-/// The nodes are numbered from 1: the controller, the groups, and then the clients.
+/// The node id of an address that does not exist. Messages to it are lost.
+pub(crate) const NO_NODE: NodeId = 0;
+
+/// The nodes of a store. They are numbered from 1: the controller, the groups, and then the
+/// clients.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Layout {
     pub(crate) setup: Setup,
-    /// The clients have the ids from 1 to this. The last one only reads all keys at the end of a run.
+    /// The number of clients, whose ids start at 1. The last one is kept for the final requests of
+    /// a run.
     pub(crate) clients: ClientId,
-    /// The nodes of each group. A single one stands for a whole group with its log.
+    /// The number of nodes in each group. A single node stands for a whole group with its log.
     pub(crate) members: u64,
-    /// Whether all messages and commands are encoded, and a second replica of each group applies its log.
+    /// Whether all messages and commands are encoded, and a second replica of each group applies
+    /// its log.
     pub(crate) encodes: bool,
 }
 
@@ -32,7 +38,8 @@ impl Layout {
         }
     }
 
-    /// Six shards on three groups. Group 1 begins with the keys 0, 3, 6 …, group 2 with 1, 4, 7 …, group 3 with the rest.
+    /// Six shards on three groups. Group 1 begins with the keys 0, 3, 6 …, group 2 with 1, 4, 7 …,
+    /// group 3 with the rest.
     pub(crate) fn standard() -> Self {
         Self::new(&[1, 2, 3], &[1, 2, 3, 1, 2, 3])
     }
@@ -50,16 +57,16 @@ impl Layout {
         self.servers().end() + self.clients
     }
 
-    /// The first node with this address. If there is none, 0: messages to it are lost.
+    /// Returns the first node with this address, or [`NO_NODE`].
     pub(crate) fn node(&self, address: Address) -> NodeId {
         match address {
             Address::Group(CONTROLLER) => 1,
             Address::Group(group) => {
-                let place = self.setup.groups.iter().position(|other| *other == group);
-                place.map_or(0, |place| (place as u64 + 1) * self.members + 1)
+                let index = self.setup.groups.iter().position(|other| *other == group);
+                index.map_or(NO_NODE, |index| (index as u64 + 1) * self.members + 1)
             }
             Address::Client(id) if id >= 1 && id <= self.clients => self.servers().end() + id,
-            Address::Client(_) => 0,
+            Address::Client(_) => NO_NODE,
         }
     }
 
@@ -74,8 +81,8 @@ impl Layout {
     pub(crate) fn address(&self, node: NodeId) -> Address {
         match ((node - 1) / self.members) as usize {
             0 => Address::Group(CONTROLLER),
-            place if place <= self.setup.groups.len() => {
-                Address::Group(self.setup.groups[place - 1])
+            index if index <= self.setup.groups.len() => {
+                Address::Group(self.setup.groups[index - 1])
             }
             _ => Address::Client(node - self.servers().end()),
         }

@@ -17,7 +17,8 @@ mod steered {
     }
 }
 
-/// `replay` passes a seed, `--all` or nothing. It has a program of its own, which also shrinks requests and counts costs.
+/// `replay` passes a seed, `--all` or nothing. It has a program of its own, which also shrinks
+/// requests and counts costs.
 fn main() -> ExitCode {
     let first = std::env::args().nth(1).unwrap_or_default();
     let is_command = first.starts_with(char::is_alphabetic);

@@ -1,9 +1,10 @@
-//! The simulated store in which your design is graded. `cargo xtask replay sharded-store` runs it on your code.
+//! The simulated store in which your design is graded. `cargo xtask replay sharded-store` runs it
+//! on your code.
 //!
-//! A [`plan::Plan`] lists the requests and the faults of one run. A [`run::Run`] carries it out on the nodes of [`node`], and
-//! has the answers checked. [`random`] draws a plan from a seed, and [`sweep`] makes many plans from one. [`outage`] draws
-//! the plans that [`availability`] checks. [`search`] runs plans until one fails, and reports that run after testbed has
-//! shrunk it.
+//! A [`plan::Plan`] lists the requests and the faults of one run. A [`run::Run`] carries it out on
+//! the nodes of [`node`], and has the answers checked. [`random`] draws a plan from a seed, and
+//! [`sweep`] makes many plans from one. [`outage`] draws the plans that [`availability`] checks.
+//! [`search`] runs plans until one fails, and reports that run after testbed has shrunk it.
 
 pub(crate) mod anomaly;
 pub(crate) mod availability;
@@ -27,4 +28,5 @@ pub(crate) mod serial_order;
 pub(crate) mod stall;
 pub(crate) mod sweep;
 pub(crate) mod violation;
+mod wire;
 pub(crate) mod workload;

@@ -14,6 +14,7 @@ pub(crate) const MAX_DELAY: Duration = ms(20);
 /// A sender and a receiver. A group's link to itself also carries its proposals.
 pub(crate) type Link = (NodeId, NodeId);
 
+/// Everything that is needed to repeat a run.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Plan {
     pub(crate) layout: Layout,
@@ -29,27 +30,32 @@ pub(crate) struct Plan {
     pub(crate) outage: Outage,
 }
 
-/// What a test of availability does after the calls of a plan have finished and the store has rested. Its times count from
-/// the end of that rest.
+/// What a test of availability does after the calls of a plan have finished and the store has
+/// rested. Its times count from the end of that rest.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
 pub(crate) struct Outage {
-    /// The groups that stop and the links that break, in the order of their times. They never recover.
+    /// The groups that stop and the links that break, in the order of their times. They never
+    /// recover.
     pub(crate) faults: Vec<Fault>,
     /// Requests that start as the outage begins, and that it may hold up.
     pub(crate) blockers: Vec<Call>,
-    /// Transactions that start later. Each is made only if the handout promises that it finishes during this outage.
+    /// Transactions that start later. Each is made only if the handout promises that it finishes
+    /// during this outage.
     pub(crate) probes: Vec<Call>,
 }
 
+/// A request that a client is scheduled to make.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(crate) struct Call {
-    /// It starts then, or as soon as the client is free.
+    /// The earliest start. The call also waits for its client's previous answer.
     pub(crate) at: Duration,
     pub(crate) client: ClientId,
-    /// Its expected versions are relative: a run adds the versions that the client has seen last.
+    /// The request, whose expected versions are relative: a run adds the versions that the client
+    /// has seen last.
     pub(crate) request: Request,
-    /// Whether it is one of many calls that keep the store busy during the faults. Those that have not started when the
-    /// faults end are dropped, because the handout lets requests starve under endless load.
+    /// Whether it is one of many calls that keep the store busy during the faults. Those that have
+    /// not started when the faults end are dropped, because the handout lets requests starve under
+    /// endless load.
     pub(crate) is_load: bool,
 }
 
@@ -73,7 +79,10 @@ impl Fault {
 
     /// Returns whether this fault leaves the group of this node with a deposed leader.
     pub(crate) fn deposes(&self, node: NodeId) -> bool {
-        matches!(self.kind, FaultKind::Depose(other, _) | FaultKind::TwoLeaders(other) if other == node)
+        match self.kind {
+            FaultKind::Depose(group, _) | FaultKind::TwoLeaders(group) => group == node,
+            _ => false,
+        }
     }
 }
 
@@ -121,7 +130,8 @@ pub(crate) enum Target {
     Text(String),
 }
 
-/// A late message, or the copy of a repeated one, arrives when its fault ends.
+/// What a fault does to a message. A late message, or the copy of a repeated one, arrives when its
+/// fault ends.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Fate {
     Lost,
@@ -129,7 +139,8 @@ pub(crate) enum Fate {
     Repeated,
 }
 
-/// A transaction that writes `value` to all its `writes`.
+/// Returns a transaction that writes `value` to all its `writes`. It expects version 0 of the keys
+/// in `expects`, which in a [`Call`] means the version that the client has seen last.
 pub(crate) fn transaction(reads: &[Key], expects: &[Key], writes: &[Key], value: &str) -> Request {
     Request::Transact {
         reads: reads.iter().copied().collect(),

@@ -1,4 +1,5 @@
-//! How stories and the prompt steer the store. They see only what clients are told, so they fit any design.
+//! How stories and the prompt steer the store. They see only what clients are told, so they fit any
+//! design.
 
 mod caption;
 mod commands;
@@ -36,10 +37,11 @@ fn layout() -> Layout {
 
 impl Playable for Node {
     const NODES: &str = "ctl g1 g2 g3 ana ben ops";
-    const INTRODUCTION: &str = "ctl is the controller, and g1 to g3 are groups. A message of a group to itself is a proposal on \
-        its way into the log. There are six shards, with the keys 0 to 5, and g1 begins with 0 and 3. Ana and Ben run \
-        transactions, and ops moves shards. Ana's first write stores the value ana1, and 0:ana1@1 is that value as version 1 \
-        of key 0. Try `do ana write 0 1`, and then `finish ana`.";
+    const INTRODUCTION: &str = "ctl is the controller, and g1 to g3 are groups. A message of a \
+        group to itself is a proposal on its way into the log. There are six shards, with the keys \
+        0 to 5, and g1 begins with 0 and 3. Ana and Ben run transactions, and ops moves shards. \
+        Ana's first write stores the value ana1, and 0:ana1@1 is that value as version 1 of key 0. \
+        Try `do ana write 0 1`, and then `finish ana`.";
     const KINDS: &[&str] = &["message", "log"];
     const TIMERS: &[&str] = &["tick"];
     const INPUTS: &[(&str, &str)] = commands::INPUTS;
@@ -76,10 +78,7 @@ impl Playable for Node {
             "transactions are strictly serializable, and each takes effect once",
             move |world| {
                 check(&mut history, world).map_err(|violation| {
-                    let node = world.last_stepped().and_then(|id| world.get(id));
-                    if let Some(caller) = node.and_then(Host::caller) {
-                        caller.wrong_reply.set(caller.replies.len().checked_sub(1));
-                    }
+                    mark_last_reply_as_wrong(world);
                     verdict::describe(&violation, &history.operations)
                 })
             },
@@ -104,7 +103,7 @@ impl Playable for Node {
             (Role::Client(caller), _) if caller.is_busy() => {
                 Err("this client is waiting for an answer".to_owned())
             }
-            (Role::Client(caller), _) => request(caller, words).map(Input::Start),
+            (Role::Client(caller), _) => parse_request(caller, words).map(Input::Start),
         }
     }
 
@@ -121,6 +120,7 @@ impl Playable for Node {
         let Role::Client(caller) = &self.role else {
             return Vec::new();
         };
+        // Every third turn is a move.
         if turn % 3 != 1 {
             return inputs_for_turn(turn, None);
         }
@@ -199,7 +199,7 @@ impl Playable for Node {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(self, step);
+        caption::describe(self, step);
     }
 
     fn picture(&self, at: Viewpoint<'_>) -> Picture {
@@ -207,8 +207,17 @@ impl Playable for Node {
     }
 }
 
+/// Has the picture highlight the reply that a client returned in the last step.
+fn mark_last_reply_as_wrong(world: &World<Node>) {
+    let node = world.last_stepped().and_then(|id| world.get(id));
+    if let Some(caller) = node.and_then(Host::caller) {
+        caller.wrong_reply.set(caller.replies.len().checked_sub(1));
+    }
+}
+
 /// Returns an input of each kind. It includes a move only if there is a group to move to.
 fn inputs_for_turn(turn: usize, move_to: Option<GroupId>) -> Vec<String> {
+    // 5 and `SHARDS` are coprime, so every key gets its turn.
     let key = turn * 5 % SHARDS;
     let other = (key + 1) % SHARDS;
     let mut inputs = vec![
@@ -225,16 +234,18 @@ fn group_named(name: &str) -> Option<GroupId> {
     GROUPS.into_iter().find(|id| format!("g{id}") == name)
 }
 
-fn request(caller: &Caller, words: &[&str]) -> Result<Request, String> {
+fn parse_request(caller: &Caller, words: &[&str]) -> Result<Request, String> {
     let is_operator = caller.id == OPERATOR;
     match words {
         ["move", shard, group] if is_operator => {
             let group = group_named(group).ok_or("the groups are g1, g2 and g3")?;
-            Ok(Request::Move([(number(shard)?, group)].into()))
+            Ok(Request::Move([(parse_number(shard)?, group)].into()))
         }
         _ if is_operator => Err("ops only moves shards, as in `do ops move 0 g2`".to_owned()),
         [verb @ ("read" | "write"), keys @ ..] if !keys.is_empty() => {
-            let keys = keys.iter().map(|word| number(word).map(|key| key as Key));
+            let keys = keys
+                .iter()
+                .map(|word| parse_number(word).map(|key| key as Key));
             let reads: BTreeSet<Key> = keys.collect::<Result<_, _>>()?;
             let mut writes = BTreeMap::new();
             if *verb == "write" {
@@ -253,7 +264,7 @@ fn request(caller: &Caller, words: &[&str]) -> Result<Request, String> {
     }
 }
 
-fn number(word: &str) -> Result<Shard, String> {
+fn parse_number(word: &str) -> Result<Shard, String> {
     let number = word.parse().ok().filter(|number| *number < SHARDS);
     number.ok_or_else(|| format!("keys and shards go from 0 to 5, found `{word}`"))
 }

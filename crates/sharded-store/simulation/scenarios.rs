@@ -9,7 +9,7 @@ use super::layout::Layout;
 use super::plan::{Plan, transaction};
 use crate::{GroupId, Key, Request, Shard};
 
-/// What the requests of a run may need.
+/// A stage of the handout, which decides whether shards move and whether transactions span groups.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Stage {
     OneGroup,
@@ -26,7 +26,8 @@ impl Stage {
     }
 }
 
-/// A few requests, one after the other, for a sweep. A fault in one of them lasts into the next ones.
+/// A few requests, one after the other, for a sweep. A fault in one of them lasts into the next
+/// ones.
 pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
     let mut plan = Plan::new(Layout::standard(), seed);
     match stage {
@@ -69,7 +70,8 @@ pub(crate) fn script(stage: Stage, seed: u64) -> Plan {
 /// The time that the plans of [`interruptions`] and [`busy_periods`] leave for their first request.
 pub(crate) const INTERRUPTED: Range<Duration> = ms(100)..ms(400);
 
-/// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and after five seconds.
+/// Plans with one request for an outage to interrupt. Other clients then want its keys, at once and
+/// after five seconds.
 pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
     let interrupted = |request, keys: &[Key]| {
         let mut plan = Plan::new(Layout::standard(), seed);
@@ -79,6 +81,7 @@ pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
         plan.write(5_500, 4, keys);
         plan
     };
+
     let keys = &[0, 1];
     let read = interrupted(transaction(keys, &[], &[], ""), keys);
     let update = interrupted(transaction(&[], keys, keys, "first"), keys);
@@ -86,7 +89,7 @@ pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
         Stage::OneGroup => Vec::new(),
         Stage::Moves => vec![interrupted(Request::Move([(0, 2)].into()), &[0])],
         Stage::AcrossGroups => vec![read, update],
-        Stage::Both => Vec::from_iter([0, 1].map(|shard| {
+        Stage::Both => Vec::from([0, 1].map(|shard| {
             let mut plan = update.clone();
             plan.move_shards(6_000, 3, &[(shard, 3)]);
             plan
@@ -94,16 +97,22 @@ pub(crate) fn interruptions(stage: Stage, seed: u64) -> Vec<Plan> {
     }
 }
 
-/// Plans with one request for a very long outage to interrupt. Meanwhile client 2 makes hundreds of other requests, so a
-/// design that remembers only recent requests or moves forgets one that still matters.
+/// Plans with one request for a very long outage to interrupt. Meanwhile client 2 makes hundreds of
+/// other requests, so a design that remembers only recent requests or moves forgets one that still
+/// matters.
 pub(crate) fn busy_periods(stage: Stage, seed: u64) -> Vec<Plan> {
-    // Client 2 writes the `keys` again and again, and makes the next of the `moves` after every tenth write.
+    const ROUNDS: usize = 60;
+    const WRITES_PER_ROUND: usize = 10;
+
+    // In each round, client 2 writes the `keys` repeatedly, and then makes the next of the `moves`.
     let plan = |request, keys: &[Key], moves: &[(Shard, GroupId)]| {
         let mut plan = Plan::new(Layout::standard(), seed);
         plan.ask(INTERRUPTED.start.as_millis() as u64, 1, request);
         let mut moves = moves.iter().cycle();
-        for _ in 0..60 {
-            (0..10).for_each(|_| plan.write(500, 2, keys));
+        for _ in 0..ROUNDS {
+            for _ in 0..WRITES_PER_ROUND {
+                plan.write(500, 2, keys);
+            }
             if let Some(target) = moves.next() {
                 plan.move_shards(500, 2, &[*target]);
             }
@@ -113,6 +122,7 @@ pub(crate) fn busy_periods(stage: Stage, seed: u64) -> Vec<Plan> {
         }
         plan
     };
+
     let write = |keys: &[Key]| transaction(&[], &[], keys, "first");
     let round_trip = &[(0, 3), (0, 2), (0, 1)];
     match stage {
@@ -129,7 +139,8 @@ pub(crate) fn busy_periods(stage: Stage, seed: u64) -> Vec<Plan> {
     }
 }
 
-/// Client 3 takes all shards from group 1, which is then switched off, while the other clients work.
+/// Client 3 takes all shards from group 1, which is then switched off, while the other clients
+/// work.
 pub(crate) fn departure(stage: Stage, seed: u64) -> Plan {
     let mut plan = Plan::new(Layout::new(&[1, 2, 3], &[1, 2, 1]), seed);
     plan.retires_groups = true;

@@ -1,4 +1,5 @@
-//! Runs plans until one fails, and has testbed shrink that run to the requests and faults that it needs.
+//! Runs plans until one fails, and has testbed shrink that run to the requests and faults that it
+//! needs.
 
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -15,24 +16,32 @@ use super::run::Run;
 use super::violation::{Outcome, Violation};
 use super::{drawn, stall};
 
-/// A search tries no further plan after this many steps. It bounds the time for a design with many messages.
-const STEPS_OF_A_SEARCH: u64 = 200_000;
-/// A report lists single messages in place of testbed's random faults if that adds no more than this many lines.
+/// A search tries no further plan after this many steps. It bounds the time for a design with many
+/// messages.
+const MAX_SEARCH_STEPS: u64 = 200_000;
+/// A report lists single messages in place of testbed's random faults if that adds no more than
+/// this many lines.
 const MAX_ADDED_LINES: usize = 4;
-/// If random faults have struck more messages than this, finding those that matter would take too long.
+/// If random faults have struck more messages than this, finding those that matter would take too
+/// long.
 const MAX_STRUCK_MESSAGES: usize = 300;
 
-/// What makes a run, and decides whether it passes: [`Run::finish`], and perhaps more.
+/// A function that drives a run and decides whether it passes, such as [`Run::finish`].
 pub(crate) type Judge<'a, P> = &'a dyn Fn(&mut Run<'_, P>) -> Outcome;
 
+/// Runs a plan in this world, and returns its failure, if any. A panic counts as a failure.
 fn attempt<P: Host>(world: &mut World<P>, plan: &Plan, judge: Judge<'_, P>) -> Option<Failed> {
     let mut run = Run::new(world, plan);
     let outcome = catch_unwind(AssertUnwindSafe(|| judge(&mut run)));
-    let violation = outcome.map_or_else(|panic| Some(of_panic(&*panic)), Result::err)?;
+    let violation = match outcome {
+        Ok(Ok(())) => return None,
+        Ok(Err(violation)) => violation,
+        Err(panic) => violation_from_panic(&*panic),
+    };
     Some(Failed::new(run, plan, violation))
 }
 
-fn of_panic(panic: &(dyn std::any::Any + Send)) -> Violation {
+fn violation_from_panic(panic: &(dyn std::any::Any + Send)) -> Violation {
     let text = panic.downcast_ref::<String>().map(String::as_str);
     let text = text.or(panic.downcast_ref::<&str>().copied());
     Violation {
@@ -46,7 +55,7 @@ fn announce(plan: &Plan) {
     rerun::start_run(&|| BASE64_STANDARD.encode(encode(plan)));
 }
 
-/// One run, whose steps are added to `steps`.
+/// Runs a plan in a new world, and adds the number of its steps to `steps`.
 fn try_plan<P: Host>(plan: &Plan, judge: Judge<'_, P>, steps: &mut u64) -> Option<Failed> {
     announce(plan);
     let mut world = P::cluster(&plan.layout).steer(plan.seed);
@@ -55,41 +64,56 @@ fn try_plan<P: Host>(plan: &Plan, judge: Judge<'_, P>, steps: &mut u64) -> Optio
     failed
 }
 
-/// Runs the plans in this order. The error reports the first that fails, shrunk, and names its seed.
+/// Runs the plans in this order. The error reports the first that fails, shrunk, and names its
+/// seed.
 pub(crate) fn search<P: Host>(plans: &[Plan], judge: Judge<'_, P>) -> Result<(), (String, u64)> {
     let search = rerun::Search::begin();
-    let mut steps = 0;
     let failure = match search.task() {
         Task::Skip => None,
-        Task::Only(run) => {
-            let bytes = BASE64_STANDARD.decode(run).ok();
-            let plan = bytes.and_then(|bytes| postcard::from_bytes::<Plan>(&bytes).ok());
-            let failed = plan.and_then(|plan| {
-                let names = Vec::from_iter((1..=plan.layout.size()).map(|id| plan.layout.name(id)));
-                rerun::name_nodes(&names);
-                try_plan(&plan, judge, &mut steps)
-            });
-            failed.map(|failed| (failed.record().to_string(), failed.plan.seed))
-        }
+        Task::Only(encoded) => replay(encoded.as_ref(), judge)
+            .map(|failed| (failed.record().to_string(), failed.plan.seed)),
         Task::Search => {
-            let within_budget = plans.iter().map_while(|plan| {
-                (steps < STEPS_OF_A_SEARCH).then(|| try_plan(plan, judge, &mut steps))
-            });
-            let failed = within_budget.flatten().next();
-            failed.map(|failed| (explain(&failed, judge), failed.plan.seed))
+            first_failure(plans, judge).map(|failed| (explain(&failed, judge), failed.plan.seed))
         }
     };
     search.end(failure.is_some());
     failure.map_or(Ok(()), Err)
 }
 
-/// Returns the smallest part of the plan that still fails, with the steps of its run. Returns `None` if the plan passes.
+/// Runs a plan that [`announce`] has encoded.
+fn replay<P: Host>(encoded: &[u8], judge: Judge<'_, P>) -> Option<Failed> {
+    let bytes = BASE64_STANDARD.decode(encoded).ok()?;
+    let plan: Plan = postcard::from_bytes(&bytes).ok()?;
+    let names: Vec<String> = (1..=plan.layout.size())
+        .map(|id| plan.layout.name(id))
+        .collect();
+    rerun::name_nodes(&names);
+    try_plan(&plan, judge, &mut 0)
+}
+
+fn first_failure<P: Host>(plans: &[Plan], judge: Judge<'_, P>) -> Option<Failed> {
+    let mut steps = 0;
+    for plan in plans {
+        if let Some(failed) = try_plan(plan, judge, &mut steps) {
+            return Some(failed);
+        }
+        if steps >= MAX_SEARCH_STEPS {
+            break;
+        }
+    }
+    None
+}
+
+/// Returns the smallest part of the plan that still fails, with the steps of its run. Returns
+/// `None` if the plan passes.
 fn shrink<P: Host>(plan: &Plan, judge: Judge<'_, P>) -> Option<(Failed, Box<Failure>)> {
     let last = RefCell::new(None);
     let outcome = P::cluster(&plan.layout).replay(plan.seed, |world| {
         let mut kept = plan.clone();
+        // Each call asks the shrinker whether to keep one more part of the plan.
         let mut keeps = || world.keeps(String::new);
-        // The shrinker removes the random faults of a window one by one, so the window itself stays.
+        // The shrinker removes the random faults of a window one by one, so the window itself
+        // stays.
         kept.faults.retain(|fault| fault.is_random() || keeps());
         let keeps_load = keeps();
         kept.calls
@@ -97,6 +121,7 @@ fn shrink<P: Host>(plan: &Plan, judge: Judge<'_, P>) -> Option<(Failed, Box<Fail
         kept.outage.faults.retain(|_| keeps());
         kept.outage.blockers.retain(|_| keeps());
         kept.outage.probes.retain(|_| keeps());
+
         let failed = attempt(world, &kept, judge);
         let rule = failed.as_ref().map(|failed| failed.violation.rule);
         last.replace(failed);
@@ -106,31 +131,37 @@ fn shrink<P: Host>(plan: &Plan, judge: Judge<'_, P>) -> Option<(Failed, Box<Fail
     Some((last.into_inner()?, failure))
 }
 
+/// Shrinks a failed run, and returns its report.
 fn explain<P: Host>(first: &Failed, judge: Judge<'_, P>) -> String {
     let Some((mut failed, mut failure)) = shrink(&first.plan, judge) else {
         return format!(
-            "{}\n{}The same run passed when it was repeated, so your code is not deterministic. Does it \
-             iterate over a `HashMap`?\n",
+            "{}\n{}The same run passed when it was repeated, so your code is not deterministic. \
+             Does it iterate over a `HashMap`?\n",
             first.record(),
             details_follow()
         );
     };
+
     if !failed.plan.faults.iter().any(Fault::is_random) {
         announce(&failed.plan);
     } else {
-        // A random fault strikes many messages. A second round of shrinking finds out which of them matter.
+        // A random fault strikes many messages. A second round of shrinking finds out which of them
+        // matter.
         drawn::name_faults(&mut failed, &failure);
         let plan = drawn::message_by_message(&failed, &failure);
         if plan.faults.len() <= MAX_STRUCK_MESSAGES
-            && let Some(single) = shrink(&plan, judge)
-            && single.0.violation.rule == failed.violation.rule
-            && single.0.plan.faults.len() <= failed.plan.faults.len() + MAX_ADDED_LINES
+            && let Some((refined, refined_failure)) = shrink(&plan, judge)
+            && refined.violation.rule == failed.violation.rule
+            && refined.plan.faults.len() <= failed.plan.faults.len() + MAX_ADDED_LINES
         {
-            (failed, failure) = single;
+            failed = refined;
+            failure = refined_failure;
             announce(&failed.plan);
         }
     }
-    let (layout, operations) = (&failed.plan.layout, &failed.operations);
+
+    let layout = &failed.plan.layout;
+    let operations = &failed.operations;
     let steps = match &failed.violation {
         // No step is to blame for a state that is too large, or for logs that never rest.
         violation if violation.kind == Kind::WrongValue => return failed.record().to_string(),

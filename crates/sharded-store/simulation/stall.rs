@@ -11,16 +11,18 @@ use super::layout::Layout;
 use super::node::describe_entry;
 use super::plan::MAX_DELAY;
 
-/// A step counts as an endless retry if a step like it happens within this time before the end of the run.
+/// A step counts as an endless retry if a step like it happens within this time before the end of
+/// the run.
 const RETRY_WINDOW: Duration = ms(5_000);
 
-/// Describes the run without its ticks, and without the log entries that only repeat a received message.
+/// Describes the run without its ticks, and without the log entries that only repeat a received
+/// message.
 pub(crate) fn describe(layout: &Layout, schedule: &[Event], operations: &[Operation]) -> String {
     // Messages and commands are the student's own types, so only their texts can be compared.
     let mut redundant_entries = BTreeSet::new();
     let mut steps = Vec::new();
     for event in schedule {
-        let (at, node) = (event.at, event.node);
+        let Event { at, node, .. } = *event;
         let mut is_repeated = false;
         if let What::Received {
             sent_at, message, ..
@@ -33,22 +35,31 @@ pub(crate) fn describe(layout: &Layout, schedule: &[Event], operations: &[Operat
         if !is_repeated {
             steps.extend(Step::of_message(event, |id| layout.name(id), MAX_DELAY));
         }
-        let mut add = |text| steps.push(Step::new(at, layout.name(node), text));
-        if event.what == What::Crashed {
-            add("stops".to_owned());
+        for text in milestones(event, operations) {
+            steps.push(Step::new(at, layout.name(node), text));
         }
-        let is_step = matches!(
-            event.what,
-            What::Received { .. } | What::TimerFired { .. } | What::Input { .. }
-        );
-        for (place, operation) in operations.iter().enumerate().filter(|_| is_step) {
-            for (step, verb) in [(operation.started, "starts"), (operation.ended(), "ends")] {
-                if step == event.step {
-                    add(format!("{} {verb}", label(place)));
+    }
+
+    let end = schedule.last().map_or(Duration::ZERO, |event| event.at);
+    stall::describe(&steps, end - RETRY_WINDOW.min(end / 2))
+}
+
+/// Describes a crash, or the requests that start or end with this event.
+fn milestones(event: &Event, operations: &[Operation]) -> Vec<String> {
+    let mut texts = Vec::new();
+    match event.what {
+        What::Crashed => texts.push("stops".to_owned()),
+        What::Received { .. } | What::TimerFired { .. } | What::Input { .. } => {
+            for (index, operation) in operations.iter().enumerate() {
+                if operation.started == event.step {
+                    texts.push(format!("{} starts", label(index)));
+                }
+                if operation.ended() == event.step {
+                    texts.push(format!("{} ends", label(index)));
                 }
             }
         }
+        _ => {}
     }
-    let end = schedule.last().map_or(Duration::ZERO, |event| event.at);
-    stall::describe(&steps, end - RETRY_WINDOW.min(end / 2))
+    texts
 }

@@ -13,13 +13,22 @@ use super::plan::{Fate, Fault, FaultKind, Plan, Target};
 use super::run::Run;
 use crate::Address;
 
-/// In ms. A request must finish within this time, so every timeout that a request waits for is shorter.
-const OUTAGE: u64 = 10_000;
+// How long the faults of a sweep last. Each outlasts a tick, so that nodes retry meanwhile.
+const DELAY_MS: u64 = 250;
+const CUT_MS: u64 = 400;
+const CRASH_MS: u64 = 150;
+const DEPOSED_MS: u64 = 400;
 
-/// The plan itself, and then the plan with one more fault for each step of its run from `from` on.
+/// The length of an outage. A request must finish within this time, so any timeout that it waits
+/// for is shorter.
+const OUTAGE_MS: u64 = 10_000;
+
+/// Returns the plan itself, and then the plan with one more fault for each step of its run from
+/// `from` on.
 ///
-/// Each message and proposal is late, is repeated, or is the first that a broken link loses. After each step, its node
-/// crashes, or its leader is deposed. A client also crashes between the messages of one step.
+/// Each message and proposal is late, is repeated, or is the first that a broken link loses. After
+/// each step, its node crashes, or its leader is deposed. A client also crashes between the
+/// messages of one step.
 pub(crate) fn sweep(plan: &Plan, from: Duration) -> Vec<Plan> {
     let layout = &plan.layout;
     let fault = |at, lasting, kind| Fault {
@@ -28,13 +37,17 @@ pub(crate) fn sweep(plan: &Plan, from: Duration) -> Vec<Plan> {
         kind,
     };
     let is_client = |node| matches!(layout.address(node), Address::Client(_));
+
     let mut faults = Vec::new();
     let mut steps = BTreeSet::new();
-    for sent in calm_run(plan).into_iter().filter(|sent| sent.at >= from) {
+    for sent in fault_free_traffic(plan)
+        .into_iter()
+        .filter(|sent| sent.at >= from)
+    {
         let strike = |fate| FaultKind::Message(sent.link, Target::After(sent.place), fate);
-        let cut = fault(sent.at, 400, FaultKind::Cut(sent.link));
-        faults.push(vec![fault(sent.at, 250, strike(Fate::Late))]);
-        faults.push(vec![fault(sent.at, 250, strike(Fate::Repeated))]);
+        let cut = fault(sent.at, CUT_MS, FaultKind::Cut(sent.link));
+        faults.push(vec![fault(sent.at, DELAY_MS, strike(Fate::Late))]);
+        faults.push(vec![fault(sent.at, DELAY_MS, strike(Fate::Repeated))]);
         faults.push(vec![cut.clone()]);
         let (sender, receiver) = sent.link;
         if is_client(sender) {
@@ -45,30 +58,34 @@ pub(crate) fn sweep(plan: &Plan, from: Duration) -> Vec<Plan> {
         }
         steps.extend([(sent.at, sender), (sent.at + sent.delay, receiver)]);
     }
+
     for (at, node) in steps {
         if is_client(node) {
             faults.push(vec![fault(at, 0, FaultKind::Stop(node))]);
         } else {
+            // The scripts read with client 2, so that is the client that talks to the old leader.
             let depose = FaultKind::Depose(node, vec![layout.client(2)]);
-            faults.push(vec![fault(at, 150, FaultKind::Crash(node))]);
-            faults.push(vec![fault(at, 400, depose)]);
+            faults.push(vec![fault(at, CRASH_MS, FaultKind::Crash(node))]);
+            faults.push(vec![fault(at, DEPOSED_MS, depose)]);
         }
     }
     in_random_order(plan, faults)
 }
 
-/// The plan itself, and then the plan with three outages for each message and proposal that it sends in the `window`.
+/// Returns the plan itself, and then the plan with three outages for each message and proposal that
+/// it sends in the `window`.
 ///
-/// Each lasts until the timeouts have expired. The link of the message breaks. Or its receiver is cut off from the other
-/// groups, while clients still reach it. Or the message is late, and its sender stands still, so that it seems to be dead.
+/// Each lasts until the timeouts have expired. The link of the message breaks. Or its receiver is
+/// cut off from the other groups, while clients still reach it. Or the message is late, and its
+/// sender stands still, so that it seems to be dead.
 pub(crate) fn outages(plan: &Plan, window: Range<Duration>) -> Vec<Plan> {
     let fault = |at, kind| Fault {
         at,
-        lasting: ms(OUTAGE),
+        lasting: ms(OUTAGE_MS),
         kind,
     };
     let mut outages = Vec::new();
-    for sent in calm_run(plan) {
+    for sent in fault_free_traffic(plan) {
         if !window.contains(&sent.at) {
             continue;
         }
@@ -87,23 +104,26 @@ pub(crate) fn outages(plan: &Plan, window: Range<Duration>) -> Vec<Plan> {
     in_random_order(plan, outages)
 }
 
-/// The plan itself, and then the plan with one very long outage for each message that it sends in the `window`.
+/// Returns the plan itself, and then the plan with one very long outage for each message that it
+/// sends in the `window`.
 ///
-/// The message's link breaks for at least the time `lasting`. If it is a link between groups, client 1 may also crash, so
-/// that its retries cannot help. In one further plan, a copy of each of these messages arrives `lasting` later.
+/// The message's link breaks for at least the time `lasting`. If it is a link between groups,
+/// client 1 may also crash, so that its retries cannot help. In one further plan, a copy of each of
+/// these messages arrives `lasting` later.
 pub(crate) fn long_outages(plan: &Plan, window: Range<Duration>, lasting: Duration) -> Vec<Plan> {
     let fault = |at, lasting, kind| Fault { at, lasting, kind };
     let mut random = Random::from_seed(!plan.seed);
     let mut outages = vec![vec![fault(ms(0), window.end, FaultKind::Echo(lasting))]];
     let client = plan.layout.client(1);
-    for Sent { at, link, .. } in calm_run(plan) {
-        if !window.contains(&at) || link.0 == link.1 {
+    for Sent { at, link, .. } in fault_free_traffic(plan) {
+        let (sender, receiver) = link;
+        if !window.contains(&at) || sender == receiver {
             continue;
         }
         // The length varies, so that the outages end at different points between two retries.
         let lasting = lasting + ms(random.below(10_000) as u64);
         let mut outage = vec![fault(at, lasting, FaultKind::Cut(link))];
-        if link.0 != client && link.1 != client && random.below(2) == 0 {
+        if sender != client && receiver != client && random.below(2) == 0 {
             outage.push(fault(at + ms(50), ms(0), FaultKind::Stop(client)));
         }
         outages.push(outage);
@@ -111,8 +131,8 @@ pub(crate) fn long_outages(plan: &Plan, window: Range<Duration>, lasting: Durati
     in_random_order(plan, outages)
 }
 
-/// The plan itself, and then the plan with each of these additions. The order is random, so that a search which ends
-/// early has sampled the whole run.
+/// Returns the plan itself, and then the plan with each of these additions. The order is random, so
+/// that a search which ends early has sampled the whole run.
 fn in_random_order(plan: &Plan, mut additions: Vec<Vec<Fault>>) -> Vec<Plan> {
     let mut random = Random::from_seed(plan.seed);
     let mut plans = vec![plan.clone()];
@@ -125,26 +145,28 @@ fn in_random_order(plan: &Plan, mut additions: Vec<Vec<Fault>>) -> Vec<Plan> {
     plans
 }
 
-/// What the plan sends until shortly after its last answer. If the run fails, the search that follows reports that.
-fn calm_run(plan: &Plan) -> Vec<Sent> {
+/// Returns what the plan sends until shortly after its last answer. If the run fails, the search
+/// that follows reports that.
+fn fault_free_traffic(plan: &Plan) -> Vec<Sent> {
     if rerun::is_shown() {
         return Vec::new();
     }
     let sent = catch_unwind(AssertUnwindSafe(|| {
         let mut world = Node::cluster(&plan.layout).steer(plan.seed);
         let mut run = Run::new(&mut world, plan);
-        run.complete().and_then(|()| run.run_for(ms(20))).ok()?;
+        run.complete().ok()?;
+        run.run_for(ms(20)).ok()?;
         Some(run.network.borrow().sent.clone())
     }));
     sent.ok().flatten().unwrap_or_default()
 }
 
-/// The plan with every message and proposal arriving twice, for many distances between the two.
+/// Returns the plan with every message and proposal arriving twice, for many distances between the
+/// two.
 pub(crate) fn echoes(plan: &Plan) -> Vec<Plan> {
     let last_call = plan.calls.iter().map(|call| call.at).max();
-    let distances = (1..=15)
-        .map(|hops| 2 * hops)
-        .chain((2..=16).map(|n| 20 * n));
+    // Short distances hit each step of the same request, and long ones hit later requests.
+    let distances = (2..=30).step_by(2).chain((40..=320).step_by(20));
     let echo = |distance| {
         let mut echoing = plan.clone();
         let lasting = last_call.unwrap_or_default().as_millis() as u64 + 20;

@@ -1,5 +1,5 @@
-//! Draws the requests of a run. Each seed gets its own proportions, and leaves some kinds of request out, so that the
-//! remaining kinds meet more often.
+//! Draws the requests of a run. Each seed gets its own proportions, and leaves some kinds of
+//! request out, so that the remaining kinds meet more often.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,14 @@ use testbed::Random;
 use super::layout::Layout;
 use super::plan::{Plan, transaction};
 use super::scenarios::Stage;
-use crate::{ClientId, GroupId, Key, Request};
+use crate::{GroupId, Key, Request};
 
 /// Draws a time between 0 and `max` ms.
 pub(crate) fn time(random: &mut Random, max: u64) -> u64 {
     random.next() % (max + 1)
 }
 
-/// Draws requests in one style.
+/// Draws requests in proportions that are fixed for one run.
 pub(crate) struct Requests {
     stage: Stage,
     /// Transactions use this many keys of each shard.
@@ -31,14 +31,15 @@ pub(crate) struct Requests {
     /// Of twelve requests, about this many are moves.
     moves: usize,
     /// Of twelve requests, about this many ask for the owners.
-    questions: usize,
+    owner_queries: usize,
     /// The owners after the moves that have been drawn so far.
     owners: Vec<GroupId>,
 }
 
 impl Requests {
+    /// Draws the proportions. A value that a list repeats is picked more often.
     pub(crate) fn new(stage: Stage, layout: &Layout, random: &mut Random) -> Self {
-        Self {
+        let mut requests = Self {
             stage,
             keys: random.pick(&[1, 1, 2]),
             wide: random.pick(&[2, 3, 4]),
@@ -50,9 +51,13 @@ impl Requests {
                 Stage::Both => random.pick(&[3, 4, 5, 6]),
                 Stage::OneGroup | Stage::AcrossGroups => 0,
             },
-            questions: random.pick(&[0, 0, 0, 3]) * usize::from(stage.has_moves()),
+            owner_queries: random.pick(&[0, 0, 0, 3]),
             owners: layout.setup.owners.clone(),
+        };
+        if !stage.has_moves() {
+            requests.owner_queries = 0;
         }
+        requests
     }
 
     /// Draws the next request of the plan.
@@ -62,7 +67,7 @@ impl Requests {
                 let count = random.pick(&[1, 1, 1, 2, 1 + self.width]);
                 self.draw_move(&plan.layout.setup.groups, count, random)
             }
-            roll if roll < self.moves + self.questions => Request::Owners,
+            roll if roll < self.moves + self.owner_queries => Request::Owners,
             _ => self.draw_transaction(plan, random),
         }
     }
@@ -79,19 +84,23 @@ impl Requests {
             let shard = random.below(self.owners.len());
             // Most moves change the owner, so a shard often returns to an earlier one.
             let owner = &mut self.owners[shard];
-            let mut candidates = [(); 3].map(|()| random.pick(groups)).into_iter();
-            *owner = candidates.find(|group| group != owner).unwrap_or(*owner);
+            let candidates: [GroupId; 3] = std::array::from_fn(|_| random.pick(groups));
+            if let Some(group) = candidates.into_iter().find(|group| group != owner) {
+                *owner = group;
+            }
             targets.insert(shard, *owner);
         }
         Request::Move(targets)
     }
 
+    /// Draws a transaction on keys that the stage allows it to combine.
     pub(crate) fn draw_transaction(&self, plan: &Plan, random: &mut Random) -> Request {
         let owners = &plan.layout.setup.owners;
         let first = random.below(owners.len());
         let is_read = random.below(12) < self.reads;
         // Reads are more often within one shard, because designs tend to have a shortcut for those.
         let is_wide = random.below(if is_read { 8 } else { 4 }) < self.wide;
+
         let mut keys = Vec::new();
         for shard in 0..owners.len() {
             let is_allowed = match self.stage {
@@ -102,11 +111,15 @@ impl Requests {
             if shard == first || (is_wide && is_allowed && random.below(owners.len()) < self.width)
             {
                 for _ in 0..random.pick(&[1, 1, 2]) {
-                    keys.push((shard + owners.len() * random.below(self.keys)) as Key);
+                    let row = random.below(self.keys);
+                    keys.push((shard + owners.len() * row) as Key);
                 }
             }
         }
-        let (one, value) = ([random.pick(&keys)], plan.next_value());
+
+        // Decide which of the keys are read, expected and written.
+        let one = [random.pick(&keys)];
+        let value = plan.next_value();
         let mut request = match random.below(10) {
             _ if is_read => transaction(&keys, &[], &[], ""),
             0 | 1 => transaction(&[], &keys, &keys, &value),
@@ -115,11 +128,15 @@ impl Requests {
             4 => transaction(&keys, &[], &one, &value),
             _ => transaction(&[], &[], &keys, &value),
         };
-        // Such a transaction is refused now, but a late copy of it would commit.
+
+        // A transaction that expects the next version is refused now, but a late copy of it would
+        // commit.
         if let Request::Transact { expects, .. } = &mut request
             && random.below(12) < self.refusals
         {
-            expects.values_mut().for_each(|version| *version = 1);
+            for version in expects.values_mut() {
+                *version = 1;
+            }
         }
         request
     }
@@ -132,12 +149,18 @@ pub(crate) fn workload(stage: Stage, layout: Layout, seed: u64, span: u64) -> Pl
     let clients = layout.clients - 1;
     let mut plan = Plan::new(layout, seed);
     plan.has_jitter = random.below(8) > 0;
-    // A client that only moves shards is not held up by its own transactions.
+
+    // The operator is a client that only moves shards, and so is not held up by its own
+    // transactions.
     let has_operator = stage.has_moves() && random.below(3) > 0;
-    // In some runs one client makes most requests, so that its requests meet what its earlier ones have left behind.
+    let operator = clients;
+    let ordinary_clients = if has_operator { clients - 1 } else { clients };
+    // In some runs one client makes most requests, so that its requests meet what its earlier ones
+    // have left behind.
     let has_main_client = random.below(3) == 0;
+
     let count = random.pick(&[3, 4, 6, 6, 9, 14, 22]);
-    let mut times = Vec::from_iter((0..count).map(|_| time(random, span)));
+    let mut times: Vec<_> = (0..count).map(|_| time(random, span)).collect();
     times.sort_unstable();
     let mut at = 0;
     for drawn in times {
@@ -149,9 +172,9 @@ pub(crate) fn workload(stage: Stage, layout: Layout, seed: u64, span: u64) -> Pl
         };
         let request = requests.draw(&plan, random);
         let client = match request {
-            Request::Move(_) if has_operator && random.below(6) > 0 => clients,
+            Request::Move(_) if has_operator && random.below(6) > 0 => operator,
             _ if has_main_client && random.below(5) > 0 => 1,
-            _ => 1 + random.next() % (clients - ClientId::from(has_operator)),
+            _ => 1 + random.next() % ordinary_clients,
         };
         plan.ask(at, client, request);
     }

@@ -1,9 +1,10 @@
-//! What a step means for the clients and for the shards. The messages belong to the design, so no caption reads them.
+//! What a step means for the clients and for the shards. The messages belong to the design, so no
+//! caption reads them.
 
 use stories::{Step, and_list};
 
 use super::probe;
-use crate::simulation::node::{Node, Role, Wire};
+use crate::simulation::node::{Caller, Node, Role, Wire};
 use crate::{Reply, Request};
 
 pub(super) const HARMS: &[(&str, &str)] = &[
@@ -14,8 +15,8 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     ("no shard is lost", "The data of a shard was lost."),
 ];
 
-pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
-    if let Some((_, Wire::Proposal(_))) = step.received {
+pub(super) fn describe(node: &Node, step: &mut Step<'_, Node>) {
+    if applies_entry(step) {
         step.say("applies an entry of its log");
     }
     for shard in step.added("shards") {
@@ -24,35 +25,53 @@ pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
     for shard in step.removed("shards") {
         step.announce(format!("deletes its copy of shard {shard}"));
     }
-    if let Some((_, Wire::Proposal(_))) = step.received {
+    if applies_entry(step) {
         for key in probe::locked_keys(node, step.id) {
             step.say(format!("holds a lock on key {key}"));
         }
     }
-    let Role::Client(caller) = &node.role else {
-        let others = Vec::from_iter(
-            step.sent
-                .iter()
-                .map(|(to, _)| *to)
-                .filter(|to| *to != step.id),
-        );
-        let receivers = step.titles(others);
-        match step.received {
-            Some((_, Wire::Proposal(_))) if receivers.is_empty() => {}
-            Some((_, Wire::Proposal(_))) => step.say(format!("sends a message to {receivers}")),
-            Some(_) if !receivers.is_empty() => step.say(format!(
-                "sends a message to {receivers} without going through its log"
-            )),
-            Some((from, _)) if !step.sent.is_empty() => {
-                step.say(format!(
-                    "proposes a log entry for the message of {}",
-                    step.title(from)
-                ));
-            }
-            _ => {}
-        }
+
+    match &node.role {
+        Role::Client(caller) => describe_answer(caller, step),
+        Role::Group(_) | Role::Gone => describe_messages(step),
+    }
+}
+
+fn applies_entry(step: &Step<'_, Node>) -> bool {
+    matches!(step.received, Some((_, Wire::Proposal(_))))
+}
+
+/// Says what a group has sent or proposed in response to a message or a log entry.
+fn describe_messages(step: &mut Step<'_, Node>) {
+    let Some((from, _)) = step.received else {
         return;
     };
+    let others: Vec<_> = step
+        .sent
+        .iter()
+        .map(|(to, _)| *to)
+        .filter(|to| *to != step.id)
+        .collect();
+    let receivers = step.titles(others);
+
+    if applies_entry(step) {
+        if !receivers.is_empty() {
+            step.say(format!("sends a message to {receivers}"));
+        }
+    } else if !receivers.is_empty() {
+        step.say(format!(
+            "sends a message to {receivers} without going through its log"
+        ));
+    } else if !step.sent.is_empty() {
+        step.say(format!(
+            "proposes a log entry for the message of {}",
+            step.title(from)
+        ));
+    }
+}
+
+/// Announces a client's answer, if it has arrived in this step.
+fn describe_answer(caller: &Caller, step: &mut Step<'_, Node>) {
     if caller.is_busy() || step.changed("state").is_none() {
         return;
     }

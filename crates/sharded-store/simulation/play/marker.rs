@@ -1,7 +1,7 @@
 //! Where a shard's data is, in a `State` of any design.
 //!
-//! Before a game begins, each shard gets a marker value under a key that no client uses. A group has a copy of the shard exactly
-//! if its encoded state contains that value.
+//! Before a game begins, each shard gets a marker value under a key that no client uses. A group
+//! has a copy of the shard exactly if its encoded state contains that value.
 
 use std::collections::BTreeMap;
 
@@ -12,8 +12,9 @@ use crate::simulation::layout::Layout;
 use crate::simulation::node::{Host, Input, Node, Tick, encode};
 use crate::{Key, Request, Shard, State};
 
-/// For one write. A design that needs more gets a picture without shards.
-const MOST_TICKS: usize = 100;
+/// How many ticks the write of one marker may take. A design that needs more gets a picture without
+/// shards.
+const MAX_TICKS: usize = 100;
 const TICKS_TO_CLEAN_UP: usize = 10;
 const DELIVERIES_PER_TICK: usize = 10;
 
@@ -38,10 +39,12 @@ pub(super) fn shards_in(state: &State) -> Vec<Shard> {
 pub(super) fn none_is_lost() -> impl FnMut(&World<Node>) -> Result<(), String> {
     let mut copies: BTreeMap<NodeId, Vec<Shard>> = BTreeMap::new();
     move |world| {
-        let before = Vec::from_iter(copies.values().flatten().copied());
+        let before: Vec<_> = copies.values().flatten().copied().collect();
         for (id, node) in world.nodes() {
             let may_have_changed = world.last_stepped() == Some(id) || !copies.contains_key(&id);
-            if let Some(state) = node.state().filter(|_| may_have_changed) {
+            if let Some(state) = node.state()
+                && may_have_changed
+            {
                 copies.insert(id, shards_in(state));
             }
         }
@@ -62,6 +65,7 @@ pub(super) fn marked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
     let is_busy = |world: &World<Node>| world.node(client).caller().is_some_and(|it| it.is_busy());
     // This world has no guarantees, so its steps cannot fail.
     let _ = world.boot();
+
     for shard in 0..SHARDS {
         let request = Request::Transact {
             reads: [].into(),
@@ -69,7 +73,7 @@ pub(super) fn marked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
             writes: [(key(shard), marker(shard))].into(),
         };
         let _ = world.input(client, Input::Start(request));
-        for _ in 0..MOST_TICKS {
+        for _ in 0..MAX_TICKS {
             if is_busy(&world) {
                 talk_and_tick(&mut world);
             }
@@ -78,6 +82,7 @@ pub(super) fn marked_states(layout: &Layout) -> BTreeMap<NodeId, Vec<u8>> {
             return BTreeMap::new();
         }
     }
+
     for _ in 0..TICKS_TO_CLEAN_UP {
         talk_and_tick(&mut world);
     }

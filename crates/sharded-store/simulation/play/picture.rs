@@ -24,18 +24,20 @@ pub(super) fn of_node(node: &Node, id: NodeId) -> Picture {
 }
 
 fn of_group(group: &Group, id: GroupId, setup: &Setup) -> Picture {
-    let old_leader = group.deposed.is_some();
-    let old_leader = old_leader.then(|| Item::new("old leader").mark(Mark::Tentative));
+    let has_old_leader = group.deposed.is_some();
+    let old_leader = has_old_leader.then(|| Item::new("old leader").mark(Mark::Tentative));
     if id == CONTROLLER {
         let picture = Picture::new(Shape::Server, "controller");
         return picture.tier(0).holds(old_leader);
     }
+
     let probe = Probe {
         group: id,
         state: &group.state,
         setup,
     };
-    let (mut items, mut locked) = (Vec::new(), Vec::new());
+    let mut items = Vec::new();
+    let mut locked = Vec::new();
     for shard in marker::shards_in(&group.state) {
         let key = shard as Key;
         let bare = Item::new(key).colour(key + 1);
@@ -49,6 +51,7 @@ fn of_group(group: &Group, id: GroupId, setup: &Setup) -> Picture {
             KeyState::Unanswered => bare.note("no answer").mark(Mark::Tentative),
         });
     }
+
     let lock = locked.first().map(|first| {
         let item = Item::new(stories::list(&locked)).colour(first + 1);
         item.mark(Mark::Locked)
@@ -70,7 +73,10 @@ fn entry(prefix: &str, key: Key, version: Version, value: &str) -> Item {
 
 /// The request in progress.
 fn task(caller: &Caller) -> Option<Item> {
-    let request = caller.requests.last().filter(|_| caller.is_busy())?;
+    if !caller.is_busy() {
+        return None;
+    }
+    let request = caller.requests.last()?;
     let item = match request {
         Request::Transact { reads, writes, .. } => {
             let verb = if writes.is_empty() { "read" } else { "write" };

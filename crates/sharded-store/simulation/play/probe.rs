@@ -1,8 +1,9 @@
 //! The values and locks of a group, in a `State` of any design.
 //!
-//! The fields of a `State` are private, and differ from one design to the next. So a new client sends transactions to a copy of
-//! the group, which is cut off from all other nodes. A key counts as locked if a write to it gets no answer, although the group
-//! answers for another key of the same shard. The game itself notices none of this.
+//! The fields of a `State` are private, and differ from one design to the next. So a new client
+//! sends transactions to a copy of the group, which is cut off from all other nodes. A key counts
+//! as locked if a write to it gets no answer, although the group answers for another key of the
+//! same shard. The game itself notices none of this.
 
 use std::collections::VecDeque;
 
@@ -27,7 +28,8 @@ pub(super) enum KeyState {
     Free((Version, String)),
     /// The value is known only if the group answers a read in spite of the lock.
     Locked(Option<(Version, String)>),
-    /// The shard is being handed over or is locked as a whole, or this design cannot answer without the other nodes.
+    /// The shard is being handed over or is locked as a whole, or this design cannot answer without
+    /// the other nodes.
     Unanswered,
 }
 
@@ -100,7 +102,7 @@ struct IsolatedGroup {
 impl IsolatedGroup {
     fn run(&mut self, request: Request) -> Option<Reply> {
         let steps = self.client.start(request);
-        self.follow_client(steps);
+        self.perform_steps(steps);
         for _ in 0..=MAX_TICKS {
             for _ in 0..MAX_MESSAGES_PER_TICK {
                 self.deliver_one();
@@ -109,7 +111,7 @@ impl IsolatedGroup {
                 break;
             }
             let actions = self.server.on_tick(&self.state);
-            self.follow_server(actions);
+            self.perform_actions(actions);
         }
         self.reply.take()
     }
@@ -118,23 +120,25 @@ impl IsolatedGroup {
         match self.in_flight.pop_front() {
             Some((_, Address::Client(CLIENT), message)) => {
                 let steps = self.client.on_message(self.id, message);
-                self.follow_client(steps);
+                self.perform_steps(steps);
             }
             Some((from, to, message)) if to == Address::Group(self.id) => {
                 let actions = self.server.on_message(&self.state, from, message);
-                self.follow_server(actions);
+                self.perform_actions(actions);
             }
             _ => {}
         }
     }
 
-    fn follow_client(&mut self, steps: Vec<Step>) {
+    fn perform_steps(&mut self, steps: Vec<Step>) {
         for step in steps {
             match step {
                 Step::Send(CONTROLLER, _) => {}
-                // A new client knows only the first owners, and the shard may have moved here since.
+                // A new client knows only the first owners, and the shard may have moved here
+                // since.
                 Step::Send(_, message) => {
-                    let (from, to) = (Address::Client(CLIENT), Address::Group(self.id));
+                    let from = Address::Client(CLIENT);
+                    let to = Address::Group(self.id);
                     self.in_flight.push_back((from, to, message));
                 }
                 Step::Finish(reply) => self.reply = Some(reply),
@@ -142,16 +146,16 @@ impl IsolatedGroup {
         }
     }
 
-    fn follow_server(&mut self, actions: Vec<Action>) {
+    fn perform_actions(&mut self, actions: Vec<Action>) {
         let from = Address::Group(self.id);
         for action in actions {
             let messages = match action {
                 Action::Send(to, message) => vec![(to, message)],
                 Action::Propose(command) => self.state.apply(command),
             };
-            let messages = messages.into_iter();
-            self.in_flight
-                .extend(messages.map(|(to, message)| (from, to, message)));
+            for (to, message) in messages {
+                self.in_flight.push_back((from, to, message));
+            }
         }
     }
 }

@@ -97,24 +97,37 @@ fn describe_edge(edge: &Edge, operations: &[Operation]) -> String {
 }
 
 /// Returns a name such as "Ben's read", or "Ana's second write" if she has started several.
-fn name(place: usize, operations: &[Operation]) -> String {
+fn name(index: usize, operations: &[Operation]) -> String {
     let kind = |operation: &Operation| match &operation.request {
         Request::Transact { writes, .. } if writes.is_empty() => "read",
         Request::Transact { .. } => "write",
         _ => "request",
     };
-    let named = &operations[place];
+    let named = &operations[index];
     let is_alike = |other: &&Operation| other.node == named.node && kind(other) == kind(named);
     let count = |operations: &[Operation]| operations.iter().filter(is_alike).count();
-    let ordinal = match (count(operations), count(&operations[..=place])) {
-        (1, _) => String::new(),
-        (_, number @ 1..=3) => ["first ", "second ", "third "][number - 1].to_owned(),
-        (_, number) => match (number % 10, number % 100) {
-            (1..=3, 11..=13) | (0 | 4.., _) => format!("{number}th "),
-            (last, _) => format!("{number}{} ", ["st", "nd", "rd"][last - 1]),
-        },
+    let ordinal = if count(operations) == 1 {
+        String::new()
+    } else {
+        format!("{} ", ordinal(count(&operations[..=index])))
     };
+
     let first_client = super::layout().client(1);
     let client = Node::title(CLIENTS[(named.node - first_client) as usize]);
     format!("{client}'s {ordinal}{}", kind(named))
+}
+
+fn ordinal(number: usize) -> String {
+    match number {
+        1 => "first".to_owned(),
+        2 => "second".to_owned(),
+        3 => "third".to_owned(),
+        _ if (11..=13).contains(&(number % 100)) => format!("{number}th"),
+        _ => match number % 10 {
+            1 => format!("{number}st"),
+            2 => format!("{number}nd"),
+            3 => format!("{number}rd"),
+            _ => format!("{number}th"),
+        },
+    }
 }

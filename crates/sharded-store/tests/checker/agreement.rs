@@ -1,4 +1,5 @@
-//! Strict serializability is linearizability of the whole store, so a search over all orders must give the same verdict.
+//! Strict serializability is linearizability of the whole store, so a search over all orders must
+//! give the same verdict.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -15,7 +16,7 @@ type Values = BTreeMap<Key, (Version, String)>;
 
 const KEYS: [Key; 3] = [0, 1, 2];
 
-/// Section 1.4 of the handout.
+/// The sequential specification in section 1.4 of the handout.
 struct Store;
 
 impl Model for Store {
@@ -40,18 +41,29 @@ impl Model for Store {
             .iter()
             .all(|(key, version)| state[key].0 == *version);
         let mut next = state.clone();
-        for (key, value) in writes.iter().filter(|_| committed) {
-            next.insert(*key, (state[key].0 + 1, value.clone()));
+        if committed {
+            for (key, value) in writes {
+                next.insert(*key, (state[key].0 + 1, value.clone()));
+            }
         }
         (next, Reply::Done { committed, before })
     }
 }
 
+/// Includes each key with a chance of one in `one_in`.
+fn draw_keys(random: &mut Random, one_in: usize) -> Vec<Key> {
+    KEYS.into_iter()
+        .filter(|_| random.below(one_in) == 0)
+        .collect()
+}
+
+/// Draws a transaction, most of whose expectations hold in `state`.
 fn draw_request(random: &mut Random, state: &Values, value: &str) -> Request {
-    let mut some = |one_in| Vec::from_iter(KEYS.into_iter().filter(|_| random.below(one_in) == 0));
-    let (mut reads, expected, writes) = (some(3), some(4), some(2));
+    let mut reads = draw_keys(random, 3);
+    let expected = draw_keys(random, 4);
+    let writes = draw_keys(random, 2);
     if writes.is_empty() {
-        reads.push(KEYS[random.below(3)]);
+        reads.push(random.pick(&KEYS));
     }
     let mut request = transaction(&reads, &expected, &writes, value);
     if let Request::Transact { expects, .. } = &mut request {
@@ -62,6 +74,24 @@ fn draw_request(random: &mut Random, state: &Values, value: &str) -> Request {
     request
 }
 
+enum Bug {
+    StaleAnswer,
+    StaleKeyInAnswer,
+    KeyRolledBack,
+    AppliedTwice,
+    AppliedToOldState,
+    WritesDespiteRefusal,
+}
+
+const BUGS: [Bug; 6] = [
+    Bug::StaleAnswer,
+    Bug::StaleKeyInAnswer,
+    Bug::KeyRolledBack,
+    Bug::AppliedTwice,
+    Bug::AppliedToOldState,
+    Bug::WritesDespiteRefusal,
+];
+
 /// Runs a transaction on the last of the `states`. One time in `one_in`, it does so with a mistake.
 fn execute(
     random: &mut Random,
@@ -70,52 +100,60 @@ fn execute(
     one_in: usize,
 ) -> (Values, Reply) {
     let present = &states[states.len() - 1];
-    let (key, earlier) = (KEYS[random.below(3)], &states[random.below(states.len())]);
+    let key = random.pick(&KEYS);
+    let earlier = &states[random.below(states.len())];
+
     let (mut next, mut reply) = Store.apply(present, request);
-    match random.below(6 * one_in) {
-        0 => reply = Store.apply(earlier, request).1,
-        1 => {
+    match BUGS.get(random.below(BUGS.len() * one_in)) {
+        Some(Bug::StaleAnswer) => (_, reply) = Store.apply(earlier, request),
+        Some(Bug::StaleKeyInAnswer) => {
             let mut mixed = present.clone();
             mixed.insert(key, earlier[&key].clone());
-            reply = Store.apply(&mixed, request).1;
+            (_, reply) = Store.apply(&mixed, request);
         }
-        2 => next.extend([(key, earlier[&key].clone())]),
-        3 => next = Store.apply(&next, request).0,
-        4 => (next, reply) = Store.apply(earlier, request),
-        5 => {
+        Some(Bug::KeyRolledBack) => next.extend([(key, earlier[&key].clone())]),
+        Some(Bug::AppliedTwice) => (next, _) = Store.apply(&next, request),
+        Some(Bug::AppliedToOldState) => (next, reply) = Store.apply(earlier, request),
+        Some(Bug::WritesDespiteRefusal) => {
             if let Request::Transact { writes, .. } = request {
                 for (key, value) in writes {
                     next.insert(*key, (present[key].0 + 1, value.clone()));
                 }
             }
         }
-        _ => {}
+        None => {}
     }
     (next, reply)
 }
 
-/// Up to six overlapping transactions, of which `unanswered` lose their answers, and then a read of all keys.
+/// Up to six overlapping transactions, of which `unanswered` lose their answers, and then a read of
+/// all keys.
 fn draw_history(random: &mut Random, unanswered: usize, mistakes_one_in: usize) -> Vec<Operation> {
     let count = 2 + random.below(5);
     let mut states = vec![Store.init()];
     let mut history = Vec::new();
-    for place in 0..count {
-        let request = draw_request(random, &states[place], &format!("value {place}"));
+    for index in 0..count {
+        let request = draw_request(random, &states[index], &format!("value {index}"));
         let (next, reply) = execute(random, &states, &request, mistakes_one_in);
         states.push(next);
-        // The steps are all different, and surround the moment of the effect.
-        let (moment, place) = (1_000 + 100 * place as u64, place as u64);
+
+        // The start and the answer surround the moment of the effect. No two steps are equal:
+        // modulo 20, a start is at `index`, and an answer at `index + 10`.
+        let index = index as u64;
+        let moment = 1_000 + 100 * index;
         history.push(Operation {
-            node: place,
+            node: index,
             request,
             time: Duration::ZERO,
-            started: moment - 20 - 20 * random.below(15) as u64 + place,
-            answer: Some((moment + 10 + 20 * random.below(15) as u64 + place, reply)),
+            started: moment - 20 - 20 * random.below(15) as u64 + index,
+            answer: Some((moment + 10 + 20 * random.below(15) as u64 + index, reply)),
         });
     }
     for _ in 0..unanswered {
         history[random.below(count)].answer = None;
     }
+
+    // The final read starts after all other answers.
     let request = transaction(&KEYS, &[], &[], "");
     history.push(Operation {
         node: 9,
@@ -131,19 +169,21 @@ fn draw_history(random: &mut Random, unanswered: usize, mistakes_one_in: usize) 
 fn is_linearizable(operations: &[Operation]) -> bool {
     let history = History::new();
     let mut events = Vec::new();
-    for (place, operation) in operations.iter().enumerate() {
-        events.push((operation.started, place, None));
-        events.extend(
-            operation
-                .reply()
-                .map(|reply| (operation.ended(), place, Some(reply))),
-        );
+    for (index, operation) in operations.iter().enumerate() {
+        events.push((operation.started, index, None));
+        if let Some((step, reply)) = &operation.answer {
+            events.push((*step, index, Some(reply)));
+        }
     }
-    events.sort_by_key(|event| event.0);
-    for (_, place, reply) in events {
+    events.sort_by_key(|(step, ..)| *step);
+
+    for (_, index, reply) in events {
         match reply {
-            None => assert_eq!(history.invoke(0, operations[place].request.clone()), place),
-            Some(reply) => history.ok(place, reply.clone()),
+            None => {
+                let id = history.invoke(0, operations[index].request.clone());
+                assert_eq!(id, index);
+            }
+            Some(reply) => history.ok(index, reply.clone()),
         }
     }
     let verdict = LinearizabilityChecker::new(Store).check(&history);
@@ -153,11 +193,13 @@ fn is_linearizable(operations: &[Operation]) -> bool {
 
 #[test]
 fn both_checkers_agree_on_random_histories() {
-    let (mut random, mut valid) = (Random::of("agreement"), 0);
+    let mut random = Random::of("agreement");
+    let mut valid = 0;
     for _ in 0..3_000 {
         let seed = random.next();
         let history = draw_history(&mut Random::from_seed(seed), seed as usize % 2, 2);
-        let (ours, theirs) = (check(&history), is_linearizable(&history));
+        let ours = check(&history);
+        let theirs = is_linearizable(&history);
         assert_eq!(
             ours.is_ok(),
             theirs,
@@ -179,6 +221,7 @@ fn both_checkers_agree_however_many_answers_are_missing() {
     for _ in 0..1_000 {
         let seed = random.next();
         let mut history = draw_history(&mut Random::from_seed(seed), 4, 4);
+        // Half of the histories lack the final read.
         history.truncate(history.len() - seed as usize % 2);
         let ours = check(&history);
         assert_eq!(

@@ -31,10 +31,10 @@ fn later(operation: Operation) -> Operation {
 
 /// A transaction that has `found` this, and has written `value` to the keys in `writes`.
 fn committed(found: &[(Key, Version, &str)], writes: &[Key], value: &str) -> Operation {
-    let keys = Vec::from_iter(found.iter().map(|entry| entry.0));
+    let keys: Vec<_> = found.iter().map(|(key, ..)| *key).collect();
     let before = found
         .iter()
-        .map(|entry| (entry.0, (entry.1, entry.2.to_owned())));
+        .map(|&(key, version, value)| (key, (version, value.to_owned())));
     let reply = Reply::Done {
         committed: true,
         before: before.collect(),
@@ -128,7 +128,8 @@ fn two_transactions_that_each_miss_the_others_write_are_g2() {
 
 #[test]
 fn an_old_value_is_stale_only_after_the_write_was_answered() {
-    let (write, old) = (committed(&[(X, 0, "")], &[X], "a"), read(&[(X, 0, "")]));
+    let write = committed(&[(X, 0, "")], &[X], "a");
+    let old = read(&[(X, 0, "")]);
     assert!(checker::check(&[write.clone(), old.clone()]).is_ok());
     check_named(&[write, later(old)], "a stale read");
 }
@@ -138,6 +139,13 @@ fn the_owners_show_a_move_whole_and_from_its_answer_on() {
     let both = operation(Request::Move([(0, 3), (1, 3)].into()), Some(Reply::Moved));
     let told = |owners: [u64; 2]| operation(Request::Owners, Some(Reply::Owners(owners.into())));
     let is_right = |answer| owners::check(&[both.clone(), answer], &[1, 2]).is_ok();
-    assert!(is_right(told([1, 2])) && is_right(told([3, 3])) && is_right(later(told([3, 3]))));
-    assert!(!is_right(told([3, 2])) && !is_right(later(told([1, 2]))));
+
+    // During the move, either both shards have moved or neither has.
+    assert!(is_right(told([1, 2])));
+    assert!(is_right(told([3, 3])));
+    assert!(!is_right(told([3, 2])));
+
+    // After its answer, both have.
+    assert!(is_right(later(told([3, 3]))));
+    assert!(!is_right(later(told([1, 2]))));
 }

@@ -1,10 +1,12 @@
-//! The simulation's checker: it names each anomaly, explains a stall, and agrees with the checker of `chaos-framework`.
+//! The simulation's checker: it names each anomaly, explains a stall, and agrees with the checker
+//! of `chaos-framework`.
 
 #[allow(dead_code, reason = "only the checker is tested here")]
 #[path = "../../simulation/mod.rs"]
 mod simulation;
 
-// The files of `chaos-framework`'s checker. As a dev-dependency, that crate and tokio would be compiled for every first grade.
+// The files of `chaos-framework`'s checker. As a dev-dependency, that crate and tokio would be
+// compiled for every first grade.
 #[allow(dead_code, reason = "`chaos-framework` uses the rest")]
 #[path = "../../../chaos-framework/src/checker.rs"]
 mod checker;

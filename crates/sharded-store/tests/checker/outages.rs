@@ -9,8 +9,9 @@ use crate::simulation::plan::{Fault, FaultKind, Plan};
 use crate::simulation::run::Run;
 use crate::{CONTROLLER, ClientId, GroupId, Key};
 
-/// Returns whether the client makes this write after the group has stopped. Before the outage, shard 1 moves from group 2
-/// to group 1, and client 1 learns that. `add_blockers` adds the requests that start with the outage.
+/// Returns whether the client makes this write after the group has stopped. Before the outage,
+/// shard 1 moves from group 2 to group 1, and client 1 learns that. `add_blockers` adds the
+/// requests that start with the outage.
 fn is_probed(
     stopped: GroupId,
     client: ClientId,
@@ -24,14 +25,19 @@ fn is_probed(
     plan.outage.blockers = std::mem::take(&mut plan.calls);
     plan.move_shards(0, 1, &[(1, 1)]);
     plan.read(0, 1, &[1]);
-    let (at, lasting) = (ms(0), ms(0));
+
     let kind = FaultKind::Stop(plan.layout.group(stopped));
-    plan.outage.faults = vec![Fault { at, lasting, kind }];
+    plan.outage.faults = vec![Fault {
+        at: ms(0),
+        lasting: ms(0),
+        kind,
+    }];
 
     let mut world = Node::cluster(&plan.layout).steer(0);
     let mut run = Run::new(&mut world, &plan);
     availability::check(&mut run).unwrap();
-    run.history.operations.len() > 2
+    // Without a probe that must finish, the check stops after the plan's own calls.
+    run.history.operations.len() > plan.calls.len()
 }
 
 #[test]

@@ -9,7 +9,8 @@ use crate::simulation::run::Run;
 use crate::simulation::search::search;
 use crate::simulation::violation::Violation;
 
-/// Returns the report of a run with three writes, under the made-up rule that each is answered within `max_ms`.
+/// Returns the report of a run with three writes, under the made-up rule that each is answered
+/// within `max_ms`.
 fn report_of_slow_write(seed: u64, max_ms: u64) -> Option<String> {
     let mut plan = Plan::new(Layout::new(&[1], &[1]), seed);
     for client in 1..=3 {
@@ -19,10 +20,10 @@ fn report_of_slow_write(seed: u64, max_ms: u64) -> Option<String> {
     let outcome = search::<Node>(&[plan], &|run| {
         run.run_for(ms(max_ms))?;
         let mut operations = run.history.operations.iter();
-        match operations.all(|operation| operation.answer.is_some()) {
-            true => Ok(()),
-            false => Err(Violation::excess("writes are fast", String::new())),
+        if operations.any(|operation| operation.answer.is_none()) {
+            return Err(Violation::excess("writes are fast", String::new()));
         }
+        Ok(())
     });
     outcome.err().map(|(report, _)| report)
 }
@@ -38,7 +39,9 @@ fn a_report_has_only_the_requests_and_messages_that_matter_in_the_names_of_the_s
         assert_eq!(requests, 1, "expected one request, seed {seed}:\n{report}");
         all += &report;
     }
-    // To take three seconds, a write needs so many faults of single messages that the report sums them up.
+
+    // To take three seconds, a write needs so many faults of single messages that the report sums
+    // them up.
     all.extend(reports(3_000).map(|(_, report)| report));
     for expected in [" is lost: ", " ms late: ", "the messages from client "] {
         assert!(all.contains(expected), "expected `{expected}` in:\n{all}");

@@ -40,8 +40,14 @@ fn a_stall_is_reported_with_the_steps_before_the_retries_and_each_retry_once() {
 fn load_ends_with_the_faults_and_takes_one_line_in_a_report() {
     let mut plan = Plan::new(Layout::standard(), 0);
     plan.add_fault(0, 800, FaultKind::Pause(plan.layout.group(2)));
-    (0..200).for_each(|_| plan.write(0, 2, &[0]));
-    plan.calls.iter_mut().for_each(|call| call.is_load = true);
+    for _ in 0..200 {
+        plan.write(0, 2, &[0]);
+    }
+    for call in &mut plan.calls {
+        call.is_load = true;
+    }
+
+    // This judge fails any run with load, to get a report of one.
     let (report, _) = search::<Node>(&[plan], &|run| {
         run.complete()?;
         match run.history.operations.len() {
