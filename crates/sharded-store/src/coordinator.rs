@@ -1,4 +1,4 @@
-//! Two-phase commit, for the transactions whose lowest shard this is.
+//! The coordinator of two-phase commit. A transaction is coordinated by its lowest shard.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +15,7 @@ pub(crate) struct Coordinator {
     pub(crate) replies: BTreeMap<ClientId, (u64, Reply)>,
 }
 
+/// A transaction that is collecting votes or acknowledgements.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Running {
     transaction: Transaction,
@@ -27,6 +28,7 @@ pub(crate) struct Running {
 }
 
 impl Running {
+    /// Returns the messages whose answers the transaction is waiting for.
     fn unanswered(&self, id: RequestId) -> Vec<Envelope> {
         // Only the lowest awaited shard is asked for its locks: this order rules out deadlocks.
         let count = if self.committed.is_some() {
@@ -59,6 +61,7 @@ impl Running {
 }
 
 impl Coordinator {
+    /// Starts a new transaction. A retry gets the stored answer, if there is one yet.
     pub(crate) fn begin(&mut self, id: RequestId, transaction: Transaction) -> Vec<Output> {
         if let Some((sequence, reply)) = self.replies.get(&id.client) {
             if id.sequence == *sequence {
@@ -82,6 +85,7 @@ impl Coordinator {
         outputs
     }
 
+    /// Records a vote, and asks the next shard. After the last vote, it decides the transaction.
     pub(crate) fn on_vote(&mut self, id: RequestId, from: Shard, values: Values) -> Vec<Output> {
         let Some(running) = self.running.get_mut(&id) else {
             return Vec::new();
@@ -98,7 +102,8 @@ impl Coordinator {
         running.committed = Some(committed);
         running.awaited = running.transaction.parts.keys().copied().collect();
 
-        // The client need not wait for the writes: until they are made, the locks keep every reader out.
+        // The client need not wait for the writes: until they are made, the locks keep every reader
+        // out.
         let reply = Reply::Done { committed, before };
         self.replies.insert(id.client, (id.sequence, reply.clone()));
         let mut outputs = running.send(id);
@@ -106,6 +111,7 @@ impl Coordinator {
         outputs
     }
 
+    /// Records an acknowledgement, and forgets the transaction after the last one.
     pub(crate) fn on_released(&mut self, id: RequestId, from: Shard) {
         if let Some(running) = self.running.get_mut(&id) {
             running.awaited.remove(&from);

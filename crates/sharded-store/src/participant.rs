@@ -10,7 +10,8 @@ use crate::transaction::{Envelope, Output, Phase, RequestId, Values};
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Participant {
     pub(crate) values: Values,
-    /// The keys that each prepared transaction has locked. Readers lock too, and all locks are exclusive.
+    /// The keys that each prepared transaction has locked. Readers lock too, and all locks are
+    /// exclusive.
     pub(crate) prepared: BTreeMap<RequestId, BTreeSet<Key>>,
     /// The `Prepare` messages that wait for locks, the oldest first.
     waiting: Vec<(Envelope, BTreeSet<Key>)>,
@@ -19,6 +20,7 @@ pub(crate) struct Participant {
 }
 
 impl Participant {
+    /// Queues a transaction for its locks. If it already holds them, repeats the vote.
     pub(crate) fn prepare(&mut self, envelope: &Envelope, keys: &BTreeSet<Key>) -> Vec<Output> {
         let id = envelope.id;
         if self.prepared.contains_key(&id) {
@@ -56,7 +58,8 @@ impl Participant {
         outputs
     }
 
-    /// A transaction also waits behind earlier ones that want its keys, so none starves.
+    /// Locks and votes for each waiting transaction whose keys are free. A transaction also waits
+    /// behind earlier ones that want its keys, so none starves.
     fn grant_locks(&mut self) -> Vec<Output> {
         let mut taken: BTreeSet<Key> = self.prepared.values().flatten().copied().collect();
         let mut votes = Vec::new();

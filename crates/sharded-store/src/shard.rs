@@ -1,4 +1,4 @@
-//! All that moves with a shard.
+//! The state of one shard, which moves between groups as a whole.
 
 use std::collections::BTreeMap;
 

@@ -9,14 +9,15 @@ use crate::request::{ClientId, Key, Reply, Shard, Version};
 
 pub(crate) type Values = BTreeMap<Key, (Version, String)>;
 
-/// A retry has the id of the first try. A client uses a higher `sequence` only after it has the answer to this one.
+/// Identifies a request. A retry has the id of the first try. A client uses a higher `sequence`
+/// only after it has the answer to this one.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct RequestId {
     pub(crate) client: ClientId,
     pub(crate) sequence: u64,
 }
 
-/// Short, since the picture of a failed run shows many messages.
+/// The format is short, since the picture of a failed run shows many messages.
 impl fmt::Debug for RequestId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "request {}.{}", self.client, self.sequence)
@@ -56,7 +57,8 @@ impl Transaction {
         Self { parts, expects }
     }
 
-    /// The lowest shard. Every retry finds the same coordinator, wherever that shard is by then.
+    /// Returns the lowest shard. Every retry finds the same coordinator, wherever that shard is by
+    /// then.
     pub(crate) fn coordinator(&self) -> Shard {
         *self.parts.keys().next().expect("a transaction has a key")
     }
@@ -72,7 +74,8 @@ impl Transaction {
 pub(crate) enum Phase {
     /// Asks for the locks of these keys.
     Prepare(BTreeSet<Key>),
-    /// The keys are locked, and have these values. A participant never refuses: it answers when the locks are free.
+    /// The keys are locked, and have these values. A participant never refuses: it answers when the
+    /// locks are free.
     Vote(Values),
     Commit(BTreeMap<Key, String>),
     Abort,
