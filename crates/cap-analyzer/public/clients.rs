@@ -16,7 +16,7 @@ async fn write(system: &mut CapSimulator, client: &mut ClientSession, key: &str,
     written.expect("the write should succeed: enough nodes answer");
 }
 
-/// Reads in a session. No value is an empty text.
+/// Reads in a session. Returns an empty string if there is no value.
 async fn read_in(
     system: &mut CapSimulator,
     client: &mut ClientSession,
@@ -27,7 +27,7 @@ async fn read_in(
     Ok(String::from_utf8_lossy(&value.unwrap_or_default()).into_owned())
 }
 
-/// Reads as the simulator's own client. No value is an empty text.
+/// Reads as the simulator's own client. Returns an empty string if there is no value.
 async fn read(
     system: &mut CapSimulator,
     key: &str,
@@ -44,6 +44,7 @@ fn move_to(system: &mut CapSimulator, node: u32, cut_off: impl IntoIterator<Item
     system.client_at(&format!("node-{node}"));
 }
 
+/// Returns the version of "tea" that a node has stored.
 fn version_at(system: &mut CapSimulator, node: u32) -> Option<Version> {
     Some(system.network().look(node, "tea")?.version)
 }
@@ -100,7 +101,8 @@ async fn a_read_finds_the_last_write_through_one_common_node() {
             assert_eq!(
                 read_in(&mut system, &mut client(), "tea", level).await,
                 Ok(value.into()),
-                "a {level:?} read at the last of {nodes} nodes should find the write of node 1: their majorities overlap"
+                "a {level:?} read at the last of {nodes} nodes should find the write of node 1: \
+                 their majorities overlap"
             );
         }
     }
@@ -119,11 +121,13 @@ async fn the_node_decides_between_equal_counts() {
             Some(3),
             "a write at node 3 should store a version whose `node` is 3"
         );
+
         move_to(&mut system, reader, [cut_off]);
         assert_eq!(
             read(&mut system, "tea", Linearizable).await,
             Ok("green".into()),
-            "a read at node {reader} without node {cut_off} should prefer version (1, node 3) to (1, node 1)"
+            "a read at node {reader} without node {cut_off} should prefer version (1, node 3) to \
+             (1, node 1)"
         );
     }
 }
@@ -142,9 +146,9 @@ async fn a_small_write_quorum_means_asking_everybody() {
             assert_eq!(
                 [read.err(), written.err()],
                 [refusal(read_needs), refusal(write_needs)],
-                "with W = {w} and R = {r}, and {got} of 5 nodes answering, a read and a write should each fail \
-                 with `QuorumNotMet` only if they get fewer answers than they need (the read's error is shown \
-                 first)"
+                "with W = {w} and R = {r}, and {got} of 5 nodes answering, a read and a write \
+                 should each fail with `QuorumNotMet` only if they get fewer answers than they \
+                 need (the read's error is shown first)"
             );
         }
     }
@@ -153,27 +157,34 @@ async fn a_small_write_quorum_means_asking_everybody() {
 /// Section 1.4.
 #[tokio::test]
 async fn clients_may_crash_after_any_message() {
-    for (writer, reader) in (0..=8).flat_map(|writer| (0..=8).map(move |reader| (writer, reader))) {
-        let mut system = CapSimulator::new(3, CP);
-        system.network().stop_after(Some(writer));
-        let written = system.write("tea", "green".into()).await;
-        if let Err(CapError::QuorumNotMet { .. }) = written {
-            assert!(
-                system.network().keys().is_empty(),
-                "the writer stopped after {writer} messages with `QuorumNotMet`, so no node should have its value"
-            );
-        }
-        system.network().stop_after(Some(reader));
-        let first = read_in(&mut system, &mut client(), "tea", Linearizable).await;
-        system.network().stop_after(None);
-        move_to(&mut system, 3, [1]);
-        if written.is_ok() || first == Ok("green".into()) {
-            assert_eq!(
-                read_in(&mut system, &mut client(), "tea", Linearizable).await,
-                Ok("green".into()),
-                "at node 1, a write that stopped after {writer} messages gave {written:?}, and a read that stopped \
-                 after {reader} gave {first:?}; so nodes 2 and 3 must find green too"
-            );
+    // Two rounds with two other nodes take eight messages.
+    for writer in 0..=8 {
+        for reader in 0..=8 {
+            let mut system = CapSimulator::new(3, CP);
+            system.network().stop_after(Some(writer));
+            let written = system.write("tea", "green".into()).await;
+            if let Err(CapError::QuorumNotMet { .. }) = written {
+                assert!(
+                    system.network().keys().is_empty(),
+                    "the writer stopped after {writer} messages with `QuorumNotMet`, so no node \
+                     should have its value"
+                );
+            }
+
+            system.network().stop_after(Some(reader));
+            let first = read_in(&mut system, &mut client(), "tea", Linearizable).await;
+            system.network().stop_after(None);
+
+            move_to(&mut system, 3, [1]);
+            if written.is_ok() || first == Ok("green".into()) {
+                assert_eq!(
+                    read_in(&mut system, &mut client(), "tea", Linearizable).await,
+                    Ok("green".into()),
+                    "at node 1, a write that stopped after {writer} messages gave {written:?}, \
+                     and a read that stopped after {reader} gave {first:?}; so nodes 2 and 3 must \
+                     find green too"
+                );
+            }
         }
     }
 }
@@ -206,6 +217,7 @@ async fn a_session_remembers_its_newest_read() {
         Ok("green".into()),
         "a strong read should return green, which nodes 1 and 2 have"
     );
+
     system.client_at("node-3");
     assert_eq!(
         read(&mut system, "tea", Eventual).await,
@@ -215,8 +227,10 @@ async fn a_session_remembers_its_newest_read() {
     assert_eq!(
         read(&mut system, "tea", Session).await,
         Err(CapError::PartitionUnavailable),
-        "the read should be refused: the client has read green, and can now reach only the older value, black"
+        "the read should be refused: the client has read green, and can now reach only the older \
+         value, black"
     );
+
     system.network().heal();
     assert_eq!(
         read(&mut system, "tea", Session).await,
@@ -228,11 +242,13 @@ async fn a_session_remembers_its_newest_read() {
 /// Section 1.6, hint 2.
 #[tokio::test]
 async fn a_comment_brings_its_photo() {
-    let (mut system, mut ann) = (CapSimulator::new(3, AP), client());
+    let mut system = CapSimulator::new(3, AP);
+    let mut ann = client();
     system.network().cut([3]);
     write(&mut system, &mut ann, "photo", "teapot").await;
     system.network().heal();
     write(&mut system, &mut ann, "comment", "look!").await;
+
     system.client_at("node-3");
     assert_eq!(
         read(&mut system, "comment", Session).await,
@@ -257,8 +273,10 @@ async fn a_session_must_see_what_its_level_and_guarantees_say() {
             monotonic_reads: !read_your_writes,
             monotonic_writes: true,
         };
-        let (mut system, mut ann) = (CapSimulator::new(3, AP), ClientSession::new(guarantees));
+        let mut system = CapSimulator::new(3, AP);
+        let mut ann = ClientSession::new(guarantees);
         system.network().cut([3]);
+
         // What the simulator's own client writes does not restrict Ann.
         let _ = system.write("tea", "black".into()).await;
         let (did, is_guaranteed) = if is_writer {
@@ -268,14 +286,15 @@ async fn a_session_must_see_what_its_level_and_guarantees_say() {
             let _ = system.read_in(&mut ann, "tea", Eventual).await;
             ("read", guarantees.monotonic_reads)
         };
+
         system.client_at("node-3");
         for (level, is_refused) in [(Eventual, false), (Session, is_guaranteed), (Causal, true)] {
             assert_eq!(
                 system.read_in(&mut ann, "tea", level).await.err(),
                 is_refused.then_some(CapError::PartitionUnavailable),
-                "a client with {guarantees:?} has {did} a value, and now reads at {level:?} from an empty node \
-                 that is cut off; the read should be refused if and only if this level and these guarantees \
-                 require it to see that value"
+                "a client with {guarantees:?} has {did} a value, and now reads at {level:?} from \
+                 an empty node that is cut off; the read should be refused if and only if this \
+                 level and these guarantees require it to see that value"
             );
         }
     }
@@ -291,8 +310,8 @@ async fn a_session_restricts_strong_reads_too() {
         assert_eq!(
             read(&mut system, "tea", level).await,
             Err(CapError::PartitionUnavailable),
-            "the {level:?} read should be refused: the client has read {first:?} at node 1, and the majority \
-             that it now reaches has no value"
+            "the {level:?} read should be refused: the client has read {first:?} at node 1, and \
+             the majority that it now reaches has no value"
         );
     }
 }
@@ -311,14 +330,19 @@ async fn a_session_follows_causes_from_client_to_client() {
         let mut system = CapSimulator::new(3, CP);
         write(&mut system, &mut ann, "photo", "old").await;
         write(&mut system, &mut ann, "comment", "look!").await;
+
+        // Node 3 misses a chain of three writes, each of which causes the next.
         system.network().cut([3]);
         write(&mut system, &mut ann, "photo", "new").await;
         write(&mut system, &mut ann, "question", "better?").await;
         let _ = system.read_in(&mut bob, "question", level).await;
         write(&mut system, &mut bob, "answer", "yes").await;
+
         // A write-back brings the answer to node 3, which still has the old photo.
         move_to(&mut system, 3, [2]);
         let _ = system.read_in(&mut client(), "answer", Linearizable).await;
+
+        // A third client reads the answer, and then the comment on the old photo.
         for key in ["answer", "comment"] {
             let _ = system.read(key, level).await;
         }
@@ -329,9 +353,9 @@ async fn a_session_follows_causes_from_client_to_client() {
                 photo.as_deref(),
                 Ok("new") | Err(CapError::PartitionUnavailable)
             ),
-            "the new photo caused the question, and the question caused the answer; after {level:?} reads of the \
-             answer and of an older comment, a `Causal` read should return the new photo or be refused; got \
-             {photo:?}"
+            "the new photo caused the question, and the question caused the answer; after \
+             {level:?} reads of the answer and of an older comment, a `Causal` read should return \
+             the new photo or be refused; got {photo:?}"
         );
     }
 }
@@ -340,17 +364,19 @@ async fn a_session_follows_causes_from_client_to_client() {
 #[tokio::test]
 async fn a_session_writes_above_what_it_has_read() {
     for key in ["tea", "cup"] {
-        let (mut system, mut ann) = (CapSimulator::new(3, AP), client());
+        let mut system = CapSimulator::new(3, AP);
+        let mut ann = client();
         move_to(&mut system, 3, [3]);
         write(&mut system, &mut ann, "tea", "black").await;
         write(&mut system, &mut ann, "cup", "large").await;
+
         let _ = system.read(key, Eventual).await;
         system.client_at("node-1");
         let _ = system.write("tea", "green".into()).await;
         assert!(
             version_at(&mut system, 1) > version_at(&mut system, 3),
-            "node 1 has missed the tea black, which is a cause of the cup; when a client that has read {key:?} \
-             writes a tea at node 1, it should get a higher version than black"
+            "node 1 has missed the tea black, which is a cause of the cup; when a client that has \
+             read {key:?} writes a tea at node 1, it should get a higher version than black"
         );
     }
 }
@@ -364,11 +390,13 @@ async fn a_session_writes_above_its_unanswered_write() {
         system.network().stop_after(Some(messages));
         let first = system.write("tea", "black".into()).await;
         system.network().stop_after(None);
+
         move_to(&mut system, 1, [3]);
         let _ = system.write("tea", "green".into()).await;
         assert!(
             version_at(&mut system, 1) > version_at(&mut system, 3),
-            "a write at node 3 stopped after {messages} messages with {first:?}; the client's next one, at node 1, should be newer"
+            "a write at node 3 stopped after {messages} messages with {first:?}; the client's \
+             next one, at node 1, should be newer"
         );
     }
 }
@@ -409,6 +437,7 @@ async fn both_sides_agree_after_healing() {
     let mut writer = client();
     write(&mut system, &mut writer, "cup", "large").await;
     write(&mut system, &mut writer, "tea", "green").await;
+
     system.client_at("node-1");
     system.heal_partition().await;
     let network = system.network();

@@ -18,8 +18,10 @@ async fn strong_reads_agree_after_half_a_write() {
         "the client stopped after five messages to three nodes; some of them may have stored the \
          value, so the write may still take effect"
     );
+
     system.network().stop_after(None);
     let first = system.read("tea", ConsistencyLevel::Linearizable).await;
+
     // The second reader does not reach the writer's node.
     system.network().cut([1]);
     system.client_at("node-3");

@@ -17,7 +17,8 @@ use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 use action::Action;
 use shop::{GUARANTEES, Shop};
 
-/// One replica. The exercise keeps all replicas in one value, so the nodes share it, and an operation is one move.
+/// One replica. The exercise keeps all replicas in one value, so the nodes share it, and an
+/// operation is one move.
 pub(crate) struct Node {
     id: u32,
     shop: Rc<RefCell<Shop>>,
@@ -48,9 +49,10 @@ impl Process for Node {
 
 impl Playable for Node {
     const NODES: &str = "1 2 3";
-    const INTRODUCTION: &str = "The nodes are the replicas of one CP `CapSimulator`, and store the tea of the day. \
-        An operation is one move, so no message stays in flight: it reaches the nodes whose links to its own node are \
-        not cut. `do 3 cut` cuts all links of node 3. Each client has a session. Try `do 1 write Ann green`, and then `do 2 read Bob strong`.";
+    const INTRODUCTION: &str = "The nodes are the replicas of one CP `CapSimulator`, and store \
+        the tea of the day. An operation is one move, so no message stays in flight: it reaches \
+        the nodes whose links to its own node are not cut. `do 3 cut` cuts all links of node 3. \
+        Each client has a session. Try `do 1 write Ann green`, and then `do 2 read Bob strong`.";
     const INPUTS: &[(&str, &str)] = &[
         ("write CLIENT VALUE", "a client writes at this node"),
         (
@@ -61,9 +63,10 @@ impl Playable for Node {
         ("cut", "cut this node off from the others"),
         ("join", "connect it again, without copying anything"),
     ];
-    const LEGEND: &str = "The replicas of a CP `CapSimulator` store the key `tea`, with R = W = 2. A step is a whole operation of \
-        the named client at that node, and `answered` is the node's latest answer. Each client has a default \
-        session. `cut` isolates a node until `join`. A `half-write` loses the messages of its second round.";
+    const LEGEND: &str = "The replicas of a CP `CapSimulator` store the key `tea`, with R = W = \
+        2. A step is a whole operation of the named client at that node, and `answered` is the \
+        node's latest answer. Each client has a default session. `cut` isolates a node until \
+        `join`. A `half-write` loses the messages of its second round.";
     const KINDS: &[&str] = &[];
     const SENTENCES: &[(&str, &str)] = &[
         ("do @1 write $2 $3", "$2 writes $3 at @1."),
@@ -95,10 +98,10 @@ impl Playable for Node {
     fn guarantees(world: &mut World<Self>, _: &[String]) {
         for name in GUARANTEES {
             world.invariant(name, move |world| {
-                let damage = world
+                let violation = world
                     .nodes()
-                    .find_map(|(_, node)| node.shop.borrow().damage.get(name).cloned());
-                damage.map_or(Ok(()), Err)
+                    .find_map(|(_, node)| node.shop.borrow().violations.get(name).cloned());
+                violation.map_or(Ok(()), Err)
             });
         }
     }
@@ -109,7 +112,10 @@ impl Playable for Node {
 
     fn input(&self, words: &[&str], _: &[String]) -> Result<Action, String> {
         Ok(match *words {
-            ["write" | "half-write", _, value] if self.shop.borrow().used.contains(value) => {
+            // The guarantees recognise a write by its value.
+            ["write" | "half-write", _, value]
+                if self.shop.borrow().used_values.contains(value) =>
+            {
                 return Err(format!(
                     "`{value}` was used before: give each write a new value"
                 ));
@@ -188,11 +194,11 @@ impl Playable for Node {
     }
 
     fn caption(&self, step: &mut Step<'_, Self>) {
-        caption::of(self, step);
+        caption::describe(self, step);
     }
 
     fn picture(&self, _: Viewpoint<'_>) -> Picture {
         let mut shop = self.shop.borrow_mut();
-        picture::of(shop.value(self.id), &shop.operations)
+        picture::replica(shop.value(self.id), &shop.operations)
     }
 }

@@ -1,4 +1,4 @@
-//! Nodes that answer at once, and nodes that are slow: which of them an operation asks, and for which it waits.
+//! Checks which nodes an operation waits for when they answer at once, or very slowly.
 
 use std::time::Duration;
 
@@ -6,7 +6,7 @@ use cap_analyzer::{
     CapClassification, CapSimulator, ClientSession, ConsistencyLevel, SessionGuarantees,
 };
 
-/// Writes as a new client, which crashes after so many messages.
+/// Writes as a new client, which crashes after this many messages.
 async fn write_and_crash(system: &mut CapSimulator, messages: u32) {
     let mut client = ClientSession::new(SessionGuarantees::default());
     system.network().stop_after(Some(messages));
@@ -24,10 +24,12 @@ async fn no_two_writes_have_the_same_version_if_all_nodes_answer_at_once() {
         }
         let node = format!("node-{client_at}");
         system.client_at(&node);
+
         // The answers of the four other nodes take eight messages, so only this node has the value.
         write_and_crash(&mut system, 8).await;
         let half_written = system.check_consistency("tea").await.versions[&node];
         assert!(half_written.is_some());
+
         let written = system.write("tea", b"black".to_vec()).await.unwrap();
         assert!(
             Some(written.version) > half_written,
@@ -48,6 +50,7 @@ async fn a_strong_read_waits_for_the_node_that_has_what_the_client_has_seen() {
         .await
         .unwrap();
     assert!(seen.value.is_some(), "node-1 has stored the value");
+
     system.network().delay(1, Duration::from_millis(900));
     system.client_at("node-2");
     let found = system.read("tea", ConsistencyLevel::Linearizable).await;
@@ -64,6 +67,7 @@ async fn a_session_read_waits_for_the_nearest_node_that_has_the_value() {
     system.create_partition(vec!["node-1".to_owned()]).await;
     system.client_at("node-2");
     system.write("tea", b"green".to_vec()).await.unwrap();
+
     system.network().heal();
     system.network().delay(2, Duration::from_millis(900));
     system.client_at("node-1");

@@ -4,13 +4,19 @@ use std::fmt;
 
 use cap_analyzer::ConsistencyLevel;
 
-/// The first field names the client.
+type ClientName = String;
+
+/// An input at one node.
 #[derive(Debug, Clone)]
 pub(crate) enum Action {
-    Write(String, String),
-    HalfWrite(String, String),
-    Read(String, ConsistencyLevel),
+    /// The client writes the value.
+    Write(ClientName, String),
+    /// The client writes the value, but the messages of the second round are lost.
+    HalfWrite(ClientName, String),
+    Read(ClientName, ConsistencyLevel),
+    /// Cuts all links of the node.
     Cut,
+    /// Reconnects the node, without copying any records.
     Join,
 }
 

@@ -6,6 +6,7 @@ use stories::Step;
 use super::Node;
 use super::shop::{REFUSAL, REGISTER, SERVICE, SESSION};
 
+/// What it means for a client when each guarantee is broken.
 pub(super) const HARMS: &[(&str, &str)] = &[
     (REGISTER, "An outdated value won."),
     (
@@ -16,10 +17,12 @@ pub(super) const HARMS: &[(&str, &str)] = &[
     (SERVICE, "A client was turned away for no reason."),
 ];
 
-pub(super) fn of(node: &Node, step: &mut Step<'_, Node>) {
+/// Says what the node stored in this step, and what it told its client.
+pub(super) fn describe(node: &Node, step: &mut Step<'_, Node>) {
     if let Some(tea) = step.changed("tea") {
         step.say(format!("stores {tea}"));
     }
+
     let shop = node.shop.borrow();
     let Some(answer) = shop.answers.get(&node.id) else {
         return;

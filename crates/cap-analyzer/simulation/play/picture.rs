@@ -5,8 +5,9 @@ use stories::picture::{Item, Mark, Part, Picture, Shape};
 
 use super::action::{Action, Answer};
 
-/// The stories name their teas by colours, and a blue "green" would be hard to read.
-fn about(tea: &str, text: &str) -> Item {
+/// Creates an item in the colour of `tea`. Teas that are named after a colour get that colour,
+/// since a blue "green" would be confusing.
+fn tea_item(tea: &str, text: &str) -> Item {
     const GREEN: u64 = 3;
     match tea {
         "green" => Item::new(text).colour(GREEN),
@@ -15,7 +16,7 @@ fn about(tea: &str, text: &str) -> Item {
     }
 }
 
-/// An operation at `node` with its answer, if the action is one.
+/// Draws a read or write at `node` with its answer. Other actions are not drawn.
 pub(super) fn operation(
     node: u32,
     action: &Action,
@@ -23,7 +24,7 @@ pub(super) fn operation(
 ) -> Option<Item> {
     match action {
         Action::Write(client, value) | Action::HalfWrite(client, value) => {
-            let write = about(value, &format!("{client} writes {value}"));
+            let write = tea_item(value, &format!("{client} writes {value}"));
             let (mark, remark) = match answer {
                 Ok(_) => (Mark::Good, ""),
                 Err(CapError::QuorumNotMet { .. }) => (Mark::Refused, ", no quorum"),
@@ -38,7 +39,7 @@ pub(super) fn operation(
                 _ => "eventual",
             };
             let read = match answer {
-                Ok(Answer::Found(value)) => about(value, &format!("{client} reads {value}")),
+                Ok(Answer::Found(value)) => tea_item(value, &format!("{client} reads {value}")),
                 Ok(_) => Item::new(format!("{client} reads “empty”")),
                 Err(_) => Item::new(format!("{client} cannot read")).mark(Mark::Refused),
             };
@@ -48,10 +49,11 @@ pub(super) fn operation(
     }
 }
 
-pub(super) fn of(value: Option<String>, operations: &[Item]) -> Picture {
+/// Draws a replica, and the list of operations that all replicas share.
+pub(super) fn replica(value: Option<String>, operations: &[Item]) -> Picture {
     let empty = Item::new("empty").mark(Mark::Tentative);
     let title = "Operations in order (a quorum is 2 of 3)";
     Picture::new(Shape::Store, "replica")
-        .holds(value.map_or(empty, |tea| about(&tea, &tea)))
+        .holds(value.map_or(empty, |tea| tea_item(&tea, &tea)))
         .with(Part::items(title, operations.iter().cloned()).common())
 }

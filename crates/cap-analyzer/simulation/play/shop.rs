@@ -13,6 +13,7 @@ use super::action::{Action, Answer};
 
 const KEY: &str = "tea";
 const NODES: [u32; 3] = [1, 2, 3];
+
 pub(super) const REGISTER: &str = "strong operations are linearizable";
 pub(super) const REFUSAL: &str = "a refused write never takes effect";
 pub(super) const SESSION: &str = "a session never goes back in time";
@@ -27,16 +28,12 @@ struct Known {
 }
 
 impl Known {
-    /// Returns the known value if this one is older.
-    fn advance(&mut self, version: Option<Version>, value: &str) -> Option<&str> {
-        if version < self.version {
-            return Some(&self.value);
+    /// Remembers the value, unless a newer one is known.
+    fn advance(&mut self, version: Option<Version>, value: &str) {
+        if version >= self.version {
+            self.version = version;
+            self.value = value.into();
         }
-        *self = Self {
-            version,
-            value: value.into(),
-        };
-        None
     }
 }
 
@@ -57,22 +54,27 @@ impl Default for Client {
     }
 }
 
+/// The student's system, together with what is needed to check the [`GUARANTEES`].
 pub(super) struct Shop {
     system: CapSimulator,
     tasks: Tasks,
     pub(super) links: Links,
-    /// The nodes that were cut off by an input. A link between two of them stays cut until both have joined.
+    /// The nodes that were cut off by an input. A link between two of them stays cut until both
+    /// have joined.
     isolated: BTreeSet<u32>,
     running: BTreeMap<u32, bool>,
     clients: BTreeMap<String, Client>,
+    /// The newest value that a strong operation has confirmed.
     register: Known,
+    /// The values whose writes failed with `QuorumNotMet`.
     refused: BTreeSet<String>,
+    /// Each node's latest answer.
     pub(super) answers: BTreeMap<u32, Result<Answer, CapError>>,
-    /// For the picture.
+    /// All reads and writes so far, as the picture shows them.
     pub(super) operations: Vec<Item>,
-    pub(super) used: BTreeSet<String>,
+    pub(super) used_values: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
-    pub(super) damage: BTreeMap<&'static str, String>,
+    pub(super) violations: BTreeMap<&'static str, String>,
 }
 
 impl Shop {
@@ -88,8 +90,8 @@ impl Shop {
             refused: BTreeSet::new(),
             answers: BTreeMap::new(),
             operations: Vec::new(),
-            used: BTreeSet::new(),
-            damage: BTreeMap::new(),
+            used_values: BTreeSet::new(),
+            violations: BTreeMap::new(),
         }
     }
 
@@ -97,14 +99,16 @@ impl Shop {
         self.running.insert(node, running);
     }
 
+    /// Performs an action at `node`, and records any guarantee that it breaks.
     pub(super) fn act(&mut self, node: u32, action: Action) {
-        // The player may have healed one of their links.
+        // A node is no longer isolated once the player has healed one of its links.
         self.isolated = NODES
             .into_iter()
             .filter(|it| self.is_isolated(*it))
             .collect();
         let reached = self.connect(node);
-        let damage = self.damage.clone();
+
+        let violations_before = self.violations.clone();
         let answer = match action.clone() {
             Action::Cut => {
                 self.isolated.insert(node);
@@ -116,15 +120,18 @@ impl Shop {
             }
             Action::Write(client, value) => self.write(client, value),
             Action::HalfWrite(client, value) => {
+                // The first round takes a request and a response for each other node.
                 let first_round = 2 * (reached.len() as u32 - 1);
                 self.system.network().stop_after(Some(first_round));
                 self.write(client, value)
             }
             Action::Read(client, level) => self.read(&client, level, &reached),
         };
-        let operation = super::picture::operation(node, &action, &answer);
-        self.operations
-            .extend(operation.map(|it| it.mark_if(self.damage != damage, Mark::Wrong)));
+
+        if let Some(item) = super::picture::operation(node, &action, &answer) {
+            let is_wrong = self.violations != violations_before;
+            self.operations.push(item.mark_if(is_wrong, Mark::Wrong));
+        }
         self.answers.insert(node, answer);
     }
 
@@ -134,11 +141,7 @@ impl Shop {
     }
 
     pub(super) fn facts(&mut self, node: u32) -> Vec<(&'static str, String)> {
-        // A node is not cut off merely because both others are.
-        let mut unreached = self.unreached(node).into_iter();
-        let link = if self.is_alone(node)
-            && (self.is_isolated(node) || unreached.any(|it| !self.is_isolated(it)))
-        {
+        let link = if self.appears_cut_off(node) {
             "cut"
         } else {
             "up"
@@ -161,12 +164,20 @@ impl Shop {
         NODES.into_iter().filter(is_cut).collect()
     }
 
-    fn is_alone(&self, node: u32) -> bool {
+    fn has_no_links(&self, node: u32) -> bool {
         self.unreached(node).len() == NODES.len() - 1
     }
 
+    /// Whether the node was cut off by an input, and still has no links.
     fn is_isolated(&self, node: u32) -> bool {
-        self.isolated.contains(&node) && self.is_alone(node)
+        self.isolated.contains(&node) && self.has_no_links(node)
+    }
+
+    /// Whether to show the node as cut off. It is not enough that both other nodes are isolated.
+    fn appears_cut_off(&self, node: u32) -> bool {
+        let mut others = NODES.into_iter().filter(|&other| other != node);
+        let others_are_isolated = others.all(|other| self.is_isolated(other));
+        self.is_isolated(node) || (self.has_no_links(node) && !others_are_isolated)
     }
 
     /// Cuts or heals the links of a node that has just been cut off, or has joined.
@@ -197,22 +208,27 @@ impl Shop {
     }
 
     fn write(&mut self, name: String, value: String) -> Result<Answer, CapError> {
-        self.used.insert(value.clone());
+        self.used_values.insert(value.clone());
         let client = self.clients.entry(name).or_default();
         let write = self
             .system
             .write_in(&mut client.session, KEY, value.clone().into());
         let result = self.tasks.block_on(write);
-        if matches!(result, Err(CapError::QuorumNotMet { .. })) {
-            self.refused.insert(value.clone());
+        match result {
+            Err(CapError::QuorumNotMet { .. }) => {
+                self.refused.insert(value.clone());
+            }
+            Err(CapError::PartitionUnavailable) => client.in_doubt = true,
+            Ok(_) => {}
         }
-        client.in_doubt |= result == Err(CapError::PartitionUnavailable);
+
         let version = Some(result?.version);
-        client.known.advance(version, &value);
-        if let Some(known) = self.register.advance(version, &value) {
-            self.damage
-                .insert(REGISTER, format!("{value} loses to the earlier {known}"));
+        if version < self.register.version {
+            let message = format!("{value} loses to the earlier {}", self.register.value);
+            self.violations.insert(REGISTER, message);
         }
+        self.register.advance(version, &value);
+        client.known.advance(version, &value);
         Ok(Answer::Written)
     }
 
@@ -222,50 +238,59 @@ impl Shop {
         level: ConsistencyLevel,
         reached: &[u32],
     ) -> Result<Answer, CapError> {
-        let is_strong = level == ConsistencyLevel::Linearizable;
-        let is_eventual = level == ConsistencyLevel::Eventual;
         let client = self.clients.entry(name.into()).or_default();
-        let result = self
-            .tasks
-            .block_on(self.system.read_in(&mut client.session, KEY, level));
-        if result.is_err() && !is_strong && (is_eventual || !client.in_doubt) {
-            let network = self.system.network();
-            let able = reached.iter().find(|&&node| {
-                is_eventual || network.look(node, KEY).map(|it| it.version) >= client.known.version
-            });
-            if let Some(node) = able {
-                self.damage.insert(
-                    SERVICE,
-                    format!("{name} is refused, but node {node} could answer"),
-                );
+        let read = self.system.read_in(&mut client.session, KEY, level);
+        let result = self.tasks.block_on(read);
+        let found = match result {
+            Ok(found) => found,
+            Err(error) => {
+                self.check_refusal(name, level, reached);
+                return Err(error);
             }
-        }
-        let found = result?;
+        };
+
         let answer = match &found.value {
             Some(bytes) => Answer::Found(String::from_utf8_lossy(bytes).into_owned()),
             None => Answer::NotFound,
         };
         let value = answer.to_string();
         if found.value.is_some() && self.refused.contains(&value) {
-            self.damage
-                .insert(REFUSAL, format!("{name} reads {value}, which was refused"));
+            let message = format!("{name} reads {value}, which was refused");
+            self.violations.insert(REFUSAL, message);
         }
-        if let Some(known) = client
-            .known
-            .advance(found.version, &value)
-            .filter(|_| !is_eventual)
-        {
-            self.damage.insert(
-                SESSION,
-                format!("{name} has seen {known}, and now reads {value}"),
-            );
+
+        if level != ConsistencyLevel::Eventual && found.version < client.known.version {
+            let known = &client.known.value;
+            let message = format!("{name} has seen {known}, and now reads {value}");
+            self.violations.insert(SESSION, message);
         }
-        if is_strong && let Some(known) = self.register.advance(found.version, &value) {
-            self.damage.insert(
-                REGISTER,
-                format!("{name} reads {value} after {known} took effect"),
-            );
+        client.known.advance(found.version, &value);
+
+        if level == ConsistencyLevel::Linearizable {
+            if found.version < self.register.version {
+                let known = &self.register.value;
+                let message = format!("{name} reads {value} after {known} took effect");
+                self.violations.insert(REGISTER, message);
+            }
+            self.register.advance(found.version, &value);
         }
         Ok(answer)
+    }
+
+    /// Records a violation if one of the `reached` nodes could have answered a refused weak read.
+    fn check_refusal(&mut self, name: &str, level: ConsistencyLevel, reached: &[u32]) {
+        let client = &self.clients[name];
+        let floor = match level {
+            ConsistencyLevel::Eventual => None,
+            ConsistencyLevel::Session if !client.in_doubt => client.known.version,
+            _ => return,
+        };
+
+        let network = self.system.network();
+        let version_at = |node| network.look(node, KEY).map(|record| record.version);
+        if let Some(node) = reached.iter().find(|&&node| version_at(node) >= floor) {
+            let message = format!("{name} is refused, but node {node} could answer");
+            self.violations.insert(SERVICE, message);
+        }
     }
 }
