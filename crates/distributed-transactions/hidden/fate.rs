@@ -43,10 +43,14 @@ impl fmt::Debug for Fate {
 }
 
 impl Fate {
+    pub(super) const AT_ONCE: Self = Self::AnsweredAfter { percent: 0 };
+
+    /// Whether the request reaches the participant.
     pub(super) fn arrives(self) -> bool {
         !matches!(self, Self::IsLost | Self::Unreachable)
     }
 
+    /// Whether the coordinator gets an answer within its timeout.
     pub(super) fn is_answered(self) -> bool {
         matches!(self, Self::AnsweredAfter { .. })
     }

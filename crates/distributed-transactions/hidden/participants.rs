@@ -8,6 +8,15 @@ use super::{BrokenRule, until_broken};
 use crate::ParticipantState::{Aborted, Committed, Ready, Working};
 use crate::{ParticipantState, ParticipantVote, TwoPhaseParticipant};
 
+const YES_IS_BINDING: &str = "A participant that has voted yes must stay `Ready` until it is told \
+    the decision, even after timeouts and restarts. (1.3)";
+const FOLLOW_THE_DECISION: &str = "A participant must follow the coordinator's decision, even if \
+    a decision to abort arrives before `prepare`. (1.3)";
+
+/// The size of the transaction whose states are searched.
+const PARTICIPANTS: usize = 3;
+const MAX_STATES: usize = 20_000;
+
 #[derive(Debug, Clone, Copy)]
 enum Call {
     Prepare { able: bool },
@@ -34,28 +43,12 @@ fn participants_agree_with_the_reference() {
 }
 
 /// Makes the call, and checks only the essential rule.
-fn keeps_its_word(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(), BrokenRule> {
+fn apply_and_check(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(), BrokenRule> {
     let before = participant.state();
-    let broken = |what: String, found: String, expected: String, rule| BrokenRule {
-        what,
-        found,
-        expected,
-        rule,
-    };
     match call {
         Call::Prepare { able } => {
             let vote = participant.prepare(able);
-            if vote == ParticipantVote::VoteCommit && participant.state() == Working {
-                let what = "the state after voting yes".to_owned();
-                let rule = "A participant that has voted yes must stay `Ready` until it is told the decision, \
-                            even after timeouts and restarts. (1.3)";
-                return Err(broken(what, "Working".into(), "Ready".into(), rule));
-            }
-            if before == Working && !able && vote != ParticipantVote::VoteAbort {
-                let what = "the vote of a participant that is not able to commit".to_owned();
-                let rule = "A participant may vote yes only if it is able to commit. (1.3)";
-                return Err(broken(what, format!("{vote:?}"), "VoteAbort".into(), rule));
-            }
+            check_vote(before, able, vote, participant.state())?;
         }
         // No coordinator commits without the vote of each participant.
         Call::Decide { commit: true } if before == Working => return Ok(()),
@@ -63,50 +56,68 @@ fn keeps_its_word(participant: &mut TwoPhaseParticipant, call: Call) -> Result<(
         Call::OnTimeout { times } => (0..times).for_each(|_| participant.on_timeout()),
         Call::Restart => *participant = TwoPhaseParticipant::restore(before),
     }
+    check_transition(before, call, participant.state())
+}
+
+fn check_vote(
+    before: ParticipantState,
+    able: bool,
+    vote: ParticipantVote,
+    after: ParticipantState,
+) -> Result<(), BrokenRule> {
+    if vote == ParticipantVote::VoteCommit && after == Working {
+        return Err(BrokenRule {
+            what: "the state after voting yes".to_owned(),
+            found: "Working".to_owned(),
+            expected: "Ready".to_owned(),
+            rule: YES_IS_BINDING,
+        });
+    }
+    if before == Working && !able && vote != ParticipantVote::VoteAbort {
+        return Err(BrokenRule {
+            what: "the vote of a participant that is not able to commit".to_owned(),
+            found: format!("{vote:?}"),
+            expected: "VoteAbort".to_owned(),
+            rule: "A participant may vote yes only if it is able to commit. (1.3)",
+        });
+    }
+    Ok(())
+}
+
+fn check_transition(
+    before: ParticipantState,
+    call: Call,
+    after: ParticipantState,
+) -> Result<(), BrokenRule> {
     let (expected, rule) = match (before, call) {
-        (Ready, Call::Decide { commit: true }) => (
-            Committed,
-            "A participant must follow the coordinator's decision, even if a decision to abort \
-                         arrives before `prepare`. (1.3)",
-        ),
-        (Working | Ready, Call::Decide { commit: false }) => (
-            Aborted,
-            "A participant must follow the coordinator's decision, even if a decision to abort arrives \
-                       before `prepare`. (1.3)",
-        ),
+        (Ready, Call::Decide { commit: true }) => (Committed, FOLLOW_THE_DECISION),
+        (Working | Ready, Call::Decide { commit: false }) => (Aborted, FOLLOW_THE_DECISION),
         (Working, _) => return Ok(()),
-        (Ready, _) => (
-            Ready,
-            "A participant that has voted yes must stay `Ready` until it is told the decision, even after \
-             timeouts and restarts. (1.3)",
-        ),
-        (Committed | Aborted, _) => (
-            before,
-            "Once a participant has committed or aborted, its state must never change again. (1.3)",
-        ),
+        (Ready, _) => (Ready, YES_IS_BINDING),
+        (Committed | Aborted, _) => (before, submission_side::OUTCOME_IS_FINAL),
     };
-    let state = participant.state();
-    if state == expected {
+    if after == expected {
         return Ok(());
     }
-    let what = format!("the state after {call:?} in {before:?}");
-    Err(broken(
-        what,
-        format!("{state:?}"),
-        format!("{expected:?}"),
+    Err(BrokenRule {
+        what: format!("the state after {call:?} in {before:?}"),
+        found: format!("{after:?}"),
+        expected: format!("{expected:?}"),
         rule,
-    ))
+    })
 }
 
 #[test]
 fn who_has_said_yes_waits_however_long() {
     // Vote once outside `until_broken`, so that a `prepare` that always panics fails the test.
     TwoPhaseParticipant::restore(Working).prepare(true);
+
     testbed::compare("binding votes", 220, calls, |calls| {
         let mut participant = None;
         until_broken(calls, |call| {
-            let new = || TwoPhaseParticipant::restore(Working);
-            keeps_its_word(participant.get_or_insert_with(new), *call)
+            let participant =
+                participant.get_or_insert_with(|| TwoPhaseParticipant::restore(Working));
+            apply_and_check(participant, *call)
         })
     });
 }
@@ -115,10 +126,12 @@ fn who_has_said_yes_waits_however_long() {
 /// late or twice.
 #[derive(Clone, Copy, Hash)]
 struct Transaction {
-    participants: [ParticipantState; 3],
-    said_yes: [bool; 3],
+    participants: [ParticipantState; PARTICIPANTS],
+    said_yes: [bool; PARTICIPANTS],
+    /// Whether the coordinator commits, or `None` until it has decided.
     decision: Option<bool>,
-    told: [bool; 3],
+    /// Which participants have received the decision.
+    told: [bool; PARTICIPANTS],
 }
 
 /// What leads from one state of the transaction to the next.
@@ -133,7 +146,7 @@ enum Input {
 
 impl Transaction {
     /// Restarts participant `at` and applies `input` to it. Returns the new state and the answer.
-    fn then<T>(
+    fn apply<T>(
         mut self,
         at: usize,
         input: impl FnOnce(&mut TwoPhaseParticipant) -> T,
@@ -144,29 +157,31 @@ impl Transaction {
         (self, answer)
     }
 
-    fn next(&self, steps: &mut Steps<Self, (Input, Self)>) {
+    /// Adds every step that a participant or the coordinator can take next.
+    fn add_steps(&self, steps: &mut Steps<Self, (Input, Self)>) {
         let mut add = |next, input| steps.add(next, || (input, next));
-        for at in 0..3 {
+        for at in 0..PARTICIPANTS {
             for able in [true, false] {
-                let (mut next, vote) = self.then(at, |participant| participant.prepare(able));
+                let (mut next, vote) = self.apply(at, |participant| participant.prepare(able));
                 let is_yes = vote == ParticipantVote::VoteCommit;
                 next.said_yes[at] |= is_yes;
                 add(next, Input::Prepare { at, able, is_yes });
             }
-            let (next, ()) = self.then(at, TwoPhaseParticipant::on_timeout);
+            let (next, ()) = self.apply(at, TwoPhaseParticipant::on_timeout);
             add(next, Input::Timeout { at });
             if let Some(commit) = self.decision {
-                let (mut next, ()) = self.then(at, |participant| participant.decide(commit));
+                let (mut next, ()) = self.apply(at, |participant| participant.decide(commit));
                 next.told[at] = true;
                 add(next, Input::Decision { at, commit });
             }
         }
+
         if self.decision.is_none() {
             let decide = |commit| Self {
                 decision: Some(commit),
                 ..*self
             };
-            if self.said_yes == [true; 3] {
+            if self.said_yes == [true; PARTICIPANTS] {
                 add(decide(true), Input::CoordinatorCommits);
             }
             add(decide(false), Input::CoordinatorTimesOut);
@@ -177,18 +192,19 @@ impl Transaction {
         let states = self.participants;
         if states.contains(&Committed) && states.contains(&Aborted) {
             return Err(format!(
-                "the participants are {states:?}, expected the same outcome for all. A participant that has \
-                 voted yes must wait for the decision and follow it. (1.3)"
+                "the participants are {states:?}, expected the same outcome for all. A \
+                 participant that has voted yes must wait for the decision and follow it. (1.3)"
             ));
         }
+
         let outcome = match self.decision {
             Some(true) => Committed,
             _ => Aborted,
         };
-        match (0..3).find(|&at| self.told[at] && states[at] != outcome) {
+        match (0..PARTICIPANTS).find(|&at| self.told[at] && states[at] != outcome) {
             Some(at) => Err(format!(
-                "the participants are {states:?}, expected {outcome:?} for participant {at}. A participant must \
-                 follow the coordinator's decision. (1.3)"
+                "the participants are {states:?}, expected {outcome:?} for participant {at}. A \
+                 participant must follow the coordinator's decision. (1.3)"
             )),
             None => Ok(()),
         }
@@ -199,11 +215,12 @@ impl Transaction {
 /// receives the decision or reaches an outcome.
 fn picture(steps: &[(Input, Transaction)]) -> Recording {
     const UNABLE: &str = "Prepare (not able)";
-    let mut run = diagram::recording(3);
+    let mut run = diagram::recording(PARTICIPANTS);
     diagram::broadcast(&mut run, "a transaction begins", "Prepare");
     run.send(COORDINATOR, UNABLE);
+
     let decision = |commit| if commit { "Commit" } else { "Abort" };
-    let mut before = [Working; 3];
+    let mut before = [Working; PARTICIPANTS];
     for &(input, after) in steps {
         let state = |at: usize| format!("{:?}", after.participants[at]);
         match input {
@@ -224,7 +241,9 @@ fn picture(steps: &[(Input, Transaction)]) -> Recording {
                 run.mark(participant(at));
             }
             Input::CoordinatorCommits => {
-                (0..3).for_each(|at| run.receive(COORDINATOR, participant(at), "yes"));
+                for at in 0..PARTICIPANTS {
+                    run.receive(COORDINATOR, participant(at), "yes");
+                }
                 run.set_state(COORDINATOR, "sends Commit");
                 run.send(COORDINATOR, decision(true));
             }
@@ -232,6 +251,7 @@ fn picture(steps: &[(Input, Transaction)]) -> Recording {
                 diagram::broadcast(&mut run, "a timeout", decision(false))
             }
         }
+
         for (at, state) in after.participants.into_iter().enumerate() {
             if state != before[at] && matches!(state, Committed | Aborted) {
                 run.mark(participant(at));
@@ -245,22 +265,22 @@ fn picture(steps: &[(Input, Transaction)]) -> Recording {
 #[test]
 fn whatever_comes_in_whatever_order_they_have_one_outcome() {
     let start = Transaction {
-        participants: [Working; 3],
-        said_yes: [false; 3],
+        participants: [Working; PARTICIPANTS],
+        said_yes: [false; PARTICIPANTS],
         decision: None,
-        told: [false; 3],
+        told: [false; PARTICIPANTS],
     };
-    let covered = testbed::try_every_state_with_labels(start, 20_000, |transaction, steps| {
+    let covered = testbed::try_every_state_with_labels(start, MAX_STATES, |transaction, steps| {
         transaction.check()?;
-        transaction.next(steps);
+        transaction.add_steps(steps);
         Ok(())
     });
     match covered {
         Ok(covered) => println!("{covered}"),
-        Err(way) => panic!(
+        Err(failure) => panic!(
             "{}\nNo shorter run leads to this failure.\n{}",
-            way.message,
-            picture(&way.steps)
+            failure.message,
+            picture(&failure.steps)
         ),
     }
 }

@@ -2,15 +2,17 @@
 
 use std::sync::Arc;
 
-use super::super::journeys::{Event, Kind, Orchestrator, World, name};
+use super::super::orchestrators::Orchestrator;
+use super::super::saga_calls::{Kind, step_name};
+use super::super::services::{Event, Services};
 use super::reference;
 use api::{EventLog, SagaError, SagaEvent, SagaOrchestrator};
 
-struct Log(Arc<World>);
+struct Log(Arc<Services>);
 
 impl EventLog for Log {
     fn append(&self, event: SagaEvent) -> Result<(), SagaError> {
-        self.0.append(neutral(event)).map_err(error)
+        self.0.append(neutral(event)).map_err(from_reference_error)
     }
 
     fn events(&self) -> Vec<SagaEvent> {
@@ -34,8 +36,10 @@ pub fn neutral(event: SagaEvent) -> Event {
     Event { kind, saga, step }
 }
 
+/// Converts a shared event to this side's type.
 pub fn event(event: Event) -> SagaEvent {
-    let (saga_id, step) = (event.saga, event.step);
+    let saga_id = event.saga;
+    let step = event.step;
     match event.kind {
         Kind::StepStarted => SagaEvent::StepStarted { saga_id, step },
         Kind::StepCompleted => SagaEvent::StepCompleted { saga_id, step },
@@ -49,7 +53,15 @@ pub fn event(event: Event) -> SagaEvent {
     }
 }
 
-fn error(error: reference::SagaError) -> SagaError {
+fn to_reference_error(error: SagaError) -> reference::SagaError {
+    match error {
+        SagaError::Failed(text) => reference::SagaError::Failed(text),
+        SagaError::Timeout => reference::SagaError::Timeout,
+        SagaError::Log => reference::SagaError::Log,
+    }
+}
+
+fn from_reference_error(error: reference::SagaError) -> SagaError {
     match error {
         reference::SagaError::Failed(text) => SagaError::Failed(text),
         reference::SagaError::Timeout => SagaError::Timeout,
@@ -57,35 +69,33 @@ fn error(error: reference::SagaError) -> SagaError {
     }
 }
 
+/// This side's orchestrator, whose steps and log call the simulated services.
 pub struct Tested(SagaOrchestrator);
 
 impl Orchestrator for Tested {
-    fn new(saga: &'static str, steps: usize, world: &Arc<World>) -> Self {
-        let mut orchestrator = SagaOrchestrator::new(saga, Arc::new(Log(world.clone())));
+    fn new(saga: &'static str, steps: usize, services: &Arc<Services>) -> Self {
+        let mut orchestrator = SagaOrchestrator::new(saga, Arc::new(Log(services.clone())));
         for step in 0..steps {
-            let (acts, undoes) = (world.clone(), world.clone());
+            let for_action = services.clone();
+            let for_compensation = services.clone();
             orchestrator.add_step(
-                &name(step),
-                move || acts.act(saga, step).map_err(error),
-                move || undoes.compensate(saga, step).map_err(error),
+                &step_name(step),
+                move || for_action.act(saga, step).map_err(from_reference_error),
+                move || {
+                    for_compensation
+                        .compensate(saga, step)
+                        .map_err(from_reference_error)
+                },
             );
         }
         Self(orchestrator)
     }
 
     async fn execute(&mut self) -> Result<(), reference::SagaError> {
-        self.0.execute().await.map_err(neutral_error)
+        self.0.execute().await.map_err(to_reference_error)
     }
 
     async fn resume(&mut self) -> Result<(), reference::SagaError> {
-        self.0.resume().await.map_err(neutral_error)
-    }
-}
-
-fn neutral_error(error: SagaError) -> reference::SagaError {
-    match error {
-        SagaError::Failed(text) => reference::SagaError::Failed(text),
-        SagaError::Timeout => reference::SagaError::Timeout,
-        SagaError::Log => reference::SagaError::Log,
+        self.0.resume().await.map_err(to_reference_error)
     }
 }

@@ -9,6 +9,10 @@ use super::reference;
 use crate::ThreePCState::{Aborted, Committed, PreCommitted, Ready, Working};
 use crate::{ThreePCState, ThreePhaseParticipant};
 
+/// The size of the transaction whose states are searched.
+const PARTICIPANTS: usize = 3;
+const MAX_STATES: usize = 20_000;
+
 /// The coordinator's phase: each begins once all participants have answered in the one before.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 enum Phase {
@@ -22,9 +26,10 @@ enum Phase {
 #[derive(Clone, Copy, Hash)]
 struct Transaction {
     phase: Phase,
-    reached: [bool; 3],
-    goes_on: bool,
-    states: [ThreePCState; 3],
+    reached: [bool; PARTICIPANTS],
+    /// Whether every answer so far was a yes.
+    all_agree: bool,
+    states: [ThreePCState; PARTICIPANTS],
 }
 
 /// What leads from one state of the transaction to the next.
@@ -37,21 +42,60 @@ enum Input {
     },
 }
 
-/// The participant that crashes with the coordinator (3 for none), and the final states: first the
-/// survivors', and then the crashed participant's.
-type Crash = (usize, Vec<ThreePCState>);
+/// A crash of the coordinator and at most one participant, and how the participants end after it.
+struct Crash {
+    survivors: Vec<Ending>,
+    /// The crashed participant, which restarts and asks the survivors once they have decided.
+    restarted: Option<Ending>,
+}
+
+/// The state of a participant after the termination protocol.
+#[derive(Clone, Copy)]
+struct Ending {
+    participant: usize,
+    state: ThreePCState,
+}
+
+impl Crash {
+    fn endings(&self) -> impl Iterator<Item = &Ending> {
+        self.survivors.iter().chain(&self.restarted)
+    }
+
+    fn describe(&self) -> String {
+        match self.restarted {
+            Some(Ending { participant, .. }) => {
+                format!("the coordinator and participant {participant} crash")
+            }
+            None => "the coordinator crashes".to_owned(),
+        }
+    }
+}
+
+fn states_of(endings: &[Ending]) -> Vec<ThreePCState> {
+    endings.iter().map(|ending| ending.state).collect()
+}
+
+fn is_final(state: ThreePCState) -> bool {
+    matches!(state, Committed | Aborted)
+}
+
+fn state_after_timeout(own: ThreePCState, others: &[ThreePCState]) -> ThreePCState {
+    let mut participant = ThreePhaseParticipant::restore(own);
+    participant.on_timeout(others);
+    participant.state()
+}
 
 impl Transaction {
     /// Adds all possible next steps. Within a phase, messages may arrive in any order.
-    fn next(&self, steps: &mut Steps<Self, (Input, Self)>) {
-        if self.reached == [true; 3] {
+    fn add_steps(&self, steps: &mut Steps<Self, (Input, Self)>) {
+        if self.reached == [true; PARTICIPANTS] {
             let phase = match self.phase {
-                _ if !self.goes_on => Phase::Abort,
+                _ if !self.all_agree => Phase::Abort,
                 Phase::CanCommit => Phase::PreCommit,
                 _ => Phase::DoCommit,
             };
             if phase != self.phase {
-                let reached = [false; 3];
+                let reached = [false; PARTICIPANTS];
                 let next = Self {
                     phase,
                     reached,
@@ -61,90 +105,99 @@ impl Transaction {
             }
             return;
         }
-        for at in (0..3).filter(|&at| !self.reached[at]) {
-            for able in [true, false] {
-                let mut next = *self;
-                next.reached[at] = true;
-                let mut participant = ThreePhaseParticipant::restore(self.states[at]);
-                next.goes_on &= match self.phase {
-                    Phase::CanCommit => participant.can_commit(able),
-                    _ if !able => continue,
-                    Phase::PreCommit => participant.pre_commit(),
-                    Phase::DoCommit => {
-                        participant.do_commit();
-                        true
-                    }
-                    Phase::Abort => {
-                        participant.abort();
-                        false
-                    }
-                };
-                next.states[at] = participant.state();
+
+        for at in (0..PARTICIPANTS).filter(|&at| !self.reached[at]) {
+            let mut add = |able| {
+                let next = self.deliver(at, able);
                 steps.add(next, || (Input::Message { at, able }, next));
+            };
+            add(true);
+            // A participant is asked whether it is able to commit only in the first phase.
+            if self.phase == Phase::CanCommit {
+                add(false);
             }
         }
     }
 
-    /// Looks for a crash in this state that makes the participants disagree. The coordinator
-    /// crashes with at most one participant, which restarts and asks the survivors once they have
-    /// decided.
-    fn disagreement(&self) -> Option<Crash> {
-        for dead in 0..=3 {
-            let alive = || (0..3).filter(|&at| at != dead);
-            let end = |at: usize| {
-                let others = alive().filter(|&other| other != at);
-                let others: Vec<_> = others.map(|other| self.states[other]).collect();
-                let mut participant = ThreePhaseParticipant::restore(self.states[at]);
-                participant.on_timeout(&others);
-                participant.state()
-            };
-            let mut ends: Vec<_> = alive().map(end).collect();
-            if let Some(&state) = self.states.get(dead) {
-                let mut restarted = ThreePhaseParticipant::restore(state);
-                restarted.on_timeout(&ends);
-                ends.push(restarted.state());
-            }
-            let is_final = |state: &&ThreePCState| matches!(state, Committed | Aborted);
-            let outcome = self.states.iter().find(is_final).unwrap_or(&ends[0]);
-            if !is_final(&outcome) || ends.iter().any(|end| end != outcome) {
-                return Some((dead, ends));
+    /// Returns the state after the message of the current phase has reached participant `at`.
+    fn deliver(mut self, at: usize, able: bool) -> Self {
+        let mut participant = ThreePhaseParticipant::restore(self.states[at]);
+        match self.phase {
+            Phase::CanCommit => self.all_agree &= participant.can_commit(able),
+            Phase::PreCommit => self.all_agree &= participant.pre_commit(),
+            Phase::DoCommit => participant.do_commit(),
+            Phase::Abort => participant.abort(),
+        }
+        self.reached[at] = true;
+        self.states[at] = participant.state();
+        self
+    }
+
+    /// Crashes the coordinator and the participant `crashed`, and runs the termination protocol.
+    fn crash(&self, crashed: Option<usize>) -> Crash {
+        let alive = || (0..PARTICIPANTS).filter(|&at| Some(at) != crashed);
+        let time_out = |participant: usize, others: &[ThreePCState]| Ending {
+            participant,
+            state: state_after_timeout(self.states[participant], others),
+        };
+
+        // The survivors time out at the same moment, so none sees what another has just decided.
+        let mut survivors = Vec::new();
+        for at in alive() {
+            let others: Vec<_> = alive()
+                .filter(|&other| other != at)
+                .map(|other| self.states[other])
+                .collect();
+            survivors.push(time_out(at, &others));
+        }
+        let restarted = crashed.map(|at| time_out(at, &states_of(&survivors)));
+        Crash {
+            survivors,
+            restarted,
+        }
+    }
+
+    /// Looks for a crash in this state that leaves the participants without one common outcome.
+    fn find_disagreement(&self) -> Option<Crash> {
+        let earlier_outcome = self.states.into_iter().find(|&state| is_final(state));
+        for crashed in (0..PARTICIPANTS).map(Some).chain([None]) {
+            let crash = self.crash(crashed);
+            let outcome = earlier_outcome.unwrap_or(crash.survivors[0].state);
+            if !is_final(outcome) || crash.endings().any(|ending| ending.state != outcome) {
+                return Some(crash);
             }
         }
         None
     }
 
     fn check(&self) -> Result<(), String> {
-        let Some((dead, ends)) = self.disagreement() else {
+        let Some(crash) = self.find_disagreement() else {
             return Ok(());
         };
-        let restarted = match ends.get(2).filter(|_| dead < 3) {
-            Some(end) => format!("; participant {dead} restarts, asks them, and ends as {end:?}"),
+        let ends = states_of(&crash.survivors);
+        let restarted = match crash.restarted {
+            Some(Ending { participant, state }) => {
+                format!("; participant {participant} restarts, asks them, and ends as {state:?}")
+            }
             None => String::new(),
         };
-        let ends = &ends[..if dead < 3 { 2 } else { 3 }];
         Err(format!(
-            "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}. All participants \
-             must reach the same outcome. If one of them had already committed or aborted, the others must do \
-             the same. (1.5)",
-            crash_text(dead),
+            "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}. All \
+             participants must reach the same outcome. If one of them had already committed or \
+             aborted, the others must do the same. (1.5)",
+            crash.describe(),
             self.states
         ))
-    }
-}
-
-fn crash_text(dead: usize) -> String {
-    match dead {
-        3 => "the coordinator crashes".to_owned(),
-        _ => format!("the coordinator and participant {dead} crash"),
     }
 }
 
 /// Draws the inputs, each with the state that it leads to, then the crash. The outcomes are marked.
 fn picture(start: Transaction, steps: &[(Input, Transaction)]) -> Recording {
     const UNABLE: &str = "CanCommit (not able)";
-    let mut run = diagram::recording(3);
+    let mut run = diagram::recording(PARTICIPANTS);
     diagram::broadcast(&mut run, "a transaction begins", "CanCommit");
     run.send(COORDINATOR, UNABLE);
+
     for (input, after) in steps {
         let phase = format!("{:?}", after.phase);
         match *input {
@@ -159,18 +212,22 @@ fn picture(start: Transaction, steps: &[(Input, Transaction)]) -> Recording {
             }
         }
     }
+
     let last = steps.last().map_or(start, |(_, after)| *after);
-    let Some((dead, ends)) = last.disagreement() else {
+    let Some(crash) = last.find_disagreement() else {
         return run;
     };
-    if matches!(last.states.get(dead), Some(Committed | Aborted)) {
-        run.mark(participant(dead));
+    if let Some(crashed) = crash.restarted
+        && is_final(last.states[crashed.participant])
+    {
+        run.mark(participant(crashed.participant));
     }
-    run.fault(crash_text(dead));
-    for (at, end) in (0..3).filter(|&at| at != dead).chain([dead]).zip(ends) {
-        run.step(participant(at), "on_timeout");
-        run.set_state(participant(at), format!("{end:?}"));
-        run.mark(participant(at));
+    run.fault(crash.describe());
+    for ending in crash.endings() {
+        let lane = participant(ending.participant);
+        run.step(lane, "on_timeout");
+        run.set_state(lane, format!("{:?}", ending.state));
+        run.mark(lane);
     }
     run
 }
@@ -179,21 +236,21 @@ fn picture(start: Transaction, steps: &[(Input, Transaction)]) -> Recording {
 fn the_survivors_agree_whenever_the_coordinator_dies() {
     let start = Transaction {
         phase: Phase::CanCommit,
-        reached: [false; 3],
-        goes_on: true,
-        states: [Working; 3],
+        reached: [false; PARTICIPANTS],
+        all_agree: true,
+        states: [Working; PARTICIPANTS],
     };
-    let covered = testbed::try_every_state_with_labels(start, 20_000, |transaction, steps| {
+    let covered = testbed::try_every_state_with_labels(start, MAX_STATES, |transaction, steps| {
         transaction.check()?;
-        transaction.next(steps);
+        transaction.add_steps(steps);
         Ok(())
     });
     match covered {
         Ok(covered) => println!("{covered}"),
-        Err(way) => panic!(
+        Err(failure) => panic!(
             "{}\nNo shorter run leads to this failure.\n{}",
-            way.message,
-            picture(start, &way.steps)
+            failure.message,
+            picture(start, &failure.steps)
         ),
     }
 }
@@ -202,23 +259,13 @@ fn the_survivors_agree_whenever_the_coordinator_dies() {
 fn one_late_message_splits_them() {
     // All can commit, and the first two have received `pre_commit`. The third message is late, and
     // so is every reply.
-    let mut participants = [PreCommitted, PreCommitted, Ready].map(ThreePhaseParticipant::restore);
-    participants
-        .iter_mut()
-        .for_each(|participant| participant.on_timeout(&[]));
-    let states: Vec<_> = participants
-        .iter()
-        .map(|participant| participant.state())
-        .collect();
-    let right = [Committed, Committed, Aborted];
-    let done =
-        "on_timeout(&[]) of three participants, of which the third has not received pre_commit";
+    let states = [PreCommitted, PreCommitted, Ready].map(|own| state_after_timeout(own, &[]));
     check(
-        states == right,
-        done,
+        states == [Committed, Committed, Aborted],
+        "on_timeout(&[]) of three participants, of which the third has not received pre_commit",
         &states,
-        "[Committed, Committed, Aborted]. A participant that cannot reach any other participant decides from its \
-         own state. It commits only if it has received `pre_commit`. (1.5)",
+        "[Committed, Committed, Aborted]. A participant that cannot reach any other participant \
+         decides from its own state. It commits only if it has received `pre_commit`. (1.5)",
     );
 }
 
