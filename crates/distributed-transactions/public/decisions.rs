@@ -16,6 +16,7 @@ const MINUTE: Duration = Duration::from_secs(60);
 
 type Records = Vec<(String, TwoPCPhase)>;
 
+/// A log in memory, which refuses all records of the kind `fails_at`.
 #[derive(Default)]
 struct Disk {
     records: Mutex<Records>,
@@ -37,8 +38,8 @@ impl TransactionLog for Disk {
     }
 }
 
-/// A request reaches it only when the reply is awaited, and after `delay`. Without a `vote`, all
-/// its replies are `None`.
+/// A participant that records its requests. A request arrives only when its reply is awaited, and
+/// after `delay`. Without a `vote`, every reply is `None`.
 #[derive(Clone)]
 struct Company {
     vote: Option<ParticipantVote>,
@@ -61,7 +62,8 @@ impl Company {
         phase: TwoPCPhase,
         answer: Option<T>,
     ) -> Reply<T> {
-        let (requests, request) = (Arc::clone(&self.requests), (txn.to_owned(), phase));
+        let requests = Arc::clone(&self.requests);
+        let request = (txn.to_owned(), phase);
         let delay = self.delay;
         Box::pin(async move {
             sleep(delay).await;
@@ -77,6 +79,10 @@ impl Company {
         let mut phases: Vec<_> = about_txn.map(|(_, phase)| *phase).collect();
         phases.dedup();
         phases
+    }
+
+    fn first_decision(&self, txn: &str) -> Option<TwoPCPhase> {
+        self.heard(txn).into_iter().find(|phase| *phase != Prepare)
     }
 }
 
@@ -94,7 +100,7 @@ impl Participant for Company {
     }
 }
 
-/// Its timeout is one second.
+/// Creates a coordinator with a timeout of one second.
 fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
     let participants = companies
         .iter()
@@ -106,25 +112,23 @@ fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
     )
 }
 
-/// A coordinator of a flight, a hotel and a car, and the flight among them. The flight and the
-/// hotel vote yes.
+/// Creates a coordinator for a flight and a hotel that vote yes, and a car that replies `car`.
+/// Also returns the flight, so that a test can see its requests.
 fn agency(car: Option<ParticipantVote>, disk: Disk) -> (TwoPhaseCoordinator, Company) {
     let companies = [Some(VoteCommit), Some(VoteCommit), car].map(Company::new);
     (coordinator(&companies, disk), companies[0].clone())
 }
 
-/// The result of `execute`, and what the flight has heard.
+/// Runs one transaction, and returns its result and the requests that the flight has received.
 async fn book(
     car: Option<ParticipantVote>,
     fails_at: Option<TwoPCPhase>,
 ) -> (Result<(), TwoPCError>, Vec<TwoPCPhase>) {
-    let (mut coordinator, flight) = agency(
-        car,
-        Disk {
-            fails_at,
-            ..Disk::default()
-        },
-    );
+    let disk = Disk {
+        fails_at,
+        ..Disk::default()
+    };
+    let (mut coordinator, flight) = agency(car, disk);
     let result = timeout(MINUTE, coordinator.execute("rome")).await;
     // The decision may still be on its way.
     sleep(MINUTE).await;
@@ -147,7 +151,8 @@ async fn two_of_three_are_not_enough() {
         assert_eq!(
             heard.last(),
             Some(&Abort),
-            "a participant that votes yes should be told to abort; a request is sent when its reply is awaited"
+            "a participant that votes yes should be told to abort; a request is sent when its \
+             reply is awaited"
         );
     }
 }
@@ -165,30 +170,24 @@ async fn slow_participants_hear_the_decision_too() {
             delay: Duration::from_millis(500),
             ..Company::new(Some(VoteCommit))
         };
-        let companies = [
-            slow(),
-            Company {
-                delay,
-                ..Company::new(vote)
-            },
-            slow(),
-        ];
-        let mut coordinator = coordinator(&companies, Disk::default());
+        let flight = slow();
+        let hotel = Company {
+            delay,
+            ..Company::new(vote)
+        };
+        let car = slow();
+        let mut coordinator = coordinator(&[flight.clone(), hotel, car.clone()], Disk::default());
+
         for txn in ["rome", "oslo"] {
             let result = timeout(MINUTE, coordinator.execute(txn)).await;
             sleep(MINUTE).await;
-            let told = [0, 2].map(|at| {
-                companies[at]
-                    .heard(txn)
-                    .into_iter()
-                    .find(|phase| *phase != Prepare)
-            });
+            let told = [flight.first_decision(txn), car.first_decision(txn)];
             assert_eq!(
                 (result.map(|result| result.is_ok()), told),
                 (Ok(decision == Commit), [Some(decision); 2]),
-                "in each transaction the hotel replies {vote:?} after {delay:?}, and the two others \
-                 vote yes after half of the timeout: \
-                 for {txn}, `execute` should return, and both should be told the decision"
+                "in each transaction the hotel replies {vote:?} after {delay:?}, and the two \
+                 others vote yes after half of the timeout: for {txn}, `execute` should return, \
+                 and both should be told the decision"
             );
         }
     }
@@ -207,16 +206,20 @@ async fn the_log_comes_before_the_message() {
         Err(TwoPCError::Aborted),
         "the transaction should abort if `Prepare` cannot be logged"
     );
+
     assert_eq!(
         book(Some(VoteCommit), Some(Commit)).await,
         (Err(TwoPCError::InDoubt), vec![Prepare]),
-        "if the log fails at `Commit`, the result should be `InDoubt`, and no decision should be sent"
+        "if the log fails at `Commit`, the result should be `InDoubt`, and no decision should be \
+         sent"
     );
+
     let (result, heard) = book(Some(VoteAbort), Some(Abort)).await;
     assert_eq!(
         (result, heard.last()),
         (Err(TwoPCError::Aborted), Some(&Abort)),
-        "`execute` should send an abort even if it cannot be logged, because an abort needs no record"
+        "`execute` should send an abort even if it cannot be logged, because an abort needs no \
+         record"
     );
 }
 
@@ -234,6 +237,7 @@ async fn a_restart_finishes_what_the_log_has_begun() {
         ] {
             disk.log_phase(txn, phase);
         }
+
         let (mut coordinator, flight) = agency(car, disk);
         let confirmed = timeout(MINUTE, coordinator.resume()).await;
         assert_eq!(
@@ -264,6 +268,7 @@ async fn a_restart_gets_to_the_end_of_a_long_log_on_a_full_disk() {
             disk.log_phase(&format!("trip {trip}"), phase);
         }
     }
+
     let (mut coordinator, flight) = agency(Some(VoteCommit), disk);
     let confirmed = timeout(60 * MINUTE, coordinator.resume()).await;
     assert_eq!(

@@ -18,6 +18,7 @@ async fn the_steps_run_in_their_order() {
         };
         saga.add_step(name, action, || Ok(()));
     }
+
     assert_eq!(
         saga.execute().await,
         Ok(()),

@@ -22,8 +22,8 @@ fn survivors_decide_by_what_they_can_see() {
         assert_eq!(
             participant.state(),
             expected,
-            "a participant that is {own:?} and reaches {others:?} should follow the first matching row of the \
-             table in section 1.5"
+            "a participant that is {own:?} and reaches {others:?} should follow the first \
+             matching row of the table in section 1.5"
         );
     }
 }

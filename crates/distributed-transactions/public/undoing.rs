@@ -1,6 +1,6 @@
 //! Sagas in which a step fails, or the orchestrator crashes.
 
-use std::sync::atomic::{AtomicU32, Ordering::Relaxed};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -10,6 +10,9 @@ use crate::{
     EventLog, SagaError, SagaEvent, SagaEventStore, SagaOrchestrator, SagaState, rebuild_state,
 };
 
+const BOOKINGS: [&str; 3] = ["book flight", "book hotel", "book car"];
+
+/// A call of an action or a compensation, such as "book hotel" or "cancel hotel".
 #[derive(Clone)]
 struct Call {
     name: String,
@@ -32,11 +35,13 @@ impl Journey {
             log.append(event)
                 .expect("a store in memory should accept an event");
         }
+
         let calls = Arc::new(Mutex::new(Vec::new()));
         let service = |name: String| {
             let failure = failures.iter().find(|(call, _)| *call == name);
             let error = Mutex::new(failure.map(|(_, error)| error.clone()));
-            let (calls, log) = (Arc::clone(&calls), Arc::clone(&log));
+            let calls = Arc::clone(&calls);
+            let log = Arc::clone(&log);
             move || {
                 let call = Call {
                     name: name.clone(),
@@ -47,6 +52,7 @@ impl Journey {
                 error.map_or(Ok(()), Err)
             }
         };
+
         let mut saga = SagaOrchestrator::new("rome", log.clone());
         for step in ["flight", "hotel", "car"] {
             saga.add_step(
@@ -63,7 +69,8 @@ impl Journey {
     }
 
     fn history(&self) -> String {
-        Vec::from_iter(self.calls().into_iter().map(|call| call.name)).join(", ")
+        let names: Vec<_> = self.calls().into_iter().map(|call| call.name).collect();
+        names.join(", ")
     }
 }
 
@@ -104,7 +111,8 @@ async fn a_journey_is_cancelled_from_its_end() {
     assert_eq!(
         journey.history(),
         "book flight, book hotel, book car, cancel hotel, cancel hotel, cancel flight",
-        "there is no car, so the hotel should be cancelled (which takes two tries), and only then the flight"
+        "there is no car, so the hotel should be cancelled (which takes two tries), and only then \
+         the flight"
     );
 }
 
@@ -127,25 +135,31 @@ async fn a_silent_hotel_is_cancelled_too() {
 /// Section 1.6, hint 5.
 #[tokio::test(start_paused = true)]
 async fn a_cancellation_is_never_given_up() {
-    let (start, tries) = (Instant::now(), AtomicU32::new(0));
-    let cancelled = Arc::new(AtomicU32::new(0));
+    const OUTAGE: Duration = Duration::from_secs(2 * 60 * 60);
+    /// Ends the outage early, so that the test stays fast if the pauses are short.
+    const MAX_TRIES: usize = 12_000;
+
+    let start = Instant::now();
+    let tries = AtomicUsize::new(0);
+    let cancelled = Arc::new(AtomicUsize::new(0));
     let count = Arc::clone(&cancelled);
     let cancel = move || {
-        // The service is down for two hours, or for 12,000 tries if the pauses are short.
-        let tries = tries.fetch_add(1, Relaxed) as usize;
-        if start.elapsed() < Duration::from_secs(7_200) && tries < 12_000 {
+        let tries = tries.fetch_add(1, Relaxed);
+        if start.elapsed() < OUTAGE && tries < MAX_TRIES {
             return Err([refused(), SagaError::Timeout, SagaError::Log][tries % 3].clone());
         }
         count.fetch_add(1, Relaxed);
         Ok(())
     };
+
     let mut saga = SagaOrchestrator::new("rome", Arc::new(SagaEventStore::default()));
     saga.add_step("hotel", || Err(SagaError::Timeout), cancel);
     let _ = finish(saga.execute()).await;
     assert_eq!(
         cancelled.load(Relaxed),
         1,
-        "a compensation should be retried until it succeeds, however long that takes and whatever its error"
+        "a compensation should be retried until it succeeds, however long that takes and whatever \
+         its error"
     );
 }
 
@@ -160,7 +174,8 @@ async fn the_log_shows_a_step_in_doubt() {
             is_failed: false,
             is_in_doubt: true
         },
-        "while the hotel's action runs, its step should be started and in doubt; the log was {log:?}"
+        "while the hotel's action runs, its step should be started and in doubt; the log was \
+         {log:?}"
     );
 }
 
@@ -186,12 +201,10 @@ async fn a_crash_leaves_no_half_journey() {
 }
 
 /// The log of another saga, whose steps have the same names, and which gets no hotel.
-fn oslo() -> Vec<SagaEvent> {
-    let (id, flight, hotel) = (
-        || "oslo".to_owned(),
-        || "flight".to_owned(),
-        || "hotel".to_owned(),
-    );
+fn other_saga() -> Vec<SagaEvent> {
+    let id = || "oslo".to_owned();
+    let flight = || "flight".to_owned();
+    let hotel = || "hotel".to_owned();
     vec![
         SagaEvent::StepStarted {
             saga_id: id(),
@@ -224,39 +237,62 @@ fn oslo() -> Vec<SagaEvent> {
 /// Section 1.6, hints 2 and 6.
 #[tokio::test(start_paused = true)]
 async fn a_crash_at_any_moment_leaves_all_or_nothing() {
-    let failing = ["book flight", "book hotel", "book car", "no call"];
-    for (call, error) in failing
-        .into_iter()
-        .flat_map(|call| [(call, refused()), (call, SagaError::Timeout)])
-    {
-        let mut first = Journey::new(Vec::new(), &[(call, error.clone())]);
-        let _ = finish(first.saga.execute()).await;
-        let log = first.log.events();
-        for written in 0..=log.len() {
-            let mut second = Journey::new([&log[..written], &oslo()].concat(), &[]);
-            let result = finish(second.saga.resume()).await;
-
-            // The worst case: a booking that has timed out or was cut short has taken effect, and
-            // such a cancellation has not.
-            let mut before = first.calls();
-            before
-                .retain(|it| it.log.len() + usize::from(it.name.starts_with("cancel")) <= written);
-            before.retain(|it| it.name != call || error == SagaError::Timeout);
-            let mut booked = Vec::new();
-            for Call { name, .. } in [before, second.calls()].concat() {
-                match name.strip_prefix("cancel ") {
-                    Some(step) => booked.retain(|booking| *booking != format!("book {step}")),
-                    None => booked.push(name),
-                }
-            }
-            assert_eq!(
-                booked,
-                if result.is_ok() { &failing[..3] } else { &[] },
-                "all steps should be in effect once, or none: {call} returns {error:?}, the saga crashes with the log {:?}, \
-                 another saga runs, and then `resume` calls [{}] and returns {result:?}",
-                &log[..written],
-                second.history()
-            );
+    for failing_call in ["book flight", "book hotel", "book car", "no call"] {
+        for error in [refused(), SagaError::Timeout] {
+            crash_after_each_event(failing_call, error).await;
         }
     }
+}
+
+/// Runs a saga in which `failing_call` returns `error`, and resumes from each prefix of its log.
+async fn crash_after_each_event(failing_call: &str, error: SagaError) {
+    let mut original = Journey::new(Vec::new(), &[(failing_call, error.clone())]);
+    let _ = finish(original.saga.execute()).await;
+    let log = original.log.events();
+
+    for written in 0..=log.len() {
+        let mut restarted = Journey::new([&log[..written], &other_saga()].concat(), &[]);
+        let result = finish(restarted.saga.resume()).await;
+
+        let mut effects = original.calls();
+        effects.retain(|call| takes_effect_before_crash(call, written));
+        // A refused booking has no effect, whereas one that has timed out may have.
+        if error != SagaError::Timeout {
+            effects.retain(|call| call.name != failing_call);
+        }
+        effects.extend(restarted.calls());
+
+        let expected: &[&str] = if result.is_ok() { &BOOKINGS } else { &[] };
+        assert_eq!(
+            remaining_bookings(effects),
+            expected,
+            "all steps should be in effect once, or none: {failing_call} returns {error:?}, the \
+             saga crashes with the log {:?}, another saga runs, and then `resume` calls [{}] and \
+             returns {result:?}",
+            &log[..written],
+            restarted.history()
+        );
+    }
+}
+
+/// Whether `call` takes effect if the saga crashes with `written` events in its log. This assumes
+/// the worst: a booking that the crash interrupts takes effect, but a cancellation does not.
+fn takes_effect_before_crash(call: &Call, written: usize) -> bool {
+    if call.name.starts_with("cancel") {
+        call.log.len() < written
+    } else {
+        call.log.len() <= written
+    }
+}
+
+/// Returns the bookings among `calls` that no later call cancels.
+fn remaining_bookings(calls: Vec<Call>) -> Vec<String> {
+    let mut booked = Vec::new();
+    for Call { name, .. } in calls {
+        match name.strip_prefix("cancel ") {
+            Some(step) => booked.retain(|booking| *booking != format!("book {step}")),
+            None => booked.push(name),
+        }
+    }
+    booked
 }

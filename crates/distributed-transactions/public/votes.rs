@@ -1,4 +1,4 @@
-//! One participant.
+//! How a participant of two-phase commit votes, and when it may change its state.
 
 use crate::{ParticipantState, ParticipantVote, TwoPhaseParticipant};
 
@@ -54,6 +54,7 @@ fn a_participant_that_has_aborted_votes_no() {
         ParticipantVote::VoteAbort,
         "a participant that is not able to commit should vote no"
     );
+
     for (mut hotel, cause) in [
         (timed_out, "a timeout"),
         (told, "a decision to abort"),
@@ -62,7 +63,8 @@ fn a_participant_that_has_aborted_votes_no() {
         assert_eq!(
             (hotel.prepare(true), hotel.state()),
             (ParticipantVote::VoteAbort, ParticipantState::Aborted),
-            "after {cause}, a late `prepare` should get a no, and the participant should stay aborted"
+            "after {cause}, a late `prepare` should get a no, and the participant should stay \
+             aborted"
         );
     }
 }
@@ -81,7 +83,8 @@ fn an_outcome_is_final() {
         assert_eq!(
             hotel.state(),
             outcome,
-            "a participant should keep its outcome through `prepare({opposite})`, a timeout and `decide({opposite})`"
+            "a participant should keep its outcome through `prepare({opposite})`, a timeout and \
+             `decide({opposite})`"
         );
     }
 }

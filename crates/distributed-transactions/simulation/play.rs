@@ -1,4 +1,4 @@
-//! Two-phase commit of one journey, as stories and the prompt steer it.
+//! Lets stories and the prompt steer the two-phase commit of one journey.
 
 mod agency;
 mod caption;
@@ -18,11 +18,13 @@ pub(crate) use node::Node;
 
 impl Playable for Node {
     const NODES: &str = "agency flight hotel car";
-    const INTRODUCTION: &str = "The first node has your `TwoPhaseCoordinator`, and each other node a \
-        `TwoPhaseParticipant`. A game is one transaction. Try `do agency execute`, and then `settle only vote`.";
-    const LEGEND: &str = "The agency coordinates one two-phase commit, and the other nodes are its participants. `log` is the \
-        agency's disk, and `execute` and `resume` show what these calls have returned. After `sell-out`, a \
-        participant is unable to commit. The waiting timer is a node's timeout.";
+    const INTRODUCTION: &str = "The first node has your `TwoPhaseCoordinator`, and each other \
+        node a `TwoPhaseParticipant`. A game is one transaction. Try `do agency execute`, and \
+        then `settle only vote`.";
+    const LEGEND: &str = "The agency coordinates one two-phase commit, and the other nodes are \
+        its participants. `log` is the agency's disk, and `execute` and `resume` show what these \
+        calls have returned. After `sell-out`, a participant is unable to commit. The waiting \
+        timer is a node's timeout.";
     const KINDS: &[&str] = &["vote", "decision"];
     const TIMERS: &[&str] = &["waiting"];
     const INPUTS: &[(&str, &str)] = &[
@@ -116,6 +118,7 @@ impl Playable for Node {
 
     fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
         let inputs = match self {
+            // The copies make `execute` far more likely to be picked than `sell-out`.
             Self::Agency(agency) if !agency.record.has_started => vec!["execute"; 9],
             Self::Agency(agency) => {
                 let is_done =

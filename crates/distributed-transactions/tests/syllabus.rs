@@ -1,4 +1,4 @@
-//! The names of the syllabus that earn no points. Its other tests are in `public/`.
+//! Tests the parts of the syllabus's API that are not graded. Its other tests are in `public/`.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -64,10 +64,10 @@ async fn an_event_store_rebuilds_the_state_of_a_saga() {
     assert!(state.is_in_doubt, "the hotel has not answered");
 }
 
-/// A participant that a program has given up, and a log that stores everything.
-struct GivenUp;
+/// A participant whose vote is always `Timeout`.
+struct TimedOut;
 
-impl Participant for GivenUp {
+impl Participant for TimedOut {
     fn prepare(&self, _: &str) -> Reply<ParticipantVote> {
         Box::pin(async { Some(ParticipantVote::Timeout) })
     }
@@ -81,7 +81,10 @@ impl Participant for GivenUp {
     }
 }
 
-impl TransactionLog for GivenUp {
+/// A log that accepts every record, and keeps none.
+struct NullLog;
+
+impl TransactionLog for NullLog {
     fn log_phase(&self, _: &str, _: TwoPCPhase) -> bool {
         true
     }
@@ -95,6 +98,6 @@ impl TransactionLog for GivenUp {
 async fn a_timeout_counts_as_a_no() {
     let second = Duration::from_secs(1);
     let mut coordinator =
-        TwoPhaseCoordinator::new(vec![Arc::new(GivenUp)], second, Arc::new(GivenUp));
+        TwoPhaseCoordinator::new(vec![Arc::new(TimedOut)], second, Arc::new(NullLog));
     assert_eq!(coordinator.execute("t").await, Err(TwoPCError::Aborted));
 }

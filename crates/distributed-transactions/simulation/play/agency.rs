@@ -15,9 +15,11 @@ use testbed::{NodeId, lock};
 use super::message::{Body, Message};
 
 pub(crate) const AGENCY: NodeId = 1;
-/// Each event costs a millisecond, so only the player reaches this timeout.
+/// The coordinator's timeout. An event takes only a millisecond on its clock, so this expires only
+/// when the node's timer fires.
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(1000);
 
+/// A participant as the coordinator sees it. Each call sends a message and waits for the answer.
 struct Connection {
     to: NodeId,
     calls: Calls<Body, Body>,
@@ -25,7 +27,8 @@ struct Connection {
 
 impl Connection {
     fn call<T: 'static>(&self, request: Body, read: fn(Body) -> Option<T>) -> Reply<T> {
-        let (to, calls) = (self.to, self.calls.clone());
+        let to = self.to;
+        let calls = self.calls.clone();
         Box::pin(async move { read(calls.call(to, request).await) })
     }
 }
@@ -78,8 +81,9 @@ pub(crate) struct Agency {
     tasks: Tasks,
     calls: Calls<Body, Body>,
     nodes: u64,
-    /// Created when it is first needed. During a call, its task has it.
+    /// Created when it is first needed. During a call, the call's task owns it.
     coordinator: Option<TwoPhaseCoordinator>,
+    /// Where that task leaves the coordinator and the result when the call returns.
     finished_call: Rc<Cell<Option<(TwoPhaseCoordinator, Returned)>>>,
     pub(crate) is_busy: bool,
     /// The result of the latest call, if that was `resume`.
@@ -117,6 +121,7 @@ impl Agency {
             .coordinator
             .take()
             .unwrap_or_else(|| self.tasks.block_on(async { self.new_coordinator() }));
+
         let finished_call = Rc::clone(&self.finished_call);
         self.tasks.spawn(async move {
             let returned = call(&mut coordinator).await;
@@ -151,6 +156,7 @@ impl Agency {
                 Returned::Resume(all_confirmed) => self.all_confirmed = Some(all_confirmed),
             }
         }
+
         let requests = self.calls.take_requests().into_iter();
         requests
             .map(|(to, call, body)| (to, Message { call, body }))

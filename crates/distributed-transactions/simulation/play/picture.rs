@@ -26,7 +26,8 @@ fn phases(first: Option<Item>, second: Option<Item>) -> Part {
 }
 
 fn agency(agency: &Agency) -> Picture {
-    let (mut question, mut decision) = (None, None);
+    let mut question = None;
+    let mut decision = None;
     for (_, phase) in agency.record.log.records() {
         match phase {
             TwoPCPhase::Prepare => question = Some(Item::new("prepare?").note("logged")),
@@ -39,18 +40,17 @@ fn agency(agency: &Agency) -> Picture {
         Err(TwoPCError::Aborted) => no("not booked"),
         Err(_) => Item::new("in doubt").mark(Mark::Tentative),
     });
+
     let has_finished = agency.all_confirmed == Some(true);
     let role = if has_finished {
         "coordinator, finished"
     } else {
         "coordinator"
     };
-    let picture = Picture::new(Shape::Leader, role).tier(0);
-    let picture = if agency.is_busy {
-        picture.timer("waiting")
-    } else {
-        picture
-    };
+    let mut picture = Picture::new(Shape::Leader, role).tier(0);
+    if agency.is_busy {
+        picture = picture.timer("waiting");
+    }
     picture.holds(result).with(phases(question, decision))
 }
 
@@ -65,9 +65,10 @@ fn company(company: &Company) -> Picture {
     let vote = match company.vote {
         Some(ParticipantVote::VoteCommit) => Some(yes("votes yes")),
         Some(_) => Some(no("votes no")),
-        // After a restart, only the state tells of the vote.
+        // After a restart, the vote has to be inferred from the state.
         None => (state == ParticipantState::Ready).then(|| yes("votes yes")),
     };
+
     let role = if company.is_able {
         "participant"
     } else {

@@ -1,7 +1,7 @@
 //! Three-phase commit in a synchronous network, with crashes that leave a survivor.
 
 use distributed_transactions::ThreePCState::{Aborted, Committed, PreCommitted, Working};
-use distributed_transactions::ThreePhaseParticipant;
+use distributed_transactions::{ThreePCState, ThreePhaseParticipant};
 use testbed::Random;
 use testbed::campaign::{Fault, Injector};
 
@@ -13,79 +13,137 @@ enum Phase {
     Abort,
 }
 
-pub fn scenario(faults: &Injector) -> Result<(), String> {
-    let mut random = Random::from_seed(faults.seed());
-    let count = 1 + random.below(6);
-    let is_able = Vec::from_iter((0..count).map(|_| random.below(8) > 0));
-    let mut participants = vec![ThreePhaseParticipant::restore(Working); count];
-    let mut alive = Vec::from_iter(0..count);
+struct Transaction {
+    participants: Vec<ThreePhaseParticipant>,
+    is_able: Vec<bool>,
+    /// The indices of the participants that have not crashed.
+    alive: Vec<usize>,
+    /// Whether the coordinator or any participant has crashed.
+    has_crashed: bool,
+}
 
-    let mut phase = Phase::CanCommit;
-    let mut has_crashed = false;
-    'coordinator: loop {
-        let mut goes_on = true;
-        let first = random.below(count);
-        for at in (0..count).map(|offset| (first + offset) % count) {
-            let step = format!("the coordinator, before {phase:?} to {at}");
-            if faults.at(step, &[Fault::Crash]).is_some() {
-                has_crashed = true;
-                break 'coordinator;
-            }
-            // A missing vote is a no. In later phases the coordinator goes on without a crashed participant.
-            if !alive.contains(&at) {
-                goes_on &= phase != Phase::CanCommit;
-                continue;
-            }
-            let participant = &mut participants[at];
-            match phase {
-                Phase::CanCommit => goes_on &= participant.can_commit(is_able[at]),
-                Phase::PreCommit => goes_on &= participant.pre_commit(),
-                Phase::DoCommit => participant.do_commit(),
-                Phase::Abort => participant.abort(),
-            }
-            for other in alive.clone() {
-                let step = format!("participant {other}, after {phase:?} to {at}");
-                if alive.len() > 1 && faults.at(step, &[Fault::Crash]).is_some() {
-                    alive.retain(|it| *it != other);
-                    has_crashed = true;
+impl Transaction {
+    fn new(random: &mut Random) -> Self {
+        let count = 1 + random.below(6);
+        Self {
+            participants: vec![ThreePhaseParticipant::restore(Working); count],
+            is_able: (0..count).map(|_| random.below(8) > 0).collect(),
+            alive: (0..count).collect(),
+            has_crashed: false,
+        }
+    }
+
+    fn states(&self) -> Vec<ThreePCState> {
+        self.participants
+            .iter()
+            .map(ThreePhaseParticipant::state)
+            .collect()
+    }
+
+    /// Runs the coordinator until it finishes or crashes.
+    fn coordinate(&mut self, faults: &Injector, random: &mut Random) {
+        let count = self.participants.len();
+        let mut phase = Phase::CanCommit;
+        loop {
+            let mut all_agree = true;
+            let first = random.below(count);
+            for at in (0..count).map(|offset| (first + offset) % count) {
+                let step = format!("the coordinator, before {phase:?} to {at}");
+                if faults.at(step, &[Fault::Crash]).is_some() {
+                    self.has_crashed = true;
+                    return;
                 }
+
+                // A missing vote is a no. In later phases the coordinator goes on without a crashed
+                // participant.
+                if !self.alive.contains(&at) {
+                    all_agree &= phase != Phase::CanCommit;
+                    continue;
+                }
+                let participant = &mut self.participants[at];
+                match phase {
+                    Phase::CanCommit => all_agree &= participant.can_commit(self.is_able[at]),
+                    Phase::PreCommit => all_agree &= participant.pre_commit(),
+                    Phase::DoCommit => participant.do_commit(),
+                    Phase::Abort => participant.abort(),
+                }
+                self.crash_participants(faults, &format!("after {phase:?} to {at}"));
+            }
+
+            phase = match phase {
+                Phase::DoCommit | Phase::Abort => return,
+                _ if !all_agree => Phase::Abort,
+                Phase::CanCommit => Phase::PreCommit,
+                Phase::PreCommit => Phase::DoCommit,
+            };
+        }
+    }
+
+    /// Gives each participant a chance to crash at this `moment`, but leaves one survivor.
+    fn crash_participants(&mut self, faults: &Injector, moment: &str) {
+        for at in self.alive.clone() {
+            if self.alive.len() == 1 {
+                return;
+            }
+            let step = format!("participant {at}, {moment}");
+            if faults.at(step, &[Fault::Crash]).is_some() {
+                self.alive.retain(|&other| other != at);
+                self.has_crashed = true;
             }
         }
-        phase = match phase {
-            Phase::DoCommit | Phase::Abort => break,
-            _ if !goes_on => Phase::Abort,
-            Phase::CanCommit => Phase::PreCommit,
-            Phase::PreCommit => Phase::DoCommit,
-        };
     }
+
+    /// Returns the states after the termination protocol. The survivors time out at the same moment
+    /// or in turn, and then the others restart and ask them.
+    fn terminate(&self, is_simultaneous: bool) -> Vec<ThreePCState> {
+        let before = self.states();
+        let mut states = before.clone();
+        let crashed = (0..before.len()).filter(|at| !self.alive.contains(at));
+        for at in self.alive.iter().copied().chain(crashed) {
+            let seen = if is_simultaneous && self.alive.contains(&at) {
+                &before
+            } else {
+                &states
+            };
+            let others = self.alive.iter().filter(|&&other| other != at);
+            let others: Vec<_> = others.map(|&other| seen[other]).collect();
+
+            let mut participant = ThreePhaseParticipant::restore(before[at]);
+            participant.on_timeout(&others);
+            states[at] = participant.state();
+        }
+        states
+    }
+
+    fn expected_outcome(&self) -> ThreePCState {
+        let states = self.states();
+        if self.is_able.contains(&false) || states.contains(&Aborted) {
+            return Aborted;
+        }
+        let has_pre_committed_survivor = self.alive.iter().any(|&at| states[at] == PreCommitted);
+        if !self.has_crashed || states.contains(&Committed) || has_pre_committed_survivor {
+            Committed
+        } else {
+            Aborted
+        }
+    }
+}
+
+pub fn scenario(faults: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(faults.seed());
+    let mut transaction = Transaction::new(&mut random);
+    transaction.coordinate(faults, &mut random);
     faults.stop();
 
-    // The survivors time out at one moment, or in turn. Then the others restart, and ask them.
-    let before = Vec::from_iter(participants.iter().map(ThreePhaseParticipant::state));
     let is_simultaneous = random.below(2) == 0;
-    let mut states = before.clone();
-    let crashed = (0..count).filter(|at| !alive.contains(at));
-    for at in alive.iter().copied().chain(crashed) {
-        let seen = match is_simultaneous && alive.contains(&at) {
-            true => &before,
-            false => &states,
-        };
-        let others = alive.iter().filter(|other| **other != at);
-        let others = Vec::from_iter(others.map(|other| seen[*other]));
-        let mut participant = ThreePhaseParticipant::restore(before[at]);
-        participant.on_timeout(&others);
-        states[at] = participant.state();
-    }
-    let expected = match is_able.iter().all(|able| *able) {
-        false => Aborted,
-        true if before.contains(&Aborted) => Aborted,
-        true if before.contains(&Committed) || !has_crashed => Committed,
-        true if alive.iter().any(|at| before[*at] == PreCommitted) => Committed,
-        true => Aborted,
-    };
+    let states = transaction.terminate(is_simultaneous);
+    let expected = transaction.expected_outcome();
     if states.iter().any(|state| *state != expected) {
+        let before = transaction.states();
+        let alive = transaction.alive;
         return Err(format!(
-            "the participants are {before:?}, and {alive:?} survive; they end as {states:?}, expected {expected:?} for all (1.5)"
+            "the participants are {before:?}, and {alive:?} survive; they end as {states:?}, \
+             expected {expected:?} for all (1.5)"
         ));
     }
     Ok(())
