@@ -21,7 +21,7 @@ pub(crate) enum Op {
     Put {
         key: &'static str,
         value: &'static str,
-        /// The number of the grant, counted from 0.
+        /// The lease, as its index in the order of the grants.
         lease: Option<usize>,
         prev_kv: bool,
         ignore_value: bool,
@@ -40,7 +40,7 @@ pub(crate) enum Target {
     CreateRevision(u64),
     ModRevision(u64),
     Value(&'static str),
-    /// Whether it has the lease of the first grant.
+    /// Compares with the lease of the first grant if `true`, and otherwise with 0 (no lease).
     Lease(bool),
 }
 
@@ -52,11 +52,14 @@ pub(crate) enum Relation {
     NotEqual,
 }
 
+/// A key, and the condition that a transaction sets for it.
+pub(crate) type Comparison = (&'static str, Target, Relation);
+
 #[derive(Clone)]
 pub(crate) enum Call {
     Op(Op),
     Txn {
-        compare: Vec<(&'static str, Target, Relation)>,
+        compare: Vec<Comparison>,
         success: Vec<Op>,
         failure: Vec<Op>,
     },
@@ -69,31 +72,53 @@ pub(crate) enum Call {
         no_put: bool,
         no_delete: bool,
     },
-    /// Seconds.
+    /// Grants a lease with this TTL, in seconds.
     Grant(u64),
-    /// The number of the grant, counted from 0.
+    /// Revokes the lease with this index in the order of the grants.
     Revoke(usize),
+    /// Renews the lease with this index in the order of the grants.
     KeepAlive(usize),
-    /// So many seconds pass.
+    /// Lets this many seconds pass.
     Pass(u64),
-    /// Always with the same id and namespace. Counts as a grant.
+    /// Registers a service, always with the same id and namespace. This counts as a grant.
     Register {
         has_new_name: bool,
     },
     Deregister,
 }
 
-/// Writes a call with those of its options that are set.
-fn call(f: &mut Formatter<'_>, name: &str, options: &[(bool, String)]) -> Result {
-    let set = options.iter().filter(|(is_set, _)| *is_set);
-    let set: Vec<&str> = set.map(|(_, option)| option.as_str()).collect();
-    write!(f, "{name}({})", set.join(", "))
+impl Call {
+    /// The operations that the call runs if it succeeds.
+    pub(crate) fn operations(&self) -> &[Op] {
+        match self {
+            Self::Op(op) => std::slice::from_ref(op),
+            Self::Txn { success, .. } => success,
+            _ => &[],
+        }
+    }
+}
+
+fn flag(is_set: bool, name: &str) -> Option<String> {
+    is_set.then(|| name.to_owned())
+}
+
+/// Writes a call with its key, and those of its other arguments that are set.
+fn write_call(
+    f: &mut Formatter<'_>,
+    name: &str,
+    key: &str,
+    arguments: &[Option<String>],
+) -> Result {
+    write!(f, "{name}({key:?}")?;
+    for argument in arguments.iter().flatten() {
+        write!(f, ", {argument}")?;
+    }
+    write!(f, ")")
 }
 
 impl Debug for Op {
     fn fmt(&self, f: &mut Formatter<'_>) -> Result {
-        let flag = |is_set: bool, name: &str| (is_set, name.to_owned());
-        match self {
+        match *self {
             Self::Get {
                 key,
                 prefix,
@@ -102,18 +127,14 @@ impl Debug for Op {
                 keys_only,
                 descend,
             } => {
-                let options = [
-                    (true, format!("{key:?}")),
-                    flag(*prefix, "prefix"),
-                    (
-                        revision.is_some(),
-                        format!("revision {}", revision.unwrap_or(0)),
-                    ),
-                    (limit.is_some(), format!("limit {}", limit.unwrap_or(0))),
-                    flag(*keys_only, "keys_only"),
-                    flag(*descend, "Descend"),
+                let arguments = [
+                    flag(prefix, "prefix"),
+                    revision.map(|revision| format!("revision {revision}")),
+                    limit.map(|limit| format!("limit {limit}")),
+                    flag(keys_only, "keys_only"),
+                    flag(descend, "Descend"),
                 ];
-                call(f, "get", &options)
+                write_call(f, "get", key, &arguments)
             }
             Self::Put {
                 key,
@@ -123,23 +144,16 @@ impl Debug for Op {
                 ignore_value,
                 ignore_lease,
             } => {
-                let options = [
-                    (true, format!("{key:?}, {value:?}")),
-                    (
-                        lease.is_some(),
-                        format!("lease of grant {}", lease.unwrap_or(0)),
-                    ),
-                    flag(*prev_kv, "prev_kv"),
-                    flag(*ignore_value, "ignore_value"),
-                    flag(*ignore_lease, "ignore_lease"),
+                let arguments = [
+                    Some(format!("{value:?}")),
+                    lease.map(|grant| format!("lease of grant {grant}")),
+                    flag(prev_kv, "prev_kv"),
+                    flag(ignore_value, "ignore_value"),
+                    flag(ignore_lease, "ignore_lease"),
                 ];
-                call(f, "put", &options)
+                write_call(f, "put", key, &arguments)
             }
-            Self::Delete { key, prefix } => call(
-                f,
-                "delete",
-                &[(true, format!("{key:?}")), flag(*prefix, "prefix")],
-            ),
+            Self::Delete { key, prefix } => write_call(f, "delete", key, &[flag(prefix, "prefix")]),
         }
     }
 }
@@ -162,16 +176,14 @@ impl Debug for Call {
                 no_put,
                 no_delete,
             } => {
-                let start = start_revision.unwrap_or(0);
-                let options = [
-                    (true, format!("{key:?}")),
-                    (*prefix, "prefix".to_owned()),
-                    (start_revision.is_some(), format!("start_revision {start}")),
-                    (*prev_kv, "prev_kv".to_owned()),
-                    (*no_put, "NoPut".to_owned()),
-                    (*no_delete, "NoDelete".to_owned()),
+                let arguments = [
+                    flag(*prefix, "prefix"),
+                    start_revision.map(|start| format!("start_revision {start}")),
+                    flag(*prev_kv, "prev_kv"),
+                    flag(*no_put, "NoPut"),
+                    flag(*no_delete, "NoDelete"),
                 ];
-                call(f, "watch", &options)
+                write_call(f, "watch", key, &arguments)
             }
             Self::Grant(ttl) => write!(f, "lease_grant({ttl} s)"),
             Self::Revoke(grant) => write!(f, "lease_revoke(grant {grant})"),
@@ -186,22 +198,23 @@ impl Debug for Call {
     }
 }
 
-/// Few keys, of which some begin with others.
+/// Draws from a few keys, some of which are prefixes of others.
 pub(crate) fn keys() -> BoxedStrategy<&'static str> {
     let ordinary = select(vec!["a", "a", "a/x", "a/y", "ab", "b", "b"]);
     edge::or(ordinary, vec!["A", "a/", "a ", "aé", "a\u{10ffff}x"])
 }
 
-/// Each character stands for one byte, so the last two are not UTF-8.
+/// Draws a value for [`bytes`], which turns the last two into invalid UTF-8.
 pub(crate) fn values() -> BoxedStrategy<&'static str> {
     edge::or(select(vec!["1", "2"]), vec!["", "", "10", "þ", "ÿ"])
 }
 
+/// Encodes a value as Latin-1, with one byte for each character.
 pub(crate) fn bytes(value: &str) -> Vec<u8> {
     value.chars().map(|character| character as u8).collect()
 }
 
-/// A key, or the beginning of some.
+/// Draws the `key` and `prefix` arguments of a call.
 pub(crate) fn ranges() -> BoxedStrategy<(&'static str, bool)> {
     prop_oneof![
         2 => keys().prop_map(|key| (key, false)),
@@ -209,14 +222,19 @@ pub(crate) fn ranges() -> BoxedStrategy<(&'static str, bool)> {
     ]
 }
 
-pub(crate) fn gets(revisions: bool) -> BoxedStrategy<Op> {
-    let revision = match revisions {
-        true => weighted(0.8, edge::number(0..12_u64, u64::MAX)).boxed(),
-        false => Just(None).boxed(),
+/// Draws a read. If `with_revisions` is set, most reads name a revision.
+pub(crate) fn gets(with_revisions: bool) -> BoxedStrategy<Op> {
+    let revision = if with_revisions {
+        weighted(0.8, edge::number(0..12_u64, u64::MAX)).boxed()
+    } else {
+        Just(None).boxed()
     };
-    let rare = || bool::weighted(0.1);
     let limit = edge::or(1..3_usize, vec![0, usize::MAX]);
-    let options = (weighted(0.3, limit), rare(), bool::weighted(0.2));
+    let options = (
+        weighted(0.3, limit),
+        bool::weighted(0.1),
+        bool::weighted(0.2),
+    );
     let get = (ranges(), revision, options);
     get.prop_map(
         |((key, prefix), revision, (limit, keys_only, descend))| Op::Get {
@@ -230,7 +248,7 @@ pub(crate) fn gets(revisions: bool) -> BoxedStrategy<Op> {
     )
 }
 
-/// Writes, half of them with options, and with the leases of so many grants.
+/// Draws a write with random options, which may name one of the first `leases` grants.
 pub(crate) fn puts(leases: usize) -> BoxedStrategy<Op> {
     let lease = match leases {
         0 => Just(None).boxed(),
@@ -250,7 +268,7 @@ pub(crate) fn puts(leases: usize) -> BoxedStrategy<Op> {
     )
 }
 
-/// Writes without options.
+/// Draws a write without options.
 pub(crate) fn plain_puts() -> BoxedStrategy<Op> {
     let put = (keys(), values());
     put.prop_map(|(key, value)| plain_put(key, value, None))
@@ -271,7 +289,7 @@ pub(crate) fn deletes() -> BoxedStrategy<Op> {
     ranges().prop_map(|(key, prefix)| Op::Delete { key, prefix })
 }
 
-/// Transactions without comparisons.
+/// Draws a transaction without comparisons.
 pub(crate) fn batches(op: BoxedStrategy<Op>) -> BoxedStrategy<Call> {
     vec(op, 1..4).prop_map(|success| Call::Txn {
         compare: Vec::new(),
@@ -280,7 +298,7 @@ pub(crate) fn batches(op: BoxedStrategy<Op>) -> BoxedStrategy<Call> {
     })
 }
 
-/// One to so many of these calls.
-pub(crate) fn lists(call: impl Strategy<Value = Call>, most: usize) -> BoxedStrategy<Vec<Call>> {
-    vec(call, 1..most)
+/// Draws a list of at least one call and fewer than `limit`.
+pub(crate) fn lists(call: impl Strategy<Value = Call>, limit: usize) -> BoxedStrategy<Vec<Call>> {
+    vec(call, 1..limit)
 }

@@ -22,16 +22,16 @@ pub(crate) enum Call {
         id: &'static str,
         namespace: &'static str,
     },
-    /// `discover_with_filters`
+    /// Calls `discover_with_filters`.
     Find {
         name: &'static str,
         namespace: &'static str,
         tags: Vec<&'static str>,
         status: Option<ServiceStatus>,
     },
-    /// `lease_keepalive` with the lease of a registration, counted from 0.
+    /// Renews the lease of the registration with this index.
     Heartbeat(usize),
-    /// From now on, the target of a `Tcp` check can be reached, or not.
+    /// Sets whether `Tcp` checks of this address pass from now on.
     Reachable(&'static str, bool),
     PassSeconds(u64),
 }
@@ -52,7 +52,8 @@ impl Debug for Call {
                 let checks = ttl.chain(tcp).collect::<Vec<_>>().join(", ");
                 write!(
                     f,
-                    "register_service(id {id}, {name} in {namespace}, tags {tags:?}, checks [{checks}])"
+                    "register_service(id {id}, {name} in {namespace}, tags {tags:?}, checks \
+                     [{checks}])"
                 )
             }
             Self::Deregister { id, namespace } => {

@@ -4,15 +4,30 @@ use std::sync::Arc;
 
 use testbed::ms;
 use testbed::strategy::{Just, Strategy, any, prop_oneof, select};
-use tokio::time::sleep;
+use tokio::time::{Duration, sleep};
 
 use super::calls::{Call, batches, deletes, lists, puts};
 use super::invariants::check_invariant;
 use super::sides::{Topic, compare};
 use super::{
-    check, check_eq, events, exists, from, lease, many, next, put_with, race, registry, seconds,
+    by_prefix, check, check_eq, events, exists, lease, many, next, prepared, put_with, race,
+    registry, seconds, watch_prefix,
 };
-use crate::{GetOptions, PutOptions, RegistryError};
+use crate::{PutOptions, RegistryError, ServiceRegistry};
+
+const KEYS_END_IN_TIME: &str = "A lease ends one TTL after its last keep-alive. Its keys must \
+                                exist until then, and must be deleted at most one second later. \
+                                (1.7)";
+
+/// Writes many keys under a lease, and returns their number.
+async fn put_many_keys(registry: &ServiceRegistry, lease: u64) -> usize {
+    let mut count = 0;
+    for key in many() {
+        put_with(registry, &key.to_string(), lease).await;
+        count += 1;
+    }
+    count
+}
 
 #[test]
 fn leases_agree_with_the_reference() {
@@ -25,68 +40,73 @@ fn leases_agree_with_the_reference() {
             2 => (0..4_usize).prop_map(Call::KeepAlive),
             3 => (1..4_u64).prop_map(|minutes| Call::Pass(60 * minutes)),
         ];
-        lists(call, 25).prop_map(at_odd_seconds)
+        lists(call, 25).prop_map(stagger_ttls)
     });
 }
 
-#[tokio::test(start_paused = true)]
-async fn all_keys_of_a_large_lease_end_in_one_revision() {
-    for is_revoked in [true, false] {
-        check_end_of_a_large_lease(is_revoked).await;
-    }
-}
-
-async fn check_end_of_a_large_lease(is_revoked: bool) {
-    let registry = registry();
-    let lease = lease(&registry, 10).await;
-    let mut count = 0;
-    for key in many() {
-        put_with(&registry, &key.to_string(), lease).await;
-        count += 1;
-    }
-    let listed = registry
-        .lease_info(lease)
-        .await
-        .map_or(0, |info| info.keys.len());
-    let before = registry.current_revision().await;
-    let mut watch = registry
-        .watch("", from(None))
-        .await
-        .expect("`watch` should succeed");
-    if is_revoked {
-        let _ = registry.lease_revoke(lease).await;
-    }
-    let deleted = next(&mut watch)
-        .await
-        .map_or(0, |response| response.events.len());
-    let got = (listed, deleted, registry.current_revision().await - before);
-    let done = format!(
-        "for a lease with {count} keys: the number of keys in `lease_info`, the number of events in the first \
-         response after its end, and the number of revisions used"
-    );
-    check_eq(
-        &done,
-        got,
-        (count, count, 1),
-        "`lease_info` must list all the keys of a lease. When the lease ends, they must all be deleted in one revision. (1.7)",
-    );
-}
-
-/// Gives each lease an odd second of its own: it never ends with another one, nor while a test looks.
-fn at_odd_seconds(mut calls: Vec<Call>) -> Vec<Call> {
-    let mut odd = 1;
+/// Adds a different odd number of seconds to each TTL. All calls happen at full minutes, so a lease
+/// never ends together with another one or with a call, even if it ends a second late.
+fn stagger_ttls(mut calls: Vec<Call>) -> Vec<Call> {
+    let mut extra_secs = 1;
     for call in &mut calls {
         if let Call::Grant(ttl) = call {
-            *ttl += odd;
-            odd += 2;
+            *ttl += extra_secs;
+            extra_secs += 2;
         }
     }
     calls
 }
 
+#[tokio::test(start_paused = true)]
+async fn all_keys_of_a_large_lease_end_in_one_revision() {
+    check_end_of_a_large_lease(Ending::Revoked).await;
+    check_end_of_a_large_lease(Ending::Expired).await;
+}
+
+#[derive(PartialEq)]
+enum Ending {
+    Revoked,
+    Expired,
+}
+
+async fn check_end_of_a_large_lease(ending: Ending) {
+    let registry = registry();
+    let lease = lease(&registry, 10).await;
+    let count = put_many_keys(&registry, lease).await;
+    let info = registry.lease_info(lease).await;
+    let listed = info.map_or(0, |info| info.keys.len());
+    let before = registry.current_revision().await;
+    let mut watch = watch_prefix(&registry, "", None).await;
+
+    if ending == Ending::Revoked {
+        let _ = registry.lease_revoke(lease).await;
+    }
+    // `next` waits long enough for the lease to expire.
+    let response = next(&mut watch).await;
+    let deleted = response.map_or(0, |response| response.events.len());
+    let revisions = registry.current_revision().await - before;
+
+    let action = format!(
+        "for a lease with {count} keys: the number of keys in `lease_info`, the number of events \
+         in the first response after its end, and the number of revisions used"
+    );
+    check_eq(
+        &action,
+        (listed, deleted, revisions),
+        (count, count, 1),
+        "`lease_info` must list all the keys of a lease. When the lease ends, they must all be \
+         deleted in one revision. (1.7)",
+    );
+}
+
 #[test]
 fn keys_live_and_end_with_their_lease() {
-    testbed::paused_runtime!().block_on(check_ends_in_time());
+    testbed::paused_runtime!().block_on(async {
+        // The fraction of a second exposes a registry that rounds its TTLs down.
+        a_key_ends_one_ttl_after_the_last_renewal(ms(5_900), 300).await;
+        a_key_ends_one_ttl_after_the_last_renewal(testbed::LONG, 1).await;
+        many_leases_end_together().await;
+    });
     check_invariant(Topic::Leases, || {
         let call = prop_oneof![
             2 => select(vec![6, 13, 13, 60]).prop_map(Call::Grant),
@@ -104,59 +124,54 @@ fn keys_live_and_end_with_their_lease() {
     });
 }
 
-async fn check_ends_in_time() {
-    let rule = "A lease ends one TTL after its last keep-alive. Its keys must exist until then, and must be \
-                deleted at most one second later. (1.7)";
-    for (ttl, renewals) in [(ms(5_900), 300), (testbed::LONG, 1)] {
-        let registry = registry();
-        let lease = super::prepared("lease_grant", registry.lease_grant(ttl).await);
-        put_with(&registry, "key", lease).await;
-        for renewal in 0..renewals {
-            sleep(if renewal % 2 == 0 {
-                ttl - ms(100)
-            } else {
-                ms(300)
-            })
-            .await;
-            let _ = registry.lease_keepalive(lease).await;
-        }
-        for (pause, when, expected) in [
-            (ttl - ms(100), "0.1 s before", true),
-            (ms(1_200), "1.1 s after", false),
-        ] {
-            sleep(pause).await;
-            let done = format!(
-                "whether a key exists {when} the end of its TTL of {ttl:?}, after {renewals} keep-alives"
-            );
-            check_eq(&done, exists(&registry, "key").await, expected, rule);
-        }
-    }
+async fn a_key_ends_one_ttl_after_the_last_renewal(ttl: Duration, renewals: usize) {
     let registry = registry();
-    let (shared, mut count) = (lease(&registry, 10).await, 0);
-    let revoked = lease(&registry, 600).await;
-    for key in many() {
-        put_with(&registry, &key.to_string(), shared).await;
-        count += 1;
+    let lease = prepared("lease_grant", registry.lease_grant(ttl).await);
+    put_with(&registry, "key", lease).await;
+
+    // Alternate between renewing at the last moment and renewing early.
+    let almost_ttl = ttl - ms(100);
+    for pause in [almost_ttl, ms(300)].into_iter().cycle().take(renewals) {
+        sleep(pause).await;
+        let _ = registry.lease_keepalive(lease).await;
     }
+
+    let check_exists = async |when: &str, expected: bool| {
+        let action = format!(
+            "whether a key exists {when} the end of its TTL of {ttl:?}, after {renewals} \
+             keep-alives"
+        );
+        let actual = exists(&registry, "key").await;
+        check_eq(&action, actual, expected, KEYS_END_IN_TIME);
+    };
+    sleep(almost_ttl).await;
+    check_exists("0.1 s before", true).await;
+    sleep(ms(1_200)).await;
+    check_exists("1.1 s after", false).await;
+}
+
+async fn many_leases_end_together() {
+    let registry = registry();
+    let shared = lease(&registry, 10).await;
+    let revoked = lease(&registry, 600).await;
+    let count = put_many_keys(&registry, shared).await;
     for key in 0..300 {
-        put_with(&registry, &format!("own{key}"), lease(&registry, 10).await).await;
+        let own = lease(&registry, 10).await;
+        put_with(&registry, &format!("own{key}"), own).await;
         put_with(&registry, &format!("revoked{key}"), revoked).await;
     }
+
     let _ = registry.lease_revoke(revoked).await;
+    // The other leases last 10 s, and may end a second late.
     sleep(ms(11_100)).await;
-    let all = GetOptions {
-        prefix: true,
-        ..GetOptions::default()
-    };
-    let left = registry
-        .get("", all)
-        .await
-        .map_or(0, |found| found.kvs.len());
-    let done = format!(
-        "the number of keys left after a lease with 300 keys was revoked, and one lease with {count} keys and \
-         300 leases with one key each expired together"
+
+    let found = registry.get("", by_prefix()).await;
+    let left = found.map_or(0, |found| found.kvs.len());
+    let action = format!(
+        "the number of keys left after a lease with 300 keys was revoked, and one lease with \
+         {count} keys and 300 leases with one key each expired together"
     );
-    check_eq(&done, left, 0, rule);
+    check_eq(&action, left, 0, KEYS_END_IN_TIME);
 }
 
 #[tokio::test(start_paused = true)]
@@ -165,7 +180,8 @@ async fn the_end_of_a_lease_is_an_event() {
     let lease = lease(&registry, 10).await;
     put_with(&registry, "a", lease).await;
     put_with(&registry, "b", lease).await;
-    let mut watch = super::prepared("watch", registry.watch("", from(None)).await);
+    let mut watch = watch_prefix(&registry, "", None).await;
+
     for _ in 0..12 {
         sleep(seconds(5)).await;
         let renewed = registry.lease_keepalive(lease).await;
@@ -176,25 +192,31 @@ async fn the_end_of_a_lease_is_an_event() {
             "`Ok` (1.7)",
         );
     }
+
     // From here on, nothing calls the registry.
     let first = next(&mut watch).await;
-    let mut got = events(first.as_ref());
+    let mut actual = events(first.as_ref());
+    // Splitting the deletions over two revisions does not break the essential rule.
     if first.as_ref().is_some_and(|first| first.events.len() < 2) {
-        got = format!("{got}, {}", events(next(&mut watch).await.as_ref()));
+        let second = next(&mut watch).await;
+        actual = format!("{actual}, {}", events(second.as_ref()));
     }
-    let is_both = ["a deleted, b deleted", "b deleted, a deleted"].contains(&got.as_str());
-    let done = "what a watcher gets in the minute after the last keep-alive of the lease of `a` and `b`, TTL 10 s";
+
+    let is_both = ["a deleted, b deleted", "b deleted, a deleted"].contains(&actual.as_str());
+    let action = "what a watcher gets in the minute after the last keep-alive of the lease of `a` \
+                  and `b`, TTL 10 s";
     check(
         first.is_some(),
-        &testbed::no_progress(done),
-        &got,
+        &testbed::no_progress(action),
+        &actual,
         "both deletions (1.7)",
     );
     check(
         is_both,
-        done,
-        &got,
-        "both deletions. A lease must expire even if no call is made, and watchers must be told that its keys were deleted. (1.7)",
+        action,
+        &actual,
+        "both deletions. A lease must expire even if no call is made, and watchers must be told \
+         that its keys were deleted. (1.7)",
     );
 }
 
@@ -209,43 +231,55 @@ fn a_put_that_races_with_a_revocation_leaves_no_key() {
                 "whether a key exists after `put`",
                 exists(&registry, "key").await,
                 true,
-                "A key that was put with a lease must exist for as long as that lease is alive. (1.7)",
+                "A key that was put with a lease must exist for as long as that lease is alive. \
+                 (1.7)",
             );
-            let (writer, revoker) = (Arc::clone(&registry), Arc::clone(&registry));
-            let options = PutOptions {
-                lease: Some(lease),
-                ..PutOptions::default()
-            };
-            let writer = tokio::spawn(async move {
-                for _ in 0..8 {
-                    let _ = writer.put("key", vec![1], options.clone()).await;
-                }
-            });
-            let _ = tokio::spawn(async move { revoker.lease_revoke(lease).await }).await;
-            writer.await.expect("no call should panic");
-            let done = format!(
+
+            put_while_revoking(&registry, lease).await;
+            let action = format!(
                 "whether a key exists after `put` and `lease_revoke` ran together {threads}"
             );
             check_eq(
-                &done,
+                &action,
                 exists(&registry, "key").await,
                 false,
-                "A key must not outlive its lease, even if it is put at the same moment as the lease is revoked. (1.7)",
+                "A key must not outlive its lease, even if it is put at the same moment as the \
+                 lease is revoked. (1.7)",
             );
         }
     });
 }
 
+/// Writes `key` under a lease a few times, while another task revokes that lease.
+async fn put_while_revoking(registry: &Arc<ServiceRegistry>, lease: u64) {
+    let options = PutOptions {
+        lease: Some(lease),
+        ..PutOptions::default()
+    };
+    let writer = Arc::clone(registry);
+    let writes = tokio::spawn(async move {
+        for _ in 0..8 {
+            let _ = writer.put("key", vec![1], options.clone()).await;
+        }
+    });
+    let revoker = Arc::clone(registry);
+    let revocation = tokio::spawn(async move { revoker.lease_revoke(lease).await });
+
+    let _ = revocation.await;
+    writes.await.expect("no call should panic");
+}
+
 #[tokio::test(start_paused = true)]
 async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() {
     let registry = registry();
-    for (asked, granted) in [
-        (0, 5_000),
-        (4_999, 5_000),
-        (6_500, 6_500),
-        (1 << 33, 1 << 33),
-    ] {
-        let asked = ms(asked);
+    only_a_ttl_below_the_minimum_is_changed(&registry).await;
+    an_ended_lease_is_remembered(&registry).await;
+}
+
+async fn only_a_ttl_below_the_minimum_is_changed(registry: &ServiceRegistry) {
+    let minimum = seconds(5);
+    let beyond_32_bits = ms(1 << 33);
+    for asked in [ms(0), minimum - ms(1), ms(6_500), beyond_32_bits] {
         let lease = registry
             .lease_grant(asked)
             .await
@@ -254,35 +288,42 @@ async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() 
             .lease_info(lease)
             .await
             .expect("`lease_info` should find a lease that was just granted");
-        let done = format!("`granted_ttl` after `lease_grant({asked:?})`, `min_lease_ttl_secs` 5");
+        let action =
+            format!("`granted_ttl` after `lease_grant({asked:?})`, `min_lease_ttl_secs` 5");
         check_eq(
-            &done,
+            &action,
             info.granted_ttl,
-            ms(granted),
-            "A lease gets the TTL that was asked for, except that a TTL below `min_lease_ttl_secs` is raised to \
-             that minimum. (1.7)",
+            asked.max(minimum),
+            "A lease gets the TTL that was asked for, except that a TTL below \
+             `min_lease_ttl_secs` is raised to that minimum. (1.7)",
         );
     }
-    let first = lease(&registry, 60).await;
+}
+
+async fn an_ended_lease_is_remembered(registry: &ServiceRegistry) {
+    let first = lease(registry, 60).await;
     let _ = registry.lease_revoke(first).await;
     for _ in many() {
-        let _ = registry.lease_revoke(lease(&registry, 60).await).await;
+        let later = lease(registry, 60).await;
+        let _ = registry.lease_revoke(later).await;
     }
     sleep(testbed::LONG).await;
-    let got = [
+
+    let actual = [
         registry.lease_info(first).await,
         registry.lease_info(0).await,
     ];
     let is_right = matches!(
-        got,
+        actual,
         [Err(RegistryError::LeaseExpired(id)), Err(RegistryError::LeaseNotFound(0))] if id == first
     );
-    let done =
+    let action =
         "`lease_info` of a lease that ended an hour and over 1,000 leases ago, and of lease 0";
     check(
         is_right,
-        done,
-        &got,
-        "`LeaseExpired` for the lease that has ended, and `LeaseNotFound` for the one that was never granted (1.7)",
+        action,
+        &actual,
+        "`LeaseExpired` for the lease that has ended, and `LeaseNotFound` for the one that was \
+         never granted (1.7)",
     );
 }

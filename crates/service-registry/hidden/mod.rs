@@ -1,4 +1,18 @@
-//! The hidden tests. They run in memory, most of them on paused time.
+//! The hidden tests. Most criteria make the same random calls on the submission and on the
+//! reference, and add scenarios for large sizes, long times and races. The essential rules are
+//! checked without the reference, so that an unrelated mistake does not break them. All tests but
+//! one run in memory, most of them on paused time.
+//!
+//! The criteria are `keys`, `history`, `transactions`, `watches`, `leases`, `services`, `health`
+//! and `elections`. The other files are helpers:
+//!
+//! - `calls` generates calls about keys, `sides` and `side.rs` compare their results with the
+//!   reference's, and `reasons` chooses the rule that a failure quotes.
+//! - `instances` and `instances_side.rs` do the same for services.
+//! - `invariants` takes `snapshots` around such calls, and passes them to `txn_invariant`,
+//!   `watch_invariant` or `lease_invariant`.
+//! - `holders` checks locks and elections on random calls.
+//! - This file has the shorthands that the scenarios share.
 
 // generated: modules
 mod calls;
@@ -9,11 +23,15 @@ mod holders;
 mod instances;
 mod invariants;
 mod keys;
+mod lease_invariant;
 mod leases;
 mod reasons;
 mod services;
 mod sides;
+mod snapshots;
 mod transactions;
+mod txn_invariant;
+mod watch_invariant;
 mod watches;
 // end generated
 
@@ -28,6 +46,11 @@ use crate::{
     Transaction, TxnOp, WatchEvent, WatchHandle, WatchOptions, WatchResponse,
 };
 
+/// A count that exceeds the usual hard-coded limits of 1,000 and 1,024.
+const OVER_A_THOUSAND: usize = 1_100;
+/// A lease id that no registry is expected to grant.
+const UNKNOWN_LEASE: u64 = u64::MAX;
+
 pub(crate) fn registry() -> Arc<ServiceRegistry> {
     Arc::new(ServiceRegistry::new(RegistryConfig::default()))
 }
@@ -36,12 +59,15 @@ pub(crate) fn seconds(seconds: u64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// The rounds of a large case: `MANY`, or at least 1,100 for a registry that is slow with them.
+/// Counts the rounds of a large scenario, up to `MANY`. A slow registry gets only as many as fit
+/// into a second, but at least `OVER_A_THOUSAND`.
 pub(crate) fn many() -> impl Iterator<Item = usize> {
     let start = std::time::Instant::now();
-    (0..testbed::MANY).take_while(move |round| *round < 1_100 || start.elapsed() < seconds(1))
+    (0..testbed::MANY)
+        .take_while(move |round| *round < OVER_A_THOUSAND || start.elapsed() < seconds(1))
 }
 
+/// Grants a lease of `ttl` seconds, and returns its id.
 pub(crate) async fn lease(registry: &ServiceRegistry, ttl: u64) -> u64 {
     prepared("lease_grant", registry.lease_grant(seconds(ttl)).await)
 }
@@ -66,6 +92,7 @@ pub(crate) fn service(id: &str, health_checks: Vec<HealthCheckDef>) -> ServiceRe
     }
 }
 
+/// Registers a [`service`], and returns its lease.
 pub(crate) async fn register(
     registry: &ServiceRegistry,
     id: &str,
@@ -75,25 +102,29 @@ pub(crate) async fn register(
     lease.unwrap_or_else(|error| panic!("`register_service`: got {error:?}, expected `Ok` (1.8)"))
 }
 
-/// Runs a test whose tasks race, with a number of rounds and the words for where they run.
+/// Runs a test with racing tasks twice. `test` gets the number of rounds, and a phrase for its
+/// messages that says where the tasks run.
 ///
-/// First a few rounds on one thread, where the other tasks run at each `await` that yields: a mistake across one always
-/// shows. Then all rounds on four threads, for mistakes between two locks.
+/// A few rounds on one thread reliably expose a race across an `await` that yields. The full
+/// `rounds` then run on four threads, to find races between two critical sections.
 pub(crate) fn race(rounds: u64, test: impl AsyncFn(u64, &'static str)) {
     testbed::paused_runtime!().block_on(test(3, "on one thread"));
-    let mut threads = tokio::runtime::Builder::new_multi_thread();
-    let threads = threads.worker_threads(4).enable_all().build();
-    let threads = threads.expect("the system allows four threads");
-    threads.block_on(test(rounds, "on four threads"));
+
+    let runtime = tokio::runtime::Builder::new_multi_thread()
+        .worker_threads(4)
+        .enable_all()
+        .build()
+        .expect("the system allows four threads");
+    runtime.block_on(test(rounds, "on four threads"));
 }
 
-/// Writes a key that must be writable. Returns the revision.
+/// Returns the revision of a `put` that only sets up a test.
 #[track_caller]
 pub(crate) fn written(result: Result<crate::PutResponse, crate::RegistryError>) -> u64 {
     prepared("put", result).revision
 }
 
-/// The result of a call that only prepares a test.
+/// Unwraps the result of a call that only sets up a test.
 #[track_caller]
 pub(crate) fn prepared<T>(call: &str, result: Result<T, crate::RegistryError>) -> T {
     match result {
@@ -105,10 +136,12 @@ pub(crate) fn prepared<T>(call: &str, result: Result<T, crate::RegistryError>) -
     }
 }
 
+/// Writes a key, and returns the new revision.
 pub(crate) async fn put(registry: &ServiceRegistry, key: &str, value: &str) -> u64 {
     written(registry.put(key, value.into(), PutOptions::default()).await)
 }
 
+/// Writes a key under a lease, and returns the new revision.
 pub(crate) async fn put_with(registry: &ServiceRegistry, key: &str, lease: u64) -> u64 {
     let options = PutOptions {
         lease: Some(lease),
@@ -134,7 +167,19 @@ pub(crate) fn all_of(success: Vec<TxnOp>) -> Transaction {
     }
 }
 
-/// All keys that begin with the watched one, from a revision on.
+/// The options for reading all keys with a prefix.
+fn by_prefix() -> GetOptions {
+    GetOptions {
+        prefix: true,
+        ..GetOptions::default()
+    }
+}
+
+async fn watch_prefix(registry: &ServiceRegistry, prefix: &str, start: Option<u64>) -> WatchHandle {
+    prepared("watch", registry.watch(prefix, from(start)).await)
+}
+
+/// The options for watching all keys with a prefix, from `start_revision` on.
 pub(crate) fn from(start_revision: Option<u64>) -> WatchOptions {
     WatchOptions {
         start_revision,
@@ -144,13 +189,13 @@ pub(crate) fn from(start_revision: Option<u64>) -> WatchOptions {
     }
 }
 
-/// The next response; `None` if the watcher has ended, or got nothing for a minute.
+/// Returns the next response, or `None` if the watcher has ended or gets nothing for a minute.
 pub(crate) async fn next(watch: &mut WatchHandle) -> Option<WatchResponse> {
     let next = tokio::time::timeout(seconds(60), watch.next()).await;
     next.unwrap_or_default()
 }
 
-/// The events of a response, such as `a=1, b deleted`.
+/// Describes the events of a response, as in `a=1, b deleted`.
 pub(crate) fn events(response: Option<&WatchResponse>) -> String {
     let Some(response) = response else {
         return "nothing".to_owned();

@@ -1,15 +1,20 @@
 //! Criterion "services": registrations, namespaces and tags.
 
+use std::sync::Arc;
+
+use testbed::ms;
 use testbed::strategy::{Strategy, prop_oneof, select, subsequence, vec};
 
 use super::instances::{Call, compare};
 use super::{
-    check, check_eq, events, from, next, prepared, put_with, race, register, registry, seconds,
-    service,
+    OVER_A_THOUSAND, check, check_eq, events, next, prepared, put_with, race, register, registry,
+    seconds, service, watch_prefix,
 };
-use crate::{HealthCheckDef, RegistryError, ServiceRegistration, WatchEvent};
+use crate::{HealthCheckDef, RegistryError, ServiceRegistration, ServiceRegistry, WatchEvent};
 
+// Some names are prefixes of others, or differ from them only in case.
 const NAMES: [&str; 4] = ["web", "Web", "web2", "api"];
+// Some names are prefixes of others, or differ from them only in case.
 const NAMESPACES: [&str; 2] = ["a", "ab"];
 
 #[test]
@@ -54,25 +59,28 @@ fn registration(id: &str, name: &str, namespace: &str) -> ServiceRegistration {
 #[tokio::test(start_paused = true)]
 async fn a_service_ends_with_a_lease_that_has_other_keys_too() {
     let registry = registry();
-    let lease = registry.register_service(registration("1", "web", "a"));
-    let lease = lease.await.expect("a valid registration should succeed");
+    let lease = register(&registry, "1", Vec::new()).await;
+    // One key sorts before the service's own, and one after it.
     for key in ["/config", "/version"] {
         put_with(&registry, key, lease).await;
     }
     check_eq(
-        "the number of instances that `discover` finds after two more keys were put under the service's lease",
+        "the number of instances that `discover` finds after two more keys were put under the \
+         service's lease",
         prepared("discover", registry.discover("web", "a").await).len(),
         1,
-        "A service must be found for as long as its lease lives, even if the lease has other keys too. (1.8)",
+        "A service must be found for as long as its lease lives, even if the lease has other keys \
+         too. (1.8)",
     );
+
     let revoked = registry.lease_revoke(lease).await;
     let found = registry.discover("web", "a").await;
-    let done =
+    let action =
         format!("`discover` after `lease_revoke` of the service's lease returned {revoked:?}");
     let is_gone = found.as_ref().is_ok_and(Vec::is_empty);
     check(
         is_gone,
-        &done,
+        &action,
         &found,
         "no instance. A service ends when its lease does. (1.8)",
     );
@@ -83,12 +91,13 @@ async fn a_service_whose_lease_has_ended_cannot_be_deregistered() {
     let registry = registry();
     let lease = register(&registry, "1", Vec::new()).await;
     prepared("lease_revoke", registry.lease_revoke(lease).await);
+
     let again = registry.deregister_service("1", "a").await;
     let is_unknown = matches!(again, Err(RegistryError::ServiceNotFound { .. }));
-    let done = "`deregister_service` of a service whose lease was revoked";
+    let action = "`deregister_service` of a service whose lease was revoked";
     check(
         is_unknown,
-        done,
+        action,
         &again,
         "`ServiceNotFound`, because the service ended with its lease (1.8)",
     );
@@ -99,25 +108,28 @@ async fn a_service_is_found_for_as_long_as_it_is_registered() {
     let registry = registry();
     let expect = async |when: &str, expected: &[&str]| {
         let found = prepared("discover", registry.discover("web", "a").await);
-        let mut ids = Vec::from_iter(found.iter().map(|instance| instance.id.as_str()));
+        let mut ids: Vec<&str> = found.iter().map(|instance| instance.id.as_str()).collect();
         ids.sort_unstable();
         check_eq(
             &format!("the ids that `discover` finds {when}"),
             &ids[..],
             expected,
-            "`discover` must find a service from its registration until it is deregistered or its lease ends, and no longer. (1.8)",
+            "`discover` must find a service from its registration until it is deregistered or its \
+             lease ends, and no longer. (1.8)",
         );
     };
-    let mut leases = Vec::new();
-    for id in ["crashes", "leaves", "stays"] {
-        leases.push(register(&registry, id, Vec::new()).await);
-    }
+
+    register(&registry, "crashes", Vec::new()).await;
+    register(&registry, "leaves", Vec::new()).await;
+    let renewed_lease = register(&registry, "stays", Vec::new()).await;
     expect("after three registrations", &["crashes", "leaves", "stays"]).await;
+
     let _ = registry.deregister_service("leaves", "a").await;
     expect("after one service was deregistered", &["crashes", "stays"]).await;
+
     for _ in 0..200 {
         tokio::time::sleep(seconds(1)).await;
-        let _ = registry.lease_keepalive(leases[2]).await;
+        let _ = registry.lease_keepalive(renewed_lease).await;
     }
     expect(
         "after 200 s in which only one service has renewed its lease",
@@ -129,36 +141,41 @@ async fn a_service_is_found_for_as_long_as_it_is_registered() {
 #[tokio::test]
 async fn a_name_with_a_slash_is_refused() {
     let registry = registry();
-    let fine = registry
+    let accepted = registry
         .register_service(registration("1", "web", "a"))
         .await;
     check(
-        fine.is_ok(),
+        accepted.is_ok(),
         "`register_service` of `1`, `web` in `a`",
-        &fine,
+        &accepted,
         "`Ok`",
     );
+
     for (id, name, namespace) in [("/", "web", "a"), ("1", "web/x", "a"), ("1", "web", "a/b")] {
         let refused = registry
             .register_service(registration(id, name, namespace))
             .await;
-        let done = format!("`register_service` of `{id}`, `{name}` in `{namespace}`");
+        let action = format!("`register_service` of `{id}`, `{name}` in `{namespace}`");
         let is_refused = matches!(refused, Err(RegistryError::Internal(_)));
         check(
             is_refused,
-            &done,
+            &action,
             &refused,
-            "`Internal`. A `/` in an id, name or namespace must be refused, since two services could otherwise share a key. (1.8)",
+            "`Internal`. A `/` in an id, name or namespace must be refused, since two services \
+             could otherwise share a key. (1.8)",
         );
     }
+
+    // `/services/a/web/` is a prefix of the service's key, but `a/web` is not its namespace.
     let refused = registry.deregister_service("1", "a/web").await;
-    let done = "`deregister_service` of `1` in `a/web`";
+    let action = "`deregister_service` of `1` in `a/web`";
     check(
         refused.is_err(),
-        done,
+        action,
         &refused,
         "an error, because the service is registered in the namespace `a` (1.8)",
     );
+
     let found = registry.discover("web", "a").await.map(|found| found.len());
     check_eq(
         "the number of instances after several refused calls",
@@ -170,22 +187,18 @@ async fn a_name_with_a_slash_is_refused() {
 
 #[test]
 fn an_instance_is_registered_once() {
-    race(1_100, async |rounds, threads| {
+    race(OVER_A_THOUSAND as u64, async |rounds, threads| {
         let registry = registry();
-        let tasks = [(); 2].map(|()| {
-            let registry = registry.clone();
-            tokio::spawn(async move {
-                let mut leases = Vec::new();
-                for id in 0..rounds {
-                    leases.push(register(&registry, &id.to_string(), Vec::new()).await);
-                }
-                leases
-            })
-        });
-        let (mut leases, mut alive) = (Vec::new(), 0);
+        let tasks = [
+            tokio::spawn(register_many(registry.clone(), rounds)),
+            tokio::spawn(register_many(registry.clone(), rounds)),
+        ];
+        let mut leases = Vec::new();
         for task in tasks {
             leases.extend(task.await.expect("no call should panic"));
         }
+
+        let mut alive = 0;
         for lease in leases {
             alive += u64::from(registry.lease_info(lease).await.is_ok());
         }
@@ -193,46 +206,52 @@ fn an_instance_is_registered_once() {
             .discover("web", "a")
             .await
             .map_or(0, |found| found.len() as u64);
-        let done = format!(
-            "the numbers of instances and of live leases after two tasks {threads} registered the same {rounds} ids"
+        let action = format!(
+            "the numbers of instances and of live leases after two tasks {threads} registered the \
+             same {rounds} ids"
         );
         check_eq(
-            &done,
+            &action,
             [found, alive],
             [rounds; 2],
-            "A registration must replace any earlier one with the same id and namespace, and end the earlier lease. (1.8)",
+            "A registration must replace any earlier one with the same id and namespace, and end \
+             the earlier lease. (1.8)",
         );
     });
+}
+
+/// Registers the ids `0..count`, and returns their leases.
+async fn register_many(registry: Arc<ServiceRegistry>, count: u64) -> Vec<u64> {
+    let mut leases = Vec::new();
+    for id in 0..count {
+        leases.push(register(&registry, &id.to_string(), Vec::new()).await);
+    }
+    leases
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_replacement_is_one_put_under_a_new_lease() {
     let registry = registry();
-    let mut watch = registry
-        .watch("/services/", from(None))
-        .await
-        .expect("`watch` should succeed");
-    for (timeout, expected) in [
-        (2_500, 7_500),
-        (2_500, 7_500),
-        (0, 5_000),
-        (4_000_000, 12_000_000),
-    ] {
-        let timeout = testbed::ms(timeout);
+    let mut watch = watch_prefix(&registry, "/services/", None).await;
+
+    // The second registration is identical to the first, and must still replace it.
+    for timeout in [ms(2_500), ms(2_500), ms(0), seconds(4_000)] {
+        let expected = (3 * timeout).max(seconds(5)).as_millis();
         let lease = register(&registry, "1", vec![HealthCheckDef::Ttl { timeout }]).await;
         let ttl = registry
             .lease_info(lease)
             .await
             .ok()
             .map(|info| info.granted_ttl.as_millis());
-        let done = format!("`granted_ttl` in ms for a `Ttl` check of {timeout:?}");
+        let action = format!("`granted_ttl` in ms for a `Ttl` check of {timeout:?}");
         check_eq(
-            &done,
+            &action,
             ttl,
             Some(expected),
-            "A service's lease has a TTL of three times the longest timeout among its `Ttl` checks. The TTL is \
-             never less than `min_lease_ttl_secs`, here 5 s. (1.7, 1.8)",
+            "A service's lease has a TTL of three times the longest timeout among its `Ttl` \
+             checks. The TTL is never less than `min_lease_ttl_secs`, here 5 s. (1.7, 1.8)",
         );
+
         let response = next(&mut watch).await;
         let is_put = matches!(
             response.as_ref().map(|it| &it.events[..]),
@@ -242,7 +261,8 @@ async fn a_replacement_is_one_put_under_a_new_lease() {
             is_put,
             "the events of a registration",
             &events(response.as_ref()),
-            "a single `Put` with the new lease. A replacement that keeps the key writes it once, without deleting it. (1.8)",
+            "a single `Put` with the new lease. A replacement that keeps the key writes it once, \
+             without deleting it. (1.8)",
         );
     }
 }

@@ -1,17 +1,21 @@
-// Included once for each side of a comparison, which is `api` there.
+// Makes calls about keys, and records their results for a comparison. This file is included twice:
+// `api` is the reference in one copy, and the submission in the other.
 
 use testbed::{Side, View};
 use tokio::runtime::Runtime;
 use tokio::time::{Duration, sleep, timeout};
 
 use super::super::calls::{Call, Op, Relation, Target, bytes};
-use super::super::reasons;
+use super::super::{UNKNOWN_LEASE, reasons};
 use super::Topic;
 use api::{
     Compare, CompareResult, CompareTarget, GetOptions, KeyValue, PutOptions, RegistryConfig,
     RegistryError, ServiceRegistry, SortOrder, Transaction, TxnOp, TxnOpResponse, TxnResponse,
-    WatchEvent, WatchFilter, WatchHandle, WatchOptions,
+    WatchEvent, WatchFilter, WatchHandle, WatchOptions, WatchResponse,
 };
+
+/// How far a reported `ttl` may be off, given that a lease may end a second late.
+const TTL_TOLERANCE_SECS: f64 = 1.1;
 
 /// A registry on paused time.
 pub(crate) struct Registry {
@@ -19,12 +23,14 @@ pub(crate) struct Registry {
     pub(crate) caller: Caller,
 }
 
+/// A client, with the leases and watchers that its calls have created.
 pub(crate) struct Caller {
     topic: Topic,
     pub(crate) registry: ServiceRegistry,
     /// The leases in the order of their grants.
     pub(crate) leases: Vec<u64>,
     pub(crate) watches: Vec<WatchHandle>,
+    /// The revision of the last compaction.
     compacted: u64,
 }
 
@@ -34,6 +40,7 @@ impl Registry {
         let config = RegistryConfig {
             max_watchers_per_key: 100,
             event_buffer_size: 1_000,
+            // No run lasts long enough for an automatic compaction.
             compaction_interval_secs: 1_000_000,
             revision_retention_secs: 1_000_000,
             min_lease_ttl_secs: 5,
@@ -53,14 +60,18 @@ impl Registry {
 
 impl Side<Call> for Registry {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        self.runtime.block_on(self.caller.show(call, view));
+        self.runtime.block_on(async {
+            self.caller.call_and_record(call, view).await;
+            self.caller.record_state(call, view).await;
+        });
     }
 }
 
+// Making the calls.
 impl Caller {
-    /// The id of a lease; one that was never granted if there are not so many.
+    /// Returns the id of a grant, or an unknown id if that grant has not happened yet.
     fn lease(&self, grant: usize) -> u64 {
-        self.leases.get(grant).copied().unwrap_or(u64::MAX)
+        self.leases.get(grant).copied().unwrap_or(UNKNOWN_LEASE)
     }
 
     fn operation(&self, op: &Op) -> TxnOp {
@@ -82,6 +93,7 @@ impl Caller {
                     sort_order: if descend {
                         SortOrder::Descend
                     } else if limit == Some(2) {
+                        // This means the same as `None`, so any subset of the reads can cover it.
                         SortOrder::Ascend
                     } else {
                         SortOrder::None
@@ -132,53 +144,17 @@ impl Caller {
         }
     }
 
-    /// Makes a call. Returns its result as a text.
+    /// Makes a call, and describes its result.
     pub(crate) async fn call(&mut self, call: &Call) -> Result<String, RegistryError> {
         match call {
-            Call::Op(op) => match self.operation(op) {
-                TxnOp::Get { key, options } => {
-                    let found = self.registry.get(&key, options).await?;
-                    Ok(format!(
-                        "{} with count {}, revision {}",
-                        self.list(&found.kvs),
-                        found.count,
-                        found.revision
-                    ))
-                }
-                TxnOp::Put {
-                    key,
-                    value,
-                    options,
-                } => {
-                    let put = self.registry.put(&key, value, options).await?;
-                    let before = self.list(put.prev_kv.as_slice());
-                    Ok(format!("revision {}, prev_kv {before}", put.revision))
-                }
-                TxnOp::Delete { key, prefix } => {
-                    // What it does without keys belongs to 1.3.
-                    if self.topic != Topic::Keys
-                        && self
-                            .find(&key, prefix)
-                            .await
-                            .is_ok_and(|kvs| kvs.is_empty())
-                    {
-                        return Ok("no key to delete".into());
-                    }
-                    let gone = self.registry.delete(&key, prefix).await?;
-                    let before = self.list(&gone.prev_kvs);
-                    Ok(format!(
-                        "{} deleted: {before}, revision {}",
-                        gone.deleted, gone.revision
-                    ))
-                }
-            },
+            Call::Op(op) => self.run_operation(op).await,
             Call::Txn {
                 compare,
                 success,
                 failure,
             } => {
-                let done = self.transact(compare, success, failure).await?;
-                Ok(self.describe_txn(done.as_ref()))
+                let txn = self.transact(compare, success, failure).await?;
+                Ok(self.describe_txn(txn.as_ref()))
             }
             Call::Compact(revision) => {
                 self.registry.compact(*revision).await?;
@@ -217,7 +193,8 @@ impl Caller {
             }
             Call::KeepAlive(grant) => {
                 let lease = self.registry.lease_keepalive(self.lease(*grant)).await?;
-                let is_renewed = lease.ttl.abs_diff(lease.granted_ttl).as_secs_f64() < 1.1;
+                let is_renewed =
+                    lease.ttl.abs_diff(lease.granted_ttl).as_secs_f64() < TTL_TOLERANCE_SECS;
                 Ok(format!(
                     "granted_ttl {:?}, all of it left: {is_renewed}, the same id: {}, {} keys",
                     lease.granted_ttl,
@@ -235,6 +212,44 @@ impl Caller {
         }
     }
 
+    /// Calls `get`, `put` or `delete`, and describes the result.
+    async fn run_operation(&self, op: &Op) -> Result<String, RegistryError> {
+        match self.operation(op) {
+            TxnOp::Get { key, options } => {
+                let found = self.registry.get(&key, options).await?;
+                let kvs = self.describe_keys(&found.kvs);
+                Ok(format!(
+                    "{kvs} with count {}, revision {}",
+                    found.count, found.revision
+                ))
+            }
+            TxnOp::Put {
+                key,
+                value,
+                options,
+            } => {
+                let put = self.registry.put(&key, value, options).await?;
+                let before = self.describe_keys(put.prev_kv.as_slice());
+                Ok(format!("revision {}, prev_kv {before}", put.revision))
+            }
+            TxnOp::Delete { key, prefix } => {
+                // Only the criterion "keys" tests a deletion that finds nothing.
+                if self.topic != Topic::Keys
+                    && let Ok(kvs) = self.find(&key, prefix).await
+                    && kvs.is_empty()
+                {
+                    return Ok("no key to delete".into());
+                }
+                let gone = self.registry.delete(&key, prefix).await?;
+                let before = self.describe_keys(&gone.prev_kvs);
+                Ok(format!(
+                    "{} deleted: {before}, revision {}",
+                    gone.deleted, gone.revision
+                ))
+            }
+        }
+    }
+
     /// Runs a transaction. Skips it and returns `None` if the handout leaves its result open.
     pub(crate) async fn transact(
         &self,
@@ -242,12 +257,13 @@ impl Caller {
         success: &[Op],
         failure: &[Op],
     ) -> Result<Option<TxnResponse>, RegistryError> {
-        // Whether its own revision exists while it runs is left open.
+        // The handout does not say whether a transaction can read at the revision that it creates.
         let own = Some(self.registry.current_revision().await + 1);
         let reads_own = |op: &Op| matches!(op, Op::Get { revision, .. } if *revision == own);
         if success.iter().chain(failure).any(reads_own) {
             return Ok(None);
         }
+
         let txn = Transaction {
             compare: compare
                 .iter()
@@ -259,205 +275,7 @@ impl Caller {
         self.registry.txn(txn).await.map(Some)
     }
 
-    fn describe_txn(&self, done: Option<&TxnResponse>) -> String {
-        let Some(done) = done else {
-            return "left out".to_owned();
-        };
-        let responses = done.responses.iter().map(|response| match response {
-            TxnOpResponse::Get(found) => {
-                format!("{} with count {}", self.list(&found.kvs), found.count)
-            }
-            TxnOpResponse::Put(put) => {
-                format!("Put with prev_kv {}", self.list(put.prev_kv.as_slice()))
-            }
-            TxnOpResponse::Delete(gone) => {
-                format!("{} deleted: {}", gone.deleted, self.list(&gone.prev_kvs))
-            }
-        });
-        let responses = responses.collect::<Vec<_>>().join("; ");
-        format!(
-            "succeeded {}, revision {}, responses [{responses}]",
-            done.succeeded, done.revision
-        )
-    }
-
-    fn list(&self, kvs: &[KeyValue]) -> String {
-        let texts: Vec<String> = kvs.iter().map(|kv| self.text(kv)).collect();
-        format!("[{}]", texts.join(", "))
-    }
-
-    /// Of a key, only what the topic is about.
-    fn text(&self, kv: &KeyValue) -> String {
-        let text = format!("{}={}", kv.key, kv.value.escape_ascii());
-        match self.topic {
-            Topic::Keys => format!(
-                "{text} (create_revision {}, mod_revision {}, version {})",
-                kv.create_revision, kv.mod_revision, kv.version
-            ),
-            Topic::Leases => match kv.lease {
-                Some(id) => {
-                    let grant = self.leases.iter().position(|lease| *lease == id);
-                    format!(
-                        "{text} (lease of grant {})",
-                        grant.map_or(-1, |grant| grant as i64)
-                    )
-                }
-                None => text,
-            },
-            _ => format!("{text} (mod_revision {})", kv.mod_revision),
-        }
-    }
-
-    /// What a watcher has got since the last call. If this is the history, it is `since` this compaction.
-    async fn events(watch: &mut WatchHandle, since: Option<u64>) -> String {
-        let mut events = Vec::new();
-        while let Ok(response) = timeout(Duration::from_millis(1), watch.next()).await {
-            let Some(response) = response else {
-                events.push("end".to_owned());
-                break;
-            };
-            let value = |kv: &KeyValue| {
-                format!(
-                    "{} (mod_revision {})",
-                    kv.value.escape_ascii(),
-                    kv.mod_revision
-                )
-            };
-            let changes = response.events.iter().map(|event| match event {
-                WatchEvent::Put(kv) => format!("{}={}", kv.key, value(kv)),
-                WatchEvent::Delete { key, prev_value } => match prev_value {
-                    // What was there before the compaction may be forgotten.
-                    _ if since == Some(response.revision) => format!("{key} deleted"),
-                    Some(before) => format!("{key} deleted, before {}", value(before)),
-                    None => format!("{key} deleted"),
-                },
-            });
-            let changes: Vec<String> = changes.collect();
-            let compacted = match since {
-                Some(_) => String::new(),
-                None => format!(" (compact_revision {})", response.compact_revision),
-            };
-            events.push(format!(
-                "revision {}{compacted}: {}",
-                response.revision,
-                changes.join(", ")
-            ));
-        }
-        format!("[{}]", events.join("; "))
-    }
-
-    async fn show(&mut self, call: &Call, view: &mut View) {
-        let mut succeeded = None;
-        let result = match call {
-            Call::Txn {
-                compare,
-                success,
-                failure,
-            } => self.transact(compare, success, failure).await.map(|done| {
-                succeeded = done.as_ref().map(|done| done.succeeded);
-                self.describe_txn(done.as_ref())
-            }),
-            _ => self.call(call).await,
-        };
-        let result = result.unwrap_or_else(|error| match error {
-            // More than one error may apply.
-            _ if self.topic == Topic::Transactions => "refused".to_owned(),
-            RegistryError::KeyNotFound(_) => "KeyNotFound".to_owned(),
-            RegistryError::Internal(_) => "Internal".to_owned(),
-            RegistryError::LeaseNotFound(_) => "LeaseNotFound".to_owned(),
-            RegistryError::LeaseExpired(_) => "LeaseExpired".to_owned(),
-            error => format!("{error:?}"),
-        });
-        let is_compared = match self.topic {
-            Topic::Keys => true,
-            Topic::History => matches!(call, Call::Op(Op::Get { .. }) | Call::Compact(_)),
-            Topic::Transactions => matches!(call, Call::Txn { .. }),
-            Topic::Watches => matches!(call, Call::Watch { .. }),
-            Topic::Leases => matches!(
-                call,
-                Call::Revoke(_) | Call::KeepAlive(_) | Call::Grant(_) | Call::Op(Op::Put { .. })
-            ),
-        };
-        if is_compared {
-            if let Call::Txn { .. } = call {
-                let outcome = match succeeded {
-                    Some(succeeded) => format!("succeeded {succeeded}"),
-                    None => result.clone(),
-                };
-                let rule = reasons::for_outcome(&outcome);
-                view.text("the outcome of the transaction", outcome, rule);
-            }
-            let rule = reasons::for_result(call, &result);
-            view.text("the result", result, rule);
-        }
-        match self.topic {
-            Topic::Transactions => {
-                let rule = "A transaction must apply all the operations of the chosen branch, or none if it is refused. (1.5)";
-                view.text("the list of all keys", self.all_keys("", true).await, rule);
-            }
-            Topic::Leases => {
-                let [rule, revision_rule] = match call {
-                    Call::Revoke(_) | Call::Pass(_) => [
-                        "When a lease ends, the registry deletes exactly the keys whose last `put` named that lease. (1.7)",
-                        "When a lease ends, all of its keys are deleted in one revision. A lease without keys takes none. (1.7)",
-                    ],
-                    _ => [
-                        "A key has the lease that its last `put` named, or none if that `put` named no lease. (1.7)",
-                        "A call raises the revision by one if it changes keys, and otherwise not at all. (1.3)",
-                    ],
-                };
-                view.text("the list of all keys", self.all_keys("", true).await, rule);
-                let revision = self.registry.current_revision().await;
-                view.equal("the current revision", revision, revision_rule);
-                for (grant, id) in self.leases.iter().enumerate() {
-                    let lease = self.registry.lease_info(*id).await;
-                    let name = format!("`lease_info` of grant {grant}");
-                    let rule = "A lease ends when it is revoked, or `granted_ttl` after its grant or last keep-alive. \
-                                `lease_info` succeeds until then, and fails afterwards. (1.7)";
-                    let found = if lease.is_ok() { "Ok" } else { "an error" };
-                    view.text(&name, found.to_owned(), rule);
-                    let Ok(mut lease) = lease else { continue };
-                    // It may end a second late.
-                    let left = lease.ttl.as_secs_f64();
-                    let rule = "`ttl` is the time that is left of `granted_ttl`, counted from the grant or the last \
-                                keep-alive. (1.7)";
-                    view.near(format!("`ttl` in {name}, in seconds,"), left, 1.1, rule);
-                    lease.keys.sort_unstable();
-                    let rule = "`lease_info` must list exactly the existing keys whose last `put` named this lease. (1.7)";
-                    view.equal(format!("`keys` in {name}"), lease.keys, rule);
-                }
-            }
-            Topic::Watches => {
-                let since = matches!(call, Call::Watch { .. }).then_some(self.compacted);
-                // Responses need not arrive at once.
-                sleep(Duration::from_millis(500)).await;
-                for (number, watch) in self.watches.iter_mut().enumerate() {
-                    let rule = match call {
-                        Call::Watch { .. } => {
-                            "A new watcher first gets the past changes of its keys from `start_revision` on, with one \
-                             response for each revision. (1.6)"
-                        }
-                        _ => {
-                            "From `start_revision` on, a watcher gets each change of its keys once, unless a filter \
-                             leaves it out. Each revision is one response, in the order of its writes. (1.6)"
-                        }
-                    };
-                    let events = Self::events(watch, since).await;
-                    view.text(format!("what watcher {number} gets"), events, rule);
-                }
-            }
-            Topic::Keys | Topic::History => {}
-        }
-    }
-
-    /// The key, or all that begin with it.
-    async fn all_keys(&self, key: &str, prefix: bool) -> String {
-        match self.find(key, prefix).await {
-            Ok(kvs) => self.list(&kvs),
-            Err(error) => format!("{error:?}"),
-        }
-    }
-
+    /// Reads a key or a prefix. A missing key gives an empty list.
     async fn find(&self, key: &str, prefix: bool) -> Result<Vec<KeyValue>, RegistryError> {
         let options = GetOptions {
             prefix,
@@ -468,5 +286,238 @@ impl Caller {
             Err(RegistryError::KeyNotFound(_)) => Ok(Vec::new()),
             Err(error) => Err(error),
         }
+    }
+}
+
+// Recording what belongs to the topic.
+impl Caller {
+    async fn call_and_record(&mut self, call: &Call, view: &mut View) {
+        let mut succeeded = None;
+        let result = if let Call::Txn {
+            compare,
+            success,
+            failure,
+        } = call
+        {
+            let result = self.transact(compare, success, failure).await;
+            if let Ok(Some(response)) = &result {
+                succeeded = Some(response.succeeded);
+            }
+            result.map(|response| self.describe_txn(response.as_ref()))
+        } else {
+            self.call(call).await
+        };
+        if !self.compares_result_of(call) {
+            return;
+        }
+
+        let result = result.unwrap_or_else(|error| self.describe_error(error));
+        // Record the branch first, so that a wrong branch is reported with its own rule.
+        if let Call::Txn { .. } = call {
+            let outcome = match succeeded {
+                Some(succeeded) => format!("succeeded {succeeded}"),
+                None => result.clone(),
+            };
+            let rule = reasons::for_outcome(&outcome);
+            view.text("the outcome of the transaction", outcome, rule);
+        }
+        let rule = reasons::for_result(call, &result);
+        view.text("the result", result, rule);
+    }
+
+    fn compares_result_of(&self, call: &Call) -> bool {
+        match self.topic {
+            Topic::Keys => true,
+            Topic::History => matches!(call, Call::Op(Op::Get { .. }) | Call::Compact(_)),
+            Topic::Transactions => matches!(call, Call::Txn { .. }),
+            Topic::Watches => matches!(call, Call::Watch { .. }),
+            Topic::Leases => matches!(
+                call,
+                Call::Revoke(_) | Call::KeepAlive(_) | Call::Grant(_) | Call::Op(Op::Put { .. })
+            ),
+        }
+    }
+
+    async fn record_state(&mut self, call: &Call, view: &mut View) {
+        match self.topic {
+            Topic::Transactions => {
+                let rule = "A transaction must apply all the operations of the chosen branch, or \
+                            none if it is refused. (1.5)";
+                self.record_keys(view, rule).await;
+            }
+            Topic::Leases => {
+                self.record_keys(view, reasons::for_leased_keys(call)).await;
+                let revision = self.registry.current_revision().await;
+                view.equal(
+                    "the current revision",
+                    revision,
+                    reasons::for_revision(call),
+                );
+                self.record_leases(view).await;
+            }
+            Topic::Watches => self.record_events(call, view).await,
+            Topic::Keys | Topic::History => {}
+        }
+    }
+
+    async fn record_keys(&self, view: &mut View, rule: &'static str) {
+        let keys = match self.find("", true).await {
+            Ok(kvs) => self.describe_keys(&kvs),
+            Err(error) => format!("{error:?}"),
+        };
+        view.text("the list of all keys", keys, rule);
+    }
+
+    async fn record_leases(&self, view: &mut View) {
+        for (grant, id) in self.leases.iter().enumerate() {
+            let lease = self.registry.lease_info(*id).await;
+            let name = format!("`lease_info` of grant {grant}");
+            let rule = "A lease ends when it is revoked, or `granted_ttl` after its grant or last \
+                        keep-alive. `lease_info` succeeds until then, and fails afterwards. (1.7)";
+            let found = if lease.is_ok() { "Ok" } else { "an error" };
+            view.text(&name, found.to_owned(), rule);
+            let Ok(mut lease) = lease else { continue };
+
+            let rule = "`ttl` is the time that is left of `granted_ttl`, counted from the grant \
+                        or the last keep-alive. (1.7)";
+            let field = format!("`ttl` in {name}, in seconds,");
+            view.near(field, lease.ttl.as_secs_f64(), TTL_TOLERANCE_SECS, rule);
+
+            lease.keys.sort_unstable();
+            let rule = "`lease_info` must list exactly the existing keys whose last `put` named \
+                        this lease. (1.7)";
+            view.equal(format!("`keys` in {name}"), lease.keys, rule);
+        }
+    }
+
+    /// Records the responses that each watcher has got since the previous call.
+    async fn record_events(&mut self, call: &Call, view: &mut View) {
+        let delivery = match call {
+            Call::Watch { .. } => Delivery::Replay {
+                compacted: self.compacted,
+            },
+            _ => Delivery::Live,
+        };
+        // Responses need not arrive at once.
+        sleep(Duration::from_millis(500)).await;
+
+        for (number, watch) in self.watches.iter_mut().enumerate() {
+            let mut responses = Vec::new();
+            while let Ok(response) = timeout(Duration::from_millis(1), watch.next()).await {
+                let Some(response) = response else {
+                    responses.push("end".to_owned());
+                    break;
+                };
+                responses.push(describe_response(&response, delivery));
+            }
+            view.text(
+                format!("what watcher {number} gets"),
+                format!("[{}]", responses.join("; ")),
+                reasons::for_events(call),
+            );
+        }
+    }
+
+    /// Describes an error, without the texts and lease ids in which correct registries may differ.
+    fn describe_error(&self, error: RegistryError) -> String {
+        match error {
+            _ if self.topic == Topic::Transactions => reasons::REFUSED.to_owned(),
+            RegistryError::KeyNotFound(_) => "KeyNotFound".to_owned(),
+            RegistryError::Internal(_) => "Internal".to_owned(),
+            RegistryError::LeaseNotFound(_) => "LeaseNotFound".to_owned(),
+            RegistryError::LeaseExpired(_) => "LeaseExpired".to_owned(),
+            error => format!("{error:?}"),
+        }
+    }
+
+    fn describe_txn(&self, txn: Option<&TxnResponse>) -> String {
+        let Some(txn) = txn else {
+            return "left out".to_owned();
+        };
+        let responses = txn.responses.iter().map(|response| match response {
+            TxnOpResponse::Get(found) => {
+                format!(
+                    "{} with count {}",
+                    self.describe_keys(&found.kvs),
+                    found.count
+                )
+            }
+            TxnOpResponse::Put(put) => {
+                format!(
+                    "Put with prev_kv {}",
+                    self.describe_keys(put.prev_kv.as_slice())
+                )
+            }
+            TxnOpResponse::Delete(gone) => {
+                format!(
+                    "{} deleted: {}",
+                    gone.deleted,
+                    self.describe_keys(&gone.prev_kvs)
+                )
+            }
+        });
+        let responses = responses.collect::<Vec<_>>().join("; ");
+        format!(
+            "succeeded {}, revision {}, responses [{responses}]",
+            txn.succeeded, txn.revision
+        )
+    }
+
+    fn describe_keys(&self, kvs: &[KeyValue]) -> String {
+        let texts: Vec<String> = kvs.iter().map(|kv| self.describe_key(kv)).collect();
+        format!("[{}]", texts.join(", "))
+    }
+
+    /// Describes those fields of a key that belong to the topic.
+    fn describe_key(&self, kv: &KeyValue) -> String {
+        let text = format!("{}={}", kv.key, kv.value.escape_ascii());
+        match self.topic {
+            Topic::Keys => format!(
+                "{text} (create_revision {}, mod_revision {}, version {})",
+                kv.create_revision, kv.mod_revision, kv.version
+            ),
+            Topic::Leases => match kv.lease {
+                Some(id) => match self.leases.iter().position(|lease| *lease == id) {
+                    Some(grant) => format!("{text} (lease of grant {grant})"),
+                    None => format!("{text} (unknown lease)"),
+                },
+                None => text,
+            },
+            _ => format!("{text} (mod_revision {})", kv.mod_revision),
+        }
+    }
+}
+
+/// Whether a response reports a new write, or one from before the call of `watch`.
+#[derive(Clone, Copy)]
+enum Delivery {
+    Live,
+    Replay { compacted: u64 },
+}
+
+fn describe_response(response: &WatchResponse, delivery: Delivery) -> String {
+    let revision = response.revision;
+    // The handout leaves `prev_value` open for events at the compacted revision.
+    let shows_prev_value = match delivery {
+        Delivery::Live => true,
+        Delivery::Replay { compacted } => revision != compacted,
+    };
+    let describe = |kv: &KeyValue| {
+        let value = kv.value.escape_ascii();
+        format!("{value} (mod_revision {})", kv.mod_revision)
+    };
+    let events = response.events.iter().map(|event| match event {
+        WatchEvent::Put(kv) => format!("{}={}", kv.key, describe(kv)),
+        WatchEvent::Delete { key, prev_value } => match prev_value {
+            Some(kv) if shows_prev_value => format!("{key} deleted, before {}", describe(kv)),
+            _ => format!("{key} deleted"),
+        },
+    });
+    let events = events.collect::<Vec<_>>().join(", ");
+
+    let compacted = response.compact_revision;
+    match delivery {
+        Delivery::Live => format!("revision {revision} (compact_revision {compacted}): {events}"),
+        Delivery::Replay { .. } => format!("revision {revision}: {events}"),
     }
 }

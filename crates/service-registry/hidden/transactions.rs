@@ -5,16 +5,19 @@ use std::sync::Arc;
 use testbed::MANY;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, select, vec};
 
-use super::calls::{Call, Op, Relation, Target, deletes, gets, keys, puts, values};
+use super::calls::{Call, Comparison, Op, Relation, Target, deletes, gets, keys, puts, values};
 use super::invariants::check_invariant;
 use super::sides::{Topic, compare};
-use super::{all_of, check, check_eq, put, put_op, race, registry};
+use super::{OVER_A_THOUSAND, UNKNOWN_LEASE, all_of, check, check_eq, put, put_op, race, registry};
 use crate::{
     Compare, CompareResult, CompareTarget, GetOptions, RegistryError, ServiceRegistry, Transaction,
     TxnOp,
 };
 
-fn comparisons() -> BoxedStrategy<(&'static str, Target, Relation)> {
+/// The number of puts in a small transaction.
+const FEW: usize = 2;
+
+fn comparisons() -> BoxedStrategy<Comparison> {
     let target = prop_oneof![
         edge::number(0..4_u64, u64::MAX).prop_map(Target::Version),
         edge::number(0..6_u64, u64::MAX).prop_map(Target::CreateRevision),
@@ -32,8 +35,8 @@ fn comparisons() -> BoxedStrategy<(&'static str, Target, Relation)> {
     (keys(), target, select(relations)).boxed()
 }
 
-/// The two branches. The handout leaves open whether a branch that does not run is checked, so a lease or a revision
-/// that does not exist stands in both or in neither.
+/// Draws the two branches. The handout leaves open whether a branch that does not run is checked,
+/// so a lease or a revision that does not exist appears in both or in neither.
 fn branches() -> BoxedStrategy<(Vec<Op>, Vec<Op>)> {
     let operations = |leases, revisions| {
         vec(
@@ -42,6 +45,7 @@ fn branches() -> BoxedStrategy<(Vec<Op>, Vec<Op>)> {
         )
     };
     prop_oneof![
+        // The first lease is always alive, and these reads name no revision.
         2 => (operations(1, false), operations(1, false)),
         1 => operations(3, true).prop_map(|both| (both.clone(), both)),
     ]
@@ -60,7 +64,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         1 => (0..4_u64).prop_map(Call::Compact),
         1 => Just(Call::Revoke(1)),
     ];
-    // Puts name a lease that lives, one that may have ended, and one that was never granted.
+    // Grant 0 stays alive, grant 1 may be revoked, and grant 2 never happens.
     vec(call, 1..14).prop_map(|calls| [vec![Call::Grant(1_000); 2], calls].concat())
 }
 
@@ -69,7 +73,7 @@ fn transactions_agree_with_the_reference() {
     compare("transactions", Topic::Transactions, calls);
 }
 
-/// Adds 1 to a number, if it is still `old`. Returns whether it was.
+/// Adds 1 to the key `count` if its value is still `old`. Returns whether it was.
 async fn add_one(registry: &ServiceRegistry, old: u64) -> bool {
     let txn = Transaction {
         compare: vec![Compare {
@@ -84,11 +88,24 @@ async fn add_one(registry: &ServiceRegistry, old: u64) -> bool {
     result.is_ok_and(|response| response.succeeded)
 }
 
-async fn number(registry: &ServiceRegistry, key: &str) -> u64 {
+/// Reads a key as a decimal number. Returns 0 if it is missing or holds something else.
+async fn read_number(registry: &ServiceRegistry, key: &str) -> u64 {
     let found = registry.get(key, GetOptions::default()).await;
     let found = found.ok().and_then(|found| found.kvs.into_iter().next());
     let text = found.and_then(|kv| String::from_utf8(kv.value).ok());
     text.and_then(|text| text.parse().ok()).unwrap_or(0)
+}
+
+/// Tries `rounds` times to increment `count`, and returns the number of successes.
+async fn try_increments(registry: Arc<ServiceRegistry>, rounds: u64) -> u64 {
+    let mut successes = 0;
+    for _ in 0..rounds {
+        let old = read_number(&registry, "count").await;
+        if add_one(&registry, old).await {
+            successes += 1;
+        }
+    }
+    successes
 }
 
 #[test]
@@ -96,37 +113,34 @@ fn no_update_is_lost_under_contention() {
     race(2_000, async |rounds, threads| {
         let registry = registry();
         put(&registry, "count", "0").await;
-        let tasks = (0..4).map(|_| {
-            let registry = Arc::clone(&registry);
-            tokio::spawn(async move {
-                let mut successes = 0;
-                for _ in 0..rounds {
-                    let old = number(&registry, "count").await;
-                    successes += u64::from(add_one(&registry, old).await);
-                }
-                successes
-            })
-        });
+
+        let mut tasks = Vec::new();
+        for _ in 0..4 {
+            tasks.push(tokio::spawn(try_increments(Arc::clone(&registry), rounds)));
+        }
         let mut successes = 0;
-        for task in tasks.collect::<Vec<_>>() {
+        for task in tasks {
             successes += task.await.expect("no call should panic");
         }
-        let done = format!(
-            "four tasks {threads} read `count` and add 1 with a transaction that compares its value"
+
+        let action = format!(
+            "four tasks {threads} read `count` and add 1 with a transaction that compares its \
+             value"
         );
         check(
             successes > 0,
             &testbed::no_progress(format!(
-                "the number of transactions that succeed when {done}"
+                "the number of transactions that succeed when {action}"
             )),
             &successes,
             "more than 0, because at least the first transaction's comparison holds (1.5)",
         );
         check_eq(
-            &format!("`count` after {successes} successes, when {done}"),
-            number(&registry, "count").await,
+            &format!("`count` after {successes} successes, when {action}"),
+            read_number(&registry, "count").await,
             successes,
-            "A transaction must compare and write in one atomic step, so that no other write can come in between. (1.5)",
+            "A transaction must compare and write in one atomic step, so that no other write can \
+             come in between. (1.5)",
         );
     });
 }
@@ -134,86 +148,108 @@ fn no_update_is_lost_under_contention() {
 #[test]
 fn a_transaction_writes_all_or_nothing() {
     testbed::paused_runtime!().block_on(async {
-        for (count, is_valid) in [(2, true), (MANY, false), (MANY, true)] {
-            let registry = registry();
-            let mut puts: Vec<_> = (0..count)
-                .map(|key| put_op(&key.to_string(), "1"))
-                .collect();
-            if let TxnOp::Put { options, .. } = &mut puts[count - 1] {
-                options.lease = (!is_valid).then_some(u64::MAX);
-            }
-            let is_ok = registry.txn(all_of(puts)).await.is_ok();
-            let mut found = 0;
-            for key in [0, count - 1] {
-                found += number(&registry, &key.to_string()).await;
-            }
-            let result = if is_ok { "accepted" } else { "refused" };
-            let done = format!(
-                "how many of the first and the last key exist after a transaction with {count} puts was {result}"
-            );
-            let expected = if is_ok || count == 2 { 2 } else { 0 };
-            check_eq(
-                &done,
-                found,
-                expected,
-                "A transaction must apply all of its writes, or none if it is refused. (1.5)",
-            );
+        check_all_or_nothing(numbered_puts(FEW)).await;
+
+        let mut last_is_invalid = numbered_puts(MANY);
+        if let Some(TxnOp::Put { options, .. }) = last_is_invalid.last_mut() {
+            options.lease = Some(UNKNOWN_LEASE);
         }
+        check_all_or_nothing(last_is_invalid).await;
+        check_all_or_nothing(numbered_puts(MANY)).await;
     });
     check_invariant(Topic::Transactions, calls);
+}
+
+/// Returns operations that set each of the keys `0..count` to 1.
+fn numbered_puts(count: usize) -> Vec<TxnOp> {
+    (0..count)
+        .map(|key| put_op(&key.to_string(), "1"))
+        .collect()
+}
+
+/// Runs [`numbered_puts`] as one transaction on a new registry.
+async fn check_all_or_nothing(puts: Vec<TxnOp>) {
+    let registry = registry();
+    let count = puts.len();
+    let is_accepted = registry.txn(all_of(puts)).await.is_ok();
+
+    let mut found = 0;
+    for key in [0, count - 1] {
+        found += read_number(&registry, &key.to_string()).await;
+    }
+    // Refusing a large transaction is still atomic, but a small one has to work.
+    let expected = if is_accepted || count == FEW { 2 } else { 0 };
+    let result = if is_accepted { "accepted" } else { "refused" };
+    let action = format!(
+        "how many of the first and the last key exist after a transaction with {count} puts was \
+         {result}"
+    );
+    let rule = "A transaction must apply all of its writes, or none if it is refused. (1.5)";
+    check_eq(&action, found, expected, rule);
 }
 
 #[tokio::test]
 async fn a_transaction_writes_any_number_of_keys_but_each_only_once() {
     let registry = registry();
-    let delete = |key: &str, prefix| TxnOp::Delete {
+    a_key_may_be_deleted_twice(&registry).await;
+    a_key_that_is_put_may_not_be_written_again(&registry).await;
+    a_large_transaction_takes_one_revision(&registry).await;
+}
+
+fn delete_key(key: &str) -> TxnOp {
+    TxnOp::Delete {
         key: key.to_owned(),
-        prefix,
-    };
-    let done = registry.txn(all_of(vec![
-        put_op("a", "1"),
-        delete("b", false),
-        delete("b", true),
-    ]));
-    let done = done.await;
-    check(
-        done.is_ok(),
-        "a transaction that puts `a` and deletes `b` twice",
-        &done,
-        "`Ok` (1.5)",
-    );
+        prefix: false,
+    }
+}
+
+fn delete_prefix(key: &str) -> TxnOp {
+    TxnOp::Delete {
+        key: key.to_owned(),
+        prefix: true,
+    }
+}
+
+async fn a_key_may_be_deleted_twice(registry: &ServiceRegistry) {
+    let operations = vec![put_op("a", "1"), delete_key("b"), delete_prefix("b")];
+    let result = registry.txn(all_of(operations)).await;
+    let action = "a transaction that puts `a` and deletes `b` twice";
+    check(result.is_ok(), action, &result, "`Ok` (1.5)");
+}
+
+async fn a_key_that_is_put_may_not_be_written_again(registry: &ServiceRegistry) {
     let cases = [
         ("puts `a` twice", vec![put_op("a", "2"), put_op("a", "3")]),
         (
             "puts and deletes `a`",
-            vec![put_op("a", "2"), delete("a", false)],
+            vec![put_op("a", "2"), delete_key("a")],
         ),
         (
             "deletes all keys and puts `x`",
-            vec![delete("", true), put_op("x", "1")],
+            vec![delete_prefix(""), put_op("x", "1")],
         ),
     ];
     for (what, operations) in cases {
         let refused = registry.txn(all_of(operations)).await;
         let is_refused = matches!(refused, Err(RegistryError::TxnFailed));
-        let done = format!("a transaction that {what}");
+        let action = format!("a transaction that {what}");
         check(
             is_refused,
-            &done,
+            &action,
             &refused,
             "`TxnFailed`. A transaction must not put a key twice, or both put and delete it. (1.5)",
         );
     }
-    let puts = (0..1_100).map(|key| put_op(&key.to_string(), "1"));
+}
+
+async fn a_large_transaction_takes_one_revision(registry: &ServiceRegistry) {
     let before = registry.current_revision().await;
-    let large = registry
-        .txn(all_of(puts.collect()))
-        .await
-        .map(|done| (done.responses.len(), done.revision - before));
+    let result = registry.txn(all_of(numbered_puts(OVER_A_THOUSAND))).await;
+    let actual = result.map(|txn| (txn.responses.len(), txn.revision - before));
     check(
-        matches!(large, Ok((1_100, 1))),
-        "a transaction with 1,100 puts",
-        &large,
-        "1,100 responses and one revision (1.5)",
+        matches!(actual, Ok((OVER_A_THOUSAND, 1))),
+        &format!("a transaction with {OVER_A_THOUSAND} puts"),
+        &actual,
+        &format!("{OVER_A_THOUSAND} responses and one revision (1.5)"),
     );
 }

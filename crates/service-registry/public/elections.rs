@@ -16,18 +16,17 @@ async fn the_next_candidate_leads_after_the_first() {
         .lease_grant(Duration::from_secs(60))
         .await
         .expect("a lease should be granted");
+
     let first = registry
         .campaign("shards", "one", short)
         .await
         .expect("the first candidate should win at once");
-    assert_eq!(
-        registry
-            .leader("shards")
-            .await
-            .expect("the election should have a leader"),
-        "one",
-        "the only candidate should lead"
-    );
+    let leader = registry
+        .leader("shards")
+        .await
+        .expect("the election should have a leader");
+    assert_eq!(leader, "one", "the only candidate should lead");
+
     let second = timeout(
         Duration::from_secs(30),
         registry.campaign("shards", "two", long),
@@ -35,17 +34,17 @@ async fn the_next_candidate_leads_after_the_first() {
     .await
     .expect("the second candidate should stop waiting when the lease of 10 s ends")
     .expect("the second candidate should win when the first one's lease ends");
+    let leader = registry
+        .leader("shards")
+        .await
+        .expect("the election should have a leader again");
     assert_eq!(
-        registry
-            .leader("shards")
-            .await
-            .expect("the election should have a leader again"),
-        "two",
+        leader, "two",
         "the waiting candidate should lead once the lease of the first has ended"
     );
     assert!(
         first < second,
-        "a later leader should get a greater number than the one before; got {first}, then \
+        "a later leader should get a greater fencing token than the one before; got {first}, then \
          {second}"
     );
 }

@@ -16,6 +16,14 @@ pub(super) async fn put(registry: &ServiceRegistry, key: &str, value: &str) -> u
     put.expect("a put without options should succeed").revision
 }
 
+fn write(key: &str, value: &str) -> TxnOp {
+    TxnOp::Put {
+        key: key.to_owned(),
+        value: value.into(),
+        options: PutOptions::default(),
+    }
+}
+
 /// Section 1.3.
 #[tokio::test]
 async fn test_basic_put_get() {
@@ -64,15 +72,15 @@ async fn test_prefix_query() {
 async fn test_delete_key() {
     let registry = registry();
     put(&registry, "/key", "value").await;
+    let response = registry
+        .delete("/key", false)
+        .await
+        .expect("deleting a key that exists should succeed");
     assert_eq!(
-        registry
-            .delete("/key", false)
-            .await
-            .expect("deleting a key that exists should succeed")
-            .deleted,
-        1,
+        response.deleted, 1,
         "`delete` should count the one key that it removed"
     );
+
     let found = registry.get("/key", GetOptions::default()).await;
     assert!(
         matches!(found, Err(RegistryError::KeyNotFound(_))),
@@ -91,6 +99,7 @@ async fn test_revision_ordering() {
         first < second && second < third,
         "each write should raise the revision; got {first}, {second} and {third}"
     );
+
     let options = GetOptions {
         revision: Some(first),
         ..GetOptions::default()
@@ -116,21 +125,19 @@ async fn test_transaction_success() {
             target: CompareTarget::Value(b"0".to_vec()),
             result: CompareResult::Equal,
         }],
-        success: vec![TxnOp::Put {
-            key: "/counter".to_owned(),
-            value: b"1".to_vec(),
-            options: PutOptions::default(),
-        }],
+        success: vec![write("/counter", "1")],
         failure: Vec::new(),
     };
+
+    let response = registry
+        .txn(txn)
+        .await
+        .expect("a transaction with one put should not be refused");
     assert!(
-        registry
-            .txn(txn)
-            .await
-            .expect("a transaction with one put should not be refused")
-            .succeeded,
+        response.succeeded,
         "the comparison should hold: the key has the value \"0\""
     );
+
     let found = registry
         .get("/counter", GetOptions::default())
         .await
@@ -177,6 +184,7 @@ async fn an_old_key_survives_a_compaction() {
         found.is_ok(),
         "/b was written at revision 2, but is still current and should be kept; got {found:?}"
     );
+
     let options = GetOptions {
         revision: Some(2),
         ..GetOptions::default()
@@ -186,14 +194,6 @@ async fn an_old_key_survives_a_compaction() {
         matches!(old, Err(RegistryError::RevisionCompacted { .. })),
         "expected `RevisionCompacted` for a read at revision 2 after `compact(3)`; got {old:?}"
     );
-}
-
-fn write(key: &str, value: &str) -> TxnOp {
-    TxnOp::Put {
-        key: key.to_owned(),
-        value: value.into(),
-        options: PutOptions::default(),
-    }
 }
 
 /// Section 1.5, no hint. Both clients have read 7, and try to write 8 at the same time.
@@ -213,6 +213,7 @@ async fn only_one_of_two_clients_turns_7_into_8() {
         };
         timeout(Duration::from_secs(1), registry.txn(txn))
     };
+
     let (first, second) = tokio::join!(increment(), increment());
     let [first, second] = [first, second].map(|response| {
         response
@@ -239,6 +240,7 @@ async fn a_bad_operation_cancels_the_whole_transaction() {
         matches!(refused, Err(RegistryError::TxnFailed)),
         "expected `TxnFailed`, because the transaction puts /b twice; got {refused:?}"
     );
+
     let found = registry.get("/a", GetOptions::default()).await;
     assert!(
         matches!(found, Err(RegistryError::KeyNotFound(_))),

@@ -42,6 +42,7 @@ async fn test_service_registration() {
         "a registration should return a lease id above 0, since 0 stands for no lease; got \
          {lease:?}"
     );
+
     let found = registry
         .discover("api", "default")
         .await
@@ -81,7 +82,7 @@ async fn test_service_discovery_with_tags() {
 }
 
 /// Section 1.9.
-/// The time is paused: it goes on when all tasks wait.
+/// Tokio's clock is paused, and jumps ahead whenever all tasks are waiting.
 #[tokio::test(start_paused = true)]
 async fn a_service_without_heartbeats_gets_a_warning_and_goes() {
     let registry = registry();
@@ -92,6 +93,7 @@ async fn a_service_without_heartbeats_gets_a_warning_and_goes() {
         .register_service(registration)
         .await
         .expect("a valid registration should succeed");
+
     sleep(Duration::from_secs(40)).await;
     let found = registry
         .discover("api", "default")
@@ -103,6 +105,7 @@ async fn a_service_without_heartbeats_gets_a_warning_and_goes() {
         "after 40 s without a heartbeat, the check of 30 s has failed once, which should be a \
          warning"
     );
+
     sleep(Duration::from_secs(60)).await;
     let found = registry
         .discover("api", "default")

@@ -1,5 +1,5 @@
-//! The test of the syllabus on comparisons. Its other nine, whose names also begin with `test_`, stand in the files of
-//! their subjects: `keys.rs`, `watches.rs` and `services.rs`.
+//! The syllabus's test of comparisons. Its other nine tests, whose names also begin with `test_`,
+//! are in `keys.rs`, `watches.rs` and `services.rs`.
 
 use crate::{Compare, CompareResult, CompareTarget, RegistryConfig, ServiceRegistry, Transaction};
 
@@ -29,7 +29,8 @@ async fn test_compare_target_variants() {
                 .expect("a comparison should not be refused")
                 .succeeded,
             holds,
-            "`Less` than {target:?}: an absent key has version, revisions and lease 0, and no value"
+            "`Less` than {target:?}: an absent key has version, revisions and lease 0, and no \
+             value"
         );
     }
 }

@@ -30,6 +30,7 @@ async fn test_lease_lifecycle() {
         .put("/ephemeral", b"data".to_vec(), options)
         .await
         .expect("a put with a live lease should succeed");
+
     let info = registry
         .lease_info(lease)
         .await
@@ -39,6 +40,7 @@ async fn test_lease_lifecycle() {
         ["/ephemeral"],
         "the lease should list the key that was put with it"
     );
+
     registry
         .lease_revoke(lease)
         .await
@@ -64,6 +66,7 @@ async fn test_watch_events() {
         .watch("/watched", options)
         .await
         .expect("the first watcher of a key should be accepted");
+
     let writer = Arc::clone(&registry);
     tokio::spawn(async move {
         sleep(Duration::from_millis(10)).await;
@@ -73,6 +76,7 @@ async fn test_watch_events() {
             .await
             .expect("a put without options should succeed");
     });
+
     let response = timeout(Duration::from_secs(1), watch.next()).await;
     let response = response
         .expect("an event should arrive within a second")
@@ -128,11 +132,13 @@ async fn nothing_is_missed_between_list_and_watch() {
     let registry = registry();
     put(&registry, "/api", "listed").await;
     put(&registry, "/api", "before").await;
+
     let both = async { tokio::join!(watch_from(&registry, 2), put(&registry, "/api", "during")) };
     let (mut watch, _) = timeout(Duration::from_secs(1), both)
         .await
         .expect("a simultaneous `watch` and `put` should both return");
     put(&registry, "/api", "after").await;
+
     for revision in 2..=4 {
         let response = next(&mut watch, &format!("revision {revision}")).await;
         assert_eq!(
@@ -157,6 +163,7 @@ async fn a_sleeping_client_learns_that_it_fell_behind() {
             .expect("a put should not wait for a watcher");
         sleep(Duration::from_millis(1)).await;
     }
+
     let mut revisions = Vec::new();
     for _ in 0..10 {
         match next(&mut watch, "the waiting responses, and then `None`").await {
@@ -183,12 +190,14 @@ async fn watchers_hear_of_a_crash_one_ttl_after_the_last_renewal() {
             .await
             .expect("a lease of 10 s should stay alive if it is renewed every 4 s");
     }
+
     sleep(Duration::from_secs(9)).await;
     let found = registry.get("/api", GetOptions::default()).await;
     assert!(
         found.is_ok(),
         "the key should still exist 9 s after the last renewal; got {found:?}"
     );
+
     sleep(Duration::from_secs(2)).await;
     let response = next(&mut watch, "a deletion 10 to 11 s after the last renewal").await;
     let events = response.expect("the watcher should go on").events;

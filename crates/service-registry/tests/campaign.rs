@@ -1,5 +1,6 @@
-//! A registry under the faults of the handout, in virtual time. Instances register, take turns with a lock, and count
-//! in a shared key, while a client keeps a copy of their keys through a watch.
+//! Runs a registry under the faults of the handout, in virtual time. Instances register, take turns
+//! with a lock, and increment a shared counter, while a client keeps a copy of their keys through a
+//! watch.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::pending;
@@ -8,9 +9,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use service_registry::{
-    Compare, CompareResult, CompareTarget, GetOptions, HealthCheckDef, LeaseId, Prober, PutOptions,
-    RegistryConfig, RegistryError, Revision, ServiceRegistration, ServiceRegistry, ServiceStatus,
-    Transaction, TxnOp, WatchEvent, WatchOptions,
+    Compare, CompareResult, CompareTarget, GetOptions, HealthCheckDef, KeyValue, LeaseId, Prober,
+    PutOptions, RegistryConfig, RegistryError, Revision, ServiceRegistration, ServiceRegistry,
+    ServiceStatus, Transaction, TxnOp, WatchEvent, WatchHandle, WatchOptions, WatchResponse,
 };
 use testbed::campaign::Fault::{Cancellation, Crash, Delay, Loss, Pause, Refusal};
 use testbed::campaign::{Campaign, Injector};
@@ -20,12 +21,53 @@ use tokio::time::{Instant, sleep, timeout};
 
 /// How much later than its TTL a lease may end (1.7).
 const GRACE: Duration = Duration::from_millis(1010);
-const LONGEST_PAUSE: Duration = Duration::from_secs(20);
+const MAX_PAUSE: Duration = Duration::from_secs(20);
+/// The timeout of a call that is not cancelled, which is longer than any run.
+const NEVER: Duration = Duration::from_secs(3_600);
+/// How many times each instance registers and takes the lock.
 const ROUNDS: usize = 3;
+const FAULTY_SECS: u64 = 25;
+/// After the faults, this leaves time for the longest pause, all turns, and a health check.
+const RUN_SECS: u64 = 150;
 
 type Check = Result<(), String>;
-/// The `mod_revision` and the version of each key below `/app/`.
-type Keys = BTreeMap<String, (Revision, u64)>;
+/// The keys below `/app/`.
+type Keys = BTreeMap<String, KeyState>;
+
+#[derive(Debug, Clone, PartialEq)]
+struct KeyState {
+    mod_revision: Revision,
+    version: u64,
+}
+
+impl From<&KeyValue> for KeyState {
+    fn from(kv: &KeyValue) -> Self {
+        Self {
+            mod_revision: kv.mod_revision,
+            version: kv.version,
+        }
+    }
+}
+
+/// Applies an event to a copy. Returns `false` if it cannot be the next change of its key.
+fn apply(copy: &mut Keys, event: &WatchEvent) -> bool {
+    match event {
+        WatchEvent::Put(kv) => {
+            let old = copy.insert(kv.key.clone(), kv.into());
+            kv.version == old.map_or(0, |old| old.version) + 1
+        }
+        WatchEvent::Delete { key, .. } => copy.remove(key).is_some(),
+    }
+}
+
+/// What is checked at the end of a run.
+#[derive(Debug, PartialEq)]
+struct FinalState {
+    finished_instances: usize,
+    counter: u64,
+    watchers_copy: Keys,
+    statuses: Vec<ServiceStatus>,
+}
 
 struct FaultyProber(Injector);
 
@@ -39,7 +81,7 @@ impl Prober for FaultyProber {
             match fault {
                 Some(fault) if fault.fault == Refusal => return false,
                 Some(fault) if fault.fault == Loss => pending().await,
-                Some(mut fault) => sleep(fault.duration(ms(100), LONGEST_PAUSE)).await,
+                Some(mut fault) => sleep(fault.duration(ms(100), MAX_PAUSE)).await,
                 None => {}
             }
             true
@@ -47,7 +89,7 @@ impl Prober for FaultyProber {
     }
 }
 
-/// What the clients were told.
+/// What the registry has told its clients so far, against which its later answers are checked.
 #[derive(Default)]
 struct Promises {
     /// When each lease that has a key is due to end.
@@ -58,8 +100,10 @@ struct Promises {
     silent: BTreeSet<LeaseId>,
     /// The latest holder of the lock, and its token.
     holder: Option<(LeaseId, Revision)>,
+    /// The number of successful transactions on the counter.
     increments: u64,
     finished_instances: usize,
+    /// The watcher's copy of the keys.
     copy: Keys,
 }
 
@@ -78,6 +122,7 @@ fn failed(error: RegistryError) -> String {
 }
 
 impl Run {
+    /// Returns the keys at `revision`, and the current revision.
     async fn list(&self, revision: Option<Revision>) -> Result<(Keys, Revision), RegistryError> {
         let options = GetOptions {
             prefix: true,
@@ -85,10 +130,7 @@ impl Run {
             ..GetOptions::default()
         };
         let found = self.registry.get("/app/", options).await?;
-        let keys = found
-            .kvs
-            .into_iter()
-            .map(|kv| (kv.key, (kv.mod_revision, kv.version)));
+        let keys = found.kvs.iter().map(|kv| (kv.key.clone(), kv.into()));
         Ok((keys.collect(), found.revision))
     }
 
@@ -129,6 +171,7 @@ impl Run {
             .await
             .map_err(failed)?;
         lock(&self.promises).services.insert(lease, id);
+
         let options = PutOptions {
             lease: Some(lease),
             ..PutOptions::default()
@@ -144,14 +187,18 @@ impl Run {
         Ok(lease)
     }
 
-    /// Perhaps pauses or crashes the client of a lease. Returns whether it goes on.
+    /// May pause or crash the client of a lease. Returns `false` if it has crashed.
     async fn survives(&self, step: &str, lease: LeaseId) -> bool {
         let Some(mut fault) = self.faults.at(step, &[Crash, Pause]) else {
             return true;
         };
         lock(&self.promises).silent.insert(lease);
-        sleep(fault.duration(ms(500), LONGEST_PAUSE)).await;
-        fault.fault == Pause && lock(&self.promises).silent.remove(&lease)
+        sleep(fault.duration(ms(500), MAX_PAUSE)).await;
+        if fault.fault == Crash {
+            return false;
+        }
+        lock(&self.promises).silent.remove(&lease);
+        true
     }
 
     fn check_new_holder(&self, lease: LeaseId, token: Revision) -> Check {
@@ -173,6 +220,7 @@ impl Run {
         }
     }
 
+    /// Returns the counter, which is the length of its key's value, and its `mod_revision`.
     async fn read_counter(&self) -> Result<(u64, Revision), String> {
         let found = self
             .registry
@@ -183,13 +231,11 @@ impl Run {
     }
 
     async fn acquire(&self, lease: LeaseId) -> Result<Revision, RegistryError> {
-        match self.holds_elections {
-            true => {
-                self.registry
-                    .campaign("counter", &lease.to_string(), lease)
-                    .await
-            }
-            false => self.registry.lock("counter", lease).await,
+        if self.holds_elections {
+            let candidate = lease.to_string();
+            self.registry.campaign("counter", &candidate, lease).await
+        } else {
+            self.registry.lock("counter", lease).await
         }
     }
 
@@ -198,9 +244,10 @@ impl Run {
         if !self.survives("before `lock`", lease).await {
             return Ok(());
         }
+
         let fault = self.faults.at("call `lock`", &[Cancellation]);
-        let patience = fault.map_or(ms(3_600_000), |mut it| it.duration(ms(1), self.ttl()));
-        match timeout(patience, self.acquire(lease)).await {
+        let time_limit = fault.map_or(NEVER, |mut it| it.duration(ms(1), self.ttl()));
+        match timeout(time_limit, self.acquire(lease)).await {
             Ok(Ok(token)) => {
                 self.check_new_holder(lease, token)?;
                 let leader = self.registry.leader("counter").await.ok();
@@ -215,11 +262,22 @@ impl Run {
             // The lease lives on, so it would keep the lock if the dropped call took it.
             Err(_) => return Ok(()),
         }
+
         let (count, revision) = self.read_counter().await?;
         sleep(work).await;
         if !self.survives("with the lock", lease).await {
             return Ok(());
         }
+        self.increment(count, revision).await?;
+
+        if self.registry.lease_revoke(lease).await.is_ok() {
+            lock(&self.promises).ends.insert(lease, Instant::now());
+        }
+        Ok(())
+    }
+
+    /// Writes `count + 1`, unless the counter has changed since `revision`.
+    async fn increment(&self, count: u64, revision: Revision) -> Check {
         let key = "/app/counter".to_owned();
         let txn = Transaction {
             compare: vec![Compare {
@@ -236,17 +294,14 @@ impl Run {
         };
         let succeeded = self.registry.txn(txn).await.map_err(failed)?.succeeded;
         lock(&self.promises).increments += u64::from(succeeded);
-        if self.registry.lease_revoke(lease).await.is_ok() {
-            lock(&self.promises).ends.insert(lease, Instant::now());
-        }
         Ok(())
     }
 
-    async fn instance(self: Arc<Self>, number: usize, mut random: Random) -> Check {
+    async fn run_instance(self: Arc<Self>, number: usize, mut random: Random) -> Check {
         for round in 0..ROUNDS {
             let lease = self.register(format!("{number}-{round}")).await?;
-            self.take_turn(lease, ms([1, 700, 2500][random.below(3)]))
-                .await?;
+            let work = ms([1, 700, 2500][random.below(3)]);
+            self.take_turn(lease, work).await?;
         }
         lock(&self.promises).finished_instances += 1;
         Ok(())
@@ -259,14 +314,18 @@ impl Run {
             .registry
             .discover_with_filters("web", "shop", &[], None);
         let found = found.await.map_err(failed)?;
-        let (now, ends) = (Instant::now(), lock(&self.promises).ends.clone());
+
+        let now = Instant::now();
+        let ends = lock(&self.promises).ends.clone();
         for (lease, end) in ends {
             let exists = keys.contains_key(&format!("/app/{lease}"));
             if (now < end && !exists) || (end + GRACE < now && exists) {
                 return Err(format!(
-                    "the key of lease {lease} exists: {exists}; expected it to live as long as the lease (1.7)"
+                    "the key of lease {lease} exists: {exists}; expected it to live as long as \
+                     the lease (1.7)"
                 ));
             }
+
             let id = lock(&self.promises).services[&lease].clone();
             let status = found.iter().find(|it| it.id == id).map(|it| it.status);
             let has_missed_two_heartbeats = end < now + self.heartbeat;
@@ -275,16 +334,20 @@ impl Run {
                     && status.is_some_and(|it| it != ServiceStatus::Critical))
             {
                 return Err(format!(
-                    "service {id} is {status:?} when its lease has {:?} left; expected it to be found while the lease lives, \
-                     and `Critical` after two missed heartbeats (1.8, 1.9)",
+                    "service {id} is {status:?} when its lease has {:?} left; expected it to be \
+                     found while the lease lives, and `Critical` after two missed heartbeats \
+                     (1.8, 1.9)",
                     end - now
                 ));
             }
+
             if !exists || lock(&self.promises).silent.contains(&lease) {
                 continue;
             }
             match self.registry.lease_keepalive(lease).await {
-                Ok(_) => drop(lock(&self.promises).ends.insert(lease, now + self.ttl())),
+                Ok(_) => {
+                    lock(&self.promises).ends.insert(lease, now + self.ttl());
+                }
                 Err(error) if now < end => return Err(failed(error)),
                 Err(_) => {}
             }
@@ -292,7 +355,8 @@ impl Run {
         Ok(())
     }
 
-    /// Lists and watches. After each response, the copy must be the registry's state at that revision.
+    /// Lists and watches. After each response, the copy must be the registry's state at that
+    /// revision.
     async fn keep_copy(self: Arc<Self>) -> Check {
         let (mut copy, mut revision) = self.list(None).await.map_err(failed)?;
         loop {
@@ -310,34 +374,18 @@ impl Run {
                 }
                 watch => watch.map_err(failed)?,
             };
-            loop {
-                let mut patience = ms(3_600_000);
-                match self.faults.at("call `next`", &[Pause, Cancellation]) {
-                    Some(mut fault) if fault.fault == Pause => {
-                        sleep(fault.duration(ms(500), LONGEST_PAUSE)).await
-                    }
-                    Some(mut fault) => patience = fault.duration(ms(1), ms(500)),
-                    None => {}
+
+            while let Some(response) = self.next_response(&mut watch).await {
+                let mut is_next = response.revision > revision;
+                for event in &response.events {
+                    is_next &= apply(&mut copy, event);
                 }
-                let response = match timeout(patience, watch.next()).await {
-                    Ok(Some(response)) => response,
-                    Ok(None) => break,
-                    Err(_) => continue,
-                };
-                let mut fits = response.revision > revision;
-                for event in response.events.clone() {
-                    fits &= match event {
-                        WatchEvent::Put(kv) => {
-                            let old = copy.insert(kv.key, (kv.mod_revision, kv.version));
-                            kv.version == old.map_or(0, |it| it.1) + 1
-                        }
-                        WatchEvent::Delete { key, .. } => copy.remove(&key).is_some(),
-                    };
-                }
+                // This read fails if the revision has been compacted meanwhile.
                 let state = self.list(Some(response.revision)).await;
-                if !fits || state.is_ok_and(|(keys, _)| keys != copy) {
+                if !is_next || state.is_ok_and(|(keys, _)| keys != copy) {
                     return Err(format!(
-                        "after revision {revision}, the watcher got {response:?}, expected the next change (1.6)"
+                        "after revision {revision}, the watcher got {response:?}, expected the \
+                         next change (1.6)"
                     ));
                 }
                 revision = response.revision;
@@ -346,29 +394,52 @@ impl Run {
         }
     }
 
+    /// Calls `next` until it returns. The client may pause before a call, or cancel it.
+    async fn next_response(&self, watch: &mut WatchHandle) -> Option<WatchResponse> {
+        loop {
+            let mut time_limit = NEVER;
+            match self.faults.at("call `next`", &[Pause, Cancellation]) {
+                Some(mut fault) if fault.fault == Pause => {
+                    sleep(fault.duration(ms(500), MAX_PAUSE)).await
+                }
+                Some(mut fault) => time_limit = fault.duration(ms(1), ms(500)),
+                None => {}
+            }
+            if let Ok(response) = timeout(time_limit, watch.next()).await {
+                return response;
+            }
+        }
+    }
+
     async fn check_end(&self, instances: usize) -> Check {
-        let ((count, _), (keys, _)) = (
-            self.read_counter().await?,
-            self.list(None).await.map_err(failed)?,
-        );
+        let (counter, _) = self.read_counter().await?;
+        let (keys, _) = self.list(None).await.map_err(failed)?;
         let found = self
             .registry
             .discover("web", "shop")
             .await
             .map_err(failed)?;
-        let statuses = Vec::from_iter(found.iter().map(|it| it.status));
+
         let promises = lock(&self.promises);
         let alive = promises.ends.values().filter(|end| Instant::now() < **end);
-        let got = (promises.finished_instances, count, &promises.copy, statuses);
-        let expected = (
-            instances,
-            promises.increments,
-            &keys,
-            vec![ServiceStatus::Passing; alive.count()],
-        );
-        (got == expected).then_some(()).ok_or(format!(
-            "after the faults, (instances that had their turns, counter, the watcher's copy, health) is {got:?}, expected {expected:?}"
-        ))
+        let actual = FinalState {
+            finished_instances: promises.finished_instances,
+            counter,
+            watchers_copy: promises.copy.clone(),
+            statuses: found.iter().map(|instance| instance.status).collect(),
+        };
+        let expected = FinalState {
+            finished_instances: instances,
+            counter: promises.increments,
+            watchers_copy: keys,
+            statuses: vec![ServiceStatus::Passing; alive.count()],
+        };
+        if actual != expected {
+            return Err(format!(
+                "the run ended in {actual:?}, expected {expected:?}"
+            ));
+        }
+        Ok(())
     }
 }
 
@@ -396,17 +467,17 @@ async fn run(faults: &Injector) -> Check {
         .registry
         .put("/app/counter", Vec::new(), PutOptions::default());
     first.await.map_err(failed)?;
-    let (instances, mut clients) = (1 + random.below(4), JoinSet::new());
+
+    let instances = 1 + random.below(4);
+    let mut clients = JoinSet::new();
     clients.spawn(run.clone().keep_copy());
     for number in 0..instances {
-        clients.spawn(
-            run.clone()
-                .instance(number, Random::from_seed(random.next())),
-        );
+        let random = Random::from_seed(random.next());
+        clients.spawn(run.clone().run_instance(number, random));
     }
-    // After the faults, there is time for the longest pause, all turns, and a health check.
-    for second in 0..150 {
-        if second == 25 {
+
+    for second in 0..RUN_SECS {
+        if second == FAULTY_SECS {
             faults.stop();
         }
         run.check_and_renew_leases().await?;
