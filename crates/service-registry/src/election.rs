@@ -1,13 +1,14 @@
 //! Elections and locks: the lease that creates a key holds it until it ends.
 
+use crate::watch::Limits;
 use crate::{
     Compare, CompareResult, CompareTarget, GetOptions, LeaseId, PutOptions, RegistryError,
     Revision, ServiceRegistry, Transaction, TxnOp, TxnOpResponse, WatchFilter, WatchOptions,
 };
 
 impl ServiceRegistry {
-    /// Waits until the candidate leads, which it does until its lease ends. Returns a number that is greater than that
-    /// of any leader before it.
+    /// Waits until the candidate leads, which it does until its lease ends. Returns a number that
+    /// is greater than that of any leader before it.
     pub async fn campaign(
         &self,
         election: &str,
@@ -25,8 +26,8 @@ impl ServiceRegistry {
         Ok(String::from_utf8_lossy(&response.kvs[0].value).into_owned())
     }
 
-    /// Waits until the lease holds the lock, which it does until it ends. Returns a fencing token: a number that is
-    /// greater than that of any holder before it.
+    /// Waits until the lease holds the lock, which it does until it ends. Returns a fencing token:
+    /// a number that is greater than that of any holder before it.
     pub async fn lock(&self, name: &str, lease: LeaseId) -> Result<Revision, RegistryError> {
         self.hold(&format!("/locks/{name}"), "", lease).await
     }
@@ -46,27 +47,33 @@ impl ServiceRegistry {
             if attempt.succeeded {
                 return Ok(attempt.revision);
             }
+            // A holder that calls again gets the same token.
             if let Some(TxnOpResponse::Get(holder)) = attempt.responses.first()
                 && let Some(holder) = holder.kvs.first().filter(|kv| kv.lease == Some(lease))
             {
                 return Ok(holder.create_revision);
             }
+
+            // Wait until the key is deleted. Starting right after the attempt also catches a
+            // deletion that has already happened.
             let options = WatchOptions {
                 start_revision: Some(attempt.revision + 1),
                 prefix: false,
                 prev_kv: false,
                 filters: vec![WatchFilter::NoPut],
             };
+            // `max_watchers_per_key` limits only the callers of `watch`.
+            let limits = Limits {
+                max_per_key: usize::MAX,
+                queue_len: 1,
+            };
             let deletions = {
                 let state = &mut *self.state();
-                // `max_watchers_per_key` limits the callers of `watch`; any number of calls may wait here.
-                state
-                    .watchers
-                    .add(&state.store, key, options, (usize::MAX, 1))
+                state.watchers.add(&state.store, key, options, limits)
             };
             match deletions {
                 Ok(mut deletions) => drop(deletions.next().await),
-                // Much has happened since the attempt.
+                // The deletion may have been compacted since the attempt, so try again.
                 Err(RegistryError::RevisionCompacted { .. }) => {}
                 Err(error) => return Err(error),
             }

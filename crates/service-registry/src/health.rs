@@ -8,8 +8,9 @@ use tokio::time::{Duration, sleep, timeout};
 use crate::service::Service;
 use crate::{HealthCheckDef, Prober, ServiceStatus};
 
-/// Starts the task of a check that makes requests. Returns where it shows the results.
-pub(crate) fn start(
+/// Spawns a task that runs `check` periodically, and returns a receiver for its latest status.
+/// Returns `None` for a `Ttl` check, which makes no requests.
+pub(crate) fn start_probing(
     check: &HealthCheckDef,
     prober: &Arc<dyn Prober>,
     interval: Duration,
@@ -20,17 +21,19 @@ pub(crate) fn start(
         | HealthCheckDef::Grpc { timeout, .. } => *timeout,
         HealthCheckDef::Ttl { .. } => return None,
     };
-    let (result, results) = channel(ServiceStatus::Unknown);
-    let (prober, check) = (Arc::clone(prober), check.clone());
-    tokio::spawn(repeat(prober, check, (limit, interval), result));
-    Some(results)
+
+    let (sender, receiver) = channel(ServiceStatus::Unknown);
+    let task = repeat(Arc::clone(prober), check.clone(), limit, interval, sender);
+    tokio::spawn(task);
+    Some(receiver)
 }
 
-/// Repeats a check until its service is gone.
+/// Repeats a check until its service ends, which drops the receiver of `result`.
 async fn repeat(
     prober: Arc<dyn Prober>,
     check: HealthCheckDef,
-    (limit, interval): (Duration, Duration),
+    limit: Duration,
+    interval: Duration,
     result: Sender<ServiceStatus>,
 ) {
     let mut failures = 0_u32;
@@ -55,20 +58,21 @@ fn status_after(failures: u32) -> ServiceStatus {
     }
 }
 
-/// The worst status of its checks, `silence` after its last heartbeat.
+/// Returns the worst status among a service's checks, `silence` after its last heartbeat.
 pub(crate) fn status(service: &Service, silence: Duration) -> ServiceStatus {
     let checks = service.registration.health_checks.iter();
     let heartbeats = checks.filter_map(|check| match check {
         HealthCheckDef::Ttl { timeout } => {
-            let missed = [*timeout, timeout.saturating_mul(2)].into_iter();
-            Some(status_after(
-                missed.filter(|time| silence >= *time).count() as u32
-            ))
+            // Two missed heartbeats are already critical, so later ones need not be counted.
+            let deadlines = [*timeout, timeout.saturating_mul(2)];
+            let missed = deadlines.into_iter().filter(|due| silence >= *due).count();
+            Some(status_after(missed as u32))
         }
         _ => None,
     });
     let results = service.results.iter().map(|result| *result.borrow());
     let all: Vec<ServiceStatus> = heartbeats.chain(results).collect();
+
     let worst_first = [
         ServiceStatus::Critical,
         ServiceStatus::Warning,

@@ -23,8 +23,10 @@ pub struct LeaseInfo {
 
 pub(crate) struct Lease {
     pub(crate) ttl: Duration,
+    /// When the lease was granted or last renewed.
     pub(crate) renewed: Instant,
-    /// Exactly the keys whose current value names this lease. `Leases::attach` updates it with each commit.
+    /// Exactly the keys whose current value names this lease. `Leases::attach` updates it with
+    /// each commit.
     pub(crate) keys: BTreeSet<String>,
     /// The task that ends the lease in time.
     pub(crate) timer: AbortHandle,
@@ -36,7 +38,7 @@ impl Lease {
         self.ttl.saturating_sub(self.renewed.elapsed())
     }
 
-    /// What deletes its keys.
+    /// Returns the operations that delete the lease's keys.
     pub(crate) fn deletions(&self) -> Vec<TxnOp> {
         let keys = self.keys.iter().cloned();
         keys.map(|key| TxnOp::Delete { key, prefix: false })
@@ -75,24 +77,26 @@ impl Leases {
         self.last
     }
 
+    /// Returns a live lease. Ids are consecutive, so ended leases need no record to be recognised.
     pub(crate) fn get(&mut self, id: LeaseId) -> Result<&mut Lease, RegistryError> {
-        let error = match (1..=self.last).contains(&id) {
-            true => RegistryError::LeaseExpired(id),
-            false => RegistryError::LeaseNotFound(id),
+        let error = if (1..=self.last).contains(&id) {
+            RegistryError::LeaseExpired(id)
+        } else {
+            RegistryError::LeaseNotFound(id)
         };
         self.active.get_mut(&id).ok_or(error)
     }
 
     pub(crate) fn remove(&mut self, id: LeaseId) -> Result<Lease, RegistryError> {
         self.get(id)?;
-        Ok(self.active.remove(&id).expect("it was there just now"))
+        Ok(self.active.remove(&id).expect("`get` found the lease"))
     }
 
     /// Moves each key that was written to its new lease.
     pub(crate) fn attach(&mut self, commit: &Commit) {
         for change in &commit.changes {
-            let [before, after] =
-                [&change.before, &change.after].map(|kv| kv.as_ref().and_then(|kv| kv.lease));
+            let before = change.before.as_ref().and_then(|kv| kv.lease);
+            let after = change.after.as_ref().and_then(|kv| kv.lease);
             if let Some(lease) = before.and_then(|id| self.active.get_mut(&id)) {
                 lease.keys.remove(&change.key);
             }

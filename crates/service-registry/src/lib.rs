@@ -1,17 +1,18 @@
-//! A registry in which services find each other: keys with a history, as in etcd, and on top of them watches, leases,
-//! transactions, health checks, elections and locks.
+//! A registry in which services find each other: keys with a history, as in etcd, and on top of
+//! them watches, leases, transactions, health checks, elections and locks.
 // solution
 //!
 //! # Design
 //!
-//! The store keeps several versions of each key (MVCC). Every write is a transaction, and a transaction that changes
-//! something gets the next revision. All writes go through `State::execute`, under one lock, which also updates the
-//! leases and notifies the watchers. A new watcher replays the history under the same lock, so it misses no revision
-//! and gets none twice. Writers never wait for a watcher: one whose queue is full is ended.
+//! The store keeps several versions of each key (MVCC). Every write is a transaction, and a
+//! transaction that changes something gets the next revision. All writes go through
+//! `State::execute`, under one lock, which also updates the leases and notifies the watchers. A new
+//! watcher replays the history under the same lock, so it misses no revision and gets none twice.
+//! Writers never wait for a watcher: one whose queue is full is ended.
 //!
-//! Everything else is built from keys and leases. A registration is a key under a lease. A lock or an election is a
-//! transaction that creates a key if it is absent, and otherwise a watch for that key's deletion. The revision that
-//! created the key is the fencing token.
+//! Everything else is built from keys and leases. A registration is a key under a lease. A lock or
+//! an election is a transaction that creates a key if it is absent, and otherwise a watch for that
+//! key's deletion. The revision that created the key is the fencing token.
 //!
 //! # Limits
 //!
@@ -21,9 +22,11 @@
 //!
 //! # Reading order
 //!
-//! 1. `kv.rs` and `txn.rs` for the types, then `store.rs`: revisions, reads in the past, and compaction.
+//! 1. `kv.rs` and `txn.rs` for the types, then `store.rs`: revisions, reads in the past, and
+//!    compaction.
 //! 2. `watch.rs` and `lease.rs`.
-//! 3. `state.rs`, which joins the three, and `registry.rs`: the public calls, and the timer of each lease.
+//! 3. `state.rs`, which joins the three, and `registry.rs`: the public calls, and the timer of each
+//!    lease.
 //! 4. `discovery.rs` and `health.rs`: services and their checks.
 //! 5. `election.rs`: locks and elections.
 // end solution

@@ -12,7 +12,7 @@ use crate::HealthCheckDef;
 /// Makes the requests of health checks. Tests have one that needs no network.
 // given
 pub trait Prober: Send + Sync {
-    /// Makes one request, without a timeout. Returns whether the answer is that of a healthy service.
+    /// Makes one request, without a timeout. Returns whether the service is healthy.
     fn probe<'a>(
         &'a self,
         check: &'a HealthCheckDef,
@@ -53,9 +53,10 @@ impl Prober for NetworkProber {
     }
 }
 
-/// The status of the answer to a request with HTTP/1.1.
+/// Makes an HTTP/1.1 request, and returns the status code of the response.
 // given
 async fn http_status(url: &str, method: &str) -> Result<u16> {
+    // Spaces or line breaks would corrupt the request line.
     let is_plain = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
     let rest = url
         .strip_prefix("http://")
@@ -67,13 +68,16 @@ async fn http_status(url: &str, method: &str) -> Result<u16> {
         .rsplit(':')
         .next()
         .is_some_and(|port| port.parse::<u16>().is_ok());
-    let mut stream = match has_port && host.contains(':') {
-        true => TcpStream::connect(host).await?,
-        false => TcpStream::connect(format!("{host}:80")).await?,
+
+    let mut stream = if has_port && host.contains(':') {
+        TcpStream::connect(host).await?
+    } else {
+        TcpStream::connect(format!("{host}:80")).await?
     };
     let request = format!("{method} {path} HTTP/1.1\r\nHost: {host}\r\nConnection: close\r\n\r\n");
     stream.write_all(request.as_bytes()).await?;
-    // `HTTP/1.1 200`
+
+    // Read only the start of the status line, such as `HTTP/1.1 200`.
     let mut line = [0; 12];
     stream.read_exact(&mut line).await?;
     let status = line
@@ -84,35 +88,34 @@ async fn http_status(url: &str, method: &str) -> Result<u16> {
         .ok_or_else(|| Error::other("no HTTP status"))
 }
 
-/// Whether gRPC's health service says that a service is `SERVING`: one call with HTTP/2 (RFC 9113), whose headers are
-/// sent without compression (RFC 7541, 6.2.2). The answer of a healthy service needs no headers to be understood.
+/// Asks gRPC's health service whether a service is `SERVING`. This speaks just enough HTTP/2 (RFC
+/// 9113) for one call, and ignores the headers of the response.
 // given
 async fn is_serving(address: &str, service: &str) -> Result<bool> {
     // Lengths below 127 take one byte, in headers and messages.
     if address.len().max(service.len()) > 126 {
         return Err(Error::other("the address or the service name is too long"));
     }
+
+    // The headers are HPACK literals (RFC 7541, 6.2.2). Most names are indices into its static
+    // table.
     let mut headers = vec![0x83, 0x86]; // :method POST, :scheme http
-    let names: [&[u8]; 4] = [b"\x04", b"\x01", b"\x0f\x10", b"\x00\x02te"];
-    let path = "/grpc.health.v1.Health/Check";
-    for (name, value) in names
-        .iter()
-        .zip([path, address, "application/grpc", "trailers"])
-    {
+    let literals: [(&[u8], &str); 4] = [
+        (b"\x04", "/grpc.health.v1.Health/Check"), // :path
+        (b"\x01", address),                        // :authority
+        (b"\x0f\x10", "application/grpc"),         // content-type
+        (b"\x00\x02te", "trailers"),
+    ];
+    for (name, value) in literals {
         headers.extend_from_slice(name);
         headers.push(value.len() as u8);
         headers.extend_from_slice(value.as_bytes());
     }
-    // The message of the request: the field 1, a text.
-    let mut request = vec![
-        0,
-        0,
-        0,
-        0,
-        service.len() as u8 + 2,
-        0x0a,
-        service.len() as u8,
-    ];
+
+    // A gRPC message starts with a compression flag and a four-byte length. Its only Protobuf field
+    // (tag 0x0a) is the service's name.
+    let name_len = service.len() as u8;
+    let mut request = vec![0, 0, 0, 0, name_len + 2, 0x0a, name_len];
     request.extend_from_slice(service.as_bytes());
 
     let mut stream = TcpStream::connect(address).await?;
@@ -124,6 +127,7 @@ async fn is_serving(address: &str, service: &str) -> Result<bool> {
 
     let mut answer = Vec::new();
     loop {
+        // A frame starts with its length (3 bytes), type, flags and stream id (4 bytes).
         let mut head = [0; 9];
         stream.read_exact(&mut head).await?;
         let length = u32::from_be_bytes([0, head[0], head[1], head[2]]) as usize;
@@ -132,6 +136,7 @@ async fn is_serving(address: &str, service: &str) -> Result<bool> {
         }
         let mut payload = vec![0; length];
         stream.read_exact(&mut payload).await?;
+
         let (kind, flags) = (head[3], head[4]);
         match kind {
             SETTINGS if flags & ACK == 0 => stream.write_all(&frame(SETTINGS, ACK, 0, &[])).await?,
@@ -139,7 +144,7 @@ async fn is_serving(address: &str, service: &str) -> Result<bool> {
             RST_STREAM | GOAWAY => return Ok(false),
             _ => {}
         }
-        // The message of the answer: the field 1, a number that is 1 for `SERVING`.
+        // The only field of the response (tag 0x08) is the status, and 1 means `SERVING`.
         if answer.len() >= 7 {
             return Ok(answer == [0, 0, 0, 0, 2, 0x08, 1]);
         }
@@ -149,7 +154,7 @@ async fn is_serving(address: &str, service: &str) -> Result<bool> {
     }
 }
 
-/// What HTTP/2 allows a server to send, unless its client asks for more.
+/// The largest payload that a server may send in one frame, unless its client allows more.
 // given
 const MAX_FRAME: usize = 16_384;
 // given
@@ -169,7 +174,7 @@ const END_STREAM: u8 = 1;
 // given
 const END_HEADERS: u8 = 4;
 
-/// A frame of HTTP/2.
+/// Encodes an HTTP/2 frame.
 // given
 fn frame(kind: u8, flags: u8, stream: u32, payload: &[u8]) -> Vec<u8> {
     let mut frame = (payload.len() as u32).to_be_bytes()[1..].to_vec();

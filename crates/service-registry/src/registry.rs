@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError, Weak};
 use tokio::time::{Duration, Instant, sleep};
 
 use crate::state::State;
+use crate::watch::Limits;
 use crate::{
     DeleteResponse, GetOptions, GetResponse, LeaseId, LeaseInfo, NetworkProber, Prober, PutOptions,
     PutResponse, RegistryConfig, RegistryError, Revision, Transaction, TxnOp, TxnOpResponse,
@@ -17,7 +18,7 @@ pub struct ServiceRegistry {
     pub(crate) config: RegistryConfig,
     pub(crate) prober: Arc<dyn Prober>,
     state: Arc<Mutex<State>>,
-    // starter: // The settings and the prober; the keys with their history, the watchers, the leases and the services.
+    // starter: // The settings, prober, keys with their history, watchers, leases and services.
     // end solution
 }
 
@@ -39,10 +40,10 @@ impl ServiceRegistry {
     /// Reads a key, or all keys that begin with it.
     pub async fn get(&self, key: &str, options: GetOptions) -> Result<GetResponse, RegistryError> {
         let response = self.state().store.get(key, &options)?;
-        match response.count == 0 && !options.prefix {
-            true => Err(RegistryError::KeyNotFound(key.to_owned())),
-            false => Ok(response),
+        if response.count == 0 && !options.prefix {
+            return Err(RegistryError::KeyNotFound(key.to_owned()));
         }
+        Ok(response)
     }
 
     /// Writes a key.
@@ -67,11 +68,8 @@ impl ServiceRegistry {
     /// Deletes a key, or all keys that begin with it.
     pub async fn delete(&self, key: &str, prefix: bool) -> Result<DeleteResponse, RegistryError> {
         let key = key.to_owned();
-        match self
-            .state()
-            .execute(vec![TxnOp::Delete { key, prefix }])?
-            .pop()
-        {
+        let delete = TxnOp::Delete { key, prefix };
+        match self.state().execute(vec![delete])?.pop() {
             Some(TxnOpResponse::Delete(response)) => Ok(response),
             _ => unreachable!("a deletion has the response of a deletion"),
         }
@@ -82,10 +80,7 @@ impl ServiceRegistry {
         let mut state = self.state();
         let mut compare = txn.compare.iter();
         let succeeded = compare.all(|compare| compare.holds(state.store.current(&compare.key)));
-        let responses = state.execute(match succeeded {
-            true => txn.success,
-            false => txn.failure,
-        })?;
+        let responses = state.execute(if succeeded { txn.success } else { txn.failure })?;
         Ok(TxnResponse {
             succeeded,
             revision: state.store.revision,
@@ -99,10 +94,10 @@ impl ServiceRegistry {
         key: &str,
         options: WatchOptions,
     ) -> Result<WatchHandle, RegistryError> {
-        let limits = (
-            self.config.max_watchers_per_key,
-            self.config.event_buffer_size,
-        );
+        let limits = Limits {
+            max_per_key: self.config.max_watchers_per_key,
+            queue_len: self.config.event_buffer_size,
+        };
         let mut state = self.state();
         let State {
             store, watchers, ..
@@ -155,9 +150,10 @@ impl ServiceRegistry {
         lock(&self.state)
     }
 
+    /// Creates a lease and starts its timer, under a lock that the caller already holds.
     pub(crate) fn grant(&self, state: &mut State, ttl: Duration) -> LeaseId {
-        let least = Duration::from_secs(self.config.min_lease_ttl_secs);
-        state.leases.grant(ttl.max(least), |id| {
+        let min_ttl = Duration::from_secs(self.config.min_lease_ttl_secs);
+        state.leases.grant(ttl.max(min_ttl), |id| {
             let timer = end_in_time(Arc::downgrade(&self.state), id);
             tokio::spawn(timer).abort_handle()
         })
@@ -175,7 +171,8 @@ async fn end_in_time(state: Weak<Mutex<State>>, id: LeaseId) {
     }
 }
 
-/// Ends a lease if its time is over. Returns the time that is left.
+/// Ends a lease if its time is over. Returns the time that is left, or `None` once the lease or the
+/// registry is gone.
 fn end_if_over(state: &Weak<Mutex<State>>, id: LeaseId) -> Option<Duration> {
     let state = state.upgrade()?;
     let mut state = lock(&state);

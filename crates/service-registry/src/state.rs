@@ -1,4 +1,4 @@
-//! Everything that a registry remembers. Its calls wait for nothing.
+//! The state behind the registry's lock. Its methods never block or await.
 
 use std::collections::BTreeMap;
 
@@ -14,11 +14,11 @@ pub(crate) struct State {
     pub(crate) store: Store,
     pub(crate) watchers: Watchers,
     pub(crate) leases: Leases,
-    /// The registered services by their keys. Each ends with its key.
+    /// The registered services by their keys. A service is removed when its key is deleted.
     pub(crate) services: BTreeMap<String, Service>,
     compaction_interval: Duration,
     retention: Duration,
-    /// The last automatic compaction, or the first write.
+    /// The time of the last automatic compaction, or of the first write if there was none yet.
     compacted_at: Option<Instant>,
 }
 
@@ -40,13 +40,15 @@ impl State {
         &mut self,
         operations: Vec<TxnOp>,
     ) -> Result<Vec<TxnOpResponse>, RegistryError> {
+        // Check all leases first, so that a refused transaction writes nothing.
         for operation in &operations {
-            if let TxnOp::Put { options, .. } = operation {
-                options
-                    .lease
-                    .map_or(Ok(()), |id| self.leases.get(id).map(drop))?;
+            if let TxnOp::Put { options, .. } = operation
+                && let Some(id) = options.lease
+            {
+                self.leases.get(id)?;
             }
         }
+
         let compacted = self.store.compacted;
         let (responses, commit) = self.store.execute(operations)?;
         if let Some(commit) = commit {
@@ -68,7 +70,7 @@ impl State {
         self.execute(deletions).map(drop)
     }
 
-    /// Only writes need room, so they also make it.
+    /// Runs after each write. An idle registry does not grow, so compaction needs no timer.
     fn compact_if_due(&mut self) {
         let since = self.compacted_at.get_or_insert_with(Instant::now);
         if since.elapsed() >= self.compaction_interval {

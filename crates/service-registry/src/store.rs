@@ -16,6 +16,13 @@ pub(crate) struct Commit {
     pub(crate) changes: Vec<Change>,
 }
 
+/// The state of a key from `revision` until its next write.
+struct KeyState {
+    revision: Revision,
+    /// The key with its value, or `None` if it was deleted (a tombstone).
+    kv: Option<KeyValue>,
+}
+
 /// A key before and after a write: `None` where it does not exist.
 pub(crate) struct Change {
     pub(crate) key: String,
@@ -23,7 +30,7 @@ pub(crate) struct Change {
     pub(crate) after: Option<KeyValue>,
 }
 
-/// Whether a call for `key` is about `other`: the same key, or with `prefix` one that begins with it.
+/// Whether `other` is `key` itself or, if `prefix` is set, begins with it.
 pub(crate) fn covers(key: &str, prefix: bool, other: &str) -> bool {
     other.starts_with(key) && (prefix || other.len() == key.len())
 }
@@ -33,16 +40,17 @@ pub(crate) struct Store {
     pub(crate) revision: Revision,
     /// The oldest revision that can be read.
     pub(crate) compacted: Revision,
-    /// The states of each key, the oldest first: `None` from a deletion on.
-    keys: BTreeMap<String, Vec<(Revision, Option<KeyValue>)>>,
-    /// The commits from `compacted` on. Their revisions are consecutive, and the last one is `revision`.
+    /// The states of each key, oldest first.
+    keys: BTreeMap<String, Vec<KeyState>>,
+    /// The commits from `compacted` on. Their revisions are consecutive, and the last one is
+    /// `revision`.
     history: VecDeque<Commit>,
 }
 
 impl Store {
     /// The key as it is now.
     pub(crate) fn current(&self, key: &str) -> Option<&KeyValue> {
-        self.keys.get(key)?.last()?.1.as_ref()
+        self.keys.get(key)?.last()?.kv.as_ref()
     }
 
     /// The key, or all keys that begin with it, as they were after a revision.
@@ -50,8 +58,8 @@ impl Store {
         let keys = self.keys.range(key.to_owned()..);
         let keys = keys.take_while(|(found, _)| covers(key, prefix, found));
         let states = keys.filter_map(|(_, states)| {
-            let newer = states.partition_point(|(revision, _)| *revision <= at);
-            states[..newer].last()?.1.as_ref()
+            let newer = states.partition_point(|state| state.revision <= at);
+            states[..newer].last()?.kv.as_ref()
         });
         states.collect()
     }
@@ -61,10 +69,12 @@ impl Store {
         key: &str,
         options: &GetOptions,
     ) -> Result<GetResponse, RegistryError> {
+        // `MAX` also sees the earlier writes of a transaction that is still running.
         let at = options.revision.unwrap_or(Revision::MAX);
         if options.revision.is_some() {
             self.check_revision(at)?;
         }
+
         let mut found = self.find(key, options.prefix, at);
         if options.sort_order == SortOrder::Descend {
             found.reverse();
@@ -72,9 +82,10 @@ impl Store {
         let count = found.len();
         let limit = options.limit.unwrap_or(count);
         let kvs = found.into_iter().take(limit).map(|kv| KeyValue {
-            value: match options.keys_only {
-                true => Vec::new(),
-                false => kv.value.clone(),
+            value: if options.keys_only {
+                Vec::new()
+            } else {
+                kv.value.clone()
             },
             key: kv.key.clone(),
             ..*kv
@@ -92,6 +103,7 @@ impl Store {
         operations: Vec<TxnOp>,
     ) -> Result<(Vec<TxnOpResponse>, Option<&Commit>), RegistryError> {
         self.check(&operations)?;
+
         let mut changes = Vec::new();
         let mut responses = Vec::new();
         for operation in operations {
@@ -110,6 +122,7 @@ impl Store {
         if changes.is_empty() {
             return Ok((responses, None));
         }
+
         self.revision += 1;
         self.history.push_back(Commit {
             revision: self.revision,
@@ -119,30 +132,34 @@ impl Store {
         Ok((responses, self.history.back()))
     }
 
-    /// Refuses what could fail halfway.
+    /// Checks everything that could fail before the first write, so that no rollback is needed.
     fn check(&self, operations: &[TxnOp]) -> Result<(), RegistryError> {
         let mut written = BTreeSet::new();
         for operation in operations {
             match operation {
                 TxnOp::Get { options, .. } => {
-                    options
-                        .revision
-                        .map_or(Ok(()), |at| self.check_revision(at))?;
+                    if let Some(at) = options.revision {
+                        self.check_revision(at)?;
+                    }
                 }
-                TxnOp::Put { key, .. } if !written.insert(key) => {
-                    return Err(RegistryError::TxnFailed);
+                TxnOp::Put { key, .. } => {
+                    let is_first_put = written.insert(key);
+                    if !is_first_put {
+                        return Err(RegistryError::TxnFailed);
+                    }
                 }
-                _ => {}
+                TxnOp::Delete { .. } => {}
             }
         }
+
         let deletes_written = operations.iter().any(|operation| match operation {
             TxnOp::Delete { key, prefix } => written.iter().any(|put| covers(key, *prefix, put)),
             _ => false,
         });
-        match deletes_written {
-            true => Err(RegistryError::TxnFailed),
-            false => Ok(()),
+        if deletes_written {
+            return Err(RegistryError::TxnFailed);
         }
+        Ok(())
     }
 
     fn put(
@@ -153,12 +170,17 @@ impl Store {
         changes: &mut Vec<Change>,
     ) -> PutResponse {
         let before = self.current(&key).cloned();
-        let is_unwanted = before.as_ref().is_some_and(|before| {
+        let is_skipped = before.as_ref().is_some_and(|before| {
             let same_value = options.ignore_value && before.value == value;
             same_value || (options.ignore_lease && before.lease != options.lease)
         });
-        let prev_kv = before.clone().filter(|_| options.prev_kv);
-        if !is_unwanted {
+        let prev_kv = if options.prev_kv {
+            before.clone()
+        } else {
+            None
+        };
+
+        if !is_skipped {
             let revision = self.revision + 1;
             let after = KeyValue {
                 key: key.clone(),
@@ -197,7 +219,10 @@ impl Store {
         changes: &mut Vec<Change>,
     ) {
         let states = self.keys.entry(key.clone()).or_default();
-        states.push((self.revision + 1, after.clone()));
+        states.push(KeyState {
+            revision: self.revision + 1,
+            kv: after.clone(),
+        });
         changes.push(Change { key, before, after });
     }
 
@@ -224,19 +249,20 @@ impl Store {
         self.compacted = to;
         let gone = self.history.partition_point(|commit| commit.revision < to);
         self.history.drain(..gone);
+
         self.keys.retain(|_, states| {
-            let newer = states.partition_point(|(revision, _)| *revision <= to);
-            // The state at the revision stays, but a deletion is not needed.
+            let newer = states.partition_point(|state| state.revision <= to);
+            // Keep the state that was current at `to`, unless it is a tombstone.
             let kept = states[..newer]
                 .last()
-                .is_some_and(|(_, state)| state.is_some());
+                .is_some_and(|state| state.kv.is_some());
             states.drain(..newer - usize::from(kept));
             !states.is_empty()
         });
         Ok(())
     }
 
-    /// Forgets the states that ended before this time ago.
+    /// Forgets the states that were replaced more than `age` ago.
     pub(crate) fn compact_older_than(&mut self, age: Duration) {
         let old = self
             .history
@@ -258,12 +284,12 @@ impl Store {
     }
 
     fn check_compacted(&self, revision: Revision) -> Result<(), RegistryError> {
-        match revision < self.compacted {
-            true => Err(RegistryError::RevisionCompacted {
+        if revision < self.compacted {
+            return Err(RegistryError::RevisionCompacted {
                 requested: revision,
                 compact: self.compacted,
-            }),
-            false => Ok(()),
+            });
         }
+        Ok(())
     }
 }

@@ -107,18 +107,19 @@ pub enum TxnOpResponse {
 
 // solution
 impl Compare {
-    /// Whether it holds for the key as it is now.
+    /// Evaluates the comparison on the key's current state, which is `None` if it does not exist.
     pub(crate) fn holds(&self, kv: Option<&KeyValue>) -> bool {
-        let (version, created, modified, lease) = kv.map_or((0, 0, 0, 0), |kv| {
-            let lease = kv.lease.unwrap_or(0);
-            (kv.version, kv.create_revision, kv.mod_revision, lease)
-        });
+        let version = kv.map_or(0, |kv| kv.version);
+        let created = kv.map_or(0, |kv| kv.create_revision);
+        let modified = kv.map_or(0, |kv| kv.mod_revision);
+        let lease = kv.and_then(|kv| kv.lease).unwrap_or(0);
+
         let order = match &self.target {
             CompareTarget::Version(other) => version.cmp(other),
             CompareTarget::CreateRevision(other) => created.cmp(other),
             CompareTarget::ModRevision(other) => modified.cmp(other),
             CompareTarget::Lease(other) => lease.cmp(other),
-            // Nothing can be said of the value of an absent key.
+            // As in etcd, no comparison with the value of an absent key holds.
             CompareTarget::Value(other) => match kv {
                 Some(kv) => kv.value.cmp(other),
                 None => return false,
