@@ -1,4 +1,4 @@
-//! A Consul agent as its HTTP API shows it: instances with checks, blocking queries, keys and a token.
+//! A double of a Consul agent's HTTP API, with health checks, blocking queries, keys and ACLs.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -12,8 +12,11 @@ use serde_json::{Value, json};
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use super::http::{Received, Reply, Server, secs};
+use super::http::{Received, Reply, Server};
 use super::lacking::lacks;
+
+const DEFAULT_WAIT: Duration = Duration::from_secs(300);
+const MAX_WAIT: Duration = Duration::from_secs(600);
 
 /// Parameters that would change an answer, and that this agent does not implement.
 const LACKING: [&str; 9] = [
@@ -28,6 +31,7 @@ const LACKING: [&str; 9] = [
     "hash",
 ];
 
+/// An instance that a test adds to the catalogue directly.
 #[derive(Clone)]
 pub struct Instance {
     pub id: String,
@@ -35,7 +39,7 @@ pub struct Instance {
     pub address: &'static str,
     pub port: u16,
     pub node_address: &'static str,
-    /// The check of the node, then those of the instance.
+    /// The status of the node's check, followed by those of the instance's own checks.
     pub checks: Vec<&'static str>,
 }
 
@@ -54,11 +58,13 @@ pub fn web(id: &str) -> Instance {
 #[derive(Default)]
 pub struct State {
     pub instances: Vec<Instance>,
-    /// The bodies of the registrations by id, with field names in lower case: Consul ignores their case.
+    /// The bodies of the registrations by id, with field names in lower case: Consul ignores their
+    /// case.
     pub registered: HashMap<String, Value>,
     pub keys: HashMap<String, Vec<u8>>,
-    /// With a token, the default policy of the ACLs is `deny`.
+    /// If set, ACLs deny everything to requests without this token.
     pub token: Option<&'static str>,
+    /// Whether to answer `false` when a key is written.
     pub refuses_writes: bool,
 }
 
@@ -80,6 +86,7 @@ impl Consul {
             .instances
             .retain(|old| (&old.id, old.node_address) != (&new.id, new.node_address));
         state.instances.push(new);
+        // Indices are not consecutive, since other writes to the cluster use them too.
         self.index.send_modify(|index| *index += 3);
     }
 
@@ -87,18 +94,19 @@ impl Consul {
         self.index.send_replace(index);
     }
 
-    /// Waits as a blocking query asks.
+    /// Holds a blocking query until the index exceeds the query's, or its wait is over.
     async fn block(&self, query: &HashMap<String, String>) -> Result<(), Reply> {
         let wait = query.get("wait").filter(|wait| !wait.is_empty());
         let wait = match wait.map(|wait| duration(&json!(wait))) {
             Some(None) => return Err(Reply::new(400, "Invalid wait time")),
-            Some(Some(wait)) if !wait.is_zero() => wait.min(secs(600)),
-            _ => secs(300),
+            Some(Some(wait)) if !wait.is_zero() => wait.min(MAX_WAIT),
+            _ => DEFAULT_WAIT,
         };
         let known = query.get("index").filter(|index| !index.is_empty());
         let known: u64 = known
             .map_or(Ok(0), |index| index.parse())
             .map_err(|_| Reply::new(400, "Invalid index"))?;
+
         if known > 0 {
             let mut index = self.index.subscribe();
             let _ = timeout(wait + wait / 16, index.wait_for(|index| *index > known)).await;
@@ -107,34 +115,29 @@ impl Consul {
     }
 
     fn health(&self, name: &str, query: &HashMap<String, String>) -> Reply {
-        let only_passing = match query
-            .get("passing")
-            .map(|value| value.to_lowercase())
-            .as_deref()
-        {
+        let passing = query.get("passing").map(|value| value.to_lowercase());
+        let only_passing = match passing.as_deref() {
             Some("" | "1" | "t" | "true") => true,
             None | Some("0" | "f" | "false") => false,
             Some(_) => return Reply::new(400, "Invalid value for ?passing"),
         };
+        let is_selected = |entry: &Value| {
+            let service = &entry["Service"];
+            let has_name =
+                text(&service["Service"]).is_some_and(|own| own.eq_ignore_ascii_case(name));
+            let has_tag = query
+                .get("tag")
+                .is_none_or(|tag| items(&service["Tags"]).any(|own| own == tag));
+            let passes = items(&entry["Checks"]).all(|check| check["Status"] == "passing");
+            has_name && has_tag && (passes || !only_passing)
+        };
+
+        // Consul promises no order, so change it with every answer.
         let mut state = self.state();
-        // Consul promises no order.
         state.instances.reverse();
-        let known = state.instances.iter().map(Instance::entry);
-        let entries = known
-            .chain(state.registered.iter().map(registered_entry))
-            .filter(|entry| {
-                let all = |field: &Value| field.as_array().cloned().unwrap_or_default();
-                entry["Service"]["Service"]
-                    .as_str()
-                    .is_some_and(|own| own.eq_ignore_ascii_case(name))
-                    && query
-                        .get("tag")
-                        .is_none_or(|tag| all(&entry["Service"]["Tags"]).contains(&json!(tag)))
-                    && (!only_passing
-                        || all(&entry["Checks"])
-                            .iter()
-                            .all(|check| check["Status"] == "passing"))
-            });
+        let preset = state.instances.iter().map(Instance::entry);
+        let registered = state.registered.iter().map(registered_entry);
+        let entries = preset.chain(registered).filter(is_selected);
         Reply::new(200, entries.collect::<Value>())
     }
 
@@ -151,7 +154,8 @@ impl Consul {
                 let value = (!value.is_empty()).then(|| STANDARD.encode(value));
                 let index = *self.index.borrow();
                 let entry = json!({
-                    "Key": key, "Value": value, "Flags": 0, "LockIndex": 0, "CreateIndex": index, "ModifyIndex": index,
+                    "Key": key, "Value": value, "Flags": 0, "LockIndex": 0,
+                    "CreateIndex": index, "ModifyIndex": index,
                 });
                 Reply::new(200, json!([entry]))
             }
@@ -173,41 +177,26 @@ impl Consul {
         let Ok(mut body @ Value::Object(_)) = serde_json::from_slice(body).map(lower_case) else {
             return Reply::new(400, "Request decode failed");
         };
-        let text = |field: &Value| {
-            field
-                .as_str()
-                .filter(|text| !text.is_empty())
-                .map(str::to_owned)
-        };
         let Some(name) = text(&body["name"]) else {
             return Reply::new(400, "Missing service name");
         };
-        let listed = body["checks"].as_array().into_iter().flatten();
-        let is_check = |check: &&Value| {
-            ["http", "tcp", "ttl"]
-                .iter()
-                .any(|&kind| text(&check[kind]).is_some())
-        };
-        let check = [&body["check"]]
-            .into_iter()
-            .chain(listed)
-            .find(is_check)
-            .cloned();
-        if let Some(check) = &check {
-            let is_periodic = text(&check["http"]).or(text(&check["tcp"])).is_some();
-            let period = duration(&check[if is_periodic { "interval" } else { "ttl" }]);
-            let has_bad_timeout =
-                text(&check["timeout"]).is_some() && duration(&check["timeout"]).is_none();
-            if period.is_none_or(|period| period.is_zero()) || has_bad_timeout {
-                return Reply::new(400, "Invalid check: it needs a valid Interval or TTL");
-            }
+        let id = text(&body["id"]).unwrap_or(name).to_owned();
+        let mut check = first_check(&body).cloned();
+        if check.as_ref().is_some_and(|check| !is_valid_check(check)) {
+            return Reply::new(400, "Invalid check: it needs a valid Interval or TTL");
         }
-        let id = text(&body["id"]).unwrap_or(name);
+
+        // An instance that registers again without a check keeps its old one by default.
         let mut state = self.state();
-        let replaces = request.query.get("replace-existing-checks");
-        let replaces = replaces.is_some_and(|value| value.is_empty() || value == "true");
-        let kept = state.registered.get(&id).filter(|_| !replaces);
-        body["check"] = check.or(kept.map(|old| old["check"].clone())).into();
+        let replaces = request
+            .query
+            .get("replace-existing-checks")
+            .is_some_and(|value| value.is_empty() || value == "true");
+        if check.is_none() && !replaces {
+            check = state.registered.get(&id).map(|old| old["check"].clone());
+        }
+        body["check"] = check.into();
+
         state.registered.insert(id, body);
         self.index.send_modify(|index| *index += 1);
         Reply::new(200, "")
@@ -221,7 +210,7 @@ impl Consul {
         Reply::new(200, "")
     }
 
-    /// Whether the request is allowed everything, or nothing. An unknown token is an error.
+    /// Returns whether the ACLs allow the request. An unknown token is an error.
     fn authorize(&self, request: &Received) -> Result<bool, Reply> {
         let bearer = request
             .headers
@@ -231,11 +220,13 @@ impl Consul {
             request.query.get("token"),
             request.headers.get("x-consul-token"),
         ];
-        let tokens = tokens.into_iter().flatten().map(String::as_str);
-        match (
-            self.state().token,
-            tokens.chain(bearer).find(|token| !token.is_empty()),
-        ) {
+        let token = tokens
+            .into_iter()
+            .flatten()
+            .map(String::as_str)
+            .chain(bearer)
+            .find(|token| !token.is_empty());
+        match (self.state().token, token) {
             (Some(known), Some(token)) if token != known => Err(Reply::new(403, "ACL not found")),
             (Some(_), None) => Ok(false),
             _ => Ok(true),
@@ -250,7 +241,9 @@ impl Consul {
         {
             return Err(Reply::new(400, lacks(&format!("?{name}"))));
         }
-        let (method, path) = (request.method.as_str(), request.path.as_str());
+
+        let method = request.method.as_str();
+        let path = request.path.as_str();
         let mut reply = if let Some(name) = path.strip_prefix("/v1/health/service/") {
             expect_method(method, "GET")?;
             self.block(&request.query).await?;
@@ -276,6 +269,7 @@ impl Consul {
         } else {
             return Err(Reply::new(405, lacks(&format!("{method} {path}"))));
         };
+
         if method == "GET" {
             reply
                 .headers
@@ -292,9 +286,26 @@ impl Server for Consul {
 }
 
 fn expect_method(method: &str, expected: &str) -> Result<(), Reply> {
-    (method == expected)
-        .then_some(())
-        .ok_or_else(|| Reply::new(405, format!("method {method} not allowed")))
+    if method != expected {
+        return Err(Reply::new(405, format!("method {method} not allowed")));
+    }
+    Ok(())
+}
+
+/// Returns the first check that a registration defines, in either `Check` or `Checks`.
+fn first_check(registration: &Value) -> Option<&Value> {
+    let kinds = ["http", "tcp", "ttl"];
+    std::iter::once(&registration["check"])
+        .chain(items(&registration["checks"]))
+        .find(|check| kinds.iter().any(|&kind| text(&check[kind]).is_some()))
+}
+
+fn is_valid_check(check: &Value) -> bool {
+    let is_periodic = text(&check["http"]).or(text(&check["tcp"])).is_some();
+    let period = duration(&check[if is_periodic { "interval" } else { "ttl" }]);
+    let has_bad_timeout =
+        text(&check["timeout"]).is_some() && duration(&check["timeout"]).is_none();
+    period.is_some_and(|period| !period.is_zero()) && !has_bad_timeout
 }
 
 impl Instance {
@@ -307,24 +318,22 @@ impl Instance {
     }
 }
 
-/// This agent runs no checks, so each keeps its first status.
+/// Builds the health entry of an instance that a client has registered. The double runs no checks,
+/// so they keep their initial status.
 fn registered_entry((id, body): (&String, &Value)) -> Value {
     let or = |field: &str, default: Value| body.get(field).cloned().unwrap_or(default);
     let service = json!({
         "ID": id, "Service": body["name"], "Tags": or("tags", json!([])),
         "Address": or("address", json!("")), "Port": or("port", json!(0)),
     });
-    let own = body["check"]
-        .is_object()
-        .then(|| body["check"]["status"].as_str().unwrap_or("critical"));
-    entry(
-        "127.0.0.1",
-        service,
-        &["passing"].into_iter().chain(own).collect::<Vec<_>>(),
-    )
+    let mut statuses = vec!["passing"];
+    if body["check"].is_object() {
+        statuses.push(body["check"]["status"].as_str().unwrap_or("critical"));
+    }
+    entry("127.0.0.1", service, &statuses)
 }
 
-/// The first of `statuses` is that of the node.
+/// Builds one item of a health answer. The first of `statuses` is that of the node.
 fn entry(node_address: &str, service: Value, statuses: &[&str]) -> Value {
     let checks = statuses.iter().enumerate().map(|(number, status)| {
         let (id, owner) = match (number, service["ID"].as_str().unwrap_or_default()) {
@@ -341,7 +350,17 @@ fn entry(node_address: &str, service: Value, statuses: &[&str]) -> Value {
     })
 }
 
-/// Go ignores the case of field names, and reads null as absent.
+/// Reads a string field. As in Go, an empty string counts as absent.
+pub fn text(field: &Value) -> Option<&str> {
+    field.as_str().filter(|text| !text.is_empty())
+}
+
+fn items(field: &Value) -> impl Iterator<Item = &Value> {
+    field.as_array().into_iter().flatten()
+}
+
+/// Converts field names to lower case and drops null fields, because Go ignores both case and
+/// nulls.
 fn lower_case(value: Value) -> Value {
     let fields = match value {
         Value::Object(fields) => fields,
@@ -354,13 +373,17 @@ fn lower_case(value: Value) -> Value {
         .collect()
 }
 
-/// A duration of Go: a text such as `1m30.5s`, or a number of nanoseconds.
+/// Parses a Go duration, which is a string such as `1m30.5s` or a number of nanoseconds.
 pub fn duration(field: &Value) -> Option<Duration> {
-    let Some(mut rest) = field.as_str().filter(|text| !text.is_empty()) else {
+    let Some(mut rest) = text(field) else {
         return field.as_u64().map(Duration::from_nanos);
     };
+    if rest == "0" {
+        return Some(Duration::ZERO);
+    }
+
     let mut nanoseconds = 0.0;
-    while !rest.is_empty() && field != "0" {
+    while !rest.is_empty() {
         let (number, tail) = rest.split_at(rest.find(char::is_alphabetic)?);
         let (unit, tail) = tail.split_at(
             tail.find(|c: char| !c.is_alphabetic())

@@ -1,4 +1,5 @@
-//! The forms of etcd's JSON gateway.
+//! Reads requests and writes answers by the conventions of etcd's JSON gateway. As in protobuf, a
+//! missing field has its type's default value.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -7,46 +8,68 @@ use serde_json::{Map, Value, json};
 use super::http::Reply;
 use super::lacking::lacks;
 
-/// An HTTP status, a gRPC code and a message.
-pub struct Refusal(u16, u8, String);
+/// The gRPC status codes that the double uses.
+#[derive(Clone, Copy)]
+enum Code {
+    InvalidArgument = 3,
+    NotFound = 5,
+    FailedPrecondition = 9,
+    OutOfRange = 11,
+    Unimplemented = 12,
+}
+
+/// An error answer from etcd.
+pub struct Refusal {
+    code: Code,
+    message: String,
+}
 
 pub type Outcome<T = Value> = Result<T, Refusal>;
 
 impl Refusal {
+    fn new(code: Code, message: impl Into<String>) -> Self {
+        Self {
+            code,
+            message: message.into(),
+        }
+    }
+
     pub fn invalid(message: &str) -> Self {
-        Self(400, 3, message.to_owned())
+        Self::new(Code::InvalidArgument, message)
     }
 
     pub fn out_of_range(message: &str) -> Self {
-        Self(
-            400,
-            11,
+        Self::new(
+            Code::OutOfRange,
             format!("etcdserver: mvcc: required revision {message}"),
         )
     }
 
     pub fn lease_not_found() -> Self {
-        Self(404, 5, "etcdserver: requested lease not found".to_owned())
+        Self::new(Code::NotFound, "etcdserver: requested lease not found")
     }
 
     pub fn lease_exists() -> Self {
-        Self(412, 9, "etcdserver: lease already exists".to_owned())
+        Self::new(Code::FailedPrecondition, "etcdserver: lease already exists")
     }
 
     pub fn lacking(call: &str) -> Self {
-        Self(404, 12, lacks(call))
+        Self::new(Code::Unimplemented, lacks(call))
     }
 
     pub fn reply(self) -> Reply {
-        let Self(status, code, message) = self;
-        Reply::new(
-            status,
-            json!({"error": message, "message": message, "code": code}),
-        )
+        let Self { code, message } = self;
+        let status = match code {
+            Code::InvalidArgument | Code::OutOfRange => 400,
+            Code::NotFound | Code::Unimplemented => 404,
+            Code::FailedPrecondition => 412,
+        };
+        let body = json!({"error": message, "message": message, "code": code as u8});
+        Reply::new(status, body)
     }
 }
 
-/// The request in `body`, with `range_end` for `rangeEnd`, and so on.
+/// Parses a request, checks its base64 fields, and converts its field names to snake case.
 pub fn parse(body: &[u8]) -> Outcome {
     let mut requests = serde_json::Deserializer::from_slice(body).into_iter();
     let request = requests.next().unwrap_or(Ok(json!({})));
@@ -65,27 +88,36 @@ fn normalize(value: Value) -> Outcome {
     };
     let mut normalized = Map::new();
     for (name, value) in fields {
-        let mut snake = String::new();
-        for letter in name.chars() {
-            match letter.is_uppercase() && name.starts_with(char::is_lowercase) {
-                true => snake.extend(['_', letter.to_ascii_lowercase()]),
-                false => snake.push(letter),
-            }
-        }
-        let is_bytes = ["key", "value", "range_end"].contains(&snake.as_str());
+        let name = snake_case(name);
+        let is_bytes = ["key", "value", "range_end"].contains(&name.as_str());
         if is_bytes
-            && value
-                .as_str()
-                .is_some_and(|text| STANDARD.decode(text).is_err())
+            && let Some(text) = value.as_str()
+            && STANDARD.decode(text).is_err()
         {
             return Err(Refusal::invalid("illegal base64 data"));
         }
-        normalized.insert(snake, normalize(value)?);
+        normalized.insert(name, normalize(value)?);
     }
     Ok(normalized.into())
 }
 
-/// An answer as the gateway writes it: numbers are strings, and a field that is 0, false or empty is left out.
+/// Turns `rangeEnd` into `range_end`, but leaves names such as `TTL` alone.
+fn snake_case(name: String) -> String {
+    if !name.starts_with(char::is_lowercase) {
+        return name;
+    }
+    let mut snake = String::new();
+    for letter in name.chars() {
+        if letter.is_uppercase() {
+            snake.push('_');
+        }
+        snake.push(letter.to_ascii_lowercase());
+    }
+    snake
+}
+
+/// Formats an answer as the gateway does: numbers are strings, and a field that is 0, false or
+/// empty is left out.
 pub fn render(value: Value) -> Value {
     let is_default = |value: &Value| {
         value.is_null()
@@ -109,12 +141,14 @@ pub fn encode(bytes: &[u8]) -> String {
     STANDARD.encode(bytes)
 }
 
+/// Decodes a base64 field.
 pub fn bytes(field: &Value) -> Vec<u8> {
     STANDARD
         .decode(field.as_str().unwrap_or_default())
         .unwrap_or_default()
 }
 
+/// Reads an integer that is given as a number or as a string.
 pub fn integer(field: &Value) -> i64 {
     field
         .as_i64()
@@ -126,7 +160,7 @@ pub fn list(field: &Value) -> &[Value] {
     field.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// The one of `names` that `field` selects by its name or by its number; the first if it is left out.
+/// Reads a protobuf enum with these `names`, given by name or by number. The first is the default.
 pub fn variant(field: &Value, names: &[&'static str]) -> &'static str {
     let by_name = names.iter().find(|name| field == **name);
     by_name

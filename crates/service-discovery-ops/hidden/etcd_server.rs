@@ -1,4 +1,5 @@
-//! An etcd cluster as its JSON gateway shows it: the calls of its store, and watches.
+//! A double of etcd's JSON gateway. It passes calls on to the store, expires leases, and serves
+//! watches. Tests use its public methods to act as another client or as an operator.
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -18,7 +19,8 @@ pub struct Etcd {
 }
 
 impl Etcd {
-    /// An empty cluster whose revision does not fit into 32 bits, and soon gets another digit.
+    /// Starts an empty cluster whose revision does not fit into 32 bits, and soon gains a digit.
+    /// This catches clients that truncate revisions or compare them as strings.
     pub fn start() -> Arc<Self> {
         Self::start_at(9_999_999_995)
     }
@@ -29,26 +31,30 @@ impl Etcd {
             changed: Notify::new(),
         });
         etcd.store().first_revision = revision;
-        let expiring = etcd.clone();
-        tokio::spawn(async move {
-            loop {
-                let changed = expiring.changed.notified();
-                let first = expiring.store().leases.values().map(|(_, end)| *end).min();
-                match first {
-                    Some(end) => drop(timeout_at(end, changed).await),
-                    None => changed.await,
-                }
-                expiring.end_leases(Instant::now());
-            }
-        });
+        tokio::spawn(etcd.clone().expire_leases());
         etcd
+    }
+
+    /// Ends each lease when its time is up.
+    async fn expire_leases(self: Arc<Self>) {
+        loop {
+            let changed = self.changed.notified();
+            let next_expiry = self.store().leases.values().map(|(_, end)| *end).min();
+            match next_expiry {
+                Some(end) => {
+                    let _ = timeout_at(end, changed).await;
+                }
+                None => changed.await,
+            }
+            self.end_leases(Instant::now());
+        }
     }
 
     fn store(&self) -> MutexGuard<'_, Store> {
         self.store.lock().unwrap()
     }
 
-    /// Makes the changes one revision, and wakes the watches.
+    /// Commits the writes of `change` as one revision, and wakes the watches.
     fn change<T>(&self, change: impl FnOnce(&mut Store) -> T) -> T {
         let mut store = self.store();
         let result = change(&mut store);
@@ -68,26 +74,33 @@ impl Etcd {
         keys
     }
 
-    /// Forgets the history, and then the last change too.
+    /// Compacts all changes so far. A compaction keeps the latest revision, so this first writes an
+    /// unrelated key.
     pub fn compact(&self) {
         self.put("~compaction", "");
         self.change(|store| store.compacted = store.revision());
     }
 
-    /// The cluster begins again, without data.
+    /// Discards all data and returns to the first revision, like a restore from an empty backup.
     pub fn wipe(&self) {
         self.change(Store::wipe);
     }
 
-    /// Ends the leases that last until `time` at most.
+    /// Ends the leases that expire at or before `time`.
     pub fn end_leases(&self, time: Instant) {
-        let is_due = |(lease, (_, end)): (&i64, &(u64, Instant))| (*end <= time).then_some(*lease);
-        let due: Vec<i64> = self.store().leases.iter().filter_map(is_due).collect();
+        let due: Vec<i64> = self
+            .store()
+            .leases
+            .iter()
+            .filter(|(_, (_, end))| *end <= time)
+            .map(|(&lease, _)| lease)
+            .collect();
         for lease in due {
             let _ = self.change(|store| store.revoke(lease));
         }
     }
 
+    /// Returns the keys with this prefix and their values, sorted by key.
     pub fn pairs(&self, prefix: &str) -> Vec<(String, String)> {
         let store = self.store();
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
@@ -126,6 +139,7 @@ impl Etcd {
             return self.watch(&request);
         }
         self.end_leases(Instant::now());
+
         let lease = integer(&request["ID"]);
         let mut answer = self.change(|store| match path {
             "/v3/kv/put" => store.put(&request),
@@ -145,6 +159,7 @@ impl Etcd {
             }
             _ => Err(Refusal::lacking(path)),
         })?;
+
         answer["header"] = self.store().header();
         Ok(match path {
             "/v3/lease/keepalive" => Reply::new(200, line(answer)),
@@ -171,6 +186,7 @@ impl Etcd {
                 .collect(),
         };
         drop(store);
+
         let results = stream::unfold((self, watch), |(etcd, mut watch)| async move {
             Some((etcd.next_result(&mut watch).await, (etcd, watch)))
         });
@@ -210,32 +226,38 @@ impl Server for Etcd {
     }
 }
 
-/// One answer of a call that streams.
+/// Formats one line of a streamed answer.
 fn line(result: Value) -> String {
     format!("{}\n", render(json!({"result": result})))
 }
 
 struct Watch {
     range: Range,
-    /// The first revision that it has not seen; `None` after its cancellation, which leaves the connection open.
+    /// The next revision to send, or `None` once the watch is cancelled. A cancelled watch keeps
+    /// its connection open.
     next: Option<i64>,
+    /// Whether events include the key's previous value.
     with_old: bool,
     filters: Vec<&'static str>,
 }
 
 impl Watch {
-    /// The next line: whole revisions, about a quarter of those that the watch is behind.
+    /// Returns the next line, if there is one. A line covers about a quarter of the backlog, in
+    /// whole revisions, so its header is ahead of its events while the watch catches up.
     fn advance(&mut self, store: &Store) -> Option<Value> {
         let mut revision = self.next?.max(store.first_revision);
         if revision < store.compacted {
             self.next = None;
-            return Some(
-                json!({"header": {"raft_term": 2}, "canceled": true, "compact_revision": store.compacted}),
-            );
+            return Some(json!({
+                "header": {"raft_term": 2},
+                "canceled": true,
+                "compact_revision": store.compacted,
+            }));
         }
-        let enough = 1 + (store.revision() - revision).max(0) as usize / 4;
+
+        let batch_size = 1 + (store.revision() - revision).max(0) as usize / 4;
         let mut events = Vec::new();
-        while events.len() < enough && revision <= store.revision() {
+        while events.len() < batch_size && revision <= store.revision() {
             let changes = store.changes_at(revision).iter();
             events.extend(changes.filter_map(|change| self.event(change, revision)));
             revision += 1;
@@ -249,15 +271,16 @@ impl Watch {
         if !self.range.contains(key) || self.filters.contains(&filter) {
             return None;
         }
-        let old = old
-            .as_ref()
-            .filter(|_| self.with_old)
-            .map(|old| old.to_json(key));
-        Some(match new {
-            Some(new) => json!({"kv": new.to_json(key), "prev_kv": old}),
-            None => {
-                json!({"type": "DELETE", "kv": {"key": encode(key), "mod_revision": revision}, "prev_kv": old})
-            }
-        })
+
+        let mut event = match new {
+            Some(new) => json!({"kv": new.to_json(key)}),
+            None => json!({"type": "DELETE", "kv": {"key": encode(key), "mod_revision": revision}}),
+        };
+        if self.with_old
+            && let Some(old) = old
+        {
+            event["prev_kv"] = old.to_json(key);
+        }
+        Some(event)
     }
 }

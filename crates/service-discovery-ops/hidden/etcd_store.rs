@@ -1,5 +1,7 @@
-//! What etcd stores: keys with a history, and leases.
+//! The state of the etcd double: keys with their history, and leases. Methods that take a `request`
+//! implement a call of etcd's API, including options that only some solutions use.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -8,8 +10,20 @@ use tokio::time::Instant;
 
 use super::etcd_json::{Outcome, Refusal, bytes, encode, integer, list, variant};
 
+/// Lease ids count up from here. As in etcd, they are too large for an `f64` to hold exactly.
+const LEASE_ID_BASE: i64 = 7_587_869_165_204_533_249;
+const MIN_TTL: i64 = 2;
+const MAX_TTL: i64 = 9_000_000_000;
+
+// The enums of etcd's API, in the order of their numbers.
+const SORT_TARGETS: &[&str] = &["KEY", "VERSION", "CREATE", "MOD", "VALUE"];
+const SORT_ORDERS: &[&str] = &["NONE", "ASCEND", "DESCEND"];
+const COMPARE_TARGETS: &[&str] = &["VERSION", "CREATE", "MOD", "VALUE", "LEASE"];
+const COMPARE_RESULTS: &[&str] = &["EQUAL", "GREATER", "LESS", "NOT_EQUAL"];
+
 type Keys = BTreeMap<Vec<u8>, Entry>;
 
+/// A key's value and metadata. `created` and `modified` are revisions.
 #[derive(Clone, Default)]
 pub struct Entry {
     pub value: Vec<u8>,
@@ -27,15 +41,15 @@ impl Entry {
         })
     }
 
-    /// The field that a sort or a comparison names.
-    fn field(&self, target: &str) -> (i64, &[u8]) {
+    /// Compares the field that `target` names. Entries do not hold their key, so `KEY` is a tie.
+    fn compare(&self, other: &Self, target: &str) -> Ordering {
         match target {
-            "VERSION" => (self.version, &[]),
-            "CREATE" => (self.created, &[]),
-            "MOD" => (self.modified, &[]),
-            "LEASE" => (self.lease, &[]),
-            "VALUE" => (0, &self.value),
-            _ => (0, &[]),
+            "VERSION" => self.version.cmp(&other.version),
+            "CREATE" => self.created.cmp(&other.created),
+            "MOD" => self.modified.cmp(&other.modified),
+            "LEASE" => self.lease.cmp(&other.lease),
+            "VALUE" => self.value.cmp(&other.value),
+            _ => Ordering::Equal,
         }
     }
 }
@@ -47,6 +61,8 @@ pub struct Change {
     pub new: Option<Entry>,
 }
 
+/// The keys from `key` up to, but excluding, `end`. An empty `end` selects only `key`, and a single
+/// zero byte means that there is no upper bound.
 pub struct Range {
     key: Vec<u8>,
     end: Vec<u8>,
@@ -72,6 +88,13 @@ impl Range {
     }
 }
 
+/// A validated put.
+struct Put {
+    key: Vec<u8>,
+    value: Vec<u8>,
+    lease: i64,
+}
+
 #[derive(Default)]
 pub struct Store {
     pub keys: Keys,
@@ -81,9 +104,11 @@ pub struct Store {
     pub history: Vec<Vec<Change>>,
     /// The changes that `commit` makes the next revision.
     uncommitted: Vec<Change>,
+    /// The oldest revision that clients can still read.
     pub compacted: i64,
-    /// TTL and end.
+    /// The TTL in seconds and the expiry time of each lease, by id.
     pub leases: BTreeMap<i64, (u64, Instant)>,
+    /// The number of grants so far.
     granted: i64,
 }
 
@@ -106,7 +131,7 @@ impl Store {
         })
     }
 
-    /// Later leases still get new ids.
+    /// Discards all data, but does not reuse lease ids afterwards.
     pub fn wipe(&mut self) {
         *self = Self {
             granted: self.granted,
@@ -121,9 +146,10 @@ impl Store {
         }
     }
 
-    /// The entry that it replaces.
+    /// Writes a key, and returns its previous entry.
     pub fn write(&mut self, key: Vec<u8>, value: Vec<u8>, lease: i64) -> Option<Entry> {
-        let (old, modified) = (self.keys.get(&key).cloned(), self.revision() + 1);
+        let old = self.keys.get(&key).cloned();
+        let modified = self.revision() + 1;
         let (created, version) = old
             .as_ref()
             .map_or((modified, 1), |old| (old.created, old.version + 1));
@@ -143,7 +169,7 @@ impl Store {
         old
     }
 
-    /// The pairs that it has removed.
+    /// Deletes the selected keys, and returns their entries as JSON.
     pub fn remove(&mut self, selects: impl Fn(&[u8], &Entry) -> bool) -> Vec<Value> {
         let mut removed = Vec::new();
         self.keys.retain(|key, entry| {
@@ -162,40 +188,46 @@ impl Store {
     }
 
     pub fn put(&mut self, request: &Value) -> Outcome {
-        let (key, value, lease) = self.check_put(request)?;
+        let Put { key, value, lease } = self.check_put(request)?;
         let old = self.write(key.clone(), value, lease);
-        let old = old.filter(|_| request["prev_kv"] == true);
-        Ok(json!({"prev_kv": old.map(|old| old.to_json(&key))}))
+        match old {
+            Some(old) if request["prev_kv"] == true => Ok(json!({"prev_kv": old.to_json(&key)})),
+            _ => Ok(json!({})),
+        }
     }
 
-    /// The key, the value and the lease that a put writes.
-    fn check_put(&self, request: &Value) -> Outcome<(Vec<u8>, Vec<u8>, i64)> {
+    /// Validates a put request, and returns what it would write.
+    fn check_put(&self, request: &Value) -> Outcome<Put> {
         let key = required_range(request)?.key;
         let old = || {
             self.keys
                 .get(&key)
                 .ok_or_else(|| Refusal::invalid("etcdserver: key not found"))
         };
-        let value = match request["ignore_value"] == true {
-            true => old()?.value.clone(),
-            false => bytes(&request["value"]),
+        let value = if request["ignore_value"] == true {
+            old()?.value.clone()
+        } else {
+            bytes(&request["value"])
         };
-        let lease = match request["ignore_lease"] == true {
-            true => old()?.lease,
-            false => integer(&request["lease"]),
+        let lease = if request["ignore_lease"] == true {
+            old()?.lease
+        } else {
+            integer(&request["lease"])
         };
         if lease != 0 && !self.leases.contains_key(&lease) {
             return Err(Refusal::lease_not_found());
         }
-        Ok((key, value, lease))
+        Ok(Put { key, value, lease })
     }
 
     pub fn delete(&mut self, request: &Value) -> Outcome {
         let range = required_range(request)?;
         let removed = self.remove(|key, _| range.contains(key));
-        Ok(
-            json!({"deleted": removed.len(), "prev_kvs": (request["prev_kv"] == true).then_some(removed)}),
-        )
+        let mut answer = json!({"deleted": removed.len()});
+        if request["prev_kv"] == true {
+            answer["prev_kvs"] = removed.into();
+        }
+        Ok(answer)
     }
 
     pub fn range(&self, request: &Value) -> Outcome {
@@ -205,6 +237,8 @@ impl Store {
         };
         let mut found = required_range(request)?.select(past.as_ref().unwrap_or(&self.keys));
         let count = found.len();
+
+        // Apply `min_mod_revision`, `max_create_revision` and so on. A bound of 0 is unset.
         let is_within = |name: &str, revision: i64| {
             let bound = |side| integer(&request[format!("{side}_{name}_revision")]);
             revision >= bound("min") && (bound("max") == 0 || revision <= bound("max"))
@@ -212,40 +246,43 @@ impl Store {
         found.retain(|(_, entry)| {
             is_within("mod", entry.modified) && is_within("create", entry.created)
         });
-        let target = variant(
-            &request["sort_target"],
-            &["KEY", "VERSION", "CREATE", "MOD", "VALUE"],
-        );
-        found.sort_by_key(|&(_, entry)| entry.field(target));
-        if variant(&request["sort_order"], &["NONE", "ASCEND", "DESCEND"]) == "DESCEND" {
+
+        let target = variant(&request["sort_target"], SORT_TARGETS);
+        found.sort_by(|(_, a), (_, b)| a.compare(b, target));
+        if variant(&request["sort_order"], SORT_ORDERS) == "DESCEND" {
             found.reverse();
         }
+
         if request["count_only"] == true {
             found.clear();
         }
         let limit = usize::try_from(integer(&request["limit"])).unwrap_or(0);
-        let more = (1..found.len()).contains(&limit);
-        let pairs = found
-            .iter()
-            .take(if more { limit } else { count })
-            .map(|(key, entry)| {
-                let mut pair = entry.to_json(key);
-                if request["keys_only"] == true {
-                    pair["value"].take();
-                }
-                pair
-            });
+        let more = limit > 0 && found.len() > limit;
+        if more {
+            found.truncate(limit);
+        }
+
+        let pairs = found.iter().map(|(key, entry)| {
+            let mut pair = entry.to_json(key);
+            if request["keys_only"] == true {
+                pair["value"] = Value::Null;
+            }
+            pair
+        });
         Ok(json!({"kvs": pairs.collect::<Value>(), "more": more, "count": count}))
     }
 
+    /// Replays the history up to `revision`.
     fn keys_at(&self, revision: i64) -> Outcome<Keys> {
         self.check_revision(revision, self.compacted)?;
         let mut keys = Keys::new();
-        for Change { key, new, .. } in
-            (self.first_revision..=revision).flat_map(|past| self.changes_at(past))
-        {
-            keys.remove(key);
-            keys.extend(new.clone().map(|new| (key.clone(), new)));
+        for past in self.first_revision..=revision {
+            for Change { key, new, .. } in self.changes_at(past) {
+                match new {
+                    Some(entry) => keys.insert(key.clone(), entry.clone()),
+                    None => keys.remove(key),
+                };
+            }
         }
         Ok(keys)
     }
@@ -271,7 +308,8 @@ impl Store {
             .iter()
             .all(|compare| self.holds(compare));
         let operations = list(&request[if succeeded { "success" } else { "failure" }]);
-        // A refused transaction changes nothing.
+
+        // Validate all operations first, because a refused transaction must change nothing.
         for operation in operations {
             if let Some(put) = operation.get("request_put") {
                 self.check_put(put)?;
@@ -282,24 +320,24 @@ impl Store {
                 required_range(delete.ok_or_else(|| Refusal::lacking("request_txn"))?)?;
             }
         }
+
         let mut responses = Vec::new();
         for operation in operations {
-            responses.push(if let Some(put) = operation.get("request_put") {
+            let response = if let Some(put) = operation.get("request_put") {
                 json!({"response_put": self.put(put)?})
             } else if let Some(range) = operation.get("request_range") {
                 json!({"response_range": self.range(range)?})
             } else {
                 json!({"response_delete_range": self.delete(&operation["request_delete_range"])?})
-            });
+            };
+            responses.push(response);
         }
         Ok(json!({"succeeded": succeeded, "responses": responses}))
     }
 
+    /// Evaluates one condition of a transaction.
     fn holds(&self, compare: &Value) -> bool {
-        let target = variant(
-            &compare["target"],
-            &["VERSION", "CREATE", "MOD", "VALUE", "LEASE"],
-        );
+        let target = variant(&compare["target"], COMPARE_TARGETS);
         let wanted = Entry {
             value: bytes(&compare["value"]),
             lease: integer(&compare["lease"]),
@@ -308,11 +346,8 @@ impl Store {
             version: integer(&compare["version"]),
         };
         let fits = |entry: &Entry| {
-            let order = entry.field(target).cmp(&wanted.field(target));
-            match variant(
-                &compare["result"],
-                &["EQUAL", "GREATER", "LESS", "NOT_EQUAL"],
-            ) {
+            let order = entry.compare(&wanted, target);
+            match variant(&compare["result"], COMPARE_RESULTS) {
                 "EQUAL" => order.is_eq(),
                 "GREATER" => order.is_gt(),
                 "LESS" => order.is_lt(),
@@ -328,13 +363,12 @@ impl Store {
     pub fn grant(&mut self, request: &Value) -> Outcome {
         self.granted += 1;
         let lease = match integer(&request["ID"]) {
-            // As in etcd, too large for a floating-point number.
-            0 => 7_587_869_165_204_533_249 + self.granted,
+            0 => LEASE_ID_BASE + self.granted,
             chosen if self.leases.contains_key(&chosen) => return Err(Refusal::lease_exists()),
             chosen => chosen,
         };
         let ttl = integer(&request["TTL"])
-            .clamp(2, 9_000_000_000)
+            .clamp(MIN_TTL, MAX_TTL)
             .unsigned_abs();
         self.leases
             .insert(lease, (ttl, Instant::now() + Duration::from_secs(ttl)));
@@ -342,11 +376,11 @@ impl Store {
     }
 
     pub fn keep_alive(&mut self, lease: i64) -> Value {
-        let renewed = self.leases.get_mut(&lease).map(|(ttl, end)| {
-            *end = Instant::now() + Duration::from_secs(*ttl);
-            *ttl
-        });
-        json!({"ID": lease, "TTL": renewed})
+        let Some((ttl, end)) = self.leases.get_mut(&lease) else {
+            return json!({"ID": lease});
+        };
+        *end = Instant::now() + Duration::from_secs(*ttl);
+        json!({"ID": lease, "TTL": ttl})
     }
 
     pub fn time_to_live(&self, lease: i64, with_keys: bool) -> Value {
@@ -358,7 +392,8 @@ impl Store {
             .iter()
             .filter(|(_, entry)| with_keys && entry.lease == lease);
         let keys: Value = keys.map(|(key, _)| encode(key)).collect();
-        json!({"ID": lease, "TTL": (*end - Instant::now()).as_secs(), "grantedTTL": ttl, "keys": keys})
+        let remaining = (*end - Instant::now()).as_secs();
+        json!({"ID": lease, "TTL": remaining, "grantedTTL": ttl, "keys": keys})
     }
 
     pub fn revoke(&mut self, lease: i64) -> Outcome {
@@ -373,8 +408,9 @@ impl Store {
 
 fn required_range(request: &Value) -> Outcome<Range> {
     let range = Range::of(request);
-    match range.key.is_empty() {
-        true => Err(Refusal::invalid("etcdserver: key is not provided")),
-        false => Ok(range),
+    if range.key.is_empty() {
+        Err(Refusal::invalid("etcdserver: key is not provided"))
+    } else {
+        Ok(range)
     }
 }

@@ -6,12 +6,18 @@ use tokio::time::{Instant, timeout};
 
 use super::fixture::{A, AGENT, B, C, agent, cluster};
 use super::http::secs;
-use super::network::Mode;
+use super::network::{Mode, Network};
 use super::report::{ExpectOk, within};
 use super::{check, check_eq};
-use crate::{ConsulError, ConsulServiceConfig, EtcdError, EtcdServiceRegistry};
+use crate::{ConsulError, ConsulServiceConfig, EtcdClient, EtcdError, EtcdServiceRegistry};
 
-const FAULTS: [Mode; 10] = [
+// Enough seconds for a call that waits out the default timeout of 5 s once or twice.
+const ONE_TIMEOUT: u64 = 6;
+const TWO_TIMEOUTS: u64 = 11;
+
+const RECOVERY_RULE: &str = "A client must work again as soon as the server has recovered. (1.5)";
+/// The faults after which a call to etcd must try the next endpoint.
+const OUTAGES: [Mode; 10] = [
     Mode::Empty,
     Mode::LateHeaders,
     Mode::Status(599),
@@ -22,6 +28,14 @@ const FAULTS: [Mode; 10] = [
     Mode::NotJson,
     Mode::Status(500),
     Mode::Status(503),
+];
+
+/// Refusals that both clients return as `Status`.
+const REFUSALS: [Mode; 4] = [
+    Mode::Status(204),
+    Mode::Status(307),
+    Mode::Status(429),
+    Mode::Status(403),
 ];
 
 /// The errors that both clients return for a faulty server.
@@ -35,6 +49,7 @@ enum Failure {
 }
 
 trait ClientError: std::fmt::Debug {
+    /// Classifies the error, or returns `None` if no fault of the network should cause it.
     fn failure(&self) -> Option<Failure>;
 }
 
@@ -66,7 +81,8 @@ impl ClientError for ConsulError {
     }
 }
 
-/// Runs `call` with a timeout of 2 s against `mode`, and checks the variant of its error and its duration.
+/// Checks the error that `call` returns under `mode`, and how long it takes. The client's timeout
+/// must be 2 s.
 async fn check_failure<T, E: ClientError>(
     name: &str,
     mode: Mode,
@@ -81,6 +97,7 @@ async fn check_failure<T, E: ClientError>(
     let action = format!("`{name}` with a timeout of 2 s, when the server {mode}");
     let started = Instant::now();
     let result = within(60, &action, call).await.map(|_| "a result");
+
     let failure = result.as_ref().err().and_then(E::failure);
     // A body without a line may count as a connection that has ended.
     let fits = failure == Some(expected)
@@ -90,6 +107,7 @@ async fn check_failure<T, E: ClientError>(
         other => format!("Err({other:?}) (1.5)"),
     };
     check(fits, &action, &result, &expected);
+
     let took = started.elapsed();
     let in_time = (secs(seconds)..secs(seconds) + Duration::from_millis(100)).contains(&took);
     check(
@@ -111,7 +129,8 @@ fn web_1() -> ConsulServiceConfig {
     }
 }
 
-/// Which error `call` returns, and when, is left to the other tests.
+/// Checks only that `call` does not succeed. A wrong error or a hang does not break the essential
+/// rule, and is left to the other tests.
 async fn check_no_success<T: std::fmt::Debug, E: std::fmt::Debug>(
     name: &str,
     mode: Mode,
@@ -132,53 +151,55 @@ async fn a_failure_is_never_a_success() {
         Mode::Status(503),
         Mode::Status(403),
     ] {
-        let (_, network, client) = cluster(&[A, B]);
-        let client = client.with_timeout(secs(2));
-        let registry = EtcdServiceRegistry::new(client.clone(), "/services");
-        network.set(A, mode);
-        network.set(B, mode);
-        check_no_success("put", mode, client.put("key", "value")).await;
-        check_no_success("put_with_lease", mode, client.put_with_lease("key", "", 1)).await;
-        check_no_success("get", mode, client.get("key")).await;
-        check_no_success("get_prefix", mode, client.get_prefix("key")).await;
-        check_no_success("keep_alive", mode, client.keep_alive(1)).await;
-        check_no_success("revoke_lease", mode, client.revoke_lease(1)).await;
-        check_no_success("register", mode, registry.register("web", "10.0.0.1:80")).await;
-        check_no_success("discover", mode, registry.discover("web")).await;
-
-        let (_, network, client) = agent();
-        network.set(AGENT, mode);
-        check_no_success("register_service", mode, client.register_service(web_1())).await;
-        check_no_success(
-            "deregister_service",
-            mode,
-            client.deregister_service("web-1"),
-        )
-        .await;
-        check_no_success("healthy_services", mode, client.healthy_services("web")).await;
-        check_no_success("kv_get", mode, client.kv_get("key")).await;
-        // `Ok(false)` at least claims no write.
-        let stored = async {
-            client
-                .kv_put("key", b"value")
-                .await
-                .ok()
-                .filter(|&it| it)
-                .ok_or(())
-        };
-        check_no_success("kv_put", mode, stored).await;
+        no_call_to_etcd_succeeds(mode).await;
+        no_call_to_consul_succeeds(mode).await;
     }
+}
+
+async fn no_call_to_etcd_succeeds(mode: Mode) {
+    let (_, network, client) = cluster(&[A, B]);
+    let client = client.with_timeout(secs(2));
+    let registry = EtcdServiceRegistry::new(client.clone(), "/services");
+    network.set(A, mode);
+    network.set(B, mode);
+
+    check_no_success("put", mode, client.put("key", "value")).await;
+    check_no_success("put_with_lease", mode, client.put_with_lease("key", "", 1)).await;
+    check_no_success("get", mode, client.get("key")).await;
+    check_no_success("get_prefix", mode, client.get_prefix("key")).await;
+    check_no_success("keep_alive", mode, client.keep_alive(1)).await;
+    check_no_success("revoke_lease", mode, client.revoke_lease(1)).await;
+    check_no_success("register", mode, registry.register("web", "10.0.0.1:80")).await;
+    check_no_success("discover", mode, registry.discover("web")).await;
+}
+
+async fn no_call_to_consul_succeeds(mode: Mode) {
+    let (_, network, client) = agent();
+    network.set(AGENT, mode);
+
+    check_no_success("register_service", mode, client.register_service(web_1())).await;
+    let deregister = client.deregister_service("web-1");
+    check_no_success("deregister_service", mode, deregister).await;
+    check_no_success("healthy_services", mode, client.healthy_services("web")).await;
+    check_no_success("kv_get", mode, client.kv_get("key")).await;
+
+    // `Ok(false)` does not claim that the value was stored.
+    let stored = async {
+        match client.kv_put("key", b"value").await {
+            Ok(true) => Ok(true),
+            Ok(false) | Err(_) => Err(()),
+        }
+    };
+    check_no_success("kv_put", mode, stored).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn each_failure_of_etcd_is_its_error_in_each_call() {
-    for mode in FAULTS.into_iter().chain([
-        Mode::Status(204),
-        Mode::Status(307),
-        Mode::Status(429),
-        Mode::Status(403),
-        Mode::Status(404),
-    ]) {
+    for mode in OUTAGES
+        .into_iter()
+        .chain(REFUSALS)
+        .chain([Mode::Status(404)])
+    {
         let (etcd, network, client) = cluster(&[A]);
         let client = client.with_timeout(secs(2));
         let registry = EtcdServiceRegistry::new(client.clone(), "/services");
@@ -187,6 +208,7 @@ async fn each_failure_of_etcd_is_its_error_in_each_call() {
             .get("key")
             .await
             .expect_ok("`get` before the failure");
+
         network.set(A, mode);
         check_failure("put", mode, client.put("key", "value")).await;
         check_failure("get", mode, client.get("key")).await;
@@ -197,28 +219,30 @@ async fn each_failure_of_etcd_is_its_error_in_each_call() {
         check_failure("watch", mode, client.watch("key")).await;
         check_failure("discover", mode, registry.discover("web")).await;
         check_failure("register", mode, registry.register("web", "10.0.0.1:80")).await;
+
         network.set(A, Mode::Up);
         check_eq(
             "`get` after the failure",
             client.get("key").await,
             Ok(Some("value".into())),
-            "A client must work again as soon as the server has recovered. (1.5)",
+            RECOVERY_RULE,
         );
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn each_failure_of_consul_is_its_error_in_each_call() {
-    for mode in FAULTS.into_iter().chain([
-        Mode::Status(204),
-        Mode::Status(307),
-        Mode::Status(429),
-        Mode::Status(403),
-    ]) {
+    consul_outages_and_refusals_have_their_errors().await;
+    a_404_from_consul_is_not_found().await;
+}
+
+async fn consul_outages_and_refusals_have_their_errors() {
+    for mode in OUTAGES.into_iter().chain(REFUSALS) {
         let (_, network, client) = agent();
         let client = client.with_timeout(secs(2));
         network.set(AGENT, mode);
         check_failure("healthy_services", mode, client.healthy_services("web")).await;
+
         // With `?raw`, an empty body is an empty value.
         if mode != Mode::Empty {
             check_failure("kv_get", mode, client.kv_get("key")).await;
@@ -230,76 +254,91 @@ async fn each_failure_of_consul_is_its_error_in_each_call() {
             1,
             "A call to Consul must make exactly one request, even if that request fails. (1.5)",
         );
+
         // These two calls need nothing from the body.
         if matches!(mode, Mode::Down | Mode::Silent | Mode::Status(_)) {
             check_failure("register_service", mode, client.register_service(web_1())).await;
-            check_failure(
-                "deregister_service",
-                mode,
-                client.deregister_service("web-1"),
-            )
-            .await;
+            let deregister = client.deregister_service("web-1");
+            check_failure("deregister_service", mode, deregister).await;
         }
+
         network.set(AGENT, Mode::Up);
-        let works: Result<bool, ConsulError> = Ok(true);
         check_eq(
             "`kv_put` after the failure",
             client.kv_put("key", b"").await,
-            works,
-            "A client must work again as soon as the server has recovered. (1.5)",
+            Ok(true),
+            RECOVERY_RULE,
         );
     }
+}
+
+async fn a_404_from_consul_is_not_found() {
     let (_, network, client) = agent();
     network.set(AGENT, Mode::Status(404));
-    let got = (
+    let actual = (
         client.healthy_services("web").await,
         client.kv_put("key", b"").await,
     );
     check_eq(
         "`healthy_services` and `kv_put` when Consul answers 404",
-        got,
+        actual,
         (Err(ConsulError::NotFound), Err(ConsulError::NotFound)),
-        "When Consul answers 404, `healthy_services` and `kv_put` must fail with `NotFound`. A failure must \
-         never look like an empty list or a success. (1.5)",
+        "When Consul answers 404, `healthy_services` and `kv_put` must fail with `NotFound`. A \
+         failure must never look like an empty list or a success. (1.5)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_third_endpoint_answers_when_two_fail() {
-    for mode in FAULTS {
+    reads_and_writes_fail_over().await;
+    concurrent_calls_each_try_all_endpoints().await;
+}
+
+async fn reads_and_writes_fail_over() {
+    for mode in OUTAGES {
         let (etcd, network, client) = cluster(&[A, B, C]);
         etcd.put("key", "value");
         network.set(A, mode);
         network.set(B, mode);
         let action = format!("`get` when each of the first two endpoints {mode}");
-        let value = within(11, &action, client.get("key")).await;
+        let value = within(TWO_TIMEOUTS, &action, client.get("key")).await;
         check_eq(
             &action,
             value,
             Ok(Some("value".into())),
-            "When one endpoint is down or does not answer, a call must try the next endpoint. Each endpoint gets \
-             the whole timeout. (1.5)",
+            "When one endpoint is down or does not answer, a call must try the next endpoint. Each \
+             endpoint gets the whole timeout. (1.5)",
         );
-        for (failing, works) in [(C, B), (B, A)] {
-            network.set(failing, mode);
-            network.set(works, Mode::Up);
-            let write = async {
-                if works == B {
-                    client.grant_lease(5).await.map(drop)
-                } else {
-                    client.put("key", "").await
-                }
-            };
-            let action = format!("a write when each endpoint but {works} {mode}");
-            check_eq(
-                &action,
-                within(11, &action, write).await,
-                Ok(()),
-                "Every kind of call, including a write, must try the next endpoint after an outage. (1.5)",
-            );
-        }
+
+        network.set(C, mode);
+        network.set(B, Mode::Up);
+        check_write_fails_over(B, mode, client.grant_lease(5)).await;
+
+        network.set(B, mode);
+
+        network.set(A, Mode::Up);
+        check_write_fails_over(A, mode, client.put("key", "")).await;
     }
-    let (_, network, client) = cluster(&[&[A; 20][..], &[B]].concat());
+}
+
+async fn check_write_fails_over<T>(
+    working: &str,
+    mode: Mode,
+    write: impl Future<Output = Result<T, EtcdError>>,
+) {
+    let action = format!("a write when each endpoint but {working} {mode}");
+    check_eq(
+        &action,
+        within(TWO_TIMEOUTS, &action, write).await.map(drop),
+        Ok(()),
+        "Every kind of call, including a write, must try the next endpoint after an outage. (1.5)",
+    );
+}
+
+async fn concurrent_calls_each_try_all_endpoints() {
+    let mut endpoints = vec![A; 20];
+    endpoints.push(B);
+    let (_, network, client) = cluster(&endpoints);
     let client = client.with_timeout(secs(90));
     network.set(A, Mode::Down);
     network.set(B, Mode::Late(80));
@@ -308,7 +347,8 @@ async fn the_third_endpoint_answers_when_two_fail() {
         "two calls at once with a timeout of 90 s, when only endpoint 21 answers, after 80 s",
         both,
         (Ok(None), Ok(None)),
-        "Each call must try all endpoints in turn, each with the whole timeout, even while another call is running. (1.5)",
+        "Each call must try all endpoints in turn, each with the whole timeout, even while another \
+         call is running. (1.5)",
     );
 }
 
@@ -317,25 +357,21 @@ async fn calls_begin_at_the_endpoint_that_answered_last() {
     let (_, network, client) = cluster(&[A, B, C]);
     let clone = client.clone();
     network.set(A, Mode::Silent);
-    within(
-        6,
-        "`put` when the first endpoint hangs",
-        client.put("key", "1"),
-    )
-    .await
-    .expect_ok("`put` when only the first endpoint hangs");
-    let second = within(
-        1,
-        "the next `put` of a clone, which should begin at the second endpoint (1.5)",
-        clone.put("key", "2"),
-    )
-    .await;
+    let action = "`put` when the first endpoint hangs";
+    within(ONE_TIMEOUT, action, client.put("key", "1"))
+        .await
+        .expect_ok("`put` when only the first endpoint hangs");
+
+    let action = "the next `put` of a clone, which should begin at the second endpoint (1.5)";
+    let second = within(1, action, clone.put("key", "2")).await;
     check_eq(
         "the next `put`",
         second,
         Ok(()),
-        "A call must begin at the endpoint that last answered this client or one of its clones. (1.5)",
+        "A call must begin at the endpoint that last answered this client or one of its clones. \
+         (1.5)",
     );
+
     network.set(A, Mode::Up);
     network.set(B, Mode::Down);
     network.set(C, Mode::Down);
@@ -344,13 +380,23 @@ async fn calls_begin_at_the_endpoint_that_answered_last() {
         action,
         client.get("key").await,
         Ok(Some("2".into())),
-        "When the last endpoint in the list has an outage, a call must wrap around to the first. (1.5)",
+        "When the last endpoint in the list has an outage, a call must wrap around to the first. \
+         (1.5)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
     let (_, network, client) = cluster(&[A, B]);
+    // These steps build on each other's request counts and preferred endpoint.
+    a_refusal_ends_the_call(&network, &client).await;
+    the_last_outage_is_returned(&network, &client).await;
+    every_kind_of_refusal_is_final(&network, &client).await;
+
+    a_client_without_endpoints_fails().await;
+}
+
+async fn a_refusal_ends_the_call(network: &Network, client: &EtcdClient) {
     network.set(A, Mode::Status(403));
     let result = client.put("key", "value").await;
     let refused = matches!(&result, Err(EtcdError::Status(403, body)) if body.contains("refused"));
@@ -364,31 +410,33 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
         "the number of requests to the second endpoint, after the first answered 403",
         network.requests(B),
         0,
-        "When an endpoint refuses a request, as with status 403, that answer is final. The call must not try \
-         another endpoint. (1.5)",
+        "When an endpoint refuses a request, as with status 403, that answer is final. The call \
+         must not try another endpoint. (1.5)",
     );
+}
 
+async fn the_last_outage_is_returned(network: &Network, client: &EtcdClient) {
     network.set(A, Mode::Down);
     network.set(B, Mode::Silent);
-    let result = within(
-        6,
-        "`put` when no endpoint works",
-        client.put("key", "value"),
-    )
-    .await;
+    let action = "`put` when no endpoint works";
+    let result = within(ONE_TIMEOUT, action, client.put("key", "value")).await;
     check_eq(
-        "`put` when no endpoint works",
+        action,
         result,
         Err(EtcdError::Timeout),
         "If all endpoints fail, a call must return the error of the last one that it tried. (1.5)",
     );
     check_eq(
-        "the numbers of requests to the two endpoints, after one call was refused by the first and another failed at both",
+        "the numbers of requests to the two endpoints, after one call was refused by the first and \
+         another failed at both",
         [network.requests(A), network.requests(B)],
         [2, 1],
         "A call must try each endpoint at most once. (1.5)",
     );
+}
 
+async fn every_kind_of_refusal_is_final(network: &Network, client: &EtcdClient) {
+    let earlier_requests = network.requests(B);
     network.set(B, Mode::Up);
     for status in [307, 400, 404, 408, 429, 499] {
         network.set(A, Mode::Status(status));
@@ -397,19 +445,24 @@ async fn a_refusal_is_final_and_each_endpoint_is_tried_once() {
             result.is_err(),
             &format!("`get` when the endpoint that last refused answers {status}"),
             &result,
-            "`Status`. A call must begin at the endpoint that last responded, even if that response was a \
-             refusal. After a refusal, the call must not try another endpoint. (1.5)",
+            "`Status`. A call must begin at the endpoint that last responded, even if that \
+             response was a refusal. After a refusal, the call must not try another endpoint. \
+             (1.5)",
         );
     }
+
     network.set(A, Mode::Up);
     let _ = client.revoke_lease(1).await;
     check_eq(
         "the number of further requests to the second endpoint after `LeaseNotFound`",
-        network.requests(B) - 1,
+        network.requests(B) - earlier_requests,
         0,
-        "`LeaseNotFound` is a final answer from etcd, so the call must not try another endpoint. (1.5)",
+        "`LeaseNotFound` is a final answer from etcd, so the call must not try another endpoint. \
+         (1.5)",
     );
+}
 
+async fn a_client_without_endpoints_fails() {
     let (_, _, client) = cluster(&[]);
     check_eq(
         "`get` without endpoints",
@@ -425,18 +478,15 @@ async fn calls_begin_at_an_endpoint_that_has_refused() {
     network.set(A, Mode::Silent);
     network.set(B, Mode::Status(403));
     for _ in 0..2 {
-        let _ = within(
-            60,
-            "`put` when the first endpoint hangs",
-            client.put("key", "value"),
-        )
-        .await;
+        let action = "`put` when the first endpoint hangs";
+        let _ = within(60, action, client.put("key", "value")).await;
     }
     check_eq(
-        "the numbers of requests that two calls make to an endpoint that hangs and to one that answers 403",
+        "the numbers of requests that two calls make to an endpoint that hangs and to one that \
+         answers 403",
         [network.requests(A), network.requests(B)],
         [1, 2],
-        "A call must begin at the endpoint that last responded, even if that endpoint refused the request. The \
-         second call therefore skips the endpoint that hangs. (1.5)",
+        "A call must begin at the endpoint that last responded, even if that endpoint refused the \
+         request. The second call therefore skips the endpoint that hangs. (1.5)",
     );
 }

@@ -1,4 +1,4 @@
-//! Requests and replies as the servers of the tests see them, and HTTP/1.1 on loopback.
+//! The HTTP interface of the doubles, and a minimal server that exposes one on loopback.
 
 use std::collections::HashMap;
 use std::io;
@@ -11,7 +11,8 @@ use futures_util::stream::{self, BoxStream};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
-/// Each request takes this long, so that paused time passes during a loop without a pause.
+/// How long each request takes. Without it, a client that retries in a tight loop would keep the
+/// paused clock from advancing.
 pub const LATENCY: Duration = Duration::from_millis(2);
 
 pub fn secs(seconds: u64) -> Duration {
@@ -24,11 +25,12 @@ pub struct Received {
     pub method: String,
     pub path: String,
     pub query: HashMap<String, String>,
-    /// With names in lower case.
+    /// The headers, with their names in lower case.
     pub headers: HashMap<String, String>,
     pub body: Vec<u8>,
 }
 
+/// An answer whose body is streamed, and may never end.
 pub struct Reply {
     pub status: u16,
     pub headers: Vec<(String, String)>,
@@ -45,6 +47,7 @@ impl Reply {
     }
 }
 
+/// A double that answers HTTP requests.
 pub trait Server: Send + Sync {
     fn answer(self: Arc<Self>, request: Received) -> BoxFuture<'static, Reply>;
 }
@@ -63,33 +66,9 @@ pub async fn serve(server: Arc<dyn Server>) -> String {
 
 async fn serve_request(server: Arc<dyn Server>, socket: TcpStream) -> io::Result<()> {
     let mut socket = BufReader::new(socket);
-    let mut head = String::new();
-    while socket.read_line(&mut head).await? > 2 {}
-    let mut words = head.split(' ');
-    let (method, target) = (
-        words.next().unwrap_or_default(),
-        words.next().unwrap_or("/"),
-    );
-    let url = reqwest::Url::parse(&format!("http://server{target}")).map_err(io::Error::other)?;
-    let headers = head.lines().filter_map(|line| line.split_once(": "));
-    let headers: HashMap<_, _> = headers
-        .map(|(name, value)| (name.to_lowercase(), value.to_owned()))
-        .collect();
-    let mut body = vec![
-        0;
-        headers
-            .get("content-length")
-            .map_or(0, |n| n.parse().unwrap())
-    ];
-    socket.read_exact(&mut body).await?;
-    let received = Received {
-        method: method.to_owned(),
-        path: url.path().to_owned(),
-        query: url.query_pairs().into_owned().collect(),
-        headers,
-        body,
-    };
+    let received = read_request(&mut socket).await?;
     let mut reply = server.answer(received).await;
+
     let mut head = format!("HTTP/1.1 {} \r\nConnection: close\r\n", reply.status);
     for (name, value) in reply.headers {
         head += &format!("{name}: {value}\r\n");
@@ -99,4 +78,34 @@ async fn serve_request(server: Arc<dyn Server>, socket: TcpStream) -> io::Result
         socket.write_all(&chunk).await?;
     }
     Ok(())
+}
+
+async fn read_request(socket: &mut BufReader<TcpStream>) -> io::Result<Received> {
+    // An empty line ends the head.
+    let mut head = String::new();
+    while socket.read_line(&mut head).await? > "\r\n".len() {}
+
+    let mut words = head.split(' ');
+    let method = words.next().unwrap_or_default();
+    let target = words.next().unwrap_or("/");
+    let url = reqwest::Url::parse(&format!("http://server{target}")).map_err(io::Error::other)?;
+    let headers: HashMap<_, _> = head
+        .lines()
+        .filter_map(|line| line.split_once(": "))
+        .map(|(name, value)| (name.to_lowercase(), value.to_owned()))
+        .collect();
+
+    let length = headers
+        .get("content-length")
+        .map_or(0, |length| length.parse().unwrap());
+    let mut body = vec![0; length];
+    socket.read_exact(&mut body).await?;
+
+    Ok(Received {
+        method: method.to_owned(),
+        path: url.path().to_owned(),
+        query: url.query_pairs().into_owned().collect(),
+        headers,
+        body,
+    })
 }

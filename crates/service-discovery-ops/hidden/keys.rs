@@ -7,45 +7,51 @@ use tokio::time::sleep;
 
 use super::check_eq;
 use super::etcd_server::Etcd;
-use super::fixture::{A, cluster};
+use super::fixture::{A, AMPLE_TIMEOUT, cluster};
 use super::http::{secs, serve};
 use super::report::ExpectOk;
 use crate::{EtcdClient, EtcdError};
+
+/// Keys that are prefixes of each other, lie at the end of a prefix's range, need escaping, or are
+/// no longer UTF-8 once their last byte is incremented.
+const KEYS: &[&str] = &[
+    "/s/web",
+    "/s/web/",
+    "/s/web/1",
+    "/s/web/~",
+    "/s/web/é",
+    "/s/web0",
+    "/s/web2/1",
+    "ÿ",
+    "Ā",
+    "\u{80}",
+    "/s/web/🦀",
+    "\u{7f}",
+    "a\"b",
+];
+const VALUES: &[&str] = &["", "10.0.0.1:80", "größe ???>>>", " two\nlines "];
+
+const PUT_RULE: &str = "`put` must return `Ok` when etcd has stored the value. (1.4)";
+const LIVE_LEASE_RULE: &str =
+    "Renewing or revoking a lease that is still alive must succeed. (1.4)";
 
 #[tokio::test(start_paused = true)]
 async fn random_calls_read_what_a_map_would_hold() {
     let (etcd, _, client) = cluster(&[A]);
     let mut random = Random::of("keys::random_calls");
-    let keys = [
-        "/s/web",
-        "/s/web/",
-        "/s/web/1",
-        "/s/web/~",
-        "/s/web/é",
-        "/s/web0",
-        "/s/web2/1",
-        "ÿ",
-        "Ā",
-        "\u{80}",
-        "/s/web/🦀",
-        "\u{7f}",
-        "a\"b",
-    ];
-    let values = ["", "10.0.0.1:80", "größe ???>>>", " two\nlines "];
     let mut map = BTreeMap::<String, String>::new();
+
     for _ in 0..300 {
-        let key = keys[random.below(keys.len())];
-        let value = values[random.below(values.len())];
+        let key = KEYS[random.below(KEYS.len())];
+        let value = VALUES[random.below(VALUES.len())];
         match random.below(8) {
             0 | 1 => {
-                check_eq(
-                    &format!("`put({key:?}, {value:?})`"),
-                    client.put(key, value).await,
-                    Ok(()),
-                    "`put` must return `Ok` when etcd has stored the value. (1.4)",
-                );
+                let action = format!("`put({key:?}, {value:?})`");
+                check_eq(&action, client.put(key, value).await, Ok(()), PUT_RULE);
+
                 map.insert(key.into(), value.into());
             }
+            // Another client writes a key, or deletes a prefix.
             2 => {
                 etcd.put(key, value);
                 map.insert(key.into(), value.into());
@@ -54,36 +60,43 @@ async fn random_calls_read_what_a_map_would_hold() {
                 etcd.delete(key);
                 map.retain(|other, _| !other.starts_with(key));
             }
-            4 | 5 => {
-                let rule = "`get` must return the key's current value. An absent key is `None`, and an empty \
-                            value is `Some(\"\")`. (1.4)";
-                check_eq(
-                    &format!("`get({key:?})` in {map:?}"),
-                    client.get(key).await,
-                    Ok(map.get(key).cloned()),
-                    rule,
-                );
-            }
-            _ => {
-                let expected = map
-                    .clone()
-                    .into_iter()
-                    .filter(|(other, _)| other.starts_with(key));
-                let action = format!("`get_prefix({key:?})` in {map:?}");
-                check_eq(
-                    &action,
-                    client.get_prefix(key).await,
-                    Ok(expected.collect()),
-                    "`get_prefix` must return exactly the keys that begin with the prefix, with their values, \
-                     sorted by key. (1.4)",
-                );
-            }
+            4 | 5 => check_get(&client, &map, key).await,
+            _ => check_get_prefix(&client, &map, key).await,
         }
     }
 }
 
+async fn check_get(client: &EtcdClient, map: &BTreeMap<String, String>, key: &str) {
+    check_eq(
+        &format!("`get({key:?})` in {map:?}"),
+        client.get(key).await,
+        Ok(map.get(key).cloned()),
+        "`get` must return the key's current value. An absent key is `None`, and an empty value is \
+         `Some(\"\")`. (1.4)",
+    );
+}
+
+async fn check_get_prefix(client: &EtcdClient, map: &BTreeMap<String, String>, prefix: &str) {
+    let expected = map
+        .clone()
+        .into_iter()
+        .filter(|(key, _)| key.starts_with(prefix));
+    check_eq(
+        &format!("`get_prefix({prefix:?})` in {map:?}"),
+        client.get_prefix(prefix).await,
+        Ok(expected.collect()),
+        "`get_prefix` must return exactly the keys that begin with the prefix, with their values, \
+         sorted by key. (1.4)",
+    );
+}
+
 #[tokio::test(start_paused = true)]
 async fn the_empty_prefix_reads_all_of_4200_keys() {
+    the_empty_prefix_matches_every_key().await;
+    a_large_value_is_read_whole().await;
+}
+
+async fn the_empty_prefix_matches_every_key() {
     let (etcd, _, client) = cluster(&[A]);
     for number in 0..testbed::MANY {
         etcd.put(&format!("{number}"), "value");
@@ -93,8 +106,13 @@ async fn the_empty_prefix_reads_all_of_4200_keys() {
         "the number of pairs from `get_prefix(\"\")`",
         found,
         Ok(testbed::MANY),
-        "The empty prefix matches every key. To ask etcd for all keys, set both `key` and `range_end` to the single byte 0. (1.4)",
+        "The empty prefix matches every key. To ask etcd for all keys, set both `key` and \
+         `range_end` to the single byte 0. (1.4)",
     );
+}
+
+async fn a_large_value_is_read_whole() {
+    let (_, _, client) = cluster(&[A]);
     client
         .put("large", &"x".repeat(1_100_000))
         .await
@@ -114,41 +132,45 @@ async fn the_empty_prefix_reads_all_of_4200_keys() {
 #[tokio::test(start_paused = true)]
 async fn a_key_lives_and_ends_with_its_lease() {
     let (etcd, _, client) = cluster(&[A]);
-    let mut leases = Vec::new();
+    let mut leases = BTreeMap::new();
     for key in ["renewed", "forgotten", "revoked"] {
         let lease = client.grant_lease(10).await.expect_ok("`grant_lease`");
         client
             .put_with_lease(key, "", lease)
             .await
             .expect_ok("`put_with_lease` with a live lease");
-        leases.push(lease);
+        leases.insert(key, lease);
     }
-    let alive = || etcd.keys("");
+
     check_eq(
         "`revoke_lease`",
-        client.revoke_lease(leases[2]).await,
+        client.revoke_lease(leases["revoked"]).await,
         Ok(()),
-        "Renewing or revoking a lease that is still alive must succeed. (1.4)",
+        LIVE_LEASE_RULE,
     );
+
     sleep(secs(8)).await;
     check_eq(
         "the keys after 8 s, each put with its own lease of 10 s",
-        alive(),
+        etcd.keys(""),
         vec!["forgotten".into(), "renewed".into()],
-        "A key exists for as long as its lease does. So far, only the lease of \"revoked\" has ended. (1.4)",
+        "A key exists for as long as its lease does. So far, only the lease of \"revoked\" has \
+         ended. (1.4)",
     );
     check_eq(
         "`keep_alive`",
-        client.keep_alive(leases[0]).await,
+        client.keep_alive(leases["renewed"]).await,
         Ok(()),
-        "Renewing or revoking a lease that is still alive must succeed. (1.4)",
+        LIVE_LEASE_RULE,
     );
+
     sleep(secs(8)).await;
     check_eq(
         "the keys after 16 s, each put with its own lease of 10 s",
-        alive(),
+        etcd.keys(""),
         vec!["renewed".into()],
-        "A lease ends one TTL after it was granted or last renewed. Only the lease of \"renewed\" was renewed, after 8 s. (1.4)",
+        "A lease ends one TTL after it was granted or last renewed. Only the lease of \"renewed\" \
+         was renewed, after 8 s. (1.4)",
     );
 }
 
@@ -157,44 +179,44 @@ async fn each_call_with_an_expired_lease_says_so() {
     let (_, _, client) = cluster(&[A]);
     let lease = client.grant_lease(5).await.expect_ok("`grant_lease`");
     sleep(secs(6)).await;
-    let (gone, rule) = (
-        Err(EtcdError::LeaseNotFound),
-        "When etcd answers 404 because the lease has expired, the call must fail with `LeaseNotFound`. (1.4)",
-    );
+
+    let rule = "When etcd answers 404 because the lease has expired, the call must fail with \
+        `LeaseNotFound`. (1.4)";
     check_eq(
         "`keep_alive`",
-        &client.keep_alive(lease).await,
-        &gone,
-        "`keep_alive` must fail with `LeaseNotFound` if the lease has expired. etcd signals this by \
-                 leaving `TTL` out of its answer. (1.4)",
+        client.keep_alive(lease).await,
+        Err(EtcdError::LeaseNotFound),
+        "`keep_alive` must fail with `LeaseNotFound` if the lease has expired. etcd signals this \
+         by leaving `TTL` out of its answer. (1.4)",
     );
     check_eq(
         "`put_with_lease`",
-        &client.put_with_lease("k", "v", lease).await,
-        &gone,
+        client.put_with_lease("k", "v", lease).await,
+        Err(EtcdError::LeaseNotFound),
         rule,
     );
     check_eq(
         "`revoke_lease`",
-        &client.revoke_lease(lease).await,
-        &gone,
+        client.revoke_lease(lease).await,
+        Err(EtcdError::LeaseNotFound),
         rule,
     );
 }
 
 #[tokio::test]
 async fn a_client_without_a_transport_of_its_own_uses_tcp() {
-    let client = EtcdClient::new(vec![serve(Etcd::start()).await]).with_timeout(secs(60));
+    let client = EtcdClient::new(vec![serve(Etcd::start()).await]).with_timeout(AMPLE_TIMEOUT);
     check_eq(
         "`put` over TCP",
         client.put("key", "").await,
         Ok(()),
-        "`put` must return `Ok` when etcd has stored the value. (1.4)",
+        PUT_RULE,
     );
     check_eq(
         "`get` over TCP",
         client.get("key").await,
         Ok(Some(String::new())),
-        "etcd leaves an empty value out of its answer, and `get` must return it as `Some(\"\")`. (1.4)",
+        "etcd leaves an empty value out of its answer, and `get` must return it as `Some(\"\")`. \
+         (1.4)",
     );
 }

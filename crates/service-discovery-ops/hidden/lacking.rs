@@ -1,10 +1,10 @@
-//! Calls that the real servers have and those of the tests do not.
+//! Records the calls that a real server would support, but its double does not.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 thread_local! {
-    /// The servers run on the thread of their test.
+    /// The current test's unsupported calls. The doubles run on their test's thread.
     static LACKING: RefCell<BTreeSet<String>> = RefCell::default();
 }
 

@@ -1,28 +1,63 @@
-//! How often the clients ask (1.12).
+//! The load that the clients put on their servers (1.12).
 
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::future::pending;
 
+use futures_util::future::join;
+use testbed::ms;
 use tokio::time::{sleep, timeout};
 
+use super::etcd_server::Etcd;
 use super::fixture::{A, AGENT, agent, cluster};
 use super::http::secs;
 use super::network::{Cut, Mode, Network};
 use super::report::{ExpectOk, within};
 use super::{check, check_eq};
-use crate::EtcdServiceRegistry;
+use crate::{EtcdClient, EtcdServiceRegistry, WatchStream};
 
-/// Checks that there are requests while `activity` runs for `seconds`, and at most `limit` for each path: one
-/// round of a loop may make several calls.
-async fn check_requests(
-    network: &Network,
-    what: &str,
+const PUT_RULE: &str =
+    "A renewal may put the key only if it has found that the key does not exist. (1.12)";
+const DROP_RULE: &str =
+    "A watch that was dropped must close its connection and make no further requests. (1.12)";
+
+/// The maximum number of requests to one path within a period. Paths are counted separately,
+/// because one round of a client's loop may make several calls.
+#[derive(Clone, Copy)]
+struct Budget {
     seconds: u64,
-    limit: usize,
-    activity: impl Future,
-) {
+    requests: usize,
+}
+
+impl Budget {
+    /// Allows a retry every 50 ms, which is the shortest pause, and five spare requests.
+    const fn retries_for(seconds: u64) -> Self {
+        Self {
+            seconds,
+            requests: seconds as usize * 20 + 5,
+        }
+    }
+}
+
+const WATCH_RETRIES: Budget = Budget::retries_for(5);
+/// The period is longer than for a watch, since the next renewal may be 10 s away.
+const RENEWAL_RETRIES: Budget = Budget::retries_for(15);
+
+async fn watch_after_snapshot(client: &EtcdClient) -> WatchStream {
+    let mut watch = client.watch("key").await.expect_ok("starting a watch");
+    within(1, "the first `next`", watch.next())
+        .await
+        .expect_ok("the first `next`");
+    watch
+}
+
+/// Runs `activity` for the budget's period, and checks that there are some requests, but not too
+/// many.
+async fn check_requests(network: &Network, what: &str, budget: Budget, activity: impl Future) {
+    let seconds = budget.seconds;
+    let limit = budget.requests;
     let before = network.paths().len();
     let _ = timeout(secs(seconds), activity).await;
+
     let mut requests = BTreeMap::<String, usize>::new();
     for path in network.paths().split_off(before) {
         *requests.entry(path).or_default() += 1;
@@ -32,8 +67,8 @@ async fn check_requests(
         &format!("the number of requests to each path in {seconds} s of {what}"),
         &requests,
         &format!(
-            "some requests, but at most {limit} to any one path. A client must not poll, and must pause for 50 \
-             ms to 1 s after a failure. (1.12)"
+            "some requests, but at most {limit} to any one path. A client must not poll, and must \
+             pause for 50 ms to 1 s after a failure. (1.12)"
         ),
     );
 }
@@ -46,104 +81,103 @@ async fn a_registration_asks_seldom_and_pauses_after_a_failure() {
         .register("web", "10.0.0.1:80")
         .await
         .expect_ok("`register`");
-    check_requests(
-        &network,
-        "a registration with a TTL of 30 s",
-        90,
-        60,
-        sleep(secs(90)),
-    )
-    .await;
-    etcd.put("/services/web/10.0.0.1:80", "changed");
-    let writes = etcd.writes();
+
+    the_lease_is_renewed_after_each_third_of_its_ttl(&network).await;
+    an_existing_key_is_not_put_again(&etcd, &network).await;
+    a_failed_renewal_pauses(&etcd, &network).await;
+}
+
+async fn the_lease_is_renewed_after_each_third_of_its_ttl(network: &Network) {
+    let budget = Budget {
+        seconds: 90,
+        requests: 60,
+    };
+    let what = "a registration with a TTL of 30 s";
+    check_requests(network, what, budget, pending::<()>()).await;
+
     let renewals = network.requests("/v3/lease/keepalive");
-    network.set_once("/v3/kv/range", Mode::Status(503));
-    sleep(secs(25)).await;
-    check_eq(
-        "the number of puts of a key that another client has changed, and whose read failed once",
-        etcd.writes() - writes,
-        0,
-        "A renewal may put the key only if it has found that the key does not exist. (1.12)",
-    );
-    check_eq(
-        "the number of puts of a key that already existed, in 90 s of a registration",
-        etcd.writes().saturating_sub(etcd.deletions() + 2),
-        0,
-        "A renewal may put the key only if it has found that the key does not exist. (1.12)",
-    );
     check(
         (8..=10).contains(&renewals),
         "the number of renewals in 90 s, with a TTL of 30 s",
         &renewals,
         "about 9, one after each third of the TTL (1.6)",
     );
+}
+
+async fn an_existing_key_is_not_put_again(etcd: &Etcd, network: &Network) {
+    etcd.put("/services/web/10.0.0.1:80", "changed");
+    let writes = etcd.writes();
+    network.set_once("/v3/kv/range", Mode::Status(503));
+    sleep(secs(25)).await;
+    check_eq(
+        "the number of puts of a key that another client has changed, and whose read failed once",
+        etcd.writes() - writes,
+        0,
+        PUT_RULE,
+    );
+
+    // `register` and this test each wrote the key once, and each expiry justifies another put.
+    let needed_writes = 2 + etcd.deletions();
+    check_eq(
+        "the number of puts of a key that already existed, in 90 s of a registration",
+        etcd.writes().saturating_sub(needed_writes),
+        0,
+        PUT_RULE,
+    );
+}
+
+async fn a_failed_renewal_pauses(etcd: &Etcd, network: &Network) {
     network.set_path("/v3/kv/put", Mode::Status(403));
     etcd.delete("");
-    check_requests(
-        &network,
-        "a registration whose puts are refused",
-        15,
-        305,
-        sleep(secs(15)),
-    )
-    .await;
+    let what = "a registration whose puts are refused";
+    check_requests(network, what, RENEWAL_RETRIES, pending::<()>()).await;
+
     network.kill(A);
-    check_requests(
-        &network,
-        "a registration while etcd is down",
-        15,
-        305,
-        sleep(secs(15)),
-    )
-    .await;
+    let what = "a registration while etcd is down";
+    check_requests(network, what, RENEWAL_RETRIES, pending::<()>()).await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_watch_of_etcd_waits_on_its_connection_and_pauses_after_a_failure() {
     let (_, network, client) = cluster(&[A]);
-    let mut watch = client.watch("key").await.expect_ok("starting a watch");
-    within(1, "the first `next`", watch.next())
-        .await
-        .expect_ok("the first `next`");
-    check_requests(&network, "a watch without changes", 120, 8, watch.next()).await;
+    let mut watch = watch_after_snapshot(&client).await;
+    let budget = Budget {
+        seconds: 120,
+        requests: 8,
+    };
+    check_requests(&network, "a watch without changes", budget, watch.next()).await;
+
     network.set_path("/v3/watch", Mode::BreaksAfter(1));
     network.kill(A);
-    check_requests(&network, "a watch while etcd is down", 5, 105, watch.next()).await;
+    let what = "a watch while etcd is down";
+    check_requests(&network, what, WATCH_RETRIES, watch.next()).await;
+
     network.set(A, Mode::Up);
-    check_requests(
-        &network,
-        "a watch whose connections break at once",
-        5,
-        105,
-        watch.next(),
-    )
-    .await;
+    let what = "a watch whose connections break at once";
+    check_requests(&network, what, WATCH_RETRIES, watch.next()).await;
+
     network.set_path("/v3/watch", Mode::Up);
     for cut in [Cut::Closed, Cut::ErrorLine] {
         let cuts = async {
             loop {
-                sleep(testbed::ms(10)).await;
+                sleep(ms(10)).await;
                 network.cut(cut);
             }
         };
-        check_requests(
-            &network,
-            &format!("a watch whose connections end after 10 ms ({cut:?})"),
-            5,
-            105,
-            futures_util::future::join(cuts, watch.next()),
-        )
-        .await;
+        let what = format!("a watch whose connections end after 10 ms ({cut:?})");
+        check_requests(&network, &what, WATCH_RETRIES, join(cuts, watch.next())).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_dropped_watch_closes_its_connection() {
+    a_watch_is_dropped_while_connected().await;
+    a_watch_is_dropped_during_an_outage().await;
+}
+
+async fn a_watch_is_dropped_while_connected() {
     let (_, network, client) = cluster(&[A]);
-    let mut watch = client.watch("key").await.expect_ok("starting a watch");
-    within(1, "the first `next`", watch.next())
-        .await
-        .expect_ok("the first `next`");
+    let mut watch = watch_after_snapshot(&client).await;
     let _ = timeout(secs(1), watch.next()).await;
     check_eq(
         "the number of open connections of a watch",
@@ -151,6 +185,7 @@ async fn a_dropped_watch_closes_its_connection() {
         1,
         "A watch must keep one connection open while it waits for changes. (1.7)",
     );
+
     drop(watch);
     let before = network.paths().len();
     sleep(secs(1)).await;
@@ -158,15 +193,20 @@ async fn a_dropped_watch_closes_its_connection() {
         "the number of open connections after the watch was dropped",
         network.open_connections(),
         0,
-        "A watch that was dropped must close its connection and make no further requests. (1.12)",
+        DROP_RULE,
     );
+
     sleep(secs(100)).await;
     check_eq(
         "the number of requests after the watch was dropped",
         network.paths().len() - before,
         0,
-        "A watch that was dropped must close its connection and make no further requests. (1.12)",
+        DROP_RULE,
     );
+}
+
+async fn a_watch_is_dropped_during_an_outage() {
+    let (_, network, client) = cluster(&[A]);
     let watch = client.watch("key").await.expect_ok("starting a watch");
     network.kill(A);
     sleep(secs(2)).await;
@@ -178,30 +218,30 @@ async fn a_dropped_watch_closes_its_connection() {
         "the number of further requests of a watch that was dropped during an outage",
         network.paths().len() - before,
         0,
-        "A watch that was dropped must close its connection and make no further requests. (1.12)",
+        DROP_RULE,
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_watch_of_consul_blocks_and_pauses_after_a_failure() {
+    // A query with index 0 never blocks, so the watch must ask with 1 instead.
     for index in [100, 0] {
         let (consul, network, client) = agent();
         consul.set_index(index);
-        let mut watch = client.with_timeout(testbed::ms(100)).watch_service("web");
+        let mut watch = client.with_timeout(ms(100)).watch_service("web");
         within(1, "the first `next`", watch.next())
             .await
             .expect_ok("the first `next`");
         let what = format!("a watch without changes at index {index}, with a timeout of 100 ms");
-        check_requests(&network, &what, 120, 5, watch.next()).await;
+        let budget = Budget {
+            seconds: 120,
+            requests: 5,
+        };
+        check_requests(&network, &what, budget, watch.next()).await;
+
         network.kill(AGENT);
-        check_requests(
-            &network,
-            "a watch while Consul is down",
-            5,
-            105,
-            watch.next(),
-        )
-        .await;
+        let what = "a watch while Consul is down";
+        check_requests(&network, what, WATCH_RETRIES, watch.next()).await;
     }
 }
 
@@ -219,18 +259,22 @@ async fn a_watch_of_etcd_keeps_a_connection_that_works() {
         "the number of connections opened by a watch with a change every 29 s",
         network.requests("/v3/watch"),
         1,
-        "A watch must keep its connection as long as etcd sends a line at least every 30 s. The watch may \
-         reconnect only after 30 s of silence. (1.7, 1.12)",
+        "A watch must keep its connection as long as etcd sends a line at least every 30 s. The \
+         watch may reconnect only after 30 s of silence. (1.7, 1.12)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn watches_pause_although_the_caller_calls_again_at_once() {
-    let patience = Duration::from_millis(10);
+    // The callers stop eventually, because the clock stands still if `next` never waits.
+    const MAX_CALLS: usize = 5_000;
+    let patience = ms(10);
+
     for mode in [Mode::Status(403), Mode::Down] {
         let what = |server| {
             format!(
-                "a watch whose `next` is called again at once or after 10 ms, while {server} {mode}"
+                "a watch whose `next` is called again at once or after 10 ms, while {server} \
+                 {mode}"
             )
         };
 
@@ -239,21 +283,25 @@ async fn watches_pause_although_the_caller_calls_again_at_once() {
         network.set(A, mode);
         network.cut(Cut::Broken);
         let caller = async {
-            for _ in 0..5000 {
+            for _ in 0..MAX_CALLS {
                 let _ = timeout(patience, watch.next()).await;
             }
         };
-        check_requests(&network, &what("etcd"), 5, 105, caller).await;
+        check_requests(&network, &what("etcd"), WATCH_RETRIES, caller).await;
 
         let (_, network, client) = agent();
         let mut watch = client.watch_service("web");
         network.set(AGENT, mode);
         let caller = async {
-            for _ in 0..5000 {
+            for _ in 0..MAX_CALLS {
                 let _ = timeout(patience, watch.next()).await;
             }
         };
         // After each pause, one query may end with a dropped call and be sent again.
-        check_requests(&network, &what("Consul"), 5, 210, caller).await;
+        let budget = Budget {
+            requests: 2 * WATCH_RETRIES.requests,
+            ..WATCH_RETRIES
+        };
+        check_requests(&network, &what("Consul"), budget, caller).await;
     }
 }

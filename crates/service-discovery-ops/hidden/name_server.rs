@@ -15,6 +15,10 @@ use tokio::sync::watch;
 pub const DOMAIN: &str = "shop.test";
 pub const WEB: &str = "_web._tcp";
 
+const DEFAULT_TTL: u32 = 300;
+/// The size limit of a UDP answer without EDNS (RFC 1035).
+const MAX_UDP_ANSWER: usize = 512;
+
 #[derive(Default)]
 struct Zone {
     records: Vec<Record>,
@@ -23,10 +27,11 @@ struct Zone {
     together: HashSet<Name>,
 }
 
-/// Its methods take names without the domain.
+/// The name server of `DOMAIN`. Its methods take names relative to that domain.
 pub struct NameServer {
     pub address: SocketAddr,
     zone: Mutex<Zone>,
+    /// The names in `Zone::together` that have been queried.
     asked: watch::Sender<HashSet<Name>>,
 }
 
@@ -57,11 +62,11 @@ impl NameServer {
 
     pub fn add_srv(&self, service: &str, priority: u16, weight: u16, port: u16, target: &str) {
         let srv = SRV::new(priority, weight, port, name(target));
-        self.add(service, 300, RData::SRV(srv));
+        self.add(service, DEFAULT_TTL, RData::SRV(srv));
     }
 
     pub fn add_address(&self, host: &str, address: &str) {
-        self.add(host, 300, address.parse::<IpAddr>().unwrap().into());
+        self.add(host, DEFAULT_TTL, address.parse::<IpAddr>().unwrap().into());
     }
 
     /// Makes `address` the only record of `host`.
@@ -79,6 +84,7 @@ impl NameServer {
         self.zone.lock().unwrap().failing.insert(name(host));
     }
 
+    /// Holds back the answers for `hosts` until all were queried, which takes concurrent lookups.
     pub fn answer_only_together(&self, hosts: &[String]) {
         self.zone.lock().unwrap().together = hosts.iter().map(|host| name(host)).collect();
     }
@@ -88,19 +94,25 @@ impl NameServer {
         self.zone.lock().unwrap().records.push(record);
     }
 
+    /// If `name` is in `Zone::together`, waits until the other names there were queried too.
+    async fn wait_for_group(&self, name: &Name) {
+        let group = self.zone.lock().unwrap().together.clone();
+        if !group.contains(name) {
+            return;
+        }
+        self.asked.send_modify(|asked| {
+            asked.insert(name.clone());
+        });
+        let mut asked = self.asked.subscribe();
+        let _ = asked.wait_for(|asked| *asked == group).await;
+    }
+
+    /// Answers a query. An answer of more than `limit` bytes is truncated.
     async fn answer(&self, query: &[u8], limit: usize) -> Vec<u8> {
         let query = Message::from_vec(query).unwrap();
         let question = query.queries[0].clone();
-        let together = self.zone.lock().unwrap().together.clone();
-        if together.contains(question.name()) {
-            self.asked
-                .send_modify(|asked| asked.extend([question.name().clone()]));
-            let _ = self
-                .asked
-                .subscribe()
-                .wait_for(|asked| *asked == together)
-                .await;
-        }
+        self.wait_for_group(question.name()).await;
+
         let zone = self.zone.lock().unwrap();
         let mut response = Message::response(query.id, query.op_code);
         response.metadata.authoritative = true;
@@ -118,6 +130,7 @@ impl NameServer {
             response.add_answers(zone.records.iter().filter(is_wanted).cloned());
         }
         response.add_query(question);
+
         if response.to_vec().unwrap().len() > limit {
             response.answers.clear();
             response.metadata.truncation = true;
@@ -128,9 +141,10 @@ impl NameServer {
     async fn serve_udp(self: Arc<Self>, socket: Arc<UdpSocket>) {
         let mut buffer = [0; 1500];
         while let Ok((length, client)) = socket.recv_from(&mut buffer).await {
-            let (server, socket) = (self.clone(), socket.clone());
+            let server = self.clone();
+            let socket = socket.clone();
             tokio::spawn(async move {
-                let answer = server.answer(&buffer[..length], 512).await;
+                let answer = server.answer(&buffer[..length], MAX_UDP_ANSWER).await;
                 socket.send_to(&answer, client).await
             });
         }
@@ -147,7 +161,7 @@ impl NameServer {
     }
 }
 
-/// One port for both protocols.
+/// Binds a loopback port that is free for both UDP and TCP.
 async fn bind() -> (UdpSocket, TcpListener) {
     for _ in 0..100 {
         let tcp = TcpListener::bind("127.0.0.1:0").await.unwrap();

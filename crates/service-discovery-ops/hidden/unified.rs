@@ -1,135 +1,147 @@
 //! One lookup in all backends (1.11).
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use super::consul_server::{Instance, web};
-use super::fixture::{A, AGENT, B, agent, cluster, dns_client, silent_name_server};
+use super::etcd_server::Etcd;
+use super::fixture::{A, AGENT, AMPLE_TIMEOUT, B, agent, cluster, dns_client, silent_name_server};
 use super::http::secs;
 use super::name_server::{DOMAIN, NameServer, WEB};
 use super::network::Mode;
 use super::report::within;
 use super::{check, check_eq};
-use crate::{ConsulError, DiscoveryReport, DnsError, EtcdError, UnifiedDiscovery};
+use crate::{
+    ConsulClient, ConsulError, DiscoveryReport, DnsError, EtcdClient, EtcdError, UnifiedDiscovery,
+};
 
 const IN_ETCD: &str = "10.0.0.1:80";
 const IN_CONSUL: &str = "10.0.0.2:80";
 const IN_DNS: &str = "10.0.0.3:80";
 
-/// Three backends with one address each. A backend that works has time enough on a busy machine.
-async fn backends(etcd_mode: Mode, consul_mode: Mode, dns_works: bool) -> UnifiedDiscovery {
-    let limit = |mode| {
-        if mode == Mode::Silent {
-            Duration::from_millis(20)
-        } else {
-            secs(60)
-        }
-    };
-    let (etcd, network, etcd_client) = cluster(&[A]);
+#[derive(Clone, Copy, PartialEq)]
+enum Dns {
+    Works,
+    Fails,
+}
+
+/// Returns a client of an etcd that knows `IN_ETCD`.
+fn etcd_backend(mode: Mode) -> EtcdClient {
+    let (etcd, network, client) = cluster(&[A]);
     etcd.put("/services/web/1", IN_ETCD);
-    network.set(A, etcd_mode);
-    let (consul, network, consul_client) = agent();
+    network.set(A, mode);
+    client
+}
+
+/// Returns a client of a Consul that knows `IN_CONSUL`.
+fn consul_backend(mode: Mode) -> ConsulClient {
+    let (consul, network, client) = agent();
     consul.set(web("a"));
-    network.set(AGENT, consul_mode);
+    network.set(AGENT, mode);
+    client
+}
+
+/// Combines three backends with one address each. DNS needs real time, so a silent backend gets a
+/// short timeout.
+async fn backends(etcd: Mode, consul: Mode, dns: Dns) -> UnifiedDiscovery {
     let server = NameServer::start().await;
     server.add_srv(WEB, 1, 1, 80, "a");
     server.add_address("a", "10.0.0.3");
-    if !dns_works {
+    if dns == Dns::Fails {
         server.fail(WEB);
     }
+
+    let timeout = |mode| match mode {
+        Mode::Silent => Duration::from_millis(20),
+        _ => AMPLE_TIMEOUT,
+    };
     UnifiedDiscovery::new()
-        .with_etcd_client(etcd_client.with_timeout(limit(etcd_mode)))
-        .with_consul_client(consul_client.with_timeout(limit(consul_mode)))
-        .with_dns_client(dns_client(&server).with_timeout(secs(60)))
+        .with_etcd_client(etcd_backend(etcd).with_timeout(timeout(etcd)))
+        .with_consul_client(consul_backend(consul).with_timeout(timeout(consul)))
+        .with_dns_client(dns_client(&server).with_timeout(AMPLE_TIMEOUT))
 }
 
-fn check_includes(action: &str, found: &[String], expected: &[(&str, bool)]) {
-    for (address, _) in expected.iter().filter(|(_, works)| *works) {
-        let rule = format!(
-            "a list that includes {address}. A backend that fails or hangs must not hide the results of the others. (1.11)"
-        );
-        check(
-            found.iter().any(|found| found == address),
-            action,
-            found,
-            &rule,
-        );
-    }
+fn check_includes(action: &str, found: &[String], address: &str) {
+    let expected = format!(
+        "a list that includes {address}. A backend that fails or hangs must not hide the results \
+         of the others. (1.11)"
+    );
+    let is_included = found.iter().any(|found| found == address);
+    check(is_included, action, found, &expected);
 }
 
 #[tokio::test]
 async fn a_backend_that_fails_hides_no_other() {
     for etcd in [Mode::Up, Mode::Down, Mode::Status(403)] {
         for consul in [Mode::Up, Mode::Down, Mode::Status(404)] {
-            for dns in [true, false] {
-                let found = backends(etcd, consul, dns).await.discover("web").await;
-                let action = format!(
-                    "`discover` when etcd {etcd}, Consul {consul}, and DNS {}",
-                    if dns { "works" } else { "answers SERVFAIL" }
-                );
-                check_includes(
-                    &action,
-                    &found,
-                    &[
-                        (IN_ETCD, etcd == Mode::Up),
-                        (IN_CONSUL, consul == Mode::Up),
-                        (IN_DNS, dns),
-                    ],
-                );
+            for dns in [Dns::Works, Dns::Fails] {
+                each_working_backend_contributes(etcd, consul, dns).await;
             }
         }
     }
 }
 
+async fn each_working_backend_contributes(etcd: Mode, consul: Mode, dns: Dns) {
+    let found = backends(etcd, consul, dns).await.discover("web").await;
+
+    let dns_state = match dns {
+        Dns::Works => "works",
+        Dns::Fails => "answers SERVFAIL",
+    };
+    let action = format!("`discover` when etcd {etcd}, Consul {consul}, and DNS {dns_state}");
+    if etcd == Mode::Up {
+        check_includes(&action, &found, IN_ETCD);
+    }
+    if consul == Mode::Up {
+        check_includes(&action, &found, IN_CONSUL);
+    }
+    if dns == Dns::Works {
+        check_includes(&action, &found, IN_DNS);
+    }
+}
+
 #[tokio::test]
 async fn backends_that_hang_hide_no_other() {
-    let found = backends(Mode::Silent, Mode::Silent, true)
-        .await
-        .discover("web")
-        .await;
-    check_includes(
-        "`discover` when etcd and Consul hang",
-        &found,
-        &[(IN_DNS, true)],
-    );
+    only_dns_answers().await;
 
+    // The other scenarios expect no answer from a real socket.
     tokio::time::pause();
-    let (consul, _, consul_client) = agent();
-    consul.set(web("a"));
-    let (_, network, etcd_client) = cluster(&[A]);
-    network.set(A, Mode::Silent);
+    only_consul_answers().await;
+    a_backend_gets_its_whole_timeout().await;
+}
+
+async fn only_dns_answers() {
+    let discovery = backends(Mode::Silent, Mode::Silent, Dns::Works).await;
+    let found = discovery.discover("web").await;
+    check_includes("`discover` when etcd and Consul hang", &found, IN_DNS);
+}
+
+async fn only_consul_answers() {
     let (_socket, dns) = silent_name_server().await;
     let discovery = UnifiedDiscovery::new()
-        .with_etcd_client(etcd_client)
-        .with_consul_client(consul_client)
+        .with_etcd_client(etcd_backend(Mode::Silent))
+        .with_consul_client(consul_backend(Mode::Up))
         .with_dns_client(dns);
+
     let action = "`discover` when etcd and DNS hang";
-    check_includes(
-        action,
-        &within(60, action, discovery.discover("web")).await,
-        &[(IN_CONSUL, true)],
-    );
-    for (etcd_mode, consul_mode, address) in [
+    let found = within(60, action, discovery.discover("web")).await;
+    check_includes(action, &found, IN_CONSUL);
+}
+
+async fn a_backend_gets_its_whole_timeout() {
+    for (etcd, consul, address) in [
         (Mode::Late(80), Mode::Silent, IN_ETCD),
         (Mode::BodyStalls, Mode::Late(80), IN_CONSUL),
         (Mode::Up, Mode::BodyStalls, IN_ETCD),
     ] {
-        let (etcd, network, etcd_client) = cluster(&[A]);
-        etcd.put("/services/web/1", IN_ETCD);
-        network.set(A, etcd_mode);
-        let (consul, network, consul_client) = agent();
-        consul.set(web("a"));
-        network.set(AGENT, consul_mode);
         let discovery = UnifiedDiscovery::new()
-            .with_etcd_client(etcd_client.with_timeout(secs(90)))
-            .with_consul_client(consul_client.with_timeout(secs(90)));
-        let action = format!(
-            "`discover` with timeouts of 90 s, when etcd {etcd_mode} and Consul {consul_mode}"
-        );
-        check_includes(
-            &action,
-            &within(600, &action, discovery.discover("web")).await,
-            &[(address, true)],
-        );
+            .with_etcd_client(etcd_backend(etcd).with_timeout(secs(90)))
+            .with_consul_client(consul_backend(consul).with_timeout(secs(90)));
+
+        let action =
+            format!("`discover` with timeouts of 90 s, when etcd {etcd} and Consul {consul}");
+        let found = within(600, &action, discovery.discover("web")).await;
+        check_includes(&action, &found, address);
     }
 }
 
@@ -139,14 +151,13 @@ async fn all_backends_are_asked_at_the_same_time_and_each_gets_its_time() {
     etcd.put("/services/web/1", IN_ETCD);
     network.set(A, Mode::Silent);
     network.set(B, Mode::Late(1));
-    let (consul, network, consul_client) = agent();
-    consul.set(web("a"));
-    network.set(AGENT, Mode::Late(4));
+    let consul_client = consul_backend(Mode::Late(4));
     let (_socket, dns) = silent_name_server().await;
     let discovery = UnifiedDiscovery::new()
         .with_etcd_client(etcd_client)
         .with_consul_client(consul_client)
         .with_dns_client(dns);
+
     let action = "`report` when etcd takes 6 s, Consul 4 s, and DNS times out after 5 s";
     let expected = DiscoveryReport {
         addresses: vec![IN_ETCD.into(), IN_CONSUL.into()],
@@ -158,28 +169,33 @@ async fn all_backends_are_asked_at_the_same_time_and_each_gets_its_time() {
         action,
         within(7, action, discovery.report("web")).await,
         expected,
-        "`report` must ask all backends at the same time, and wait for each until it answers or reaches its own timeout. (1.11)",
+        "`report` must ask all backends at the same time, and wait for each until it answers or \
+         reaches its own timeout. (1.11)",
     );
 }
 
 #[tokio::test]
 async fn a_report_tells_a_failure_from_a_service_without_instances() {
-    let report = backends(Mode::Down, Mode::Silent, false)
-        .await
-        .report("web")
-        .await;
-    let refused = backends(Mode::Up, Mode::Status(404), true)
-        .await
-        .report("web")
-        .await
-        .consul_error;
+    a_404_from_consul_is_an_error().await;
+    each_failed_backend_has_its_error().await;
+    an_unknown_service_is_not_an_error().await;
+}
+
+async fn a_404_from_consul_is_an_error() {
+    let discovery = backends(Mode::Up, Mode::Status(404), Dns::Works).await;
     check_eq(
         "the error in `report` when Consul answers 404",
-        refused,
+        discovery.report("web").await.consul_error,
         Some(ConsulError::NotFound),
-        "`report` must include the error of every backend that fails. `NotFound` from Consul counts as an error, \
-         but `NotFound` from DNS does not. (1.11)",
+        "`report` must include the error of every backend that fails. `NotFound` from Consul \
+         counts as an error, but `NotFound` from DNS does not. (1.11)",
     );
+}
+
+async fn each_failed_backend_has_its_error() {
+    let discovery = backends(Mode::Down, Mode::Silent, Dns::Fails).await;
+    let report = discovery.report("web").await;
+
     let action = "`report` when all backends fail";
     let errors = (report.etcd_error, report.consul_error);
     check_eq(
@@ -197,11 +213,15 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
         &report.dns_error,
         "`Failed` from DNS (1.11)",
     );
+}
+
+async fn an_unknown_service_is_not_an_error() {
     for discovery in [
-        backends(Mode::Up, Mode::Up, true).await,
+        backends(Mode::Up, Mode::Up, Dns::Works).await,
         UnifiedDiscovery::new(),
     ] {
-        let rule = "If no configured backend knows the service, the report must have no addresses and no errors. (1.11)";
+        let rule = "If no configured backend knows the service, the report must have no addresses \
+            and no errors. (1.11)";
         check_eq(
             "`report` of an unknown service",
             discovery.report("api").await,
@@ -211,8 +231,8 @@ async fn a_report_tells_a_failure_from_a_service_without_instances() {
     }
 }
 
-#[tokio::test]
-async fn addresses_are_merged_in_the_order_of_the_backends() {
+/// Combines three backends that know some of the same addresses, including IPv6 ones.
+async fn overlapping_backends() -> (Arc<Etcd>, UnifiedDiscovery) {
     let (etcd, _, etcd_client) = cluster(&[A]);
     for (key, address) in [
         ("web/1", "10.0.0.9:80"),
@@ -222,6 +242,7 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
     ] {
         etcd.put(&format!("/services/{key}"), address);
     }
+
     let (consul, _, consul_client) = agent();
     for (id, address) in [
         ("a", "fd00::1"),
@@ -231,6 +252,7 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
     ] {
         consul.set(Instance { address, ..web(id) });
     }
+
     let server = NameServer::start().await;
     for (priority, port, address) in [
         (1, 81, "10.0.0.9"),
@@ -241,11 +263,30 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
         server.add_srv(WEB, priority, 1, port, &format!("t{priority}"));
         server.add_address(&format!("t{priority}"), address);
     }
+
     let discovery = UnifiedDiscovery::new()
         .with_dns(DOMAIN)
         .with_name_server(server.address)
-        .with_consul_client(consul_client.with_timeout(secs(60)))
-        .with_etcd_client(etcd_client.with_timeout(secs(60)));
+        .with_consul_client(consul_client.with_timeout(AMPLE_TIMEOUT))
+        .with_etcd_client(etcd_client.with_timeout(AMPLE_TIMEOUT));
+    (etcd, discovery)
+}
+
+async fn check_addresses(discovery: &UnifiedDiscovery, expected: &[&str]) {
+    let found = discovery.discover("web").await;
+    let found: Vec<&str> = found.iter().map(String::as_str).collect();
+    check_eq(
+        "`discover`",
+        found.as_slice(),
+        expected,
+        "`discover` lists etcd's addresses first, then Consul's, then those from DNS. Each address \
+         appears only once, as `host:port`, with IPv6 hosts in brackets. (1.11)",
+    );
+}
+
+#[tokio::test]
+async fn addresses_are_merged_in_the_order_of_the_backends() {
+    let (etcd, discovery) = overlapping_backends().await;
     let mut expected = vec![
         "10.0.0.9:80",
         "[fd00::1]:80",
@@ -255,19 +296,13 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
         "[fd00::3]:80",
         "10.0.0.1:80",
     ];
-    for _ in 0..2 {
-        let found = discovery.discover("web").await;
-        let found: Vec<&str> = found.iter().map(String::as_str).collect();
-        check_eq(
-            "`discover`",
-            &found,
-            &expected,
-            "`discover` lists etcd's addresses first, then Consul's, then those from DNS. Each address appears \
-             only once, as `host:port`, with IPv6 hosts in brackets. (1.11)",
-        );
-        etcd.put("/services/web/0", "10.0.0.1:80");
-        expected.rotate_right(1);
-    }
+    check_addresses(&discovery, &expected).await;
+
+    // The last address moves to the front once it is also etcd's first.
+    etcd.put("/services/web/0", "10.0.0.1:80");
+    expected.rotate_right(1);
+    check_addresses(&discovery, &expected).await;
+
     for port in 0..1_100 {
         etcd.put(
             &format!("/services/web/many{port}"),
@@ -277,7 +312,8 @@ async fn addresses_are_merged_in_the_order_of_the_backends() {
     check_eq(
         "the number of addresses with 1,100 more in etcd",
         discovery.discover("web").await.len(),
-        1_107,
-        "`discover` must return every distinct address exactly once, however many there are. (1.11)",
+        expected.len() + 1_100,
+        "`discover` must return every distinct address exactly once, however many there are. \
+         (1.11)",
     );
 }

@@ -7,17 +7,17 @@ use std::time::Duration;
 use futures_util::future::BoxFuture;
 use tokio::time::timeout;
 
-use super::script::{Answer, HANGS, Script};
+use super::script::{Answer, CONSUL_INDEX, Script};
 use crate::{
     ConsulClient, ConsulError, EtcdClient, EtcdError, HttpRequest, HttpResponse, Transport,
     UnifiedDiscovery,
 };
 
-const NO_INSTANCE: Answer = ("/health/service/web", 200, "[]");
-const ONE_INSTANCE: Answer = (
+const NO_INSTANCE: Answer = Answer::ok("/health/service/web", "[]");
+const ONE_INSTANCE: Answer = Answer::ok(
     "/health/service/web",
-    200,
-    r#"[{"Node":{"Address":"fd00::1"},"Service":{"ID":"web-1","Service":"web","Address":"","Port":80},"Checks":[]}]"#,
+    r#"[{"Node":{"Address":"fd00::1"},
+        "Service":{"ID":"web-1","Service":"web","Address":"","Port":80},"Checks":[]}]"#,
 );
 
 fn parameter<'a>(request: &'a HttpRequest, name: &str) -> Option<&'a str> {
@@ -32,6 +32,7 @@ async fn an_instance_without_an_address_has_that_of_its_node() {
     let client = ConsulClient::new("agent:1")
         .with_token("secret")
         .with_transport(script.clone());
+
     let found = client
         .healthy_services("web")
         .await
@@ -45,6 +46,7 @@ async fn an_instance_without_an_address_has_that_of_its_node() {
         [("web-1", "fd00::1", 80)],
         "expected the address of the node"
     );
+
     let request = &script.requests("")[0];
     assert!(
         request
@@ -63,7 +65,7 @@ impl Transport for CriticalInstance {
             "Service":{"ID":"web-2","Service":"web","Address":"","Port":80},
             "Checks":[{"Status":"passing"},{"Status":"critical"}]}]"#;
         let answer = match parameter(&request, "passing") {
-            None | Some("false") => ("/health/service/web", 200, unfiltered),
+            None | Some("false") => Answer::ok("/health/service/web", unfiltered),
             Some(_) => NO_INSTANCE,
         };
         Script::new(&[answer]).send(request)
@@ -90,6 +92,7 @@ async fn a_watch_blocks_at_the_index_of_the_last_answer() {
     let mut watch = ConsulClient::new("agent:1")
         .with_transport(script.clone())
         .watch_service("web");
+
     for instances in [0, 1] {
         let list = timeout(Duration::from_secs(5), watch.next())
             .await
@@ -100,11 +103,12 @@ async fn a_watch_blocks_at_the_index_of_the_last_answer() {
             "expected an empty list first, and then a list with one instance"
         );
     }
+
     let second = &script.requests("")[1];
     let blocking = [parameter(second, "index"), parameter(second, "wait")];
     assert_eq!(
         blocking,
-        [Some("17"), Some("30s")],
+        [Some(CONSUL_INDEX), Some("30s")],
         "expected `index` and `wait` in the second query"
     );
 }
@@ -116,6 +120,7 @@ async fn consul_is_heard_while_etcd_is_down() {
     let discovery = UnifiedDiscovery::new()
         .with_etcd_client(EtcdClient::new(vec!["a:1".into()]).with_transport(script.clone()))
         .with_consul_client(ConsulClient::new("agent:1").with_transport(script));
+
     let report = discovery.report("web").await;
     assert_eq!(
         report.addresses,
@@ -132,10 +137,14 @@ async fn consul_is_heard_while_etcd_is_down() {
 /// Section 1.11, hint 1. Both backends hang, and each has a timeout of 5 s.
 #[tokio::test(start_paused = true)]
 async fn two_frozen_backends_time_out_together() {
-    let script = Script::new(&[("/kv/range", HANGS, ""), ("/health/service/web", HANGS, "")]);
+    let script = Script::new(&[
+        Answer::hang("/kv/range"),
+        Answer::hang("/health/service/web"),
+    ]);
     let discovery = UnifiedDiscovery::new()
         .with_etcd_client(EtcdClient::new(vec!["a:1".into()]).with_transport(script.clone()))
         .with_consul_client(ConsulClient::new("agent:1").with_transport(script));
+
     let report = timeout(Duration::from_secs(6), discovery.report("web"))
         .await
         .expect("expected a report after 5 s: the backends are asked at the same time");

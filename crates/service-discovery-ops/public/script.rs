@@ -10,13 +10,41 @@ use serde_json::Value;
 
 use crate::{HttpRequest, HttpResponse, Transport};
 
-/// The end of a path, and the status and body of one answer to it.
-pub type Answer = (&'static str, u16, &'static str);
+/// A prepared answer to one request whose path ends with `path`.
+#[derive(Clone, Copy)]
+pub struct Answer {
+    path: &'static str,
+    reply: Reply,
+}
 
-/// In place of a status: the server takes the request, and never answers.
-pub const HANGS: u16 = 0;
+#[derive(Clone, Copy)]
+enum Reply {
+    Http { status: u16, body: &'static str },
+    Hang,
+}
 
-/// Each answer is given once. Without an answer, the connection is refused.
+impl Answer {
+    pub const fn new(path: &'static str, status: u16, body: &'static str) -> Self {
+        let reply = Reply::Http { status, body };
+        Self { path, reply }
+    }
+
+    pub const fn ok(path: &'static str, body: &'static str) -> Self {
+        Self::new(path, 200, body)
+    }
+
+    /// The server accepts the request, but never answers.
+    pub const fn hang(path: &'static str) -> Self {
+        let reply = Reply::Hang;
+        Self { path, reply }
+    }
+}
+
+/// The `X-Consul-Index` of every answer.
+pub const CONSUL_INDEX: &str = "17";
+
+/// A transport that gives each request the first unused answer for its path. If there is none, it
+/// refuses the connection.
 pub struct Script {
     answers: Mutex<Vec<Answer>>,
     requests: Mutex<Vec<HttpRequest>>,
@@ -24,11 +52,13 @@ pub struct Script {
 
 impl Script {
     pub fn new(answers: &[Answer]) -> Arc<Self> {
-        let (answers, requests) = (Mutex::new(answers.to_vec()), Mutex::default());
-        Arc::new(Self { answers, requests })
+        Arc::new(Self {
+            answers: Mutex::new(answers.to_vec()),
+            requests: Mutex::default(),
+        })
     }
 
-    /// The requests whose path ends with `path`.
+    /// Returns the requests whose path ends with `path`.
     pub fn requests(&self, path: &str) -> Vec<HttpRequest> {
         let requests = self.requests.lock().unwrap().clone().into_iter();
         requests
@@ -36,7 +66,8 @@ impl Script {
             .collect()
     }
 
-    /// A field such as `/create_request/key` in the body of each of these requests, without quotes.
+    /// Returns one field of each request for `path`, without quotes, or `null` if it is missing.
+    /// `field` is a JSON pointer such as `/create_request/key`.
     pub fn fields(&self, path: &str, field: &str) -> Vec<String> {
         let text = |request: HttpRequest| {
             let body: Value = serde_json::from_slice(&request.body)
@@ -55,16 +86,17 @@ impl Transport for Script {
         let mut answers = self.answers.lock().unwrap();
         let position = answers
             .iter()
-            .position(|(path, ..)| request.path.ends_with(path));
+            .position(|answer| request.path.ends_with(answer.path));
         let answer = position.map(|position| answers.remove(position));
         self.requests.lock().unwrap().push(request);
+
         async move {
             tokio::time::sleep(Duration::from_millis(1)).await;
-            let (_, status, body) = answer.ok_or(ErrorKind::ConnectionRefused)?;
-            if status == HANGS {
+            let answer = answer.ok_or(ErrorKind::ConnectionRefused)?;
+            let Reply::Http { status, body } = answer.reply else {
                 return std::future::pending().await;
-            }
-            let headers = vec![("X-Consul-Index".to_owned(), "17".to_owned())];
+            };
+            let headers = vec![("X-Consul-Index".to_owned(), CONSUL_INDEX.to_owned())];
             Ok(HttpResponse::new(
                 status,
                 headers,

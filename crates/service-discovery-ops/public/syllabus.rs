@@ -11,15 +11,16 @@ fn etcd(answer: Answer) -> EtcdClient {
 /// A client of an agent that knows one instance of `my-service`.
 fn consul() -> ConsulClient {
     let instances = r#"[{"Node":{"Address":"10.0.0.9"},
-        "Service":{"ID":"one","Service":"my-service","Address":"10.0.0.1","Port":8080},"Checks":[]}]"#;
-    let script = Script::new(&[("/health/service/my-service", 200, instances)]);
+        "Service":{"ID":"one","Service":"my-service","Address":"10.0.0.1","Port":8080},
+        "Checks":[]}]"#;
+    let script = Script::new(&[Answer::ok("/health/service/my-service", instances)]);
     ConsulClient::new("localhost:8500").with_transport(script)
 }
 
 /// Section 1.4, hint 1.
 #[tokio::test(start_paused = true)]
 async fn test_etcd_put() {
-    let client = etcd(("/kv/put", 200, r#"{"header":{"revision":"2"}}"#));
+    let client = etcd(Answer::ok("/kv/put", r#"{"header":{"revision":"2"}}"#));
     assert_eq!(
         client.put("key", "value").await,
         Ok(()),
@@ -32,7 +33,7 @@ async fn test_etcd_put() {
 async fn test_etcd_get() {
     let pairs = r#"{"header":{"revision":"2"},"kvs":[{"key":"a2V5","value":"dmFsdWU="}]}"#;
     assert_eq!(
-        etcd(("/kv/range", 200, pairs)).get("key").await,
+        etcd(Answer::ok("/kv/range", pairs)).get("key").await,
         Ok(Some("value".into())),
         "expected the value of etcd's answer, decoded from base64"
     );

@@ -33,6 +33,6 @@ pub(crate) struct Service {
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(crate) struct KvEntry {
-    /// In base64; `None` for an empty value.
+    /// The value in base64, or `None` if it is empty.
     pub(crate) value: Option<String>,
 }

@@ -10,7 +10,7 @@ use futures_util::{StreamExt, stream};
 use crate::error::DnsError;
 use crate::resolver::{DnsResolver, SrvRecord};
 
-/// Each lookup takes two sockets.
+/// How many targets to look up at once. Each lookup needs two sockets.
 const CONCURRENT_LOOKUPS: usize = 64;
 
 /// One address of the target of an SRV record.
@@ -55,7 +55,7 @@ impl DnsServiceDiscovery {
         Self { resolver, ..self }
     }
 
-    /// How long one lookup may take; 5 s by default.
+    /// Sets how long one lookup may take. The default is 5 s.
     // given
     pub fn with_timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
@@ -63,7 +63,7 @@ impl DnsServiceDiscovery {
         Self { resolver, ..self }
     }
 
-    /// The endpoints of `_{service}._tcp.{domain}`, in the order in which a client should try them.
+    /// Returns the endpoints of `_{service}._tcp.{domain}`, in the order in which to try them.
     pub async fn discover_srv(&self, service: &str) -> Result<Vec<ServiceEndpoint>, DnsError> {
         let name = format!("_{service}._tcp.{}", self.domain_suffix);
         let mut records = order_records(self.resolver.lookup_srv(&name).await?);
@@ -88,13 +88,13 @@ impl DnsServiceDiscovery {
         Ok(endpoints)
     }
 
-    /// The IPv4 and IPv6 addresses of `{service}.{domain}`.
+    /// Returns the IPv4 and IPv6 addresses of `{service}.{domain}`.
     pub async fn discover_a(&self, service: &str) -> Result<Vec<IpAddr>, DnsError> {
         let name = format!("{service}.{}", self.domain_suffix);
         self.resolver.lookup_ip(&name).await
     }
 
-    /// The name of a service in a Kubernetes cluster.
+    /// Returns the DNS name of a service in a Kubernetes cluster.
     pub fn kubernetes_dns(service: &str, namespace: &str) -> String {
         format!("{service}.{namespace}.svc.cluster.local")
     }
@@ -102,8 +102,9 @@ impl DnsServiceDiscovery {
 
 /// Sorts by priority, and draws the order within a priority by weight (RFC 2782, "Weight").
 pub fn order_records(records: Vec<SrvRecord>) -> Vec<SrvRecord> {
-    // Each record draws an exponential waiting time with its weight as the rate. Among any of them, the
-    // shortest is a record's with the probability weight / sum of weights.
+    // This is a weighted shuffle. Each record draws an exponentially distributed time, with its
+    // weight as the rate, so its chance of having the shortest time is proportional to its weight.
+    // A weight of 0 becomes a tiny rate, which puts those records last, in random order.
     let draw = |record: SrvRecord| {
         let rate = f64::from(record.weight).max(1e-9);
         (-(1.0 - rand::random::<f64>()).ln() / rate, record)

@@ -37,8 +37,8 @@ pub enum ConsulError {
     /// Consul did not answer in time. The request may still take effect.
     #[error("Consul did not answer in time; the request may still take effect")]
     Timeout,
-    /// An HTTP status other than 200 and 404, with the body of the answer. An answer from which Consul has removed
-    /// what the token may not read counts as 403.
+    /// An HTTP status other than 200 and 404, with the body of the answer. An answer from which
+    /// Consul has removed what the token may not read counts as 403.
     #[error("Consul answered with status {0}: {1}")]
     Status(u16, String),
     /// The answer is not the JSON that Consul sends.

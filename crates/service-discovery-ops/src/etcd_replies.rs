@@ -1,7 +1,7 @@
 //! The answers of etcd's JSON gateway, as far as the client reads them.
 //!
-//! A field has a default only if it can be 0, false or empty. So the JSON of another server is an error, and not an
-//! empty list.
+//! A field has a default only if it can be 0, false or empty. So the JSON of another server is an
+//! error, and not an empty list.
 
 use serde::Deserialize;
 

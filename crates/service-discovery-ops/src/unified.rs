@@ -116,6 +116,7 @@ impl UnifiedDiscovery {
     }
 }
 
+/// Splits a backend's result into its items and its error. An unconfigured backend has neither.
 fn split<T, E>(result: Option<Result<Vec<T>, E>>) -> (Vec<T>, Option<E>) {
     match result.transpose() {
         Ok(found) => (found.unwrap_or_default(), None),

@@ -19,7 +19,7 @@ use crate::http::{Server, secs};
 use crate::network::{Cut, Network};
 
 /// The longest pause that the handout allows after a failure.
-const LONGEST_PAUSE: Duration = Duration::from_secs(1);
+const MAX_PAUSE: Duration = Duration::from_secs(1);
 
 /// The time in which a client waits for a request that has met a fault, and pauses after it.
 struct Disturbance {
@@ -32,8 +32,8 @@ pub struct FaultyNetwork {
     pub faults: Injector,
     pub inner: Arc<Network>,
     began: Instant,
-    is_calm: watch::Sender<bool>,
-    /// Until then, all requests are lost.
+    faults_ended: watch::Sender<bool>,
+    /// The end of the current partition, until which all requests are lost.
     cut_off_until: Arc<Mutex<Instant>>,
     disturbances: Arc<Mutex<Vec<Disturbance>>>,
 }
@@ -44,13 +44,13 @@ impl FaultyNetwork {
             faults: faults.clone(),
             inner: Network::to(server),
             began: Instant::now(),
-            is_calm: watch::Sender::new(false),
+            faults_ended: watch::Sender::new(false),
             cut_off_until: Arc::new(Mutex::new(Instant::now())),
             disturbances: Arc::default(),
         }
     }
 
-    /// A client with one to three endpoints.
+    /// Creates a client with one to three endpoints and a random timeout.
     pub fn etcd_client(&self, random: &mut Random) -> EtcdClient {
         let endpoints = (0..=random.below(3)).map(|number| format!("etcd{number}:2379"));
         let client = EtcdClient::new(endpoints.collect()).with_transport(Arc::new(self.clone()));
@@ -67,10 +67,10 @@ impl FaultyNetwork {
     }
 
     /// Ends all faults, and delivers what was held back.
-    pub fn calm(&self) {
+    pub fn end_faults(&self) {
         self.note("the faults end");
         self.faults.stop();
-        self.is_calm.send_replace(true);
+        self.faults_ended.send_replace(true);
         *lock(&self.cut_off_until) = Instant::now();
     }
 
@@ -87,10 +87,12 @@ impl FaultyNetwork {
         *lock(&self.cut_off_until) = Instant::now() + fault.duration(ms(1), secs(60));
     }
 
-    /// For how much of the `period` before now some request was disturbed.
+    /// Returns for how much of the last `period` at least one request was disturbed.
     pub fn disturbed_within(&self, period: Duration) -> Duration {
         let now = Instant::now();
-        let (mut counted_until, mut sum) = (now - period.min(self.began.elapsed()), Duration::ZERO);
+        // Disturbances are ordered by their start. Count the time in which they overlap only once.
+        let mut counted_until = now - period.min(self.began.elapsed());
+        let mut sum = Duration::ZERO;
         for Disturbance { start, end } in lock(&self.disturbances).iter() {
             let end = end.unwrap_or(now).min(now);
             sum += end.saturating_duration_since(counted_until.max(*start));
@@ -99,14 +101,16 @@ impl FaultyNetwork {
         sum
     }
 
+    /// Waits for the length of a delay, or until the faults end.
     async fn hold(&self, mut fault: Injection) {
-        let mut is_calm = self.is_calm.subscribe();
+        let mut faults_ended = self.faults_ended.subscribe();
         let time = fault.lasting(ms(500), secs(40)).unwrap_or(secs(3600));
-        let _ = timeout(time, is_calm.wait_for(|&it| it)).await;
+        let _ = timeout(time, faults_ended.wait_for(|&ended| ended)).await;
     }
 
     async fn exchange(self, request: HttpRequest) -> io::Result<HttpResponse> {
-        let (path, sent) = (request.path.clone(), Instant::now());
+        let path = request.path.clone();
+        let sent = Instant::now();
         let possible = [Delay, Loss, Disconnection, Refusal, Partition];
         let mut fault = self.faults.at(format_args!("request {path}"), &possible);
         if let Some(partition) = fault.as_mut().filter(|it| it.fault == Partition) {
@@ -116,19 +120,42 @@ impl FaultyNetwork {
             let _waiting = self.disturb();
             return pending().await;
         }
-        let Some(mut fault) = fault else {
-            let answer = self.deliver(request, None).await;
-            let possible = [Delay, Loss, Disconnection];
-            let Some(fault) = self.faults.at(format_args!("answer to {path}"), &possible) else {
-                return answer;
-            };
-            let _waiting = self.disturb();
-            return match fault.fault {
-                Delay => self.hold(fault).map(|()| answer).await,
-                Loss => pending().await,
-                _ => Err(ErrorKind::ConnectionReset.into()),
-            };
+
+        match fault {
+            Some(fault) => self.disturb_request(request, fault).await,
+            None => {
+                let answer = self.deliver(request, None).await;
+                self.return_answer(&path, answer).await
+            }
+        }
+    }
+
+    /// Passes an answer back to the client, possibly with a fault.
+    async fn return_answer(
+        &self,
+        path: &str,
+        answer: io::Result<HttpResponse>,
+    ) -> io::Result<HttpResponse> {
+        let possible = [Delay, Loss, Disconnection];
+        let Some(fault) = self.faults.at(format_args!("answer to {path}"), &possible) else {
+            return answer;
         };
+        let _waiting = self.disturb();
+        match fault.fault {
+            Delay => {
+                self.hold(fault).await;
+                answer
+            }
+            Loss => pending().await,
+            _ => Err(ErrorKind::ConnectionReset.into()),
+        }
+    }
+
+    async fn disturb_request(
+        &self,
+        request: HttpRequest,
+        mut fault: Injection,
+    ) -> io::Result<HttpResponse> {
         let _waiting = self.disturb();
         match fault.fault {
             Delay => self.deliver(request, Some(fault)).await,
@@ -146,7 +173,7 @@ impl FaultyNetwork {
         }
     }
 
-    /// The request travels in a task of its own, so it outlives its call and its sender.
+    /// Sends the request in its own task, so that it outlives its call and its sender.
     fn deliver(
         &self,
         request: HttpRequest,
@@ -163,11 +190,15 @@ impl FaultyNetwork {
         async { task.await? }.boxed()
     }
 
+    /// Starts a disturbance, which lasts until one pause after the guard is dropped.
     fn disturb(&self) -> Waiting {
         let mut disturbances = lock(&self.disturbances);
         let start = Instant::now();
         disturbances.push(Disturbance { start, end: None });
-        Waiting(self.clone(), disturbances.len() - 1)
+        Waiting {
+            disturbances: self.disturbances.clone(),
+            index: disturbances.len() - 1,
+        }
     }
 }
 
@@ -178,10 +209,13 @@ impl Transport for FaultyNetwork {
 }
 
 /// Ends a disturbance when the client gets its answer or gives up.
-struct Waiting(FaultyNetwork, usize);
+struct Waiting {
+    disturbances: Arc<Mutex<Vec<Disturbance>>>,
+    index: usize,
+}
 
 impl Drop for Waiting {
     fn drop(&mut self) {
-        lock(&self.0.disturbances)[self.1].end = Some(Instant::now() + LONGEST_PAUSE);
+        lock(&self.disturbances)[self.index].end = Some(Instant::now() + MAX_PAUSE);
     }
 }

@@ -17,7 +17,8 @@ const IN_CONSUL: &str = "10.0.0.2:80";
 
 pub async fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
-    let (etcd, consul) = (Etcd::start(), Arc::new(Consul::default()));
+    let etcd = Etcd::start();
+    let consul = Arc::new(Consul::default());
     consul.set(web("a"));
     let to_etcd = FaultyNetwork::to(etcd, faults);
     let to_consul = FaultyNetwork::to(consul, faults);
@@ -32,29 +33,37 @@ pub async fn run(faults: &Injector) -> Result<(), String> {
 
     let mut written = Vec::new();
     for step in 0..4 {
-        let is_calm = step == 3;
-        if is_calm {
-            to_etcd.calm();
-            to_consul.calm();
+        let is_fault_free = step == 3;
+        if is_fault_free {
+            to_etcd.end_faults();
+            to_consul.end_faults();
         }
+
         let address = format!("10.0.1.{step}:80");
         let key = format!("/services/web/{address}");
         let put = timeout(limit, client.put(&key, &address)).await;
-        written.extend(put.map_err(|_| late("put"))?.is_ok().then_some(address));
+        let put = put.map_err(|_| late("put"))?;
+        if put.is_ok() {
+            written.push(address);
+        }
 
         let report = timeout(limit, discovery.report("web")).await;
         let report = report.map_err(|_| late("report"))?;
         to_etcd.note(format_args!("{report:?}"));
+
         let has_etcd = written.iter().all(|it| report.addresses.contains(it));
         let has_consul = report.addresses.iter().any(|it| it == IN_CONSUL);
-        let has_failed = [report.etcd_error.is_some(), report.consul_error.is_some()];
-        if !(has_etcd || has_failed[0]) || has_consul == has_failed[1] {
+        let etcd_failed = report.etcd_error.is_some();
+        let consul_failed = report.consul_error.is_some();
+        let etcd_is_right = has_etcd || etcd_failed;
+        let consul_is_right = has_consul != consul_failed;
+        if !etcd_is_right || !consul_is_right {
             return Err(format!(
                 "got {report:?}, expected from each backend either its error or its addresses: \
                  {written:?} from etcd, and {IN_CONSUL} from Consul (1.5, 1.11)"
             ));
         }
-        if is_calm && has_failed.contains(&true) {
+        if is_fault_free && (etcd_failed || consul_failed) {
             return Err(format!(
                 "got {report:?} after the faults, expected no error (1.5)"
             ));
