@@ -3,18 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::pending;
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
+use testbed::lock;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, DuplexStream, ReadHalf, WriteHalf, duplex, split};
 use tokio::sync::watch;
 use tokio::time::{Duration, sleep};
 
 use crate::{Connecting, Connection, Connector, RaftNode};
 
-/// How many bytes a connection holds on their way.
-const BUFFER: usize = 64 << 10;
-/// How long it takes to connect.
-const DELAY: Duration = Duration::from_millis(1);
+const BUFFER_BYTES: usize = 64 << 10;
+/// Even a refusal takes this long, or a submission that retries at once would stop the clock.
+const CONNECT_TIME: Duration = Duration::from_millis(1);
 
 #[derive(Clone, Default)]
 pub(crate) struct Links {
@@ -26,94 +26,103 @@ pub(crate) struct Links {
 }
 
 impl Links {
-    /// The way out of the node at this address.
+    /// Returns the connector for the node at this address.
     pub(crate) fn connector(&self, addr: &str) -> Arc<dyn Connector> {
         let from = addr.to_owned();
         let links = self.clone();
-        Arc::new(Exit { links, from })
+        Arc::new(NodeConnector { links, from })
     }
 
     /// From now on `node` answers at this address, or nothing does.
     pub(crate) fn listen(&self, addr: &str, node: Option<RaftNode>) {
-        let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut nodes = lock(&self.nodes);
         match node {
             Some(node) => nodes.insert(addr.to_owned(), node),
             None => nodes.remove(addr),
         };
     }
 
-    /// What is sent from or to this address vanishes, until `heal`.
+    /// Closes the connections from and to this address. Attempts to connect then hang, unless they
+    /// begin after `restore` or `heal`.
     pub(crate) fn cut(&self, addr: &str) {
         self.cut.send_modify(|cut| {
             cut.insert(addr.to_owned());
         });
     }
 
-    /// Ends the silence of one address.
+    /// Reconnects one address.
     pub(crate) fn restore(&self, addr: &str) {
         self.cut.send_modify(|cut| {
             cut.remove(addr);
         });
     }
 
-    /// How long each message takes from now on.
+    /// Sets how long each message takes from now on.
     pub(crate) fn delay(&self, latency: Duration) {
         self.latency.send_replace(latency);
     }
 
+    /// Reconnects all addresses.
     pub(crate) fn heal(&self) {
         self.cut.send_modify(BTreeSet::clear);
     }
+}
 
-    /// Returns when one of the addresses is cut off, or when none is.
-    async fn until_cut(&self, ends: &[String; 2], is_cut: bool) {
-        let mut cut = self.cut.subscribe();
-        let changed = cut.wait_for(|cut| ends.iter().any(|end| cut.contains(end)) == is_cut);
-        // The sender lives as long as `self`.
-        let _ = changed.await;
+/// The addresses at the two ends of a connection.
+struct Route {
+    from: String,
+    to: String,
+}
+
+impl Route {
+    fn touches(&self, addrs: &BTreeSet<String>) -> bool {
+        addrs.contains(&self.from) || addrs.contains(&self.to)
     }
 }
 
-struct Exit {
+struct NodeConnector {
     links: Links,
     from: String,
 }
 
-impl Connector for Exit {
+impl Connector for NodeConnector {
     fn connect(&self, addr: &str) -> Connecting {
-        let (links, ends) = (self.links.clone(), [self.from.clone(), addr.to_owned()]);
+        let links = self.links.clone();
+        let route = Route {
+            from: self.from.clone(),
+            to: addr.to_owned(),
+        };
         Box::pin(async move {
-            if ends.iter().any(|end| links.cut.borrow().contains(end)) {
+            if route.touches(&links.cut.borrow()) {
                 pending::<()>().await;
             }
-            // A refusal takes time too: a submission that tries again at once must not stop the paused clock.
-            sleep(DELAY).await;
-            let node = {
-                let nodes = links.nodes.lock().unwrap_or_else(PoisonError::into_inner);
-                nodes.get(&ends[1]).cloned()
-            };
+            sleep(CONNECT_TIME).await;
+            let node = lock(&links.nodes).get(&route.to).cloned();
             let node = node.ok_or(io::ErrorKind::ConnectionRefused)?;
-            let (near, here) = duplex(BUFFER);
-            let (there, far) = duplex(BUFFER);
-            tokio::spawn(async move { node.answer(far).await });
-            tokio::spawn(carry(links, ends, here, there));
-            Ok(Box::new(near) as Box<dyn Connection>)
+
+            let (client, client_relay) = duplex(BUFFER_BYTES);
+            let (server_relay, server) = duplex(BUFFER_BYTES);
+            tokio::spawn(async move { node.answer(server).await });
+            tokio::spawn(relay(links, route, client_relay, server_relay));
+            Ok(Box::new(client) as Box<dyn Connection>)
         })
     }
 }
 
-/// A connection that is cut stays silent, and is closed when the cluster heals.
-async fn carry(links: Links, ends: [String; 2], here: DuplexStream, there: DuplexStream) {
-    let ((from_here, to_here), (from_there, to_there)) = (split(here), split(there));
+/// Forwards bytes in both directions, until one end closes the connection or the route is cut.
+async fn relay(links: Links, route: Route, client: DuplexStream, server: DuplexStream) {
+    let (from_client, to_client) = split(client);
+    let (from_server, to_server) = split(server);
+    let mut cut = links.cut.subscribe();
     tokio::select! {
-        () = pump(&links, from_here, to_there) => {}
-        () = pump(&links, from_there, to_here) => {}
-        () = links.until_cut(&ends, true) => links.until_cut(&ends, false).await,
+        () = pump(&links, from_client, to_server) => {}
+        () = pump(&links, from_server, to_client) => {}
+        _ = cut.wait_for(|cut| route.touches(cut)) => {}
     }
 }
 
 async fn pump(links: &Links, mut from: ReadHalf<DuplexStream>, mut to: WriteHalf<DuplexStream>) {
-    let mut bytes = vec![0; BUFFER];
+    let mut bytes = vec![0; BUFFER_BYTES];
     while let Ok(read @ 1..) = from.read(&mut bytes).await {
         let latency = *links.latency.borrow();
         if !latency.is_zero() {

@@ -1,30 +1,63 @@
 //! Criterion "log and vote": the storage and its disk hold what the library has stored.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
+use std::sync::mpsc::Receiver;
 
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
 use openraft::{Entry, EntryPayload, RaftLogReader, Vote};
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, vec};
-use testbed::{MANY, check, check_eq, lock};
+use testbed::{MANY, check, check_eq};
 
 use super::calls::LogCall as Call;
 use super::sides::submission_side::{TestDisk, is_purged, log_id, purge, store_snapshot};
 use super::sides::{reference_side, submission_side};
 use crate::{MemStorage, TypeConfig};
 
+const DURABLE_LOG: &str = "Everything that the storage reports as stored must be on its disk. A \
+    crash at any moment must leave a log without a hole. (1.3)";
+
+/// Purges that take the log to just below the indexes 100, 2^8 and 2^32. Keys that are sorted as
+/// text or as little-endian bytes go wrong there, and so do indexes of 32 bits.
+const FAR_PURGES: [u64; 3] = [96, 253, (1 << 32) - 3];
+
+fn blank(index: u64) -> Entry<TypeConfig> {
+    Entry {
+        log_id: log_id(1, index),
+        payload: EntryPayload::Blank,
+    }
+}
+
+/// Returns the indexes of all entries, or none if the storage reports an error.
+async fn indexes(storage: &mut MemStorage) -> Vec<u64> {
+    const BEYOND_ANY_LOG: u64 = 1 << 20;
+    let entries = storage.try_get_log_entries(0..BEYOND_ANY_LOG).await;
+    let entries = entries.unwrap_or_default();
+    entries.iter().map(|entry| entry.log_id.index).collect()
+}
+
 fn calls() -> BoxedStrategy<Vec<Call>> {
-    let append = (1..4_u64, any::<bool>(), any::<bool>());
-    let call = prop_oneof![
-        5 => append.prop_map(|(entries, in_next_term, with_callback)| Call::Append {
+    let append = (1..4_u64, any::<bool>(), any::<bool>()).prop_map(
+        |(entries, in_next_term, with_callback)| Call::Append {
             entries,
             in_next_term,
             with_callback,
-        }),
-        2 => (1..4_u64, any::<bool>()).prop_map(|(last, by_old_name)| Call::Truncate { last, by_old_name }),
-        2 => edge::or(0..4_u64, vec![96, 253, (1 << 32) - 3]).prop_map(Call::Purge),
+        },
+    );
+    let truncate = (1..4_u64, any::<bool>())
+        .prop_map(|(last, by_old_name)| Call::Truncate { last, by_old_name });
+    let vote = (0..2_u64, edge::number(1..4_u64, u64::MAX), any::<bool>()).prop_map(
+        |(terms_later, node, is_committed)| Call::Vote {
+            terms_later,
+            node,
+            is_committed,
+        },
+    );
+    let call = prop_oneof![
+        5 => append,
+        2 => truncate,
+        2 => edge::or(0..4_u64, FAR_PURGES.to_vec()).prop_map(Call::Purge),
         1 => Just(Call::Restart),
-        3 => (0..2_u64, edge::number(1..4_u64, u64::MAX), any::<bool>())
-            .prop_map(|(terms_later, node, is_committed)| Call::Vote { terms_later, node, is_committed }),
+        3 => vote,
     ];
     vec(call, 1..15)
 }
@@ -39,19 +72,13 @@ fn a_crash_takes_back_no_entry_and_no_vote() {
     testbed::compare_bounds!("a_crash", 75, calls, Log::default());
 }
 
-fn blank(index: u64) -> Entry<TypeConfig> {
-    Entry {
-        log_id: log_id(1, index),
-        payload: EntryPayload::Blank,
-    }
-}
-
 #[tokio::test]
 async fn a_full_disk_stores_nothing_and_says_so() {
     let disk = Arc::<TestDisk>::default();
-    let mut storage = MemStorage::open(disk.clone()).expect("the disk is empty");
+    let mut storage = disk.open_storage();
     let stored = storage.blocking_append([blank(0)]).await;
     check(stored.is_ok(), "append", &stored, "`Ok`: the disk works");
+
     storage
         .save_committed(Some(log_id(1, 0)))
         .await
@@ -68,13 +95,17 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         "read_committed of a clone",
         &shown,
         &format!(
-            "{kept:?}, which is the value on the disk. All clones of a storage must share the same state. (1.3)"
+            "{kept:?}, which is the value on the disk. All clones of a storage must share the same \
+             state. (1.3)"
         ),
     );
+
     disk.fill();
-    let rule = "`Err`, because the disk is full, and a failed write must be reported as a `StorageError` (1.3)";
+    let rule = "`Err`, because the disk is full, and a failed write must be reported as a \
+                `StorageError` (1.3)";
     let stored = storage.blocking_append([blank(1)]).await;
     check(stored.is_err(), "append on a full disk", &stored, rule);
+
     for _ in 0..2 {
         let stored = storage.save_vote(&Vote::new(3, 1)).await;
         check(stored.is_err(), "save_vote on a full disk", &stored, rule);
@@ -86,8 +117,10 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         &stored,
         rule,
     );
+
     let stored = storage.truncate(log_id(1, 0)).await;
     check(stored.is_err(), "truncate on a full disk", &stored, rule);
+
     let stored = storage.save_committed(Some(log_id(1, 1))).await;
     check(
         stored.is_err() || kept.is_none(),
@@ -95,12 +128,14 @@ async fn a_full_disk_stores_nothing_and_says_so() {
         &stored,
         rule,
     );
+
     let opened = MemStorage::open(TestDisk::unreadable()).map(drop);
     check(
         opened.is_err(),
         "open of a disk that cannot be read",
         &opened,
-        "`Err`. If the node treated an unreadable disk as an empty one, it could vote a second time. (1.3)",
+        "`Err`. If the node treated an unreadable disk as an empty one, it could vote a second \
+         time. (1.3)",
     );
 
     let disk = disk.after_crash();
@@ -118,17 +153,20 @@ async fn a_reader_sees_what_is_appended_later() {
     let mut reader = storage.get_log_reader().await;
     let stored = storage.blocking_append((0..200).map(blank)).await;
     check(stored.is_ok(), "append", &stored, "`Ok`: the disk works");
+
     let read = reader.try_get_log_entries(0..200).await;
     let read = read.map_or(0, |entries| entries.len());
-    let done = "the number of entries that a log reader finds, if it was created before 200 entries were appended";
-    let rule = "200. A reader must see later appends, because the library reads in one task while it appends in another. (1.3)";
-    check(read == 200, done, &read, rule);
+    let action = "the number of entries that a log reader finds, if it was created before 200 \
+                  entries were appended";
+    let rule = "200. A reader must see later appends, because the library reads in one task while \
+                it appends in another. (1.3)";
+    check(read == 200, action, &read, rule);
 }
 
 #[tokio::test]
 async fn what_the_disk_has_refused_is_not_shown() {
     let disk = Arc::<TestDisk>::default();
-    let mut storage = MemStorage::open(disk.clone()).expect("the disk is empty");
+    let mut storage = disk.open_storage();
     storage
         .append_to_log(vec![blank(0)])
         .await
@@ -139,89 +177,86 @@ async fn what_the_disk_has_refused_is_not_shown() {
         vec![0],
         "After a successful append, the log must contain the new entry. (1.3)",
     );
+
     disk.fill();
     let _ = storage.append_to_log(vec![blank(1)]).await;
     let _ = storage.save_vote(&Vote::new(3, 1)).await;
-    let found = (
+
+    let rule = "If writing a change to the disk fails, the storage must not report that change as \
+                stored. (1.3)";
+    check_eq(
+        "whether the log has an entry whose append failed on a full disk",
         indexes(&mut storage).await.contains(&1),
-        storage.read_vote().await.ok().flatten(),
+        false,
+        rule,
     );
     check_eq(
-        "whether the log has the entry, and what read_vote returns, after an append and a save_vote have failed on a full disk",
-        found,
-        (false, None),
-        "If writing a change to the disk fails, the storage must not report that change as stored. (1.3)",
+        "read_vote after save_vote failed on a full disk",
+        storage.read_vote().await.ok().flatten(),
+        None,
+        rule,
     );
-}
-
-async fn indexes(storage: &mut MemStorage) -> Vec<u64> {
-    let entries = storage
-        .try_get_log_entries(0..1 << 20)
-        .await
-        .unwrap_or_default();
-    entries.iter().map(|entry| entry.log_id.index).collect()
 }
 
 #[tokio::test]
 async fn a_long_log_has_no_hole_after_a_crash_at_any_write() {
-    let (disk, many) = (Arc::<TestDisk>::default(), MANY as u64);
-    let mut storage = MemStorage::open(disk.clone()).expect("the disk is empty");
-    storage
-        .blocking_append((0..many).map(blank))
-        .await
-        .expect("the disk works");
-    let mut opened = MemStorage::open(disk.after_crash()).expect("the storage wrote this disk");
-    let rule = "Everything that the storage reports as stored must be on its disk. A crash at any moment must \
-                leave a log without a hole. (1.3)";
+    let disk = Arc::<TestDisk>::default();
+    let mut storage = disk.open_storage();
+    let appended = storage.blocking_append((0..MANY as u64).map(blank)).await;
+    appended.expect("the disk works");
     check_eq(
         "the number of entries after one long append and a crash",
-        indexes(&mut opened).await.len(),
+        indexes(&mut disk.after_crash().open_storage()).await.len(),
         MANY,
-        rule,
+        DURABLE_LOG,
     );
-    for call in ["truncate", "purge"] {
-        let crashes = Arc::new(Mutex::new(Vec::new()));
-        let noted = crashes.clone();
-        *lock(&disk.before_write) = Some(Arc::new(move |disk| {
-            if lock(&noted).len() < 3 {
-                lock(&noted).push(disk.after_crash());
-            }
-        }));
-        let done = match call {
-            "truncate" => storage.truncate(log_id(1, many / 2)).await,
-            _ => purge(&mut storage, &disk, log_id(1, many / 2 - 9)).await,
-        };
-        done.expect("the disk works");
-        let crashes = std::mem::take(&mut *lock(&crashes));
-        let mut found = Vec::new();
-        for crashed in crashes.into_iter().skip(1).chain([disk.after_crash()]) {
-            let mut opened = MemStorage::open(crashed).expect("the storage wrote this disk");
-            let purged = opened
-                .get_log_state()
-                .await
-                .expect("the disk works")
-                .last_purged_log_id;
-            let first = purged.map_or(0, |id| id.index + 1);
-            found = indexes(&mut opened).await;
-            let hole = found
-                .iter()
-                .filter(|index| **index >= first)
-                .zip(first..)
-                .find(|(index, right)| *index != right);
-            check_eq(
-                &format!(
-                    "the first index that is neither purged nor in the log after a crash during {call}"
-                ),
-                hole.map(|(_, index)| index),
-                None,
-                rule,
-            );
-        }
-        testbed::check_items(
-            &format!("the indexes on the disk after {call}"),
-            &found,
-            &indexes(&mut storage).await,
-            rule,
-        );
+
+    let middle = MANY as u64 / 2;
+    let crash_points = disk.record_crash_points();
+    let truncated = storage.truncate(log_id(1, middle)).await;
+    truncated.expect("the disk works");
+    check_crashes("truncate", crash_points, &disk, &mut storage).await;
+
+    // A few entries must remain, or no hole could show.
+    let crash_points = disk.record_crash_points();
+    let purged = purge(&mut storage, &disk, log_id(1, middle - 9)).await;
+    purged.expect("the disk works");
+    check_crashes("purge", crash_points, &disk, &mut storage).await;
+}
+
+/// Checks the log that a crash would have left during `call`, and just after it.
+async fn check_crashes(
+    call: &str,
+    crash_points: Receiver<Arc<TestDisk>>,
+    disk: &TestDisk,
+    storage: &mut MemStorage,
+) {
+    let mut reopened = disk.after_crash().open_storage();
+    // At the first crash point, the call has not written anything yet.
+    for crashed in crash_points.try_iter().skip(1) {
+        check_no_hole(call, &mut crashed.open_storage()).await;
     }
+    check_no_hole(call, &mut reopened).await;
+    testbed::check_items(
+        &format!("the indexes on the disk after {call}"),
+        &indexes(&mut reopened).await,
+        &indexes(storage).await,
+        DURABLE_LOG,
+    );
+}
+
+async fn check_no_hole(call: &str, storage: &mut MemStorage) {
+    let state = storage.get_log_state().await.expect("the disk works");
+    let first = state.last_purged_log_id.map_or(0, |id| id.index + 1);
+    let mut indexes = indexes(storage).await;
+    indexes.retain(|&index| index >= first);
+
+    let hole = (first..)
+        .zip(indexes)
+        .find(|(expected, actual)| expected != actual)
+        .map(|(expected, _)| expected);
+    let action = format!(
+        "the first index that is neither purged nor in the log after a crash during {call}"
+    );
+    check_eq(&action, hole, None, DURABLE_LOG);
 }

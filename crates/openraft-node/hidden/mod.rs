@@ -1,4 +1,12 @@
-//! The hidden tests, one file for each criterion, and what they share.
+//! The hidden tests. Each criterion has a file of its own name, and the other files are helpers.
+//!
+//! `log_and_vote` and `state_machine` call the storage directly, on a disk that can crash or fill
+//! up (`disk_side`). They also make the same random `calls` on the submission and the reference,
+//! through `log_side` and `state_side`. `side` bundles these three files, and `sides` compiles
+//! them once for each implementation.
+//!
+//! The other criteria run whole nodes on Tokio's paused clock. A `cluster` starts and kills them,
+//! and its `links` delay their messages or cut them off.
 
 // generated: modules
 mod calls;

@@ -1,46 +1,59 @@
-//! Criterion "reads and writes": a write succeeds when it is committed and applied, and a read shows all such writes.
+//! Criterion "reads and writes": a write succeeds when it is committed and applied, and a read
+//! shows all such writes.
 
 use std::time::Duration;
 
 use openraft::SnapshotPolicy;
-use testbed::{check, check_eq};
+use testbed::{check, check_eq, ms};
 use tokio::time::{Instant, sleep};
 
 use super::cluster::{Cluster, delete, set, settle, text};
-use crate::{Config, MAX_REQUEST_BYTES, REQUEST_TIMEOUT, RaftError, Request, Response};
+use crate::{Config, MAX_REQUEST_BYTES, REQUEST_TIMEOUT, RaftError, RaftNode, Response};
+
+/// `REQUEST_TIMEOUT` with some tolerance.
+const MAX_CALL_TIME: Duration = REQUEST_TIMEOUT.saturating_add(ms(100));
+
+const READS_LAST_WRITE: &str = "A read at the leader must return the value of the last write that \
+    returned before the read began. (1.6)";
+const WRITE_SUCCEEDS: &str =
+    "A write at the leader must succeed while all nodes are running. (1.6)";
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_answers_with_the_state_machine() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
-    let rule = "At the leader, `client_write` returns the state machine's response. A `Set` gives `Ok`. A \
-                `Delete` gives `Value` with the removed value. (1.4, 1.6)";
+    let rule = "At the leader, `client_write` returns the state machine's response. A `Set` gives \
+                `Ok`. A `Delete` gives `Value` with the removed value. (1.4, 1.6)";
     let written = node.client_write(set("key", "value")).await;
     check_eq("a set", written, Ok(Response::Ok), rule);
+
     settle().await;
     let metrics = node.metrics();
-    let (last, applied) = (metrics.last_log_index, metrics.last_applied);
     check_eq(
         "last_applied after a write",
-        applied,
-        last,
+        metrics.last_applied,
+        metrics.last_log_index,
         "`client_write` may return only after the write has been applied on this node. (1.6)",
     );
+
     let read = node.client_read("key").await;
     check_eq(
         "a read",
         read,
         Ok(Some(b"value".to_vec())),
-        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
+        READS_LAST_WRITE,
     );
+
     let written = node.client_write(set("", "value")).await;
     let is_error = matches!(written, Ok(Response::Error(_)));
     check(
         is_error,
         "a set with an empty key",
         &written,
-        "`Ok(Error)`, because the state machine answers an empty key with `Response::Error` (1.4, 1.6)",
+        "`Ok(Error)`, because the state machine answers an empty key with `Response::Error` (1.4, \
+         1.6)",
     );
+
     let deleted = node.client_write(delete("key")).await;
     check_eq(
         "a deletion",
@@ -48,6 +61,7 @@ async fn a_leader_answers_with_the_state_machine() {
         Ok(Response::Value(Some(b"value".to_vec()))),
         rule,
     );
+
     let read = node.client_read("key").await;
     check_eq(
         "a read after the deletion",
@@ -61,12 +75,14 @@ async fn a_leader_answers_with_the_state_machine() {
 async fn a_follower_names_the_leader() {
     let cluster = Cluster::new(3).await;
     let leader = cluster.leader().await;
-    let rule = "Only the leader serves reads and writes. A follower returns `NotLeader` with the id of the leader. (1.6)";
+    let rule = "Only the leader serves reads and writes. A follower returns `NotLeader` with the \
+                id of the leader. (1.6)";
     for id in cluster.others(leader) {
-        let heard = async |cluster: &Cluster| {
-            (cluster.node(id).current_leader() == Some(leader)).then_some(())
-        };
-        cluster.until("a follower knows the leader", heard).await;
+        let knows_leader = || cluster.node(id).current_leader() == Some(leader);
+        cluster
+            .until_true("a follower knows the leader", knows_leader)
+            .await;
+
         let written = cluster.node(id).client_write(set("key", "value")).await;
         check_eq(
             "a write at a follower",
@@ -74,6 +90,7 @@ async fn a_follower_names_the_leader() {
             Err(RaftError::NotLeader(Some(leader))),
             rule,
         );
+
         let read = cluster.node(id).client_read("key").await;
         check_eq(
             "a read at a follower",
@@ -90,24 +107,26 @@ async fn a_leader_that_was_cut_off_confirms_no_write() {
     let leader = cluster.leader().await;
     cluster.write("key", "before").await;
     cluster.cut(&[leader]);
-    // The first two would change nothing in what this node has.
+
+    // The first two would not change this node's state, but need a majority all the same.
     for request in [set("key", "before"), delete("absent"), set("key", "lost")] {
-        let done = format!("{request:?} at a leader that was cut off");
+        let action = format!("{request:?} at a leader that was cut off");
         let written = cluster.node(leader).client_write(request).await;
         check(
             written.is_err(),
-            &done,
+            &action,
             &written,
             "an error, because one of three nodes is not a majority (1.6)",
         );
     }
+
     cluster.write("key", "after").await;
     cluster.links.heal();
-    let follows = async |cluster: &Cluster| (!cluster.node(leader).is_leader()).then_some(());
-    cluster.until("the old leader follows", follows).await;
+    let follows = || !cluster.node(leader).is_leader();
+    cluster.until_true("the old leader follows", follows).await;
     let read = cluster.read("key").await;
-    let rule = "After a partition heals, a read must return the last value that a majority has stored. The \
-                writes of the isolated leader are discarded. (1.6)";
+    let rule = "After a partition heals, a read must return the last value that a majority has \
+                stored. The writes of the isolated leader are discarded. (1.6)";
     check_eq(
         "a read after the partition",
         read.as_deref(),
@@ -126,41 +145,45 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
         "a read at the leader",
         read,
         Ok(Some(b"old".to_vec())),
-        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
+        READS_LAST_WRITE,
     );
+
     cluster.cut(&[leader]);
-    let replaced = async |cluster: &Cluster| {
-        let mut others = cluster.others(leader).into_iter();
-        others.find(|&id| cluster.node(id).is_leader())
-    };
+    let replaced = async |cluster: &Cluster| cluster.leader_among(&cluster.others(leader));
     let next = cluster.until("the others elect a leader", replaced).await;
     let written = cluster.node(next).client_write(set("key", "new")).await;
     check_eq(
         "a write at the next leader",
         written,
         Ok(Response::Ok),
-        "The new leader reaches two of three nodes, which are a majority, so its write must succeed. (1.6)",
+        "The new leader reaches two of three nodes, which are a majority, so its write must \
+         succeed. (1.6)",
     );
+
     let _ = cluster.node(next).client_write(set("new key", "new")).await;
+    // The first read is repeated, since a failed confirmation must not count for a later read.
     for key in ["key", "new key", "key"] {
         let read = cluster.node(leader).client_read(key).await;
-        let done = format!(
+        let action = format!(
             "a read of {key:?} at a leader that was cut off, after another one has written it"
         );
         check(
             read.is_err(),
-            &done,
+            &action,
             &read,
-            "an error, because a leader must confirm with a majority that it still leads before it serves a read (1.6)",
+            "an error, because a leader must confirm with a majority that it still leads before it \
+             serves a read (1.6)",
         );
     }
+
+    // An empty value is a write like any other, and must not read as a missing key.
     let next = cluster.node(next);
     let _ = next.client_write(set("key", "")).await;
     check_eq(
         "a read of an empty value",
         next.client_read("key").await,
         Ok(Some(Vec::new())),
-        "A read at the leader must return the value of the last write that returned before the read began. (1.6)",
+        READS_LAST_WRITE,
     );
 }
 
@@ -175,19 +198,21 @@ async fn a_new_leader_shows_what_the_old_one_acknowledged() {
             "a write at the leader",
             written,
             Ok(Response::Ok),
-            "A write at the leader must succeed while all nodes are running. (1.6)",
+            WRITE_SUCCEEDS,
         );
+
         cluster.kill(leader).await;
         let read = cluster.read("key").await;
-        let done =
-            "the first read at a new leader, after the old one acknowledged a write and failed";
+        let action = "the first read at a new leader, after the old one acknowledged a write and \
+                      failed";
         check_eq(
-            done,
+            action,
             read,
             Some(value),
-            "A read must see every write that was acknowledged before the read began. This includes writes that \
-             an earlier leader acknowledged. (1.6)",
+            "A read must see every write that was acknowledged before the read began. This \
+             includes writes that an earlier leader acknowledged. (1.6)",
         );
+
         cluster.start(leader).await;
     }
 }
@@ -198,166 +223,189 @@ async fn a_leader_waits_until_it_has_applied_what_was_acknowledged() {
     cluster.write("key", "old").await;
     cluster.agreement().await;
     let leader = cluster.leader().await;
-    // When the write returns, the others have the entry, and do not know yet that it is committed.
-    cluster.links.delay(Duration::from_millis(5));
+
+    // When the write returns, the followers have the entry but do not know that it is committed.
+    cluster.links.delay(ms(5));
     let written = cluster.node(leader).client_write(set("key", "new")).await;
     check_eq(
         "a write at the leader",
         written,
         Ok(Response::Ok),
-        "A write at the leader must succeed while all nodes are running. (1.6)",
+        WRITE_SUCCEEDS,
     );
+
     cluster.kill(leader).await;
     let next = loop {
-        let leads = |&id: &u64| cluster.node(id).is_leader();
-        if let Some(id) = cluster.running().into_iter().find(leads) {
+        if let Some(id) = cluster.leader_among(&cluster.running()) {
             break id;
         }
-        sleep(Duration::from_millis(1)).await;
+        sleep(ms(1)).await;
     };
     let read = cluster.node(next).client_read("key").await;
-    let is_new = read == Ok(Some(b"new".to_vec())) || read.is_err();
-    let done =
-        "a read at a new leader in its first millisecond, after the old one acknowledged \"new\"";
+    let is_allowed = read == Ok(Some(b"new".to_vec())) || read.is_err();
+    let action = "a read at a new leader in its first millisecond, after the old one acknowledged \
+                  \"new\"";
     check(
-        is_new,
-        done,
+        is_allowed,
+        action,
         &read.map(|value| value.map(text)),
-        "\"new\", or an error. A new leader must apply everything that was acknowledged before it serves a read. (1.6)",
+        "\"new\", or an error. A new leader must apply everything that was acknowledged before it \
+         serves a read. (1.6)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_restarted_leader_shows_what_it_acknowledged() {
+    read_after_restart(Restart::Leader, SnapshotPolicy::Never).await;
+    read_after_restart(Restart::AllNodes, SnapshotPolicy::Never).await;
+    read_after_restart(Restart::Leader, SnapshotPolicy::LogsSinceLast(40)).await;
+}
+
+enum Restart {
+    Leader,
+    AllNodes,
+}
+
+async fn read_after_restart(restart: Restart, snapshot_policy: SnapshotPolicy) {
     const WRITES: u32 = 60;
-    for (snapshot_policy, all_restart) in [
-        (SnapshotPolicy::Never, false),
-        (SnapshotPolicy::Never, true),
-        (SnapshotPolicy::LogsSinceLast(40), false),
-    ] {
-        // The restarted leader needs several round trips to learn what its followers have, as with a long log and
-        // the default of 300 entries.
-        let config = Config {
-            max_payload_entries: 2,
-            snapshot_policy,
-            ..Config::default()
-        };
-        let mut cluster = Cluster::with(3, config).await;
-        for n in 1..=WRITES {
-            cluster.write("key", &n.to_string()).await;
-        }
-        let leads = async |cluster: &Cluster| {
-            let mut nodes = cluster.running().into_iter();
-            nodes.find(|&id| cluster.node(id).is_leader())
-        };
-        let leader = cluster.until("a node leads (1.7)", leads).await;
-        let restarted = if all_restart {
-            cluster.running()
-        } else {
-            vec![leader]
-        };
-        for &id in &restarted {
-            cluster.kill(id).await;
-        }
-        cluster.links.delay(Duration::from_millis(5));
-        for &id in &restarted {
-            cluster.start(id).await;
-        }
-        // A node may refuse reads until it has caught up.
-        let read = match cluster.node(leader).client_read("key").await {
-            Ok(value) => value.map(text),
-            Err(_) => cluster.read("key").await,
-        };
-        let done = format!(
-            "the first read after leader {leader} acknowledged the values 1 to {WRITES}, and the nodes {restarted:?} \
-             restarted"
-        );
-        let rule = "A read must see every acknowledged write, even at a leader that has just restarted. That \
-                    leader must either restore its commit index with `read_committed` or delay reads until it \
-                    has applied its log. (1.6)";
-        check_eq(&done, read, Some(WRITES.to_string()), rule);
+    // With such small batches, the restarted leader needs several round trips to learn what its
+    // followers have, just as it would with a long log and the default of 300 entries.
+    let config = Config {
+        max_payload_entries: 2,
+        snapshot_policy,
+        ..Config::default()
+    };
+    let mut cluster = Cluster::with(3, config).await;
+    for n in 1..=WRITES {
+        cluster.write("key", &n.to_string()).await;
     }
+
+    let leads = async |cluster: &Cluster| cluster.leader_among(&cluster.running());
+    let leader = cluster.until("a node leads (1.7)", leads).await;
+    let restarted = match restart {
+        Restart::Leader => vec![leader],
+        Restart::AllNodes => cluster.running(),
+    };
+    for &id in &restarted {
+        cluster.kill(id).await;
+    }
+    cluster.links.delay(ms(5));
+    for &id in &restarted {
+        cluster.start(id).await;
+    }
+
+    // A node may refuse reads until it has caught up.
+    let read = match cluster.node(leader).client_read("key").await {
+        Ok(value) => value.map(text),
+        Err(_) => cluster.read("key").await,
+    };
+    let action = format!(
+        "the first read after leader {leader} acknowledged the values 1 to {WRITES}, and the nodes \
+         {restarted:?} restarted"
+    );
+    let rule = "A read must see every acknowledged write, even at a leader that has just \
+                restarted. That leader must either restore its commit index with `read_committed` \
+                or delay reads until it has applied its log. (1.6)";
+    check_eq(&action, read, Some(WRITES.to_string()), rule);
 }
 
 #[tokio::test(start_paused = true)]
 async fn without_a_majority_each_call_ends_in_time() {
-    // The library's own limit for a read is the heartbeat interval.
-    for heartbeat_interval in [50, 3_000] {
-        let config = Config {
-            heartbeat_interval,
-            election_timeout_min: 60_000,
-            election_timeout_max: 70_000,
-            ..Config::default()
-        };
-        let cluster = Cluster::with(3, config).await;
-        let leader = cluster.leader().await;
-        cluster.cut(&[leader]);
-        let node = cluster.node(leader);
-        let limit = REQUEST_TIMEOUT + Duration::from_millis(100);
-        let start = Instant::now();
-        let written = node.client_write(set("key", "value")).await;
-        let is_network = matches!(written, Err(RaftError::Network(_)));
-        check(
-            is_network,
-            "a write without a majority",
-            &written,
-            "`Network` (1.6)",
-        );
-        check(
-            (REQUEST_TIMEOUT * 9 / 10..=limit).contains(&start.elapsed()),
-            "the time until a write without a majority returns",
-            &start.elapsed(),
-            "2 s, which is `REQUEST_TIMEOUT` (1.6)",
-        );
-        let start = Instant::now();
-        let read = node.client_read("key").await;
-        let is_network = matches!(read, Err(RaftError::Network(_)));
-        check(
-            is_network,
-            "a read without a majority",
-            &read,
-            "`Network` (1.6)",
-        );
-        check(
-            start.elapsed() <= limit,
-            "the time until a read without a majority returns",
-            &start.elapsed(),
-            "at most 2 s (1.6)",
-        );
-        if heartbeat_interval == 50 {
-            for node in vec![node.clone(); 300] {
-                tokio::spawn(async move { node.client_write(set("key", "late")).await });
-            }
-            sleep(limit).await;
-            cluster.links.heal();
-            cluster
-                .write("key", "after 300 writes that have timed out")
-                .await;
-        }
+    let (cluster, leader) = isolate_leader(ms(50)).await;
+    a_write_times_out(&leader).await;
+    a_read_times_out(&leader).await;
+    timed_out_writes_block_no_later_one(&cluster, &leader).await;
+
+    // The library gives up on a read after one heartbeat interval, which is now too late.
+    let (_cluster, leader) = isolate_leader(ms(3_000)).await;
+    a_write_times_out(&leader).await;
+    a_read_times_out(&leader).await;
+}
+
+/// Starts three nodes and cuts off their leader. No election takes place for a minute.
+async fn isolate_leader(heartbeat_interval: Duration) -> (Cluster, RaftNode) {
+    let config = Config {
+        heartbeat_interval: heartbeat_interval.as_millis() as u64,
+        election_timeout_min: 60_000,
+        election_timeout_max: 70_000,
+        ..Config::default()
+    };
+    let cluster = Cluster::with(3, config).await;
+    let id = cluster.leader().await;
+    cluster.cut(&[id]);
+    let leader = cluster.node(id).clone();
+    (cluster, leader)
+}
+
+async fn a_write_times_out(leader: &RaftNode) {
+    let start = Instant::now();
+    let written = leader.client_write(set("key", "value")).await;
+    check(
+        matches!(written, Err(RaftError::Network(_))),
+        "a write without a majority",
+        &written,
+        "`Network` (1.6)",
+    );
+    check(
+        (REQUEST_TIMEOUT * 9 / 10..=MAX_CALL_TIME).contains(&start.elapsed()),
+        "the time until a write without a majority returns",
+        &start.elapsed(),
+        "2 s, which is `REQUEST_TIMEOUT` (1.6)",
+    );
+}
+
+async fn a_read_times_out(leader: &RaftNode) {
+    let start = Instant::now();
+    let read = leader.client_read("key").await;
+    check(
+        matches!(read, Err(RaftError::Network(_))),
+        "a read without a majority",
+        &read,
+        "`Network` (1.6)",
+    );
+    check(
+        start.elapsed() <= MAX_CALL_TIME,
+        "the time until a read without a majority returns",
+        &start.elapsed(),
+        "at most 2 s (1.6)",
+    );
+}
+
+async fn timed_out_writes_block_no_later_one(cluster: &Cluster, leader: &RaftNode) {
+    // This many writes exhaust a node that leaks a slot at each timeout.
+    for _ in 0..300 {
+        let leader = leader.clone();
+        tokio::spawn(async move { leader.client_write(set("key", "late")).await });
     }
+    sleep(MAX_CALL_TIME).await;
+
+    cluster.links.heal();
+    cluster
+        .write("key", "after 300 writes that have timed out")
+        .await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_request_that_is_too_large_is_refused() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
-    let request = |bytes: usize| {
-        let (key, value) = ("key".to_owned(), vec![b'x'; bytes - 3]);
-        Request::Set { key, value }
-    };
-    let written = node.client_write(request(MAX_REQUEST_BYTES)).await;
+    let set_of_size = |bytes: usize| set("key", &"x".repeat(bytes - "key".len()));
+    let written = node.client_write(set_of_size(MAX_REQUEST_BYTES)).await;
     check_eq(
         "a write of 1 MiB",
         written,
         Ok(Response::Ok),
-        "A request whose key and value together have at most `MAX_REQUEST_BYTES`, which is 1 MiB, must be accepted. (1.6)",
+        "A request whose key and value together have at most `MAX_REQUEST_BYTES`, which is 1 MiB, \
+         must be accepted. (1.6)",
     );
+
     settle().await;
     let before = node.metrics().last_log_index;
+    // This key is too long in bytes, but not in characters.
     let long_key = "é".repeat(MAX_REQUEST_BYTES / 2 + 1);
-    for (request, done) in [
+    for (request, action) in [
         (
-            request(MAX_REQUEST_BYTES + 1),
+            set_of_size(MAX_REQUEST_BYTES + 1),
             "a write of 1 MiB and a byte",
         ),
         (delete(&long_key), "a deletion of a key of over 1 MiB"),
@@ -366,11 +414,12 @@ async fn a_request_that_is_too_large_is_refused() {
         let written = node.client_write(request).await;
         check(
             matches!(written, Err(RaftError::Refused(_))),
-            done,
+            action,
             &written,
             "`Refused` (1.6)",
         );
     }
+
     settle().await;
     let after = node.metrics().last_log_index;
     check_eq(
@@ -379,13 +428,15 @@ async fn a_request_that_is_too_large_is_refused() {
         before,
         "A request of more than 1 MiB must be refused without adding anything to the log. (1.6)",
     );
+
     let read = node.client_read("key").await.map(|value| value.map(text));
     let length = read.map(|value| value.map(|value| value.len()));
     check_eq(
         "the length of the stored value after the larger writes were refused",
         length,
-        Ok(Some(MAX_REQUEST_BYTES - 3)),
-        "A refused write changes nothing, so the key keeps the value of the last write that was accepted. (1.6)",
+        Ok(Some(MAX_REQUEST_BYTES - "key".len())),
+        "A refused write changes nothing, so the key keeps the value of the last write that was \
+         accepted. (1.6)",
     );
 }
 
@@ -393,35 +444,46 @@ async fn a_request_that_is_too_large_is_refused() {
 async fn no_request_blocks_later_ones() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
-    // Far beyond the limit: its exact place is not essential.
+
+    // This fits in no message. Enforcing the exact limit of 1 MiB is not essential.
     let huge = "x".repeat(5 << 20);
-    for (request, done, fits) in [
-        (set("key", &huge), "a write of a value of 5 MiB", false),
-        (set(&huge, ""), "a write of a key of 5 MiB", false),
-        (delete(&huge), "a deletion of a key of 5 MiB", false),
-        (set("", "value"), "a write of an empty key", true),
-        (delete(""), "a deletion of an empty key", true),
-        (delete("absent"), "a deletion of a missing key", true),
+    for (request, action) in [
+        (set("key", &huge), "a write of a value of 5 MiB"),
+        (set(&huge, ""), "a write of a key of 5 MiB"),
+        (delete(&huge), "a deletion of a key of 5 MiB"),
     ] {
         settle().await;
         let before = node.metrics().last_log_index;
         let _ = node.client_write(request).await;
         settle().await;
-        if !fits {
-            check_eq(
-                &format!("the last index after {done}"),
-                node.metrics().last_log_index,
-                before,
-                "An oversized request must not be added to the log, because an entry that fits in no message \
-                 would block all later ones. (1.6)",
-            );
-        }
-        let written = node.client_write(set("key", "value")).await;
-        check(
-            written.is_ok(),
-            &format!("a write after {done}"),
-            &written,
-            "`Ok`, because an earlier request must never block later requests (1.4, 1.6)",
+        check_eq(
+            &format!("the last index after {action}"),
+            node.metrics().last_log_index,
+            before,
+            "An oversized request must not be added to the log, because an entry that fits in no \
+             message would block all later ones. (1.6)",
         );
+        check_next_write_succeeds(node, action).await;
     }
+
+    // These may enter the log, but applying them must not stop the node.
+    for (request, action) in [
+        (set("", "value"), "a write of an empty key"),
+        (delete(""), "a deletion of an empty key"),
+        (delete("absent"), "a deletion of a missing key"),
+    ] {
+        let _ = node.client_write(request).await;
+        settle().await;
+        check_next_write_succeeds(node, action).await;
+    }
+}
+
+async fn check_next_write_succeeds(node: &RaftNode, after: &str) {
+    let written = node.client_write(set("key", "value")).await;
+    check(
+        written.is_ok(),
+        &format!("a write after {after}"),
+        &written,
+        "`Ok`, because an earlier request must never block later requests (1.4, 1.6)",
+    );
 }

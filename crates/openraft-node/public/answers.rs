@@ -1,4 +1,4 @@
-//! Whose answer is it, and to which request?
+//! An answer counts only for the node that gave it, and for the request that it belongs to.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,7 +17,8 @@ struct SlowNode(RaftNode);
 
 impl Connector for SlowNode {
     fn connect(&self, _addr: &str) -> Connecting {
-        let (node, (near, far)) = (self.0.clone(), duplex(1 << 16));
+        let node = self.0.clone();
+        let (near, far) = duplex(1 << 16);
         tokio::spawn(async move {
             sleep(Duration::from_millis(100)).await;
             node.answer(far).await;
@@ -70,9 +71,11 @@ async fn a_node_does_not_vote_in_the_name_of_another() {
         Ok(Vote::new(5, 1)),
         "node 2 should answer a request that names it"
     );
+
     let answer = ask(&mut network, 3, 5).await;
     assert!(
         answer.is_err(),
-        "node 2 should close the connection when a request names node 3, or it counts twice; got {answer:?}"
+        "node 2 should close the connection when a request names node 3, or it counts twice; got \
+         {answer:?}"
     );
 }

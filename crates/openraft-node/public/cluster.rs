@@ -6,17 +6,18 @@ use openraft::Config;
 use tokio::net::TcpListener;
 use tokio::time::sleep;
 
-use crate::{MemStorage, NetworkImpl, NodeInfo, RaftError, RaftNode, Request, Response};
+use super::nodes::set;
+use crate::{MemStorage, NetworkImpl, NodeInfo, RaftError, RaftNode, Response};
 
-/// Section 1.7.
-#[tokio::test]
-async fn the_others_serve_when_the_leader_stops() {
-    let (mut nodes, mut members) = (Vec::new(), Vec::new());
+async fn start_cluster() -> Vec<RaftNode> {
+    let mut nodes = Vec::new();
+    let mut members = Vec::new();
     for id in 1..=3 {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let addr = listener.local_addr().unwrap().to_string();
         members.push(NodeInfo { id, addr });
-        // Patient enough for a busy machine.
+
+        // These timeouts are long enough for a busy machine.
         let config = Config {
             heartbeat_interval: 100,
             election_timeout_min: 500,
@@ -30,11 +31,18 @@ async fn the_others_serve_when_the_leader_stops() {
         tokio::spawn(async move { serving.serve(listener).await });
         nodes.push(node);
     }
+
     nodes[0]
         .initialize(members)
         .await
         .expect("`initialize` should succeed at an empty node");
+    nodes
+}
 
+/// Section 1.7.
+#[tokio::test]
+async fn the_others_serve_when_the_leader_stops() {
+    let mut nodes = start_cluster().await;
     let leader = write_somewhere(&nodes).await;
     let follower = &nodes[(leader + 1) % 3];
     let read = follower.client_read("key").await;
@@ -42,6 +50,7 @@ async fn the_others_serve_when_the_leader_stops() {
         matches!(read, Err(RaftError::NotLeader(_))),
         "expected `NotLeader`, because a follower must not serve a read; got {read:?}"
     );
+
     nodes.remove(leader).shutdown().await;
     let next = write_somewhere(&nodes).await;
     assert_eq!(
@@ -51,13 +60,12 @@ async fn the_others_serve_when_the_leader_stops() {
     );
 }
 
-/// Writes at whichever node leads, and returns its place.
+/// Writes at whichever node leads, and returns its index.
 async fn write_somewhere(nodes: &[RaftNode]) -> usize {
     for _ in 0..500 {
-        for (place, node) in nodes.iter().enumerate() {
-            let (key, value) = ("key".to_owned(), b"value".to_vec());
-            if node.client_write(Request::Set { key, value }).await == Ok(Response::Ok) {
-                return place;
+        for (index, node) in nodes.iter().enumerate() {
+            if node.client_write(set("key", b"value")).await == Ok(Response::Ok) {
+                return index;
             }
         }
         sleep(Duration::from_millis(20)).await;

@@ -2,21 +2,19 @@
 
 use std::sync::Arc;
 
-use super::nodes::{Nodes, in_time, member};
-use crate::{RaftError, RaftNode, Request, Response};
+use super::nodes::{Nodes, in_time, member, set};
+use crate::{RaftError, RaftNode, Response};
 
 async fn write(node: &RaftNode, colour: &str) -> Result<Response, RaftError> {
-    let (key, value) = ("colour".into(), colour.into());
-    in_time(
-        "client_write",
-        node.client_write(Request::Set { key, value }),
-    )
-    .await
+    let request = set("colour", colour.as_bytes());
+    in_time("client_write", node.client_write(request)).await
 }
 
-/// Starts nodes 1 to 3, forms a cluster of `voters`, and writes once. Returns the leader, and the other two nodes.
+/// Starts nodes 1 to 3, forms a cluster of `voters`, and writes once. Returns the leader and the
+/// other two nodes.
 async fn start(voters: &[u64]) -> (RaftNode, Vec<RaftNode>) {
-    let (nodes, mut others) = (Nodes::default(), Vec::new());
+    let nodes = Nodes::default();
+    let mut others = Vec::new();
     for id in 1..=3 {
         others.push(nodes.start(id, Arc::default()).await);
     }
@@ -30,6 +28,7 @@ async fn start(voters: &[u64]) -> (RaftNode, Vec<RaftNode>) {
         Ok(Response::Ok),
         "a write at the leader should succeed: all nodes run"
     );
+
     others.retain(|node| node.metrics().id != leader.metrics().id);
     (leader, others)
 }
@@ -44,8 +43,10 @@ async fn a_leader_alone_neither_reads_nor_writes() {
     let read = in_time("client_read", leader.client_read("colour")).await;
     assert!(
         read.is_err(),
-        "a read should fail: for all this node knows, the two silent nodes have a new leader; got {read:?}"
+        "a read should fail: for all this node knows, the two silent nodes have a new leader; got \
+         {read:?}"
     );
+
     let written = write(&leader, "green").await;
     assert!(
         written.is_err(),
@@ -72,6 +73,7 @@ async fn a_learner_catches_up_before_it_votes() {
         Ok(()),
         "the learner should become a voter"
     );
+
     let absent = in_time("add_learner", leader.add_learner(member(9))).await;
     assert!(
         matches!(absent, Err(RaftError::Network(_))),

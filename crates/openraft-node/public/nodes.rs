@@ -11,6 +11,7 @@ use tokio::time::{sleep, timeout};
 
 use crate::{
     Connecting, Connection, Connector, MemStorage, MemoryDisk, NetworkImpl, NodeInfo, RaftNode,
+    Request,
 };
 
 /// A node whose address is its id.
@@ -19,7 +20,14 @@ pub(super) fn member(id: u64) -> NodeInfo {
     NodeInfo { id, addr }
 }
 
-/// The result of a call. Fails the test if the call hangs.
+pub(super) fn set(key: &str, value: &[u8]) -> Request {
+    Request::Set {
+        key: key.to_owned(),
+        value: value.to_vec(),
+    }
+}
+
+/// Awaits a call, and fails the test if it hangs.
 pub(super) async fn in_time<T>(name: &str, call: impl Future<Output = T>) -> T {
     let result = timeout(Duration::from_secs(5), call).await;
     result.unwrap_or_else(|_| panic!("`{name}` has not returned after 5 s of simulated time"))
@@ -43,8 +51,10 @@ impl Connector for Nodes {
 }
 
 impl Nodes {
+    /// Starts a node on this disk, in place of any earlier node with the same id.
     pub(super) async fn start(&self, id: u64, disk: Arc<MemoryDisk>) -> RaftNode {
-        // With one entry in a message, a short log takes as many round trips as a long one with the default of 300.
+        // With one entry per message, a short log takes as many round trips as a long one does with
+        // the default of 300.
         let config = Config {
             max_payload_entries: 1,
             ..Config::default()

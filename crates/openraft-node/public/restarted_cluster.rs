@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::nodes::{Nodes, member};
-use crate::{MemoryDisk, Request, Response};
+use super::nodes::{Nodes, member, set};
+use crate::{MemoryDisk, Response};
 
 /// Section 1.6, hint 2.
 #[tokio::test(start_paused = true)]
@@ -19,11 +19,11 @@ async fn a_restarted_leader_reads_the_last_write() {
         .initialize(members.to_vec())
         .await
         .expect("`initialize` should succeed at an empty node");
+
     let leader = nodes.leader().await;
     for n in 1..=100 {
-        let (key, value) = ("key".to_owned(), vec![n]);
         assert_eq!(
-            leader.client_write(Request::Set { key, value }).await,
+            leader.client_write(set("key", &[n])).await,
             Ok(Response::Ok),
             "a write at the leader should succeed: all nodes run"
         );
@@ -42,7 +42,7 @@ async fn a_restarted_leader_reads_the_last_write() {
     assert_eq!(
         read,
         Ok(Some(vec![100])),
-        "the first read after the leader's restart should show the last of 100 writes: does `read_committed` return \
-         what `save_committed` was given?"
+        "the first read after the leader's restart should show the last of 100 writes: does \
+         `read_committed` return what `save_committed` was given?"
     );
 }

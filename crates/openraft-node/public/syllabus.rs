@@ -6,7 +6,8 @@ use openraft::storage::RaftLogStorage;
 use openraft::{CommittedLeaderId, Config, Entry, EntryPayload};
 use tokio::time::sleep;
 
-use crate::{LogId, MemStorage, RaftNode, RaftState, Request, Response};
+use super::nodes::set;
+use crate::{LogId, MemStorage, RaftNode, RaftState, Response};
 
 async fn start(id: u64) -> RaftNode {
     let node = RaftNode::new(id, Config::default()).await;
@@ -18,11 +19,6 @@ async fn single_leader() -> RaftNode {
     let node = start(0).await;
     sleep(Duration::from_millis(500)).await;
     node
-}
-
-fn set(key: &str, value: &[u8]) -> Request {
-    let (key, value) = (key.to_owned(), value.to_vec());
-    Request::Set { key, value }
 }
 
 /// Section 1.7.
@@ -75,7 +71,8 @@ async fn test_raft_states() {
     assert_eq!(
         states.map(|other| other == state),
         [false, false, true],
-        "of `Follower`, `Candidate` and `Leader`, a single node should report the last after 500 ms"
+        "of `Follower`, `Candidate` and `Leader`, a single node should report the last after 500 \
+         ms"
     );
 }
 

@@ -1,4 +1,4 @@
-//! The fault campaign: clients write and read while an operator changes the members, on paused time.
+//! The fault campaign: clients write and read while an operator changes the members.
 
 mod cluster;
 mod network;
@@ -14,7 +14,7 @@ use testbed::{Random, lock, ms};
 use tokio::time::{Instant, sleep, timeout};
 
 use cluster::{Cluster, member};
-use register::Register;
+use register::{Register, Write};
 
 /// No client or operator begins a call later than this.
 const WORKLOAD: Duration = Duration::from_secs(2);
@@ -22,31 +22,44 @@ const WORKLOAD: Duration = Duration::from_secs(2);
 const PATIENCE: Duration = Duration::from_secs(30);
 const RETRY_AFTER: Duration = Duration::from_millis(40);
 
+#[derive(Clone, Copy, PartialEq)]
+enum Operators {
+    One,
+    /// A `rival` interferes with each change of the voters.
+    Two,
+}
+
+#[derive(Clone, Copy)]
+enum Role {
+    Writer,
+    Reader,
+}
+
 #[test]
 fn the_store_keeps_its_guarantees() {
-    let with = |has_rival| {
-        move |faults: &Injector| testbed::paused_runtime!().block_on(run(faults, has_rival))
+    let with = |operators| {
+        move |faults: &Injector| testbed::paused_runtime!().block_on(run(faults, operators))
     };
     Campaign::new(include_str!("../../README.md"))
-        .scenario("one operator", 24, with(false))
-        .scenario("two operators", 4, with(true))
+        .scenario("one operator", 24, with(Operators::One))
+        .scenario("two operators", 4, with(Operators::Two))
         .run();
 }
 
-async fn run(faults: &Injector, has_rival: bool) -> Result<(), String> {
+async fn run(faults: &Injector, operators: Operators) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let founders = [1, 2, 3, 3, 3, 4, 5][random.below(7)];
     let cluster = Cluster::start(faults, founders + 1, &config(&mut random));
     let result = tokio::select! {
         biased;
         violation = cluster.violation() => Err(violation),
-        result = use_and_check(&cluster, founders, has_rival, random) => result,
+        result = use_and_check(&cluster, founders, operators, random) => result,
     };
     cluster.forget_nodes();
     result
 }
 
-/// With the defaults, no run is long enough for a snapshot.
+/// Draws the settings. Most have frequent snapshots, which no run would reach with the defaults.
 fn config(random: &mut Random) -> Config {
     let default = Config::default();
     if random.below(5) == 0 {
@@ -68,81 +81,108 @@ fn config(random: &mut Random) -> Config {
 async fn use_and_check(
     cluster: &Arc<Cluster>,
     founders: u64,
-    has_rival: bool,
+    operators: Operators,
     mut random: Random,
 ) -> Result<(), String> {
     let registers = ["a", "b"].map(Register::new);
     let mut split = || Random::from_seed(random.next());
     tokio::try_join!(
-        client(cluster, &registers[0], true, split()),
-        client(cluster, &registers[1], true, split()),
-        client(cluster, &registers[0], false, split()),
-        operator(cluster, founders, has_rival, split()),
+        client(cluster, &registers[0], Role::Writer, split()),
+        client(cluster, &registers[1], Role::Writer, split()),
+        client(cluster, &registers[0], Role::Reader, split()),
+        operator(cluster, founders, operators, split()),
     )?;
     cluster.end_faults();
     initialize(cluster, founders).await;
 
-    // A change that the faults have left half done would need two majorities.
-    let voters = until(cluster, "a change succeeds (1.8)", async |leader| {
+    let voters = finish_change(cluster).await?;
+    a_bare_majority_serves_clients(cluster, &voters, &registers, &mut random).await?;
+    all_voters_catch_up(cluster).await?;
+    let voter = voters[random.below(voters.len())];
+    one_voter_has_all_values(cluster, voter, &registers).await
+}
+
+/// Leaves any joint configuration that the faults have left behind, and returns the voters.
+async fn finish_change(cluster: &Cluster) -> Result<Vec<u64>, String> {
+    until(cluster, "a change succeeds (1.8)", async |leader| {
         let voters = leader.metrics().membership;
         let change = leader.change_membership(voters.clone());
-        Ok(in_time("change_membership", change)
-            .await?
-            .ok()
-            .map(|()| voters))
+        let changed = in_time("change_membership", change).await?;
+        Ok(changed.is_ok().then_some(voters))
     })
-    .await?;
-    let mut minority = voters.clone();
+    .await
+}
+
+async fn a_bare_majority_serves_clients(
+    cluster: &Cluster,
+    voters: &[u64],
+    registers: &[Register; 2],
+    random: &mut Random,
+) -> Result<(), String> {
+    let mut minority = voters.to_vec();
     while 2 * minority.len() >= voters.len() {
         minority.remove(random.below(minority.len()));
     }
     cluster.note(format_args!("the voters {minority:?} are cut off"));
     lock(&cluster.cut_off).extend(&minority);
-    until(
-        cluster,
-        "a bare majority serves clients (1.1)",
-        async |leader| {
-            let is_done = !minority.contains(&leader.metrics().id)
-                && registers[1].write(cluster, leader, false).await?
-                && registers[0].read(cluster, leader).await?;
-            Ok(is_done.then_some(()))
-        },
-    )
-    .await?;
-    lock(&cluster.cut_off).clear();
-    let all_agree = "all voters have applied the leader's log (1.7)";
-    until(cluster, all_agree, async |leader| {
-        let all = leader.metrics();
-        let has_all = |id| {
-            let node = cluster.node(id);
-            node.is_some_and(|node| node.metrics().last_applied == all.last_log_index)
-        };
-        Ok(all.membership.iter().copied().all(has_all).then_some(()))
+
+    let expected = "a bare majority serves clients (1.1)";
+    until(cluster, expected, async |leader| {
+        if minority.contains(&leader.metrics().id) {
+            return Ok(None);
+        }
+        let has_written = registers[1].write(cluster, leader, Write::Set).await?;
+        if !has_written {
+            return Ok(None);
+        }
+        let has_read = registers[0].read(cluster, leader).await?;
+        Ok(has_read.then_some(()))
     })
     .await?;
 
-    // Only a leader shows its state, so one voter becomes the whole cluster.
-    let mut last = voters[random.below(voters.len())];
-    until(
-        cluster,
-        "the only voter serves reads (1.8)",
-        async |leader| {
-            let metrics = leader.metrics();
-            if !metrics.membership.contains(&last) {
-                last = metrics.membership[0];
-            }
-            let mut is_done = metrics.id == last && metrics.membership == [last];
-            for register in &registers {
-                is_done &= register.read(cluster, leader).await?;
-            }
-            if !is_done {
-                in_time("change_membership", leader.change_membership(vec![last]))
-                    .await?
-                    .ok();
-            }
-            Ok(is_done.then_some(()))
-        },
-    )
+    lock(&cluster.cut_off).clear();
+    Ok(())
+}
+
+async fn all_voters_catch_up(cluster: &Cluster) -> Result<(), String> {
+    let expected = "all voters have applied the leader's log (1.7)";
+    until(cluster, expected, async |leader| {
+        let metrics = leader.metrics();
+        let has_all = |id| {
+            let node = cluster.node(id);
+            node.is_some_and(|node| node.metrics().last_applied == metrics.last_log_index)
+        };
+        Ok(metrics
+            .membership
+            .iter()
+            .copied()
+            .all(has_all)
+            .then_some(()))
+    })
+    .await
+}
+
+/// Only a leader shows its state, so this shrinks the cluster to `voter` and reads there.
+async fn one_voter_has_all_values(
+    cluster: &Cluster,
+    mut voter: u64,
+    registers: &[Register],
+) -> Result<(), String> {
+    let expected = "the only voter serves reads (1.8)";
+    until(cluster, expected, async |leader| {
+        let metrics = leader.metrics();
+        if !metrics.membership.contains(&voter) {
+            voter = metrics.membership[0];
+        }
+        let mut is_done = metrics.id == voter && metrics.membership == [voter];
+        for register in registers {
+            is_done &= register.read(cluster, leader).await?;
+        }
+        if !is_done {
+            let _ = in_time("change_membership", leader.change_membership(vec![voter])).await?;
+        }
+        Ok(is_done.then_some(()))
+    })
     .await
 }
 
@@ -150,7 +190,7 @@ async fn use_and_check(
 async fn client(
     cluster: &Cluster,
     register: &Register,
-    is_writer: bool,
+    role: Role,
     mut random: Random,
 ) -> Result<(), String> {
     let mut successes = 0;
@@ -160,13 +200,16 @@ async fn client(
             continue;
         };
         let call = async {
-            match random.below(5) {
-                kind @ 0..4 if is_writer => register.write(cluster, &leader, kind == 0).await,
+            match (role, random.below(5)) {
+                (Role::Writer, 0) => register.write(cluster, &leader, Write::Delete).await,
+                (Role::Writer, 1..4) => register.write(cluster, &leader, Write::Set).await,
                 _ => register.read(cluster, &leader).await,
             }
         };
-        let is_done = unless_cancelled(cluster, "a client", call).await;
-        successes += usize::from(is_done.transpose()? == Some(true));
+        let result = unless_cancelled(cluster, "a client", call).await;
+        if result.transpose()? == Some(true) {
+            successes += 1;
+        }
     }
     Ok(())
 }
@@ -175,15 +218,17 @@ async fn client(
 async fn operator(
     cluster: &Cluster,
     founders: u64,
-    has_rival: bool,
+    operators: Operators,
     mut random: Random,
 ) -> Result<(), String> {
     let _ = timeout(WORKLOAD, initialize(cluster, founders)).await;
     let joiner = founders + 1;
-    let mut voters = Vec::from_iter((1..=founders).filter(|_| random.below(3) > 0));
+    let mut voters: Vec<_> = (1..=founders).filter(|_| random.below(3) > 0).collect();
     let may_remove_leader = 2 * voters.len() as u64 > founders;
     voters.push(joiner);
-    let (mut has_log, mut were_all_refused) = (false, true);
+
+    let mut has_log = false;
+    let mut were_all_refused = true;
     while cluster.elapsed() < WORKLOAD {
         sleep(ms(1 + random.below(80) as u64)).await;
         let Some(leader) = cluster.any_leader(&mut random) else {
@@ -195,24 +240,28 @@ async fn operator(
             has_log = added.is_ok();
             continue;
         }
-        // The limit of section 1.8.
+
+        // A change that removes the leader must keep a majority of the old voters (1.8).
         let mut voters = voters.clone();
-        voters.extend((!may_remove_leader).then(|| leader.metrics().id));
+        if !may_remove_leader {
+            voters.push(leader.metrics().id);
+        }
         let change = in_time(
             "change_membership",
             leader.change_membership(voters.clone()),
         );
-        if has_rival {
+        if operators == Operators::Two {
             tokio::spawn(rival(leader.clone(), joiner));
         }
         let changed = unless_cancelled(cluster, "the operator", change).await;
         let changed = changed.transpose()?;
         cluster.note(format_args!("change_membership({voters:?}): {changed:?}"));
+
         were_all_refused &= matches!(changed, Some(Err(RaftError::Refused(_))));
         if were_all_refused && leader.metrics().membership.contains(&joiner) {
             return Err(format!(
-                "change_membership({voters:?}) returned {changed:?}, yet node {joiner} has a vote; expected that a refused \
-                 call has changed nothing (1.8)"
+                "change_membership({voters:?}) returned {changed:?}, yet node {joiner} has a vote; \
+                 expected that a refused call has changed nothing (1.8)"
             ));
         }
         if changed == Some(Ok(())) {
@@ -248,6 +297,7 @@ async fn initialize(cluster: &Cluster, founders: u64) {
     }
 }
 
+/// Awaits a call, or returns `None` if the injector cancels it first.
 async fn unless_cancelled<T>(
     cluster: &Cluster,
     caller: &str,
@@ -271,7 +321,8 @@ async fn until<T>(
     expected: &str,
     mut attempt: impl AsyncFnMut(&RaftNode) -> Result<Option<T>, String>,
 ) -> Result<T, String> {
-    let (began, mut random) = (Instant::now(), Random::from_seed(cluster.faults.seed()));
+    let began = Instant::now();
+    let mut random = Random::from_seed(cluster.faults.seed());
     while began.elapsed() < PATIENCE {
         if let Some(leader) = cluster.any_leader(&mut random)
             && let Some(value) = attempt(&leader).await?
