@@ -24,7 +24,8 @@ use tokio::io::AsyncWriteExt;
 use crate::wire::{Envelope, PeerRequest, Tcp, encode, receive};
 use crate::{Connection, Connector, NodeInfo, TypeConfig};
 
-/// How long the library waits before it tries an unreachable node again: less than an election takes.
+/// How long the library waits before it retries an unreachable node. This is shorter than an
+/// election timeout, so a restarted follower hears from its leader in time.
 const RETRY_AFTER: Duration = Duration::from_millis(50);
 
 /// Connections without a request in flight, by address.
@@ -109,7 +110,8 @@ impl Peer {
         Ok(answer.map_err(|error| RemoteError::new(self.id, error))?)
     }
 
-    /// Repeats the request if an idle connection has ended meanwhile: each request of Raft may arrive twice.
+    /// Sends a request and reads its answer. If an idle connection turns out to be closed, the
+    /// request is sent again on another one, which is safe because Raft tolerates duplicates.
     async fn exchange<T: DeserializeOwned>(&self, message: &[u8]) -> io::Result<T> {
         loop {
             let idle = self.network.idle().get_mut(&self.addr).and_then(Vec::pop);
@@ -122,8 +124,9 @@ impl Peer {
         self.exchange_over(connection, message).await
     }
 
-    /// The connection can be used again only when its answer has been read. The library drops this future at the
-    /// timeout, and the connection with it: the next request would get the late answer.
+    /// Returns the connection to the pool only after the answer has been read. If the library drops
+    /// this future at a timeout, the connection is closed, so no other request gets the late
+    /// answer.
     async fn exchange_over<T: DeserializeOwned>(
         &self,
         mut connection: Box<dyn Connection>,
@@ -148,7 +151,7 @@ impl RaftNetwork<TypeConfig> for Peer {
         // solution
         let fewer = rpc.entries.len() as u64 / 2;
         let message = self.encode(PeerRequest::AppendEntries(rpc));
-        // The library then sends fewer entries. A single one is short enough.
+        // The library then sends fewer entries. A single one always fits.
         let message = message.map_err(|_| PayloadTooLarge::new_entries_hint(fewer.max(1)))?;
         self.call(&message).await
         // end solution
