@@ -1,4 +1,6 @@
-//! The four brokers behind one type, so that a story can be told for each of them.
+//! The four mock brokers behind one type, and shorthands for the calls that must succeed on them.
+
+use std::time::Duration;
 
 use mock_brokers::{MockBroker, Nats, Rabbit, Redis};
 use rdkafka::mocking::MockCluster;
@@ -6,17 +8,22 @@ use rdkafka::producer::DefaultProducerContext;
 
 use super::report::{ExpectOk, turn_to};
 use crate::{
-    DeliveryPattern, FutureProducer, Guarantee, KafkaConfig, Message, MessageQueue,
+    DeliveryPattern, FutureProducer, Guarantee, KafkaConfig, Message, MessageQueue, NatsClient,
     RabbitConnection, RedisStreams, Subscription, nats_connect,
 };
-use std::time::Duration;
 
 pub(super) type Cluster = MockCluster<'static, DefaultProducerContext>;
 
 /// The handout's `CLAIM_AFTER`.
 pub(super) const IDLE_LIMIT: Duration = Duration::from_secs(30);
 
-/// One Kafka broker with the topics `jobs` and `mail`.
+/// The id of the only broker in a Kafka [`cluster`].
+pub(super) const BROKER_ID: i32 = 1;
+
+/// Enough entries to expose a client that trims its Redis streams to a length such as 10,000.
+pub(super) const LONG_STREAM: usize = 12_000;
+
+/// Starts one Kafka broker with the topics `jobs` and `mail`.
 pub(super) fn cluster(partitions: i32) -> Cluster {
     let cluster = MockCluster::new(1).unwrap();
     for topic in ["jobs", "mail"] {
@@ -25,13 +32,24 @@ pub(super) fn cluster(partitions: i32) -> Cluster {
     cluster
 }
 
-/// Settings with which nothing waits for seconds, as a first join does in the classic group protocol.
+/// Returns settings that keep the tests fast. With the classic group protocol, for example, joining
+/// a new group would take seconds.
 pub(super) fn config(cluster: &Cluster) -> KafkaConfig {
     KafkaConfig::new(&cluster.bootstrap_servers())
         .option("group.protocol", "consumer")
         .option("fetch.wait.max.ms", "20")
         .option("linger.ms", "0")
         .option("reconnect.backoff.max.ms", "100")
+}
+
+pub(super) fn kafka_queue(cluster: &Cluster) -> MessageQueue {
+    MessageQueue::Kafka(FutureProducer::new(config(cluster)))
+}
+
+pub(super) async fn nats_client(broker: &MockBroker<Nats>) -> NatsClient {
+    nats_connect(&broker.url())
+        .await
+        .expect_ok("connect to a running NATS")
 }
 
 pub(super) async fn rabbit_queue(broker: &MockBroker<Rabbit>) -> MessageQueue {
@@ -44,6 +62,17 @@ pub(super) async fn rabbit_queue(broker: &MockBroker<Rabbit>) -> MessageQueue {
 
 pub(super) fn redis_client(broker: &MockBroker<Redis>) -> RedisStreams {
     RedisStreams::new(&broker.url()).expect_ok("RedisStreams::new with a valid URL")
+}
+
+pub(super) fn redis_queue(broker: &MockBroker<Redis>) -> MessageQueue {
+    MessageQueue::Redis(redis_client(broker))
+}
+
+/// Appends `count` entries to `stream` without a client. They count as just delivered.
+pub(super) fn pad_stream(broker: &MockBroker<Redis>, stream: &str, count: usize) {
+    for _ in 0..count {
+        broker.add_pending(stream, "payload", "padding", Duration::ZERO);
+    }
 }
 
 pub(super) enum Broker {
@@ -74,7 +103,7 @@ impl Broker {
         Self::Redis(MockBroker::start())
     }
 
-    /// A new client. Later failures of the test name this broker.
+    /// Connects a new client, and makes the test's later failure messages name this broker.
     pub(super) async fn queue(&self) -> MessageQueue {
         turn_to(match self {
             Self::Kafka(_) => "Kafka",
@@ -83,18 +112,14 @@ impl Broker {
             Self::Redis(_) => "Redis",
         });
         match self {
-            Self::Kafka(cluster) => MessageQueue::Kafka(FutureProducer::new(config(cluster))),
-            Self::Nats(broker) => MessageQueue::Nats(
-                nats_connect(&broker.url())
-                    .await
-                    .expect_ok("connect to a running NATS"),
-            ),
+            Self::Kafka(cluster) => kafka_queue(cluster),
+            Self::Nats(broker) => MessageQueue::Nats(nats_client(broker).await),
             Self::Rabbit(broker) => rabbit_queue(broker).await,
-            Self::Redis(broker) => MessageQueue::Redis(redis_client(broker)),
+            Self::Redis(broker) => redis_queue(broker),
         }
     }
 
-    /// `AtLeastOnce` where the broker offers it.
+    /// Returns `AtLeastOnce` if the broker offers it, and otherwise `AtMostOnce`.
     pub(super) fn guarantee(&self) -> Guarantee {
         match self {
             Self::Nats(_) => Guarantee::AtMostOnce,
@@ -102,14 +127,14 @@ impl Broker {
         }
     }
 
-    /// Lets the time pass after which the messages of a failed subscriber go to others.
+    /// Makes Redis's pending entries old enough to be claimed. The other brokers need no such wait.
     pub(super) fn expire_deliveries(&self) {
         if let Self::Redis(broker) = self {
             broker.advance(IDLE_LIMIT);
         }
     }
 
-    /// Kafka's mock cluster cannot freeze, and goes on.
+    /// Stops answering requests, except on Kafka, whose mock cluster cannot freeze.
     pub(super) fn freeze(&self) {
         match self {
             Self::Kafka(_) => {}
@@ -121,7 +146,7 @@ impl Broker {
 
     pub(super) fn crash(&self) {
         match self {
-            Self::Kafka(cluster) => cluster.broker_down(1).unwrap(),
+            Self::Kafka(cluster) => cluster.broker_down(BROKER_ID).unwrap(),
             Self::Nats(broker) => broker.crash(),
             Self::Rabbit(broker) => broker.crash(),
             Self::Redis(broker) => broker.crash(),
@@ -130,7 +155,7 @@ impl Broker {
 
     pub(super) fn restart(&self) {
         match self {
-            Self::Kafka(cluster) => cluster.broker_up(1).unwrap(),
+            Self::Kafka(cluster) => cluster.broker_up(BROKER_ID).unwrap(),
             Self::Nats(broker) => broker.restart(),
             Self::Rabbit(broker) => broker.restart(),
             Self::Redis(broker) => broker.restart(),
@@ -138,25 +163,43 @@ impl Broker {
     }
 }
 
-/// A point-to-point subscriber of `jobs`.
-pub(super) async fn worker(queue: &MessageQueue, name: &str, guarantee: Guarantee) -> Subscription {
-    let subscribed = queue
-        .subscribe("jobs", name, DeliveryPattern::PointToPoint, guarantee)
-        .await;
+pub(super) async fn subscribe(
+    queue: &MessageQueue,
+    topic: &str,
+    name: &str,
+    pattern: DeliveryPattern,
+    guarantee: Guarantee,
+) -> Subscription {
+    let subscribed = queue.subscribe(topic, name, pattern, guarantee).await;
     subscribed.expect_ok("subscribe on a running broker")
+}
+
+/// Subscribes to `jobs` with `PointToPoint`.
+pub(super) async fn worker(queue: &MessageQueue, name: &str, guarantee: Guarantee) -> Subscription {
+    subscribe(
+        queue,
+        "jobs",
+        name,
+        DeliveryPattern::PointToPoint,
+        guarantee,
+    )
+    .await
 }
 
 pub(super) fn job(text: &str) -> Message {
     Message::new("jobs", text.into())
 }
 
+/// Publishes each of `texts` to `jobs`.
 pub(super) async fn publish(queue: &MessageQueue, texts: &[impl AsRef<str>]) {
     for text in texts {
-        queue
-            .publish(&job(text.as_ref()))
-            .await
-            .expect_ok("publish on a running broker");
+        publish_message(queue, &job(text.as_ref())).await;
     }
+}
+
+pub(super) async fn publish_message(queue: &MessageQueue, message: &Message) {
+    let published = queue.publish(message).await;
+    published.expect_ok("publish on a running broker");
 }
 
 pub(super) async fn ack(subscription: &mut Subscription, message: &Message) {
@@ -170,12 +213,12 @@ pub(super) fn text(message: &Message) -> String {
     String::from_utf8_lossy(&message.payload).into()
 }
 
-/// A result of `next`, with the payload in place of the message.
+/// Replaces the message in a result of `next` with its payload.
 pub(super) fn payload_of<E>(next: Result<Option<Message>, E>) -> Result<Option<String>, E> {
     next.map(|message| message.as_ref().map(text))
 }
 
-/// "0", "1", and so on.
+/// Returns `count` payloads: "0", "1", and so on.
 pub(super) fn numbers(count: usize) -> Vec<String> {
     (0..count).map(|number| number.to_string()).collect()
 }

@@ -28,13 +28,14 @@ async fn kafka_commits_up_to_the_first_open_record() {
     first
         .subscribe(&["jobs"])
         .expect("expected subscribe to succeed");
+
     for offset in 0..3 {
-        let place = producer
+        let position = producer
             .send("jobs", Some("key"), b"job")
             .await
             .expect("expected send to succeed");
         assert_eq!(
-            place,
+            position,
             (0, offset),
             "expected the partition and the offset of the record"
         );
@@ -46,6 +47,7 @@ async fn kafka_commits_up_to_the_first_open_record() {
             first.ack(&record).await.expect("expected ack to succeed");
         }
     }
+
     drop(first);
     let mut second = StreamConsumer::new(config);
     second
@@ -59,7 +61,7 @@ async fn kafka_commits_up_to_the_first_open_record() {
     );
 }
 
-/// Section 1.4. Two subscriptions both get a message, and the server knows them when `subscribe` returns.
+/// Section 1.4. Two subscriptions are active when `subscribe` returns, and both get a message.
 #[tokio::test]
 async fn nats_reaches_each_subscription() {
     let broker = MockBroker::<Nats>::start();
@@ -79,6 +81,7 @@ async fn nats_reaches_each_subscription() {
         2,
         "expected the server to know both subscriptions"
     );
+
     client
         .publish("shop.paid", b"order 7")
         .await
@@ -113,6 +116,7 @@ async fn rabbitmq_redelivers_what_a_consumer_leaves() {
         .basic_publish("", "jobs", b"job")
         .await
         .expect("expected a confirmation");
+
     for redelivered in [false, true] {
         let consumer = channel
             .basic_consume("jobs", "worker")
@@ -141,6 +145,7 @@ async fn redis_gives_an_entry_to_one_member() {
         .expect("expected a group and its stream");
     let fields = HashMap::from([("task".to_owned(), "pack".to_owned())]);
     let id = redis.xadd("jobs", fields).await.expect("expected an id");
+
     for (consumer, expected) in [("a", 1), ("b", 0)] {
         let entries = redis
             .xreadgroup("workers", consumer, "jobs", None)
@@ -167,6 +172,7 @@ async fn kafka_reports_a_refused_record() {
     let refusal = RDKafkaRespErr::RD_KAFKA_RESP_ERR_TOPIC_AUTHORIZATION_FAILED;
     cluster.request_errors(RDKafkaApiKey::Produce, &[refusal]);
     let producer = FutureProducer::new(KafkaConfig::new(&cluster.bootstrap_servers()));
+
     let sent = timeout(WAIT, producer.send("jobs", None, b"job")).await;
     assert!(
         matches!(sent, Ok(Err(_))),
@@ -180,6 +186,7 @@ async fn an_order_waits_in_a_stream() {
     let broker = MockBroker::<Redis>::start();
     let redis = RedisStreams::new(&broker.url()).expect("expected a client");
     let order = HashMap::from([("order".to_owned(), "green tea".to_owned())]);
+
     let added = timeout(WAIT, redis.xadd("jobs", order)).await;
     assert!(
         matches!(added, Ok(Ok(_))),

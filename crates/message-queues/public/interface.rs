@@ -47,7 +47,7 @@ async fn publish(queue: &MessageQueue) {
         .expect("expected publish to succeed");
 }
 
-/// The next message. Errors are passed over: a client may be reconnecting.
+/// Returns the next message. Errors are retried, because the client may be reconnecting.
 async fn take(subscription: &mut Subscription) -> Message {
     for _ in 0..100 {
         match subscription.next(Duration::from_millis(100)).await {
@@ -68,6 +68,7 @@ async fn only_a_stored_message_is_ok() {
         queue.publish(&message).await.is_err(),
         "expected an error: the topic has no queue yet"
     );
+
     let _worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
     publish(&queue).await;
     broker.refuse_publishes(true);
@@ -77,18 +78,18 @@ async fn only_a_stored_message_is_ok() {
     );
 }
 
-/// Section 1.8. Each listener gets a message, and one of the workers.
+/// Section 1.8. A message goes to every listener, but to only one of the workers.
 #[tokio::test]
 async fn the_pattern_selects_the_subscribers() {
     let (_broker, queue) = redis();
     publish(&queue).await;
     for (name, pattern) in [("audit", PubSub), ("billing", PubSub), ("a", PointToPoint)] {
-        take(&mut subscribe(&queue, name, pattern, AtLeastOnce).await).await;
+        let mut subscriber = subscribe(&queue, name, pattern, AtLeastOnce).await;
+        take(&mut subscriber).await;
     }
-    let next = subscribe(&queue, "b", PointToPoint, AtLeastOnce)
-        .await
-        .next(Duration::ZERO)
-        .await;
+
+    let mut second_worker = subscribe(&queue, "b", PointToPoint, AtLeastOnce).await;
+    let next = second_worker.next(Duration::ZERO).await;
     assert!(
         matches!(next, Ok(None)),
         "expected nothing for the second worker, got {next:?}"
@@ -100,9 +101,13 @@ async fn the_pattern_selects_the_subscribers() {
 async fn at_least_once_repeats_a_message() {
     let (broker, queue) = redis();
     publish(&queue).await;
-    take(&mut subscribe(&queue, "a", PointToPoint, AtLeastOnce).await).await;
+    let mut worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
+    take(&mut worker).await;
+    drop(worker);
+
     broker.advance(CLAIM_AFTER);
-    let again = take(&mut subscribe(&queue, "b", PointToPoint, AtLeastOnce).await).await;
+    let mut successor = subscribe(&queue, "b", PointToPoint, AtLeastOnce).await;
+    let again = take(&mut successor).await;
     assert!(
         again.redelivered,
         "expected a claimed entry to be marked as redelivered"
@@ -114,7 +119,10 @@ async fn at_least_once_repeats_a_message() {
 async fn at_most_once_acknowledges_first() {
     let (broker, queue) = redis();
     publish(&queue).await;
-    take(&mut subscribe(&queue, "a", PointToPoint, AtMostOnce).await).await;
+    let mut worker = subscribe(&queue, "a", PointToPoint, AtMostOnce).await;
+    take(&mut worker).await;
+    drop(worker);
+
     assert_eq!(broker.pending("jobs"), 0, "expected no pending entry");
 }
 
@@ -125,6 +133,7 @@ async fn exactly_once_publishes_one_output() {
     publish(&queue).await;
     let mut worker = subscribe(&queue, "a", PointToPoint, ExactlyOnce).await;
     let input = take(&mut worker).await;
+
     for expected in [true, false] {
         let forwarded = worker
             .forward(&input, &Message::new("mail", b"done".into()))
@@ -146,6 +155,7 @@ async fn a_subscription_outlives_a_restart() {
     let mut worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
     publish(&queue).await;
     take(&mut worker).await;
+
     broker.crash();
     broker.restart();
     assert_eq!(
@@ -160,6 +170,7 @@ async fn a_subscription_outlives_a_restart() {
 async fn a_publish_to_a_crashed_redis_is_not_ok() {
     let (broker, queue) = redis();
     publish(&queue).await;
+
     broker.crash();
     let published = timeout(WAIT, queue.publish(&Message::new("jobs", b"lost".into()))).await;
     assert!(
@@ -180,6 +191,7 @@ async fn an_order_is_pending_until_it_is_packed() {
         1,
         "expected a pending entry before ack"
     );
+
     let acked = timeout(WAIT, worker.ack(&order)).await;
     assert!(
         matches!(acked, Ok(Ok(()))),
@@ -199,6 +211,7 @@ async fn a_redis_worker_carries_on_after_a_restart() {
     let mut worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
     publish(&queue).await;
     take(&mut worker).await;
+
     broker.crash();
     broker.restart();
     broker.advance(CLAIM_AFTER);
@@ -216,8 +229,10 @@ async fn publishes_end_while_nats_is_down() {
     let broker = MockBroker::<Nats>::start();
     let client = nats_connect(&broker.url()).await;
     let queue = MessageQueue::Nats(client.expect("expected a connection"));
+
     broker.crash();
     tokio::time::sleep(Duration::from_millis(50)).await;
+
     tokio::time::pause();
     for number in 1..=5_000 {
         let published = timeout(WAIT, queue.publish(&Message::new("jobs", Vec::new()))).await;

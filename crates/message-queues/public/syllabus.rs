@@ -1,6 +1,5 @@
 //! The scenarios of the syllabus, with mock brokers in place of servers on fixed ports.
 
-use std::collections::HashMap;
 use std::time::Duration;
 
 use mock_brokers::{MockBroker, Nats, Rabbit, Redis};
@@ -34,7 +33,7 @@ async fn xadd(redis: &RedisStreams, stream: &str, fields: &[(&str, &str)]) -> St
         .iter()
         .map(|&(name, value)| (name.into(), value.into()));
     redis
-        .xadd(stream, HashMap::from_iter(fields))
+        .xadd(stream, fields.collect())
         .await
         .expect("expected xadd to return an id")
 }
@@ -49,11 +48,12 @@ async fn a_kafka_consumer_polls_what_a_producer_has_sent() {
     let producer = FutureProducer::new(config.clone());
     let sent = producer.send("test-topic", Some("key1"), b"hello").await;
     assert_eq!(sent.ok(), Some((0, 0)), "expected partition 0, offset 0");
+
     let polled = first_records(config, "test-topic", 1).await;
     assert_eq!(polled, ["hello"], "expected the record that was sent");
 }
 
-/// Section 1.3, no hint. One partition keeps the order, also of records without a key.
+/// Section 1.3, no hint. One partition keeps its records in order, even without a key.
 #[tokio::test]
 async fn a_kafka_partition_keeps_the_order() {
     let cluster = MockCluster::new(1).unwrap();
@@ -65,6 +65,7 @@ async fn a_kafka_partition_keeps_the_order() {
         let sent = producer.send("ordered", None, payload.as_bytes()).await;
         sent.expect("expected send to succeed");
     }
+
     let polled = first_records(config, "ordered", payloads.len()).await;
     assert_eq!(
         polled, payloads,
@@ -81,6 +82,7 @@ async fn a_nats_subscription_gets_an_event() {
         .expect("expected a connection");
     let subscribed = client.subscribe("events").await;
     let mut events = subscribed.expect("expected a subscription");
+
     let published = client.publish("events", b"test event").await;
     published.expect("expected publish to succeed");
     let event = timeout(WAIT, events.next()).await.ok().flatten();
@@ -102,6 +104,7 @@ async fn a_rabbitmq_consumer_starts_with_the_oldest_task() {
         let published = channel.basic_publish("", "tasks", task).await;
         published.expect("expected a confirmation");
     }
+
     let started = channel.basic_consume("tasks", "worker-1").await;
     let worker = started.expect("expected a consumer");
     let first = timeout(WAIT, worker.next()).await.ok().flatten();
@@ -117,6 +120,7 @@ async fn xread_returns_what_xadd_has_appended() {
     for value in ["25.5", "26.0"] {
         xadd(&redis, "sensors", &[("sensor", "temp1"), ("value", value)]).await;
     }
+
     let read = redis.xread(&["sensors"], &["0"], Some(10)).await;
     let sizes: Vec<_> = read
         .expect("expected a reply")
@@ -139,12 +143,14 @@ async fn a_redis_group_reads_and_acknowledges_older_entries() {
     let second = xadd(&redis, "stream1", &[("data", "value2")]).await;
     let created = redis.xgroup_create("stream1", "mygroup", "0").await;
     created.expect("expected a group");
+
     let entries = redis
         .xreadgroup("mygroup", "consumer1", "stream1", Some(10))
         .await
         .expect("expected a reply");
     let ids: Vec<&str> = entries.iter().map(|entry| entry.id.as_str()).collect();
     assert_eq!(ids, [first, second], "expected both entries");
+
     let acked = redis.xack("stream1", "mygroup", &ids).await;
     assert_eq!(
         acked.ok(),

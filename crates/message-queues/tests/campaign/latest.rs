@@ -10,8 +10,8 @@ use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
 use rdkafka::{Offset, TopicPartitionList};
 use testbed::ms;
 
-use crate::PATIENCE;
 use crate::brokers::{Cluster, cluster, config, job};
+use crate::deadline::PATIENCE;
 use crate::first_record::FirstRecord;
 
 const GROUP: &str = "workers";
@@ -27,6 +27,8 @@ async fn consumer_of_two_records(cluster: &Cluster, mut config: KafkaConfig) -> 
     for _ in 0..2 {
         producer.send("jobs", None, b"job").await.unwrap();
     }
+
+    // Without a committed offset, `latest` would skip both records.
     let mut start = TopicPartitionList::new();
     let added = start.add_partition_offset("jobs", 0, Offset::Offset(0));
     added.unwrap();

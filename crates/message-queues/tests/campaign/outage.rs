@@ -11,27 +11,30 @@ use testbed::campaign::{Fault, Injection, Injector};
 use testbed::ms;
 use tokio::time::{sleep, timeout};
 
-use crate::PATIENCE;
-use crate::brokers::{Broker, Cluster};
+use crate::brokers::{BROKER_ID, Broker, Cluster};
+use crate::deadline::PATIENCE;
+use crate::waits::skip;
 
-/// Long enough for a request to reach the broker, on a machine that is not busy. Otherwise the fault strikes earlier.
+/// Long enough for a request to reach the broker, on a machine that is not busy. Otherwise the
+/// fault strikes earlier.
 const MOMENT: Duration = Duration::from_millis(8);
 
-pub struct Site<'a> {
+/// A broker into whose calls the campaign injects faults.
+pub struct FaultyBroker<'a> {
     pub broker: Broker,
     pub faults: &'a Injector,
     /// Whether no fault has struck and no call has failed so far.
-    pub is_calm: Cell<bool>,
-    /// Simultaneous calls meet one fault at most.
+    pub is_fault_free: Cell<bool>,
+    /// Whether a fault is in progress. Simultaneous calls get no second one.
     is_disturbed: Cell<bool>,
 }
 
-impl<'a> Site<'a> {
+impl<'a> FaultyBroker<'a> {
     pub fn new(broker: Broker, faults: &'a Injector) -> Self {
         Self {
             broker,
             faults,
-            is_calm: Cell::new(true),
+            is_fault_free: Cell::new(true),
             is_disturbed: Cell::new(false),
         }
     }
@@ -40,13 +43,15 @@ impl<'a> Site<'a> {
         self.faults.note(line);
     }
 
+    /// Asks the campaign whether one of the `possible` faults strikes at `step`.
     pub fn fault(&self, step: impl Display, possible: &[Fault]) -> Option<Injection> {
         let fault = self.faults.at(step, possible)?;
-        self.is_calm.set(false);
+        self.is_fault_free.set(false);
         Some(fault)
     }
 
-    /// The result of `call`, which may meet a fault. It must return all the same.
+    /// Runs `call`, perhaps under a fault. The inner result is the call's own, and the outer error
+    /// reports that it has not returned.
     pub async fn call<T>(
         &self,
         name: impl Display,
@@ -60,6 +65,7 @@ impl<'a> Site<'a> {
             _ => &[Crash, Disconnection, Pause],
         };
         let fault = self.fault(format_args!("the broker, during {name}"), possible);
+
         let disturb = async {
             if let Some(fault) = fault {
                 self.is_disturbed.set(true);
@@ -71,7 +77,7 @@ impl<'a> Site<'a> {
         let result =
             result.map_err(|_| format!("{name} has not returned, expected a result (1.12)"))?;
         if result.is_err() {
-            self.is_calm.set(false);
+            self.is_fault_free.set(false);
             sleep(MOMENT).await;
         }
         Ok(result)
@@ -93,14 +99,15 @@ impl<'a> Site<'a> {
 }
 
 async fn disturb_mock<P: Protocol>(broker: &MockBroker<P>, mut fault: Injection) {
-    let is_severe = fault.below(2) == 0;
-    if fault.fault != Fault::Pause && is_severe {
-        // The call takes effect, but its caller does not learn that.
+    // In half of the faults, the call takes effect without its caller learning so.
+    let hides_outcome = fault.below(2) == 0;
+    if fault.fault != Fault::Pause && hides_outcome {
         broker.lose_answers();
     } else {
         broker.freeze();
     }
     sleep(MOMENT).await;
+
     match fault.fault {
         Fault::Crash => {
             broker.crash();
@@ -113,7 +120,7 @@ async fn disturb_mock<P: Protocol>(broker: &MockBroker<P>, mut fault: Injection)
         }
         Fault::Disconnection => broker.disconnect(),
         // The call times out, and takes effect afterwards.
-        _ if is_severe => skip(TIMEOUT + MOMENT).await,
+        _ if hides_outcome => skip(TIMEOUT + MOMENT).await,
         _ => {}
     }
     broker.restart();
@@ -122,11 +129,12 @@ async fn disturb_mock<P: Protocol>(broker: &MockBroker<P>, mut fault: Injection)
 async fn disturb_kafka(cluster: &Cluster, mut fault: Injection) {
     let time = fault.duration(MOMENT, ms(100));
     if fault.fault == Fault::Crash {
-        cluster.broker_down(1).unwrap();
+        cluster.broker_down(BROKER_ID).unwrap();
         sleep(time).await;
-        cluster.broker_up(1).unwrap();
+        cluster.broker_up(BROKER_ID).unwrap();
         return;
     }
+
     use RDKafkaRespErr::{
         RD_KAFKA_RESP_ERR_MSG_SIZE_TOO_LARGE as TOO_LARGE,
         RD_KAFKA_RESP_ERR_REBALANCE_IN_PROGRESS as REBALANCING,
@@ -136,11 +144,4 @@ async fn disturb_kafka(cluster: &Cluster, mut fault: Injection) {
     sleep(time).await;
     cluster.clear_request_errors(RDKafkaApiKey::Produce);
     cluster.clear_request_errors(RDKafkaApiKey::OffsetCommit);
-}
-
-/// Moves tokio's clock on at once. Sockets need real time, so the clock does not stay paused.
-pub async fn skip(time: Duration) {
-    tokio::time::pause();
-    tokio::time::advance(time).await;
-    tokio::time::resume();
 }
