@@ -13,7 +13,8 @@ use crate::error::NatsError;
 use crate::message::Message;
 use crate::settings::{NATS_BUFFER, TIMEOUT};
 
-/// The library drops what exceeds its own buffer without an exact count, so that buffer must never fill.
+/// The library drops what exceeds its own buffer without an exact count, so that buffer must never
+/// fill.
 const LIBRARY_BUFFER: usize = 1 << 24;
 
 /// A connection that is restored, with its subscriptions, when it breaks.
@@ -45,7 +46,8 @@ impl NatsClient {
 
     /// Returns when the server has handled all that this client has sent before.
     pub async fn flush(&self) -> Result<(), NatsError> {
-        // The library's `flush` only writes to the socket. A message to ourselves makes the round trip.
+        // The library's `flush` only writes to the socket. A message to ourselves makes the round
+        // trip.
         let echo = async {
             let inbox = self.client.new_inbox();
             let mut echoes = self.client.subscribe(inbox.clone()).await?;
@@ -77,6 +79,7 @@ impl NatsClient {
         self.start(timeout(TIMEOUT, subscribe).await??).await
     }
 
+    /// Starts to buffer messages, and waits until the server knows the subscription.
     async fn start(&self, subscriber: Subscriber) -> Result<NatsSubscription, NatsError> {
         let (sender, messages) = mpsc::channel(NATS_BUFFER);
         let dropped = Arc::default();
@@ -86,7 +89,8 @@ impl NatsClient {
     }
 }
 
-/// Ends with the subscription. Dropping `subscriber` then unsubscribes.
+/// Moves messages into `buffer`, and counts those that do not fit. Returns when the
+/// [`NatsSubscription`] is dropped, which drops `subscriber` and so unsubscribes.
 async fn fill_buffer(
     mut subscriber: Subscriber,
     buffer: mpsc::Sender<Message>,

@@ -1,4 +1,4 @@
-//! Redis Streams: a log, in which a group remembers each entry that is delivered and not acknowledged.
+//! Redis Streams: a log in which each group tracks its unacknowledged entries.
 
 mod member;
 
@@ -25,7 +25,8 @@ pub struct RedisStreams {
 }
 
 impl RedisStreams {
-    /// A client for a URL such as `redis://127.0.0.1:6379`. It needs a tokio runtime, but no running server.
+    /// Creates a client for a URL such as `redis://127.0.0.1:6379`. It needs a tokio runtime, but
+    /// no running server.
     pub fn new(url: &str) -> Result<Self, RedisError> {
         let client = Client::open(url)?;
         Ok(Self {
@@ -129,6 +130,7 @@ impl RedisStreams {
             .await?)
     }
 
+    /// Joins `group` as the consumer `name`. A new group starts at the oldest entry.
     pub(crate) async fn join(
         &self,
         stream: &str,
@@ -136,7 +138,8 @@ impl RedisStreams {
         name: &str,
     ) -> Result<GroupMember, RedisError> {
         self.xgroup_create(stream, group, "0").await?;
-        // A connection of its own: a blocking read holds up all other commands, and WATCH is per connection.
+        // Each member needs its own connection, because a blocking read holds up all other
+        // commands, and because WATCH applies to a whole connection.
         Ok(GroupMember::new(
             connect_lazily(&self.client)?,
             stream,
@@ -147,7 +150,8 @@ impl RedisStreams {
 }
 
 fn connect_lazily(client: &Client) -> Result<ConnectionManager, RedisError> {
-    // Without retries a call fails at once while the server is away, and the next call connects again.
+    // Without retries a call fails at once while the server is away, and the next call connects
+    // again.
     let config = ConnectionManagerConfig::new()
         .set_connection_timeout(Some(TIMEOUT))
         .set_response_timeout(Some(TIMEOUT))
@@ -159,7 +163,9 @@ fn connect_lazily(client: &Client) -> Result<ConnectionManager, RedisError> {
 }
 
 fn limit(count: Option<usize>) -> StreamReadOptions {
-    count
-        .into_iter()
-        .fold(StreamReadOptions::default(), StreamReadOptions::count)
+    let options = StreamReadOptions::default();
+    match count {
+        Some(count) => options.count(count),
+        None => options,
+    }
 }

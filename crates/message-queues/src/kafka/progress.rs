@@ -17,7 +17,8 @@ struct Partition {
 }
 
 impl Partition {
-    /// Where a successor has to start. After an offset reset `next` may lie before records that were polled earlier.
+    /// Returns the offset at which a successor has to start. After an offset reset, `next` may be
+    /// lower than the offsets that were polled earlier.
     fn restart_offset(&self) -> u64 {
         self.unacked
             .first()
@@ -25,12 +26,13 @@ impl Partition {
     }
 }
 
-/// How far a consumer has come, by topic and partition. It is the library's context, and so hears of rebalances.
+/// A consumer's progress, by topic and partition. It serves as the consumer's context, so that
+/// rdkafka notifies it of rebalances.
 #[derive(Default)]
 pub(super) struct Progress(Mutex<HashMap<(String, u32), Partition>>);
 
 impl Progress {
-    /// Whether the consumer has started in the partition of `message` since it was assigned.
+    /// Whether a record has been polled from the partition of `message` since it was assigned.
     pub(super) fn has_started(&self, message: &Message) -> bool {
         let partitions = self.0.lock().unwrap();
         partitions.contains_key(&(message.topic.clone(), message.partition))
@@ -45,7 +47,7 @@ impl Progress {
         partition.next = message.offset + 1;
     }
 
-    /// The offset to commit, or `None` if the consumer no longer has the partition.
+    /// Returns the offset to commit, or `None` if the consumer no longer owns the partition.
     pub(super) fn record_ack(&self, message: &Message) -> Option<u64> {
         let mut partitions = self.0.lock().unwrap();
         let partition = partitions.get_mut(&(message.topic.clone(), message.partition))?;
@@ -57,7 +59,8 @@ impl Progress {
 impl ClientContext for Progress {}
 
 impl ConsumerContext for Progress {
-    /// Kafka accepts a member's commit for any partition, so a late one would move the next owner's offset back.
+    /// Forgets the revoked partitions. Kafka accepts a member's commit for any partition, so a late
+    /// `ack` would otherwise move the next owner's offset back.
     fn post_rebalance(&self, _: &BaseConsumer<Self>, rebalance: &Rebalance<'_>) {
         if let Rebalance::Revoke(revoked) = rebalance {
             self.0.lock().unwrap().retain(|(topic, partition), _| {

@@ -1,7 +1,7 @@
 //! Fixes where a group starts if `auto_offset_reset` is `latest`.
 //!
-//! Kafka remembers only committed offsets. In a partition without one, each new owner would start at the end as it is
-//! then, and skip all that was published in between.
+//! Kafka remembers only committed offsets. In a partition without one, each new owner would start
+//! at the current end, and skip whatever its predecessor had not finished.
 
 use rdkafka::consumer::{CommitMode, Consumer, ConsumerContext};
 use rdkafka::error::{KafkaError, KafkaResult, RDKafkaErrorCode};
@@ -9,13 +9,14 @@ use rdkafka::{Offset, TopicPartitionList};
 
 use crate::settings::TIMEOUT;
 
-/// Commits the present end of each partition of `topic` in which the group has no offset. It blocks, and must be called
-/// before `consumer` joins its group.
+/// Commits the present end of each partition of `topic` in which the group has no offset. It
+/// blocks, and must be called before `consumer` joins its group.
 pub(super) fn commit_ends<C: ConsumerContext>(
     consumer: &impl Consumer<C>,
     topic: &str,
 ) -> KafkaResult<()> {
-    // The ends are fetched first. If another member commits only after the check below, they are older than its start.
+    // Fetch the ends before the committed offsets. If we then overwrite a commit that another
+    // member has just made, we can only move the offset back, and so skip nothing.
     let metadata = consumer.fetch_metadata(Some(topic), TIMEOUT)?;
     let mut ends = TopicPartitionList::new();
     for partition in metadata.topics().iter().flat_map(|it| it.partitions()) {
@@ -25,6 +26,7 @@ pub(super) fn commit_ends<C: ConsumerContext>(
     if ends.count() == 0 {
         return Ok(());
     }
+
     let committed = consumer.committed_offsets(ends.clone(), TIMEOUT)?;
     let mut missing = TopicPartitionList::new();
     for (end, committed) in ends.elements().iter().zip(committed.elements()) {
@@ -33,6 +35,7 @@ pub(super) fn commit_ends<C: ConsumerContext>(
             missing.add_partition_offset(topic, end.partition(), end.offset())?;
         }
     }
+
     match consumer.commit(&missing, CommitMode::Sync) {
         // Nothing is missing, or the group has members, and so has started already.
         Err(KafkaError::ConsumerCommit(
