@@ -25,7 +25,7 @@ use crate::DynamicPartition;
 
 /// A fixed history of moves, which tests refer to by their index, or *number*. Each is the first
 /// key, last key, node and epoch of the partition after the move. The missing epochs belong to
-/// splits and merges, of which servers are not told.
+/// splits and merges, which are not reported to servers.
 pub(crate) const MOVES: [(i64, i64, &str, u64); 8] = [
     (i64::MIN, i64::MAX, "a", 0),
     (i64::MIN, i64::MAX, "b", 1),

@@ -51,7 +51,7 @@ impl fmt::Debug for Call {
     }
 }
 
-/// An order from the coordinator. Server a takes the partition over if it is for node a, and
+/// A command from the coordinator. Server a takes the partition over if it is for node a, and
 /// otherwise is asked to hand it over.
 #[derive(Clone)]
 struct Order {
@@ -81,17 +81,17 @@ impl fmt::Debug for Order {
     }
 }
 
-/// Generates orders for ranges that the server may have only in part.
-fn orders() -> BoxedStrategy<Vec<Order>> {
-    let order = (
+/// Generates commands for ranges that the server may have only in part.
+fn commands() -> BoxedStrategy<Vec<Order>> {
+    let command = (
         0..STARTS.len(),
         0..STARTS.len(),
         select(vec!["a", "b"]),
         0..5_u64,
     );
-    vec(order, 1..12).prop_map(|orders| {
+    vec(command, 1..12).prop_map(|commands| {
         (0..)
-            .zip(orders)
+            .zip(commands)
             .map(|(number, (one, other, node, ahead))| Order {
                 keys: range_of(one, other),
                 node,
@@ -104,52 +104,60 @@ fn orders() -> BoxedStrategy<Vec<Order>> {
 
 testbed::sides!("moving_side.rs");
 
+/// A random [`Call`] that names its move by counting back from the current one.
+#[derive(Debug, Clone)]
+enum Draft {
+    HandOver { server: usize, ago: usize },
+    TakeOver { server: usize, ago: usize },
+    Put { server: usize, key: i64 },
+    Delete { server: usize, key: i64 },
+}
+
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let key = || select(vec![i64::MIN, -1, 0, 9, 10, i64::MAX]);
     let moves_ago = || select(vec![0, 0, 0, 1, 2, 3, 4]);
     let server = || 0..NODES.len();
-    let call = prop_oneof![
-        6 => (server(), moves_ago()).prop_map(|(server, number)| Call::HandOver { server, number }),
-        6 => (server(), moves_ago()).prop_map(|(server, number)| Call::TakeOver { server, number }),
-        2 => (server(), key()).prop_map(|(server, key)| Call::Put { server, key, value: 0 }),
-        1 => (server(), key()).prop_map(|(server, key)| Call::Delete { server, key }),
+    let draft = prop_oneof![
+        6 => (server(), moves_ago()).prop_map(|(server, ago)| Draft::HandOver { server, ago }),
+        6 => (server(), moves_ago()).prop_map(|(server, ago)| Draft::TakeOver { server, ago }),
+        2 => (server(), key()).prop_map(|(server, key)| Draft::Put { server, key }),
+        1 => (server(), key()).prop_map(|(server, key)| Draft::Delete { server, key }),
     ];
-    vec(call, 1..60).prop_map(one_move_after_the_other)
+    vec(draft, 1..60).prop_map(one_move_after_the_other)
 }
 
-/// Turns random calls into a run in which each move ends before the next begins.
-///
-/// In the input, `number` counts back from the current move. Deliveries of messages that were never
-/// sent are dropped, and every `Put` gets a distinct value.
-fn one_move_after_the_other(calls: Vec<Call>) -> Vec<Call> {
+/// Turns drafts into a run in which each move ends before the next begins. Deliveries of messages
+/// that were never sent are dropped, and every `Put` gets a distinct value.
+fn one_move_after_the_other(drafts: Vec<Draft>) -> Vec<Call> {
     let mut current = 1_usize;
     let mut last_sent = 0;
-    let mut puts = 0;
+    let mut value = 0;
     let mut run = Vec::new();
-    for mut call in calls {
-        match &mut call {
-            Call::HandOver { server, number } => {
-                *number = current.saturating_sub(*number).min(MOVES.len() - 1);
-                if *number == current && NODES[*server] == old_node(current) {
+    for draft in drafts {
+        match draft {
+            Draft::HandOver { server, ago } => {
+                let number = current.saturating_sub(ago).min(MOVES.len() - 1);
+                if number == current && NODES[server] == old_node(current) {
                     last_sent = current;
                 }
+                run.push(Call::HandOver { server, number });
             }
-            Call::TakeOver { server, number } => {
-                *number = current.saturating_sub(*number);
-                if !(1..=last_sent).contains(number) {
+            Draft::TakeOver { server, ago } => {
+                let number = current.saturating_sub(ago);
+                if !(1..=last_sent).contains(&number) {
                     continue;
                 }
-                if *number == current && NODES[*server] == new_node(current) {
+                if number == current && NODES[server] == new_node(current) {
                     current += 1;
                 }
+                run.push(Call::TakeOver { server, number });
             }
-            Call::Put { value, .. } => {
-                puts += 1;
-                *value = puts;
+            Draft::Put { server, key } => {
+                value += 1;
+                run.push(Call::Put { server, key, value });
             }
-            Call::Delete { .. } => {}
+            Draft::Delete { server, key } => run.push(Call::Delete { server, key }),
         }
-        run.push(call);
     }
     run
 }
@@ -157,7 +165,7 @@ fn one_move_after_the_other(calls: Vec<Call>) -> Vec<Call> {
 #[test]
 fn servers_answer_as_the_reference() {
     testbed::compare_sides!("servers", 60, calls, Servers::default());
-    testbed::compare_sides!("one server", 100, orders, Server::new());
+    testbed::compare_sides!("one server", 100, commands, Server::new());
 }
 
 #[test]

@@ -92,7 +92,7 @@ impl PartitionMap {
     }
 
     /// Whether `holds` is true of the result of `lookup` for every key of `partition`.
-    pub(crate) fn all_known(
+    pub(crate) fn all_keys(
         &self,
         partition: &DynamicPartition,
         holds: impl Fn(Option<&DynamicPartition>) -> bool,

@@ -48,14 +48,10 @@ impl PartitionServer {
     /// the same again. Otherwise, a server that does not serve all of the keys changes nothing and
     /// returns `None`.
     pub fn hand_over(&mut self, partition: &DynamicPartition) -> Option<Handover> {
-        let epoch = partition.epoch;
-        let is_served = |known: &DynamicPartition| known.node == self.node && known.epoch < epoch;
-        let served = |known: Option<&DynamicPartition>| known.is_some_and(is_served);
-        let repeated =
-            |known: Option<&DynamicPartition>| known.is_some_and(|known| known.epoch == epoch);
-        let is_possible = self.handovers.all_known(partition, served)
-            || self.handovers.all_known(partition, repeated);
-        if partition.node == self.node || !is_possible {
+        if partition.node == self.node {
+            return None;
+        }
+        if !self.serves_all(partition) && !self.has_handed_over(partition) {
             return None;
         }
 
@@ -72,15 +68,13 @@ impl PartitionServer {
     /// keys.
     pub fn take_over(&mut self, handover: Handover) -> bool {
         let partition = &handover.partition;
-        let is_older = |known: &DynamicPartition| known.epoch < partition.epoch;
-        let is_newer = self
-            .handovers
-            .all_known(partition, |known| known.is_none_or(is_older));
-        if partition.node != self.node || !is_newer {
+        if partition.node != self.node || !self.is_newest(partition) {
             return false;
         }
 
         self.handovers.learn(partition);
+        // Drop the rows that are left from an earlier move, or those that another server has
+        // deleted since then would come back.
         let range = partition.range_start..=partition.range_end;
         self.rows.retain(|key, _| !range.contains(key));
         self.rows.extend(handover.rows);
@@ -105,6 +99,28 @@ impl PartitionServer {
     pub fn get(&self, key: i64) -> Result<Option<&str>, RouteError> {
         self.check(key)?;
         Ok(self.rows.get(&key).map(String::as_str))
+    }
+
+    /// Whether this server serves every key of `partition`, and received each in an earlier epoch.
+    /// The epoch exposes a late request for keys that have since moved away and back.
+    fn serves_all(&self, partition: &DynamicPartition) -> bool {
+        self.handovers.all_keys(partition, |last| {
+            last.is_some_and(|last| last.node == self.node && last.epoch < partition.epoch)
+        })
+    }
+
+    /// Whether `partition`, which names another node, is still the last handover of all its keys.
+    /// Their rows cannot have changed since, so it is safe to send them again.
+    fn has_handed_over(&self, partition: &DynamicPartition) -> bool {
+        self.handovers
+            .all_keys(partition, |last| last == Some(partition))
+    }
+
+    /// Whether `partition` is newer than every handover of its keys that this server took part in.
+    fn is_newest(&self, partition: &DynamicPartition) -> bool {
+        self.handovers.all_keys(partition, |last| {
+            last.is_none_or(|last| last.epoch < partition.epoch)
+        })
     }
 
     /// Fails unless this server currently serves the key.
