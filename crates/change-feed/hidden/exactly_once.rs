@@ -1,24 +1,16 @@
 //! Criterion "exactly once": each change is applied, and none twice.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
-
 use http::Method;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{FailingStep, check_eq, failing_steps, lock};
+use testbed::{failing_steps, lock};
 use tokio::time::{Duration, sleep};
 
-use super::Run as _;
 use super::following::{Answer, Call, Following, compare_followers};
-use super::nodes::{FOLLOWER, LEADER, Nodes, PATIENCE, snapshot_position, split_id};
+use super::nodes::{FOLLOWER, LEADER, Nodes, PATIENCE};
 use super::sides::SubmittedNode;
-use super::stores::Write::{Delete, Put};
-use super::stores::{Hook, boot, never_fails, two_machines};
-use super::{BrokenRule, Step, check, then_recovery, until_broken};
-
-/// An outbox limit that the tests which use it never reach.
-const LONG_OUTBOX: u64 = 100;
+use super::stores::LONG_OUTBOX;
+use super::stores::Write::Delete;
+use super::{BrokenRule, Step, check, failed_writes, then_recovery, threaded_writes, until_broken};
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_dies_at_any_commit_has_each_record_with_its_change() {
@@ -136,6 +128,7 @@ async fn a_follower_that_dies_at_any_commit_applies_each_change_once() {
     }
 }
 
+/// The leader and its two followers crash in turn, and must end up with the same records.
 #[tokio::test(start_paused = true)]
 async fn killed_in_turn_both_end_with_the_same() {
     let mut nodes = Nodes::new(3);
@@ -256,40 +249,46 @@ const ONCE: &str = "A follower must store a record and its new position in one c
 fn a_follower_applies_each_change_once() {
     testbed::compare("a_follower_applies_each_change_once", 12, events, |calls| {
         let mut follower = Following::<SubmittedNode>::with_all_collections();
-        follower.happen(&Call::Put(1));
-        follower.happen(&Call::Requests(2));
-        let (_, progress) = follower.look(|_| true);
+        follower.perform(&Call::Put(1));
+        follower.perform(&Call::Requests(2));
+        let (_, progress) = follower.read_all();
         let applied = progress.changes_applied;
         check(
             applied == 1,
             "changes_applied after one change",
             &applied,
-            "1",
+            "1, because each change must be counted exactly once (1.3)",
         );
 
         until_broken(&then_recovery(calls), |step| {
             match step {
-                Step::Call(call) => follower.happen(call),
+                Step::Call(call) => follower.perform(call),
                 Step::Recover => drop(follower.recover(PATIENCE)),
             }
-
-            let (records, progress) = follower.look_closely();
-            let positions = lock(&follower.script).positions(&records);
-            let [(_, number)] = positions[..] else {
-                // The follower has skipped a change, which the criterion "gaps" reports.
-                return Ok(());
-            };
-            if progress.changes_applied == number as u64 {
-                return Ok(());
-            }
-            Err(BrokenRule {
-                what: format!("changes_applied of a follower with the first {number} records"),
-                found: progress.changes_applied.to_string(),
-                expected: number.to_string(),
-                rule: ONCE,
-            })
+            check_count(&follower)
         })
     });
+}
+
+/// Checks that the follower has counted as many changes as its records reflect.
+fn check_count(follower: &Following<SubmittedNode>) -> Result<(), BrokenRule> {
+    let (records, progress) = follower.read_while_stopped();
+    let positions = lock(&follower.script).positions_with(&records);
+    let [position] = positions[..] else {
+        // The follower has skipped a change, which the criterion "gaps" reports.
+        return Ok(());
+    };
+
+    let number = position.changes;
+    if progress.changes_applied == number as u64 {
+        return Ok(());
+    }
+    Err(BrokenRule {
+        what: format!("changes_applied of a follower with the first {number} records"),
+        found: progress.changes_applied.to_string(),
+        expected: number.to_string(),
+        rule: ONCE,
+    })
 }
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
@@ -304,6 +303,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..20)
 }
 
+/// The submission's follower must have the same records and progress as the reference's.
 #[test]
 fn a_follower_has_what_that_of_the_reference_has() {
     testbed::compare("exactly once", 9, calls, compare_followers);
@@ -313,208 +313,27 @@ fn a_follower_has_what_that_of_the_reference_has() {
 async fn one_failed_read_or_commit_loses_and_skips_nothing() {
     // The three writes of a round overflow the short outbox, so that the follower needs a snapshot.
     for outbox_limit in [2, 50] {
-        for failing in [0, 1] {
+        for failing in [LEADER, FOLLOWER] {
             for step in failing_steps(60) {
-                replicate_with_one_failure(failing, step, outbox_limit).await;
+                failed_writes::replicate_with_one_failure(failing, step, outbox_limit).await;
             }
         }
-    }
-}
-
-/// Runs three rounds of writes, during which the store of the node `failing` fails once, at `step`.
-async fn replicate_with_one_failure(failing: usize, step: FailingStep, outbox_limit: u64) {
-    const ORDERS: u64 = 6;
-
-    let action = format!(
-        "after {step} of the store of node {failing} failed, with an outbox of {outbox_limit}"
-    );
-    // The hook is disarmed while the test itself reads the records.
-    let is_armed = Arc::new(AtomicBool::new(true));
-    let armed = is_armed.clone();
-    let mut hooks = [never_fails(), never_fails()];
-    hooks[failing] = Arc::new(move || armed.load(SeqCst) && step.fails());
-
-    let mut machines = two_machines();
-    let mut confirmed = BTreeSet::new();
-    // Both nodes restart before each round. In the last one they have changed roles.
-    for (round, leads) in [(0, 0), (1, 0), (2, 1)] {
-        let leader = boot(&mut machines[leads], None, outbox_limit, &hooks[leads]).await;
-        let follower = boot(
-            &mut machines[1 - leads],
-            Some(leads),
-            outbox_limit,
-            &hooks[1 - leads],
-        )
-        .await;
-
-        for id in [2 * round, 2 * round + 1] {
-            if leader.perform(Put(id)).await {
-                confirmed.insert(id);
-            }
-        }
-        if leader.perform(Delete(round)).await {
-            confirmed.remove(&round);
-        }
-
-        // Wait for at least one poll, and if necessary for longer than the longest backoff.
-        let expected: Vec<u64> = confirmed.iter().copied().collect();
-        for _ in 0..70 {
-            sleep(Duration::from_millis(1_100)).await;
-            is_armed.store(false, SeqCst);
-            if follower.ids(ORDERS).await == expected {
-                break;
-            }
-        }
-        let found = (leader.ids(ORDERS).await, follower.ids(ORDERS).await);
-        let rule = "A confirmed write must reach both the leader and the follower. A write that \
-            failed must have no effect on either node. (1.3)";
-        check_eq(
-            &format!("the orders of leader and follower in round {round}, {action}"),
-            found,
-            (expected.clone(), expected),
-            rule,
-        );
-
-        follower.manager.stop().await;
-        is_armed.store(true, SeqCst);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_cancelled_or_repeated_write_keeps_record_and_change_together() {
+    failed_writes::repeated_writes_reach_the_follower().await;
+    failed_writes::concurrent_puts_on_a_full_disk_have_no_effect().await;
     for step in failing_steps(10) {
-        let [mut one, mut other] = two_machines();
-        let leader = boot(&mut one, None, LONG_OUTBOX, &never_fails()).await;
-        let follower = boot(&mut other, Some(LEADER), LONG_OUTBOX, &never_fails()).await;
-        let put_and_delete = async {
-            if leader.perform(Put(0)).await {
-                leader.perform(Delete(0)).await;
-            }
-        };
-        step.cancel(put_and_delete).await;
-
-        for write in [
-            Put(1),
-            Put(1),
-            Delete(1),
-            Delete(1),
-            Put(1),
-            Put(2),
-            Delete(2),
-            Delete(3),
-        ] {
-            let written =
-                tokio::time::timeout(Duration::from_secs(60), leader.perform(write)).await;
-            check(
-                written.is_ok(),
-                "a write after a cancelled one",
-                &written,
-                "a write that returns, because a cancelled write must not block later ones (1.3)",
-            );
-        }
-
-        one.store().fill_up(true);
-        let both = tokio::join!(leader.perform(Put(4)), leader.perform(Put(5)));
-        check_eq(
-            "whether two concurrent puts on a full disk succeed",
-            both,
-            (false, false),
-            "A `put` must return an error if its commit fails. The disk was full, so neither \
-             record was stored. (1.3)",
-        );
-
-        one.store().fill_up(false);
-        leader.perform(Put(6)).await;
-        sleep(Duration::from_secs(70)).await;
-        let action = format!(
-            "the follower's orders after a write that was cancelled at {step}, and repeated puts \
-             and deletes"
-        );
-        let ids = leader.ids(7).await;
-        check(
-            ids.ends_with(&[1, 6]),
-            "the leader's orders",
-            &ids,
-            "a list that ends with 1 and 6, the orders that were put last (1.3)",
-        );
-        check_eq(
-            &action,
-            follower.ids(7).await,
-            ids,
-            "The leader must store a record and its change in one commit, even if the write is \
-             cancelled. Otherwise the follower ends up with different records. (1.3)",
-        );
+        failed_writes::a_cancelled_write_reaches_both_nodes_or_neither(step).await;
     }
 }
 
 #[test]
 fn writes_on_two_threads_and_during_snapshots_reach_the_follower() {
-    /// A pause in real time, which lets the other threads run.
-    const PAUSE: Duration = Duration::from_micros(300);
-
     // With a long outbox the follower gets changes. With a short one it gets a snapshot.
     for outbox_limit in [LONG_OUTBOX, 3] {
-        let slow: Hook = Arc::new(|| {
-            std::thread::sleep(PAUSE);
-            false
-        });
-        let runtime = testbed::paused_runtime!();
-        let [mut one, mut other] = two_machines();
-        let leader = runtime.run(boot(&mut one, None, outbox_limit, &slow));
-
-        let mut snapshots = Vec::new();
-        std::thread::scope(|scope| {
-            let leader = &leader;
-            let writers = [0..12, 12..24].map(|ids| {
-                scope.spawn(move || {
-                    testbed::paused_runtime!().run(async {
-                        for id in ids {
-                            leader.perform(Put(id)).await;
-                        }
-                    })
-                })
-            });
-            while !writers.iter().all(|writer| writer.is_finished()) {
-                let request = http::Request::get("/replication/copy")
-                    .body(Default::default())
-                    .expect("it is a path");
-                if let Ok(answer) = runtime.run(other.peers().call(one.address(), request)) {
-                    snapshots.push(answer.into_body());
-                }
-                std::thread::sleep(PAUSE);
-            }
-        });
-        for snapshot in snapshots {
-            check_snapshot_of_puts(&String::from_utf8_lossy(&snapshot));
-        }
-
-        let found = runtime.run(async {
-            let follower = boot(&mut other, Some(LEADER), LONG_OUTBOX, &never_fails()).await;
-            sleep(Duration::from_secs(5)).await;
-            follower.ids(24).await
-        });
-        check_eq(
-            "the follower's orders after two threads have put 12 each",
-            found,
-            (0..24).collect(),
-            "The leader must store each record and its change in one commit, even when several \
-             threads write at once. The follower must receive every record. (1.3)",
-        );
+        threaded_writes::replicate_from_two_threads(outbox_limit);
     }
-}
-
-/// Checks a snapshot of a leader whose changes have each added one record.
-fn check_snapshot_of_puts(text: &str) {
-    let position = snapshot_position(text);
-    let number = split_id(&position).map(|(_, number)| number);
-    let records = text.lines().count().saturating_sub(1);
-    let action = "(position, records) of a snapshot that was made while other threads put new \
-        orders";
-    check(
-        number <= Some(records),
-        action,
-        &(number, records),
-        "at least as many records as the position says, because a snapshot must include every \
-         change up to its position (1.4)",
-    );
 }

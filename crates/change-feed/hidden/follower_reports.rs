@@ -48,7 +48,7 @@ fn wait_between(previous: &Request, next: &Request) -> Option<Wait> {
     Some(Wait { seconds, rule })
 }
 
-/// Reports what each request asks for, and how long after the previous one it came.
+/// Reports what each request asks for, and how long after the previous one it arrived.
 pub(super) fn report_requests<'a>(
     mut previous: Option<&'a Request>,
     requests: &'a [Request],

@@ -153,7 +153,7 @@ impl<N: Replica> Following<N> {
     }
 
     /// Performs a call without checking anything.
-    pub(crate) fn happen(&mut self, call: &Call) {
+    pub(crate) fn perform(&mut self, call: &Call) {
         let now = self.now();
         match *call {
             Call::Put(count) => lock(&self.script).put_orders(count, now),
@@ -209,17 +209,22 @@ impl<N: Replica> Following<N> {
 
     /// Reads all records and the progress while the follower is stopped, so that no commit comes in
     /// between.
-    pub(crate) fn look_closely(&self) -> (Records, Progress) {
+    pub(crate) fn read_while_stopped(&self) -> (Records, Progress) {
         self.runtime.run(self.node.stop());
-        let found = self.look(|_| true);
+        let found = self.read_all();
         self.runtime.run(async {
             let _ = self.node.start().await;
         });
         found
     }
 
+    /// Reads all records and the progress of the running follower.
+    pub(super) fn read_all(&self) -> (Records, Progress) {
+        self.read_some(|_| true)
+    }
+
     /// Reads the follower's progress, its customers, and those of its orders whose id is wanted.
-    pub(crate) fn look(&self, is_wanted: impl Fn(u64) -> bool) -> (Records, Progress) {
+    fn read_some(&self, is_wanted: impl Fn(u64) -> bool) -> (Records, Progress) {
         let (orders, customers) = {
             let script = lock(&self.script);
             (script.orders, script.customers)
@@ -252,7 +257,7 @@ impl<N: Replica> Following<N> {
         let expected = lock(&self.script).records();
         let deadline = self.now() + within;
         loop {
-            let (records, _) = self.look(|_| true);
+            let (records, _) = self.read_all();
             if records == expected || self.now() > deadline {
                 return records;
             }
@@ -277,7 +282,7 @@ impl<N: Replica> Following<N> {
 
         // Reading all orders would take too long, so read the oldest, the newest and a sample.
         let last = lock(&self.script).orders;
-        let (records, progress) = self.look(|id| id < 12 || id + 3 > last || id % 50 == 0);
+        let (records, progress) = self.read_some(|id| id < 12 || id + 3 > last || id % 50 == 0);
         report_orders(records, view);
         report_progress(&progress, view);
 
@@ -297,9 +302,9 @@ impl<N: Replica> Side<Call> for Following<N> {
     fn apply(&mut self, call: &Call, view: &mut View) {
         // The first request may come at once, or after the poll interval.
         if matches!(call, Call::Metrics) && lock(&self.script).requests.is_empty() {
-            self.happen(&Call::Requests(1));
+            self.perform(&Call::Requests(1));
         }
-        self.happen(call);
+        self.perform(call);
 
         match call {
             Call::Requests(_) => self.report(view),

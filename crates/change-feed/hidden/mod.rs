@@ -9,14 +9,21 @@
 //! - `leading` sends the same requests to a leader of the submission and one of the reference.
 //!
 //! The comparisons reach both implementations through the trait in `sides`.
+//!
+//! The longer scenarios of `exactly_once` are in `failed_writes` and `threaded_writes`. Those of
+//! `gaps` are in `gaps_leader` and `gaps_follower`, and its fake servers in `fake_leaders`.
 
 // generated: modules
 mod asking;
 mod exactly_once;
+mod failed_writes;
 mod failovers;
+mod fake_leaders;
 mod follower_reports;
 mod following;
 mod gaps;
+mod gaps_follower;
+mod gaps_leader;
 mod lag;
 mod leading;
 mod metrics;
@@ -25,6 +32,7 @@ mod roles;
 mod script;
 mod sides;
 mod stores;
+mod threaded_writes;
 // end generated
 
 use ::change_feed as reference;

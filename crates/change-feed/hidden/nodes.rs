@@ -38,6 +38,8 @@ pub(super) const MAX_CHANGES: usize = 100;
 /// How long a follower may take to catch up. It covers a lost snapshot and the longest backoff.
 pub(super) const PATIENCE: Duration = Duration::from_secs(150);
 
+const DISK_WORKS: &str = "Ok, because the leader's disk works";
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Order {
     pub(crate) id: u64,
@@ -239,13 +241,25 @@ impl Nodes {
 
     /// Puts the customer Ada at the leader, which must succeed.
     pub(super) async fn put_customer(&self) {
-        let put = self.customers(LEADER).put(Customer::named("Ada")).await;
+        self.put_customer_named("Ada").await;
+    }
+
+    /// Puts a customer at the leader, which must succeed.
+    pub(super) async fn put_customer_named(&self, name: &str) {
+        let put = self.customers(LEADER).put(Customer::named(name)).await;
         check(
             put.is_ok(),
-            "put of a customer at the leader",
+            &format!("put of the customer {name:?} at the leader"),
             &put,
-            "Ok, because the leader's disk works",
+            DISK_WORKS,
         );
+    }
+
+    /// Deletes a customer at the leader, which must succeed.
+    pub(super) async fn delete_customer(&self, name: &str) {
+        let deleted = self.customers(LEADER).delete(name).await;
+        let action = format!("delete of the customer {name:?} at the leader");
+        check(deleted.is_ok(), &action, &deleted, DISK_WORKS);
     }
 
     /// Puts an order at a node, and returns whether it was confirmed.
@@ -277,7 +291,7 @@ impl Nodes {
             deleted.is_ok(),
             "delete at the leader",
             &deleted,
-            "Ok, because the leader's disk works",
+            DISK_WORKS,
         );
     }
 

@@ -38,6 +38,15 @@ pub(crate) enum Answer {
 /// All records, by collection and key.
 pub(crate) type Records = BTreeMap<(String, String), Value>;
 
+/// A point in the history of all leaders. Later points compare as greater.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Position {
+    /// The number of leaders before this one.
+    pub(super) leader: usize,
+    /// The number of changes that this leader had made.
+    pub(super) changes: usize,
+}
+
 #[derive(Debug, Clone)]
 struct Change {
     collection: &'static str,
@@ -218,9 +227,8 @@ impl Script {
         self.feed().records(self.feed().changes.len())
     }
 
-    /// Every point in history at which a leader had exactly these records, oldest first. A point is
-    /// the index of the leader and the number of changes that it had made.
-    pub(crate) fn positions(&self, records: &Records) -> Vec<(usize, usize)> {
+    /// Every position at which a leader had exactly these records, oldest first.
+    pub(super) fn positions_with(&self, records: &Records) -> Vec<Position> {
         let mut positions = Vec::new();
         for (leader, feed) in self.feeds.iter().enumerate() {
             let mut then = feed.before.clone();
@@ -229,7 +237,10 @@ impl Script {
                     apply(&mut then, &feed.changes[number - 1]);
                 }
                 if then == *records {
-                    positions.push((leader, number));
+                    positions.push(Position {
+                        leader,
+                        changes: number,
+                    });
                 }
             }
         }

@@ -9,6 +9,9 @@ use node_kit::{Bounds, Machine, MemoryStore, Network, Pairs, Store, StoreError, 
 use super::nodes::{CRASH_SEED, Node, Order, address, config};
 use crate::{PrkDb, ReplicationManager};
 
+/// An outbox limit that the tests on these stores never reach.
+pub(super) const LONG_OUTBOX: u64 = 100;
+
 /// Runs before each operation of a store, and returns whether that operation fails.
 pub(crate) type Hook = Arc<dyn Fn() -> bool + Send + Sync>;
 

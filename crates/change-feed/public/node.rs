@@ -15,6 +15,10 @@ pub const A: &str = "127.0.0.1:8080";
 pub const B: &str = "127.0.0.1:8081";
 pub const C: &str = "127.0.0.1:8082";
 
+const DEFAULT_OUTBOX_LIMIT: u64 = 100_000;
+/// Decides which of the writes that were not yet durable survive a power cut.
+const CRASH_SEED: u64 = 0;
+
 /// Lets the nodes run on the paused clock.
 pub async fn wait(seconds: u64) {
     sleep(Duration::from_secs(seconds)).await;
@@ -29,7 +33,7 @@ pub struct TestNode {
 impl TestNode {
     /// Starts a node with an empty store. It follows `leader`, or leads if that is `None`.
     pub async fn new(network: &Network, address: &str, leader: Option<&str>) -> Self {
-        Self::start(Machine::new(network, address), leader, 100_000).await
+        Self::start(Machine::new(network, address), leader, DEFAULT_OUTBOX_LIMIT).await
     }
 
     /// Starts a node with what the machine has stored.
@@ -61,8 +65,8 @@ impl TestNode {
 
     /// Cuts the power, and starts the node again, perhaps in another role.
     pub async fn restart(mut self, leader: Option<&str>) -> Self {
-        self.machine.kill(0);
-        Self::start(self.machine, leader, 100_000).await
+        self.machine.kill(CRASH_SEED);
+        Self::start(self.machine, leader, DEFAULT_OUTBOX_LIMIT).await
     }
 
     pub async fn put(&self, ids: RangeInclusive<u64>) {
