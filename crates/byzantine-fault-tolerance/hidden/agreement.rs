@@ -1,6 +1,7 @@
 //! No two correct replicas execute different requests at one sequence number.
 
 use std::cell::Cell;
+use std::ops::Range;
 
 use testbed::Cluster;
 
@@ -8,15 +9,19 @@ use super::diagram::picture;
 use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, X, Y, new_view, report_of};
 use super::node::{Node, TWIN};
 use super::one_of;
+use super::pbft_runs::Simulation;
 use super::pbft_states::{Move, Pbft, State};
 use super::replica_calls::{Call, submission_side};
-use super::storm::Simulation;
 use crate::{Checkpoint, PbftMessage, PbftReplica};
 
 // Indices of `VIEWS`.
 const VIEW_0: usize = 0;
 const VIEW_4: usize = 1;
 const VIEW_8: usize = 2;
+
+/// The nodes of the four replicas, which take turns at being faulty. One more node, [`TWIN`], runs
+/// a second instance of the faulty replica.
+const REPLICA_NODES: Range<u64> = 1..TWIN;
 
 /// The view-changes of a quorum, none of which reports a request.
 const EMPTY_REPORTS: [(u64, Report); 3] = [
@@ -49,21 +54,90 @@ fn prepared_for_view_8(replica: &mut PbftReplica) -> Vec<PbftMessage> {
     }
 }
 
+fn describe(report: Report) -> String {
+    let (view, request, prepares) = match report {
+        Report::Nothing => return "nothing".to_owned(),
+        Report::Prepared(view, request) => (view, request, "its"),
+        Report::Forged(view, request) => (view, request, "too few"),
+    };
+    format!(
+        "{} of view {}, with {prepares} prepares",
+        NAMES[request], VIEWS[view]
+    )
+}
+
+/// A valid `NewView` for view 4 that repeats nothing, and in which replica 0 reports `proof`.
+fn view_4_with_checkpoint(proof: Vec<Checkpoint>) -> PbftMessage {
+    let mut message = new_view(VIEW_4, &EMPTY_REPORTS, None);
+    if let PbftMessage::NewView { view_changes, .. } = &mut message
+        && let PbftMessage::ViewChange { checkpoints, .. } = &mut view_changes[0]
+    {
+        *checkpoints = proof;
+        view_changes[0] = view_changes[0].clone().signed(0);
+    }
+    message.signed(0)
+}
+
+/// Prepares a search of the views 0 and 4, in which symmetric states count as one.
+fn search_of_two_views() -> (Pbft, State) {
+    let is_symmetric = true;
+    Pbft::new(2, is_symmetric)
+}
+
+/// Searches the states after `start` for a disagreement. A failure's picture begins with the
+/// `first` moves, which led to `start`.
+#[track_caller]
+fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
+    let mut count = 0;
+    let covered = testbed::try_every_state_with_labels(start, 50_000, |state, steps| {
+        let executed = pbft.executed_requests(state);
+        one_of(
+            &executed,
+            &NAMES,
+            "requests that correct replicas execute at sequence number 1",
+        )?;
+        count += usize::from(!executed.is_empty());
+        pbft.next(state, executed.first().copied(), steps);
+        Ok(())
+    });
+    let covered = match covered {
+        Ok(covered) => covered,
+        Err(failure) => panic!(
+            "{}. The faulty replica leads views 0 and 4, and also votes for each request; most of \
+             its votes are not drawn.\n{}",
+            failure.message,
+            picture(&mut pbft, &[first, &failure.steps].concat())
+        ),
+    };
+
+    println!("{covered}; {count} of them with an executed request");
+    testbed::check(
+        count > 0,
+        &testbed::never_reached("the number of states with an executed request"),
+        &count,
+        "more than 0, because three of four replicas are a quorum (1.4)",
+    );
+}
+
+fn cluster(faulty: u64) -> Cluster<Node> {
+    Cluster::new(TWIN, move |boot| Node::new(boot.id, faulty))
+}
+
 #[test]
 fn no_state_executes_two_requests() {
-    let (pbft, start) = Pbft::new(2, true);
+    let (pbft, start) = search_of_two_views();
     all_execute_the_same(pbft, start, &[]);
 }
 
 #[test]
 fn no_later_view_replaces_an_executed_request() {
     // A wrong solution often has so many states that the search above ends before it gets here.
-    let (mut pbft, start) = Pbft::new(2, true);
+    let (mut pbft, start) = search_of_two_views();
     let (start, moves) = pbft.after_execution(start);
     let action = "the requests that are executed once two of four replicas, and the faulty \
                   replica, have committed x";
     let executed: Vec<&str> = pbft
-        .executed(&start)
+        .executed_requests(&start)
         .into_iter()
         .map(|request| NAMES[request])
         .collect();
@@ -107,18 +181,6 @@ fn only_commits_of_one_view_count_together() {
     let action = "what on_commit returns for the commits of the replicas 1, 0 and 3 in view 4, \
                   after one of replica 2 in view 0";
     super::check_steps(action, answers, [false, false, true], rule);
-}
-
-fn describe(report: Report) -> String {
-    let (view, request, prepares) = match report {
-        Report::Nothing => return "nothing".to_owned(),
-        Report::Prepared(view, request) => (view, request, "its"),
-        Report::Forged(view, request) => (view, request, "too few"),
-    };
-    format!(
-        "{} of view {}, with {prepares} prepares",
-        NAMES[request], VIEWS[view]
-    )
 }
 
 #[test]
@@ -246,18 +308,6 @@ fn a_new_view_repeats_what_was_prepared_last() {
     testbed::check_eq(action, views, [0, 0, 8], rule);
 }
 
-/// A valid `NewView` for view 4 that repeats nothing, and in which replica 0 reports `proof`.
-fn view_4_with_checkpoint(proof: Vec<Checkpoint>) -> PbftMessage {
-    let mut message = new_view(VIEW_4, &EMPTY_REPORTS, None);
-    if let PbftMessage::NewView { view_changes, .. } = &mut message
-        && let PbftMessage::ViewChange { checkpoints, .. } = &mut view_changes[0]
-    {
-        *checkpoints = proof;
-        view_changes[0] = view_changes[0].clone().signed(0);
-    }
-    message.signed(0)
-}
-
 #[test]
 fn a_number_before_a_proven_checkpoint_is_not_given_again() {
     let faulty = FaultyReplica::new();
@@ -279,45 +329,10 @@ fn a_number_before_a_proven_checkpoint_is_not_given_again() {
     super::check_steps(action, prepares, [true, false], rule);
 }
 
-/// Searches the states after `start` for a disagreement. A failure's picture begins with the
-/// `first` moves, which led to `start`.
-#[track_caller]
-fn all_execute_the_same(mut pbft: Pbft, start: State, first: &[Move]) {
-    let mut count = 0;
-    let covered = testbed::try_every_state_with_labels(start, 50_000, |state, steps| {
-        let executed = pbft.executed(state);
-        one_of(
-            &executed,
-            &NAMES,
-            "requests that correct replicas execute at sequence number 1",
-        )?;
-        count += usize::from(!executed.is_empty());
-        pbft.next(state, executed.first().copied(), steps);
-        Ok(())
-    });
-    let covered = match covered {
-        Ok(covered) => covered,
-        Err(failure) => panic!(
-            "{}. The faulty replica leads views 0 and 4, and also votes for each request; most of \
-             its votes are not drawn.\n{}",
-            failure.message,
-            picture(&mut pbft, &[first, &failure.steps].concat())
-        ),
-    };
-
-    println!("{covered}; {count} of them with an executed request");
-    testbed::check(
-        count > 0,
-        &testbed::never_reached("the number of states with an executed request"),
-        &count,
-        "more than 0, because three of four replicas are a quorum (1.4)",
-    );
-}
-
 #[test]
 fn no_storm_executes_two_requests() {
     let executed = Cell::new(0);
-    for faulty in 1..TWIN {
+    for faulty in REPLICA_NODES {
         let explored = cluster(faulty).try_explore(&format!("agreement {faulty}"), 15, |world| {
             let run = Simulation::run(world, faulty)?;
             executed.set(executed.get() + run.executed.len());
@@ -336,7 +351,7 @@ fn no_storm_executes_two_requests() {
 
     testbed::check(
         executed.get() > 0,
-        &testbed::never_reached("the number of requests that are executed in 60 random histories"),
+        &testbed::never_reached("the number of executed requests in all random histories"),
         &executed.get(),
         "more than 0, because three of four replicas are a quorum (1.4)",
     );
@@ -344,7 +359,7 @@ fn no_storm_executes_two_requests() {
 
 #[test]
 fn all_requests_are_executed_after_a_storm() {
-    for faulty in 1..TWIN {
+    for faulty in REPLICA_NODES {
         let explored = cluster(faulty).try_explore(&format!("liveness {faulty}"), 8, |world| {
             Simulation::run(world, faulty)?.check_liveness()
         });
@@ -353,8 +368,4 @@ fn all_requests_are_executed_after_a_storm() {
             panic!("{}", failure.message);
         }
     }
-}
-
-fn cluster(faulty: u64) -> Cluster<Node> {
-    Cluster::new(TWIN, move |boot| Node::new(boot.id, faulty))
 }

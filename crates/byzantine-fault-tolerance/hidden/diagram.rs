@@ -37,7 +37,7 @@ pub(super) fn picture(pbft: &mut Pbft, moves: &[Move]) -> Recording {
         diagram.input(at, step);
         diagram.actions(at, pbft.actions(step));
 
-        for execution in pbft.executions(&state) {
+        for execution in pbft.possible_executions(&state) {
             if !executed.contains(&execution.request) {
                 executed.push(execution.request);
                 let Execution { at, view, .. } = execution;

@@ -1,6 +1,4 @@
 //! Messages about two requests that compete for sequence number 1, under a faulty primary.
-//!
-//! Here and in the search, a view is an index of [`VIEWS`], and a request an index of [`NAMES`].
 
 use crate::{PbftMessage, digest};
 
@@ -8,20 +6,25 @@ use crate::{PbftMessage, digest};
 pub(super) const VIEWS: [u64; 3] = [0, 4, 8];
 /// The requests that compete for sequence number 1 of the log.
 pub(super) const NAMES: [&str; 2] = ["x", "y"];
-pub(super) const X: usize = 0;
-pub(super) const Y: usize = 1;
+pub(super) const X: RequestIndex = 0;
+pub(super) const Y: RequestIndex = 1;
+
+/// An index of [`VIEWS`].
+pub(super) type ViewIndex = usize;
+/// An index of [`NAMES`].
+pub(super) type RequestIndex = usize;
 
 /// What a view-change reports for sequence number 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) enum Report {
     Nothing,
     /// A view and a request, with a valid proof.
-    Prepared(usize, usize),
+    Prepared(ViewIndex, RequestIndex),
     /// A backup's prepare is missing; the primary has signed one in its place.
-    Forged(usize, usize),
+    Forged(ViewIndex, RequestIndex),
 }
 
-pub(super) fn request_named(request: usize) -> PbftMessage {
+pub(super) fn request_named(request: RequestIndex) -> PbftMessage {
     PbftMessage::Request {
         client_id: request as u64,
         operation: NAMES[request].into(),
@@ -29,7 +32,7 @@ pub(super) fn request_named(request: usize) -> PbftMessage {
     }
 }
 
-fn bytes(request: usize) -> Vec<u8> {
+fn bytes(request: RequestIndex) -> Vec<u8> {
     request_named(request)
         .request_bytes()
         .expect("it is a request")
@@ -57,7 +60,7 @@ impl FaultyReplica {
     }
 }
 
-fn pre_prepare(view: usize, request: usize) -> PbftMessage {
+fn pre_prepare(view: ViewIndex, request: RequestIndex) -> PbftMessage {
     let request = bytes(request);
     let message = PbftMessage::PrePrepare {
         view: VIEWS[view],
@@ -69,7 +72,7 @@ fn pre_prepare(view: usize, request: usize) -> PbftMessage {
     message.signed(0)
 }
 
-fn prepare(view: usize, request: usize, replica_id: u64) -> PbftMessage {
+fn prepare(view: ViewIndex, request: RequestIndex, replica_id: u64) -> PbftMessage {
     let message = PbftMessage::Prepare {
         view: VIEWS[view],
         seq: 1,
@@ -80,7 +83,7 @@ fn prepare(view: usize, request: usize, replica_id: u64) -> PbftMessage {
     message.signed(replica_id)
 }
 
-fn commit(view: usize, request: usize, replica_id: u64) -> PbftMessage {
+fn commit(view: ViewIndex, request: RequestIndex, replica_id: u64) -> PbftMessage {
     let message = PbftMessage::Commit {
         view: VIEWS[view],
         seq: 1,
@@ -91,7 +94,7 @@ fn commit(view: usize, request: usize, replica_id: u64) -> PbftMessage {
     message.signed(replica_id)
 }
 
-fn view_change(view: usize, replica_id: u64, report: Report) -> PbftMessage {
+fn view_change(view: ViewIndex, replica_id: u64, report: Report) -> PbftMessage {
     let prepared = match report {
         Report::Nothing => Vec::new(),
         Report::Prepared(view, request) => {
@@ -115,7 +118,7 @@ fn view_change(view: usize, replica_id: u64, report: Report) -> PbftMessage {
 
 /// The new view with these view-changes, in which sequence number 1 gets this request.
 pub(super) fn new_view(
-    view: usize,
+    view: ViewIndex,
     reports: &[(u64, Report)],
     request: Option<usize>,
 ) -> PbftMessage {

@@ -7,9 +7,10 @@
 //! - `replica_calls`, `hotstuff_calls` and `tendermint_calls` generate the calls of the
 //!   comparisons. The files that are not modules make those calls, and are included once for each
 //!   side.
-//! - `pbft_states` (with `pbft_steps`), `hotstuff_states` and `tendermint_states` are the searches.
-//!   `cast` numbers their states, and `diagram` draws a failure of the first.
-//! - `storm` runs a group of PBFT `node`s under random faults.
+//! - `pbft_states`, `hotstuff_states` and `tendermint_states` are the searches, and `cast` numbers
+//!   their states. The first is built on `pbft_steps`, `pbft_tally` and `pbft_new_views`, and
+//!   `diagram` draws its failures.
+//! - `pbft_runs` runs a group of PBFT `node`s under random faults.
 //! - `drafts` and `faulty` build the messages of PBFT.
 
 // generated: modules
@@ -25,10 +26,12 @@ mod hotstuff_calls;
 mod hotstuff_states;
 mod node;
 mod normal_case;
+mod pbft_new_views;
+mod pbft_runs;
 mod pbft_states;
 mod pbft_steps;
+mod pbft_tally;
 mod replica_calls;
-mod storm;
 mod tendermint;
 mod tendermint_calls;
 mod tendermint_states;

@@ -1,71 +1,65 @@
 //! All states of three correct replicas of PBFT and a faulty replica that is the primary of each
 //! view, for one sequence number of the log and two requests.
 //!
-//! A message that was sent once may arrive at any time, so the state of the network is all that the
-//! replicas have done.
-
-use std::collections::HashMap;
+//! A replica's state is identified by its history, the list of actions that it has taken. A message
+//! that was sent once may arrive at any time, so the histories are also the state of the network.
+//!
+//! Receiving commits makes a replica send nothing, so it is not a step. Instead, the search asks in
+//! each state what the replicas would execute if all commits arrived.
 
 use testbed::Steps;
 
 use super::cast::{CORRECT, Cast, Table};
-use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, X, Y, new_view, request_named};
-use super::pbft_steps::{Action, Input, Votes, ballots, react};
+use super::faulty::{
+    FaultyReplica, NAMES, Report, RequestIndex, VIEWS, ViewIndex, X, Y, request_named,
+};
+use super::pbft_new_views::{Evidence, NewViews};
+use super::pbft_steps::{self, Action, Input, Votes, ballots, votes_number};
+use super::pbft_tally::{ReplicaIndex, Tally};
 use crate::PbftReplica;
 
-/// The members that have voted, as bits, by view and request.
-type Voters = [[u8; NAMES.len()]; VIEWS.len()];
+/// The number that [`Cast`] has given to a history.
+type HistoryId = usize;
+
+/// The view in which the replicas start, without a timeout or a `NewView`.
+const FIRST_VIEW: ViewIndex = 0;
 
 #[derive(Debug, Clone, Copy, Default, Hash)]
 pub(super) struct State {
-    pub(super) members: [usize; CORRECT],
-    /// The request that a correct replica has executed.
-    executed: Option<usize>,
+    /// The history of each correct replica.
+    pub(super) members: [HistoryId; CORRECT],
+    /// The request that a correct replica could execute in an earlier state.
+    executed: Option<RequestIndex>,
 }
 
-/// A step of the search: an input turns one member into another.
+/// A step of the search: a replica gets an input, and its reaction extends its history.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Move {
-    pub(super) before: usize,
-    pub(super) view: usize,
+    pub(super) before: HistoryId,
+    pub(super) view: ViewIndex,
     pub(super) input: Input,
-    pub(super) after: usize,
+    pub(super) after: HistoryId,
 }
 
-/// A member executes `request` once the commits for `voted` have arrived.
+/// The replica `at` executes `request` once the `commits` for `voted` have arrived. The two
+/// requests differ only in a wrong solution.
 pub(super) struct Execution {
-    /// The member's index in the state.
-    pub(super) at: usize,
-    pub(super) view: usize,
-    pub(super) voted: usize,
+    pub(super) at: ReplicaIndex,
+    pub(super) view: ViewIndex,
+    pub(super) voted: RequestIndex,
     pub(super) commits: Votes,
-    pub(super) request: usize,
+    pub(super) request: RequestIndex,
 }
 
-/// All that the faulty primary can build a `NewView` from.
-#[derive(PartialEq, Eq, Hash)]
-struct Proofs {
-    view: usize,
-    /// The reports of the correct replicas that have asked for this view.
-    reports: [Option<Report>; CORRECT],
-    /// For each view and request, whether there are enough prepares to prove it.
-    is_proven: [[bool; NAMES.len()]; VIEWS.len()],
-}
-
-/// A view, and view-changes for it: senders and what they report.
-type Reports = (usize, Vec<(u64, Report)>);
-
+/// Computes the steps of the search, and caches the submission's reactions.
 pub(super) struct Pbft {
     views: usize,
     is_symmetric: bool,
     faulty: FaultyReplica,
     cast: Cast<PbftReplica, Action>,
-    /// The cache of [`Self::execution`].
-    executions: Table<Option<usize>>,
-    /// The cache of [`Self::starts`].
-    starts: HashMap<Proofs, Vec<Option<usize>>>,
-    /// The cache of [`Self::accepted`].
-    accepted: HashMap<Reports, Vec<Option<usize>>>,
+    new_views: NewViews,
+    /// The results of [`Self::deliver_commits`].
+    commit_cache: Table<Option<RequestIndex>>,
 }
 
 impl Pbft {
@@ -77,266 +71,187 @@ impl Pbft {
             is_symmetric,
             faulty: FaultyReplica::new(),
             cast: Cast::new(PbftReplica::new(1, 4)),
-            executions: Table::default(),
-            starts: HashMap::new(),
-            accepted: HashMap::new(),
+            new_views: NewViews::default(),
+            commit_cache: Table::default(),
         };
         (pbft, State::default())
     }
 
-    /// The state in which a correct replica can just execute x in the first view, and the others
-    /// know as little as possible; and the moves that lead there.
+    /// Lets two correct replicas commit x in the first view, which is just enough to execute it.
+    /// Returns the resulting state, and the moves that lead there.
     pub(super) fn after_execution(&mut self, mut state: State) -> (State, [Move; 4]) {
-        let one_other_vote = (1, false);
+        let other_voters = 1;
+        let is_mixed = false;
+        let prepares = Input::Prepares(X, (other_voters, is_mixed));
         let inputs = [
             (0, Input::PrePrepare(X)),
             (1, Input::PrePrepare(X)),
-            (0, Input::Prepares(X, one_other_vote)),
-            (1, Input::Prepares(X, one_other_vote)),
+            (0, prepares),
+            (1, prepares),
         ];
-        let moves = inputs.map(|(at, input)| {
-            let before = state.members[at];
-            let after = self.react(before, 0, input);
-            state.members[at] = after;
-            Move {
-                before,
-                view: 0,
-                input,
-                after,
-            }
+        let moves = inputs.map(|(replica, input)| {
+            let step = self.deliver(state.members[replica], FIRST_VIEW, input);
+            state.members[replica] = step.after;
+            step
         });
         (state, moves)
     }
 
     /// The requests that correct replicas have executed, or can execute now.
-    pub(super) fn executed(&mut self, state: &State) -> Vec<usize> {
-        let mut executed = Vec::from_iter(state.executed);
-        for Execution { request, .. } in self.executions(state) {
-            if !executed.contains(&request) {
-                executed.push(request);
+    pub(super) fn executed_requests(&mut self, state: &State) -> Vec<RequestIndex> {
+        let mut requests: Vec<_> = state.executed.into_iter().collect();
+        for Execution { request, .. } in self.possible_executions(state) {
+            if !requests.contains(&request) {
+                requests.push(request);
             }
         }
-        executed
+        requests
     }
 
-    /// What the members can execute now.
-    pub(super) fn executions(&mut self, state: &State) -> Vec<Execution> {
+    /// Every way in which the commits that were sent so far can make a replica execute a request.
+    pub(super) fn possible_executions(&mut self, state: &State) -> Vec<Execution> {
+        let tally = Tally::of(self.histories(state));
         let mut executions = Vec::new();
-        let commits = self.voters(state, |action| match action {
-            Action::Commits(view, request) => Some((view, request)),
-            _ => None,
-        });
-        for (at, &member) in state.members.iter().enumerate() {
+        for (replica, &history) in state.members.iter().enumerate() {
             for view in 0..self.views {
-                for voted in 0..NAMES.len() {
-                    let commits = others(&commits, at, view, voted);
-                    let found = self.execution(member, view, voted, commits);
-                    executions.extend(found.map(|request| Execution {
-                        at,
-                        view,
-                        voted,
-                        commits,
-                        request,
-                    }));
+                for voted in [X, Y] {
+                    let commits = tally.commits.seen_by(replica, view, voted);
+                    if let Some(request) = self.deliver_commits(history, view, voted, commits) {
+                        executions.push(Execution {
+                            at: replica,
+                            view,
+                            voted,
+                            commits,
+                            request,
+                        });
+                    }
                 }
             }
         }
         executions
     }
 
-    /// What the member does in this move.
+    /// What the replica does in this move.
     pub(super) fn actions(&self, step: &Move) -> &[Action] {
-        &self.cast.past(step.after)[self.cast.past(step.before).len()..]
+        let earlier = self.cast.past(step.before).len();
+        &self.cast.past(step.after)[earlier..]
     }
 
-    /// Adds all possible next steps. `executed` is what `executed` returns for this state.
+    /// Adds all possible next steps. `executed` is the first of this state's
+    /// [`executed_requests`](Self::executed_requests), which the next states remember.
     pub(super) fn next(
         &mut self,
         state: &State,
-        executed: Option<usize>,
+        executed: Option<RequestIndex>,
         steps: &mut Steps<State, Move>,
     ) {
         let state = State { executed, ..*state };
-        let prepares = self.voters(&state, |action| match action {
-            Action::Prepares(view, request) => Some((view, request)),
-            _ => None,
-        });
+        let prepares = Tally::of(self.histories(&state)).prepares;
         // Before the first vote, the two requests are interchangeable.
-        let is_first = self.is_symmetric && prepares == Voters::default();
-        let requests = if is_first { 1 } else { NAMES.len() };
+        let requests: &[RequestIndex] = if self.is_symmetric && prepares.is_empty() {
+            &[X]
+        } else {
+            &[X, Y]
+        };
 
         for view in 0..self.views {
-            let starts = match view {
-                0 => Vec::new(),
-                _ => self.starts(&state, view, &prepares),
+            let new_views = if view == FIRST_VIEW {
+                Vec::new()
+            } else {
+                let reports = self
+                    .histories(&state)
+                    .map(|history| report_for(view, history));
+                self.new_views
+                    .possible_with(Evidence::new(view, reports, &prepares))
             };
-            for at in 0..CORRECT {
-                for request in 0..requests {
-                    self.step(&state, at, view, Input::PrePrepare(request), steps);
-                    let votes = others(&prepares, at, view, request);
-                    self.step(&state, at, view, Input::Prepares(request, votes), steps);
+
+            for replica in 0..CORRECT {
+                let mut add_step = |input| self.add_step(state, replica, view, input, steps);
+                for &request in requests {
+                    add_step(Input::PrePrepare(request));
+                    let votes = prepares.seen_by(replica, view, request);
+                    add_step(Input::Prepares(request, votes));
                 }
-                for &start in &starts {
-                    self.step(&state, at, view, Input::NewView(start), steps);
+                for &repeated in &new_views {
+                    add_step(Input::NewView(repeated));
                 }
-                if view > 0 {
-                    self.step(&state, at, view, Input::Timeout, steps);
+                if view != FIRST_VIEW {
+                    add_step(Input::Timeout);
                 }
             }
         }
     }
 
-    /// Adds the step in which the member at index `at` gets an input, unless it ignores that.
-    fn step(
+    /// Adds the step in which `replica` gets an input, unless it ignores that.
+    fn add_step(
         &mut self,
-        state: &State,
-        at: usize,
-        view: usize,
+        mut state: State,
+        replica: ReplicaIndex,
+        view: ViewIndex,
         input: Input,
         steps: &mut Steps<State, Move>,
     ) {
-        let before = state.members[at];
-        let after = self.react(before, view, input);
-        if after == before {
+        let step = self.deliver(state.members[replica], view, input);
+        if step.after == step.before {
             return;
         }
 
-        let mut next = *state;
-        next.members[at] = after;
+        state.members[replica] = step.after;
         if self.is_symmetric {
-            next.members.sort_unstable();
+            state.members.sort_unstable();
         }
-        steps.add(next, || Move {
+        steps.add(state, || step);
+    }
+
+    /// Gives an input to a replica with the history `before`.
+    fn deliver(&mut self, before: HistoryId, view: ViewIndex, input: Input) -> Move {
+        let key = cache_key(view, input.number());
+        let after = self.cast.react(before, key, |replica| {
+            pbft_steps::react(replica, view, input, &self.faulty)
+        });
+        Move {
             before,
             view,
             input,
             after,
-        });
-    }
-
-    /// The member after an input.
-    fn react(&mut self, member: usize, view: usize, input: Input) -> usize {
-        let number = input.number() * VIEWS.len() + view;
-        let react = |replica: &PbftReplica| react(replica, view, input, &self.faulty);
-        self.cast.react(member, number, react)
-    }
-
-    fn voters(&self, state: &State, vote: impl Fn(Action) -> Option<(usize, usize)>) -> Voters {
-        let mut voters = Voters::default();
-        for (at, &member) in state.members.iter().enumerate() {
-            for (view, request) in self
-                .cast
-                .past(member)
-                .iter()
-                .filter_map(|&action| vote(action))
-            {
-                voters[view][request] |= 1 << at;
-            }
         }
-        voters
     }
 
-    /// What a member executes once all commits for a request have arrived, that of the faulty
-    /// replica included.
-    fn execution(
+    /// Gives a replica with this history the `commits` for `voted`, and that of the faulty replica.
+    /// Returns the request that it then executes.
+    fn deliver_commits(
         &mut self,
-        member: usize,
-        view: usize,
-        request: usize,
+        history: HistoryId,
+        view: ViewIndex,
+        voted: RequestIndex,
         commits: Votes,
-    ) -> Option<usize> {
-        let number = Input::Prepares(request, commits).number() * VIEWS.len() + view;
-        self.executions.get(member, number, || {
-            let mut replica = self.cast.replica(member).clone();
-            for (id, request) in ballots(request, commits, true) {
-                replica.on_commit(&self.faulty.commits[view][request][id]);
+    ) -> Option<RequestIndex> {
+        let key = cache_key(view, votes_number(voted, commits));
+        self.commit_cache.get(history, key, || {
+            let mut replica = self.cast.replica(history).clone();
+            let with_faulty = true;
+            for (sender, request) in ballots(voted, commits, with_faulty) {
+                replica.on_commit(&self.faulty.commits[view][request][sender]);
             }
             let (_, executed) = replica.execute().into_iter().next()?;
             (0..NAMES.len()).find(|&request| executed == request_named(request))
         })
     }
 
-    /// The requests with which the faulty primary can get a `NewView` accepted. `None` stands for a
-    /// `NewView` that repeats nothing.
-    fn starts(&mut self, state: &State, view: usize, prepares: &Voters) -> Vec<Option<usize>> {
-        let mut reports = state.members.map(|member| {
-            let mut actions = self.cast.past(member).iter();
-            actions.find_map(|action| match *action {
-                Action::Asks(at, report) if at == view => Some(report),
-                _ => None,
-            })
-        });
-        if reports == [None; CORRECT] {
-            return Vec::new();
-        }
-
-        reports.sort_unstable();
-        let is_proven = prepares.map(|of_view| of_view.map(|voters| voters.count_ones() >= 2));
-        let key = Proofs {
-            view,
-            reports,
-            is_proven,
-        };
-        if let Some(known) = self.starts.get(&key) {
-            return known.clone();
-        }
-        let starts = self.try_new_views(&key);
-        self.starts.insert(key, starts.clone());
-        starts
-    }
-
-    fn try_new_views(&mut self, proofs: &Proofs) -> Vec<Option<usize>> {
-        let view = proofs.view;
-        // The faulty replica reports what it can prove, and also what it cannot.
-        let mut claims = vec![Report::Nothing];
-        for before in 0..view {
-            for request in [X, Y] {
-                claims.push(if proofs.is_proven[before][request] {
-                    Report::Prepared(before, request)
-                } else {
-                    Report::Forged(before, request)
-                });
-            }
-        }
-
-        let reports: Vec<Report> = proofs.reports.into_iter().flatten().collect();
-        let mut starts = Vec::new();
-        for (at, &first) in reports.iter().enumerate() {
-            for &claim in &claims {
-                // Too few, then one of them twice, then enough.
-                starts.extend(self.accepted(view, vec![(0, claim), (1, first)]));
-                starts.extend(self.accepted(view, vec![(0, claim), (1, first), (1, first)]));
-                for &second in &reports[at + 1..] {
-                    starts.extend(self.accepted(view, vec![(0, claim), (1, first), (2, second)]));
-                }
-            }
-        }
-        starts.sort_unstable();
-        starts.dedup();
-        starts
-    }
-
-    /// The requests for which a new replica accepts a `NewView` with these view-changes.
-    fn accepted(&mut self, view: usize, reports: Vec<(u64, Report)>) -> Vec<Option<usize>> {
-        let key = (view, reports);
-        if let Some(known) = self.accepted.get(&key) {
-            return known.clone();
-        }
-
-        let (_, reports) = &key;
-        let mut starts = vec![None, Some(X), Some(Y)];
-        starts.retain(|&start| {
-            let mut replica = PbftReplica::new(1, 4);
-            replica.on_new_view(&new_view(view, reports, start));
-            replica.view() == VIEWS[view]
-        });
-        self.accepted.insert(key, starts.clone());
-        starts
+    fn histories(&self, state: &State) -> [&[Action]; CORRECT] {
+        state.members.map(|history| self.cast.past(history))
     }
 }
 
-/// The votes of all but one member.
-fn others(voters: &Voters, but: usize, view: usize, request: usize) -> Votes {
-    let [others, opposed] = [request, 1 - request].map(|at| voters[view][at] & !(1 << but));
-    (others.count_ones() as usize, opposed > 0)
+/// Combines a view, and the number of what is delivered in it, into a column of a [`Table`].
+fn cache_key(view: ViewIndex, number: usize) -> usize {
+    number * VIEWS.len() + view
+}
+
+/// What a replica reported when it asked for `view`, or `None` if it has not asked.
+fn report_for(view: ViewIndex, history: &[Action]) -> Option<Report> {
+    history.iter().find_map(|action| match *action {
+        Action::Asks(asked, report) if asked == view => Some(report),
+        _ => None,
+    })
 }

@@ -1,26 +1,28 @@
 //! What one correct replica of PBFT does with an input, and with its own messages.
 
-use super::faulty::{FaultyReplica, Report, VIEWS, ballot_of, new_view, place_of, report_of};
+use super::faulty::{
+    FaultyReplica, Report, RequestIndex, VIEWS, ViewIndex, ballot_of, new_view, place_of, report_of,
+};
 use crate::{PbftMessage, PbftReplica};
 
-/// What a replica does. The first field is an index of `VIEWS`, and a vote's second one of `NAMES`.
+/// What a replica does.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Action {
-    Prepares(usize, usize),
-    Commits(usize, usize),
-    Asks(usize, Report),
-    Enters(usize),
+    Prepares(ViewIndex, RequestIndex),
+    Commits(ViewIndex, RequestIndex),
+    Asks(ViewIndex, Report),
+    Enters(ViewIndex),
 }
 
 /// What happens to a replica in a view.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Input {
-    PrePrepare(usize),
+    PrePrepare(RequestIndex),
     /// The prepares of others for a request arrive.
-    Prepares(usize, Votes),
+    Prepares(RequestIndex, Votes),
     Timeout,
     /// The view starts, and repeats a request or nothing.
-    NewView(Option<usize>),
+    NewView(Option<RequestIndex>),
 }
 
 /// How many other replicas have voted for a request, and whether one has voted for the other
@@ -30,7 +32,7 @@ pub(super) type Votes = (usize, bool);
 /// Lists the votes as `(sender, request)`. They come from the correct replicas 2 and 3, and
 /// optionally from the faulty replica 0.
 pub(super) fn ballots(
-    request: usize,
+    request: RequestIndex,
     (count, is_mixed): Votes,
     with_faulty: bool,
 ) -> Vec<(usize, usize)> {
@@ -48,18 +50,21 @@ impl Input {
             Self::Timeout => 2,
             Self::NewView(None) => 3,
             Self::NewView(Some(request)) => 4 + request,
-            Self::Prepares(request, (count, is_mixed)) => {
-                6 + request + 2 * (usize::from(is_mixed) + 2 * count)
-            }
+            Self::Prepares(request, votes) => 6 + votes_number(request, votes),
         }
     }
+}
+
+/// A small number that differs for each combination of a request and its votes.
+pub(super) fn votes_number(request: RequestIndex, (count, is_mixed): Votes) -> usize {
+    request + 2 * (usize::from(is_mixed) + 2 * count)
 }
 
 /// Gives a copy of the replica an input. Returns the copy and its actions, or `None` if it takes
 /// none.
 pub(super) fn react(
     replica: &PbftReplica,
-    view: usize,
+    view: ViewIndex,
     input: Input,
     faulty: &FaultyReplica,
 ) -> Option<(PbftReplica, Vec<Action>)> {

@@ -11,10 +11,14 @@ mod cast;
 mod diagram;
 #[path = "../hidden/faulty.rs"]
 mod faulty;
+#[path = "../hidden/pbft_new_views.rs"]
+mod pbft_new_views;
 #[path = "../hidden/pbft_states.rs"]
 mod pbft_states;
 #[path = "../hidden/pbft_steps.rs"]
 mod pbft_steps;
+#[path = "../hidden/pbft_tally.rs"]
+mod pbft_tally;
 #[path = "../hidden/tendermint_states.rs"]
 mod tendermint_states;
 
@@ -38,7 +42,7 @@ fn pbft(views: usize, is_symmetric: bool) -> Covered {
 
 fn pbft_from(mut pbft: Pbft, start: State, first: &[Move]) -> Covered {
     let covered = try_every_state_with_labels(start, MAX_STATES, |state, steps| {
-        let executed = at_most_one(&pbft.executed(state))?;
+        let executed = at_most_one(&pbft.executed_requests(state))?;
         pbft.next(state, executed, steps);
         Ok(())
     });
@@ -67,6 +71,6 @@ fn no_two_views_decide_twice() {
 fn no_third_view_replaces_an_executed_request() {
     let (mut pbft, start) = Pbft::new(3, true);
     let (start, moves) = pbft.after_execution(start);
-    assert_eq!(pbft.executed(&start), [0], "x is executed");
+    assert_eq!(pbft.executed_requests(&start), [0], "x is executed");
     assert!(pbft_from(pbft, start, &moves).complete);
 }

@@ -7,15 +7,15 @@ use stories::list;
 
 use super::operation::Entry;
 
+/// A message on the simulated network, whose `Debug` output is short enough for a diagram.
 #[derive(Clone)]
 pub(crate) struct Wire(pub(super) PbftMessage);
 
 fn ballot_text(message: &PbftMessage) -> String {
-    list(
-        message
-            .ballot()
-            .map(|(view, seq, digest)| format!("v{view} {}", Entry::new(seq, digest))),
-    )
+    match message.ballot() {
+        Some((view, seq, digest)) => format!("v{view} {}", Entry::new(seq, digest)),
+        None => "-".to_owned(),
+    }
 }
 
 fn pre_prepares_text(
