@@ -1,7 +1,9 @@
-//! The overlay in `tests/old-overlay` uses helpers of earlier releases, and must keep working. If
-//! it breaks, restore the helper in the exercise's `compat/` folder instead of editing the overlay.
+//! Overlays that use helpers of earlier releases must keep working. If one breaks, restore the
+//! helper in the exercise's `compat/` folder instead of editing the overlay.
 
+use std::fs;
 use std::path::Path;
+use std::process::Command;
 
 use grader::grade::{BuildRequest, Built, HIDDEN, NegativeControls, Prepared, build, run};
 use grader::score::Status;
@@ -10,34 +12,78 @@ use libtest_mimic::Trial;
 
 use crate::support::{self, MACHINE, options, trial};
 
-const OVERLAY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/old-overlay");
+/// An overlay with names that had already changed in release 0.3.0.
+const STORED_OVERLAY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/old-overlay");
 
-/// Returns a test for each exercise that has a `compat/` folder.
+/// The commit of release 0.3.0.
+const RELEASE: &str = "0d11321c";
+
 pub fn trials() -> Vec<Trial> {
-    let course = support::course();
+    let stored = Path::new(STORED_OVERLAY);
     let mut trials = Vec::new();
-    for entry in course.entries() {
+    for entry in support::course().entries() {
         let name = entry.package.clone();
-        if course.root().join(format!("crates/{name}/compat")).is_dir() {
-            let test = trial(format!("old_overlay::{name}"), move || check(&name));
-            // These build the libraries of further exercises, which is too slow for `cargo test`.
-            trials.push(test.with_ignored_flag(true));
+        if stored.join(&name).is_dir() {
+            let name = name.clone();
+            trials.push(trial(format!("old_overlay::stored::{name}"), move || {
+                check(&name, stored);
+            }));
         }
+        trials.push(trial(format!("old_overlay::copied::{name}"), move || {
+            check_copies_of_released_tests(&name);
+        }));
     }
-    trials
+    // These build the libraries of further exercises, which is too slow for `cargo test`.
+    let ignore = |trial: Trial| trial.with_ignored_flag(true);
+    trials.into_iter().map(ignore).collect()
 }
 
-fn check(name: &str) {
+/// Instructors start an overlay by copying a file of hidden tests, so this one copies them all.
+fn check_copies_of_released_tests(name: &str) {
+    let hidden = format!("crates/{name}/hidden");
+    if git(&["ls-tree", RELEASE, &hidden]).is_empty() {
+        // The exercise was added after that release.
+        return;
+    }
+
+    let overlay = tempfile::tempdir().unwrap();
+    let folder = overlay.path().join(name);
+    fs::create_dir(&folder).unwrap();
+
+    let files = format!(":(glob){hidden}/*.rs");
+    for object in git(&["grep", "-lE", r"^#\[(tokio::)?test", RELEASE, "--", &files]).lines() {
+        let (_, file) = object.rsplit_once('/').unwrap();
+        fs::write(folder.join(format!("ours_{file}")), git(&["show", object])).unwrap();
+    }
+    check(name, overlay.path());
+}
+
+fn git(args: &[&str]) -> String {
+    let output = Command::new("git")
+        .args(args)
+        .current_dir(support::course().root())
+        .output()
+        .expect("git should be installed");
+    assert!(
+        output.status.success(),
+        "git {args:?} failed; in a shallow clone, run `git fetch --unshallow`: {output:?}"
+    );
+    String::from_utf8(output.stdout).unwrap()
+}
+
+/// Compiles the whole overlay, and runs its first test on the reference.
+fn check(name: &str, overlay: &Path) {
     let course = support::course();
     let exercise = course.exercise(name).unwrap();
     let kit = Prepared::of(&course, &exercise).unwrap().kit;
 
-    let course = course.with_overlay(Path::new(OVERLAY)).unwrap();
+    let course = course.with_overlay(overlay).unwrap();
     let files = course.exercise(name).unwrap().hidden_files().unwrap();
     let mut suite = Suite::read(&files, Path::new(HIDDEN)).unwrap();
-    // The course's own tests become dead code, which saves most of the compiler's time.
-    suite.tests.retain(|test| test.name.starts_with("ours::"));
-    assert_eq!(suite.tests.len(), 1, "expected one test in {name}/ours.rs");
+    // The other tests become dead code, which saves most of the compiler's time.
+    suite.tests.retain(|test| test.name.starts_with("ours"));
+    suite.tests.truncate(1);
+    assert_eq!(suite.tests.len(), 1, "expected a test in the overlay");
 
     let request = BuildRequest {
         files: &exercise.reference().unwrap().without_tests().texts(),
