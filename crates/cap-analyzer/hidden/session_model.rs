@@ -84,6 +84,13 @@ impl Versions {
     }
 }
 
+/// What a record lists in its `causes`.
+struct Causes {
+    required: Versions,
+    /// Also has the record's own key, which the handout makes optional.
+    permitted: Versions,
+}
+
 /// What one client has seen.
 #[derive(Clone, Default)]
 struct Knowledge {
@@ -95,6 +102,8 @@ struct Knowledge {
     stored: Versions,
     /// The causes of the records that the client has read.
     causes: Versions,
+    /// The causes that those records were permitted to list.
+    permitted_causes: Versions,
 }
 
 impl Knowledge {
@@ -140,7 +149,7 @@ impl Knowledge {
 pub(crate) struct Clients {
     known: BTreeMap<Client, Knowledge>,
     /// The causes of each written value.
-    causes: BTreeMap<Vec<u8>, Versions>,
+    causes: BTreeMap<Vec<u8>, Causes>,
     /// The value of each key and version, for failure messages.
     values: BTreeMap<(&'static str, Version), String>,
 }
@@ -170,7 +179,11 @@ impl Clients {
 
     fn record_write(&mut self, step: &Observed<'_>, client: Client, key: &'static str) {
         let writer = self.known.entry(client).or_default();
-        let causes = writer.seen().without(key);
+        let mut causes = Causes {
+            required: writer.seen().without(key),
+            permitted: writer.seen(),
+        };
+        causes.permitted.merge(&writer.permitted_causes);
         self.causes.insert(step.value.into(), causes);
 
         if let Some(version) = step.stored_version() {
@@ -190,7 +203,8 @@ impl Clients {
             let reader = self.known.entry(client).or_default();
             reader.read.raise(key, version);
             if let Some(causes) = self.causes.get(value) {
-                reader.causes.merge(causes);
+                reader.causes.merge(&causes.required);
+                reader.permitted_causes.merge(&causes.permitted);
             }
         }
     }
@@ -256,7 +270,11 @@ impl Clients {
             return None;
         }
 
-        let floor = self.knowledge_of(client).read_floor(key, level);
+        let reader = self.knowledge_of(client);
+        let mut floor = reader.read_floor(key, level);
+        if level == Causal {
+            floor = floor.max(reader.permitted_causes.get(key));
+        }
         let answers = step.before.answers(key);
         let (node, _) = answers
             .iter()

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use testbed::strategy::prop_oneof;
-use testbed::{View, block_on, check};
+use testbed::{View, block_on, check, check_eq, in_setup, ms};
 
 use super::calls::{Call, Client, reads, writes};
 use super::observed::{Observed, records_of, version_text};
@@ -47,6 +47,8 @@ const CAUSES: &str = "A record's `causes` must list the newest version of every 
 fn sessions_agree_with_the_reference() {
     let runs = || prop_oneof![3 => mixed_operations(), 1 => moving_reader(), 1 => causal_chain()];
     compare("sessions", 400, runs, show);
+
+    a_strong_read_waits_for_the_only_node_with_what_the_client_has_seen();
 }
 
 #[test]
@@ -150,7 +152,7 @@ fn show_causes(step: &Observed<'_>, key: &str, view: &mut View) {
     view.text(name, shown, CAUSES);
 }
 
-/// Formats a record's causes, ignoring any entry for its own key.
+/// Formats a record's causes, ignoring the optional entry for its own key.
 fn causes_text(record: &Record, own_key: &str) -> String {
     let causes: Vec<_> = record
         .causes
@@ -159,6 +161,42 @@ fn causes_text(record: &Record, own_key: &str) -> String {
         .map(|(key, version)| format!("{key}: {version:?}"))
         .collect();
     format!("{{{}}}", causes.join(", "))
+}
+
+fn a_strong_read_waits_for_the_only_node_with_what_the_client_has_seen() {
+    use crate::ConsistencyLevel::{Eventual, Linearizable};
+
+    // The client reads an unfinished write, which only node 1 has stored.
+    let mut system = CapSimulator::new(3, crate::CapClassification::CP);
+    let version = crate::Version { count: 1, node: 1 };
+    let record = crate::Record {
+        version,
+        value: b"green".to_vec(),
+        causes: Default::default(),
+    };
+    system.network().store(1, 1, "tea", &record);
+    let mut session = new_session();
+    let result = block_on(system.read_in(&mut session, "tea", Eventual));
+    check_eq(
+        &in_setup("the version of an `Eventual` read at the only node that has the key"),
+        result.map(|found| found.version),
+        Ok(Some(version)),
+        EVENTUAL_READS_ARE_LOCAL,
+    );
+
+    // Nodes 2 and 3 answer first, and make up a quorum without it.
+    system.network().delay(1, ms(900));
+    system.client_at("node-2");
+    let result = block_on(system.read_in(&mut session, "tea", Linearizable));
+    check_eq(
+        "In a CP system of three connected nodes, a client has read a record that only the slow \
+         node-1 has. The version of its `Linearizable` read at node-2",
+        result.map(|found| found.version),
+        Ok(Some(version)),
+        "A strong read may fail with `PartitionUnavailable` only if it cannot keep its promises. \
+         If the fastest quorum lacks what the client has seen, the read must wait for a slower \
+         node that has it. (1.5, 1.6)",
+    );
 }
 
 fn long_sessions_forget_nothing() {

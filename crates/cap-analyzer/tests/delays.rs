@@ -42,26 +42,6 @@ async fn no_two_writes_have_the_same_version_if_all_nodes_answer_at_once() {
 }
 
 #[tokio::test]
-async fn a_strong_read_waits_for_the_node_that_has_what_the_client_has_seen() {
-    let mut system = CapSimulator::new(3, CapClassification::CP);
-    write_and_crash(&mut system, 4).await;
-    let seen = system
-        .read("tea", ConsistencyLevel::Eventual)
-        .await
-        .unwrap();
-    assert!(seen.value.is_some(), "node-1 has stored the value");
-
-    system.network().delay(1, Duration::from_millis(900));
-    system.client_at("node-2");
-    let found = system.read("tea", ConsistencyLevel::Linearizable).await;
-    assert_eq!(
-        found.map(|found| found.value),
-        Ok(seen.value),
-        "nodes 2 and 3 are a quorum without the value, but node-1 answers too"
-    );
-}
-
-#[tokio::test]
 async fn a_session_read_waits_for_the_nearest_node_that_has_the_value() {
     let mut system = CapSimulator::new(4, CapClassification::AP);
     system.create_partition(vec!["node-1".to_owned()]).await;
