@@ -274,6 +274,7 @@ async fn short_leases_are_raised_long_ones_work_and_ended_ones_are_remembered() 
     let registry = registry();
     only_a_ttl_below_the_minimum_is_changed(&registry).await;
     an_ended_lease_is_remembered(&registry).await;
+    ids_next_to_granted_ones_are_unknown().await;
 }
 
 async fn only_a_ttl_below_the_minimum_is_changed(registry: &ServiceRegistry) {
@@ -326,4 +327,21 @@ async fn an_ended_lease_is_remembered(registry: &ServiceRegistry) {
         "`LeaseExpired` for the lease that has ended, and `LeaseNotFound` for the one that was \
          never granted (1.7)",
     );
+}
+
+/// Ids need not be consecutive, but a registry must not mistake a skipped id for an ended lease.
+async fn ids_next_to_granted_ones_are_unknown() {
+    let registry = registry();
+    let granted = [lease(&registry, 60).await, lease(&registry, 60).await];
+
+    let neighbours = granted.iter().map(|id| id.wrapping_add(1));
+    for id in neighbours.filter(|id| !granted.contains(id)) {
+        let result = registry.lease_info(id).await;
+        check(
+            matches!(result, Err(RegistryError::LeaseNotFound(_))),
+            &format!("`lease_info({id})` after only the leases {granted:?} were granted"),
+            &result,
+            "`LeaseNotFound`, because this lease was never granted (1.7)",
+        );
+    }
 }
