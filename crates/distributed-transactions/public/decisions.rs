@@ -157,6 +157,27 @@ async fn two_of_three_are_not_enough() {
     }
 }
 
+/// Section 1.4, hint 6.
+#[tokio::test(start_paused = true)]
+async fn a_yes_after_the_timeout_counts_as_a_no() {
+    let hotel = Company {
+        delay: Duration::from_millis(500),
+        ..Company::new(Some(VoteCommit))
+    };
+    let mut coordinator = TwoPhaseCoordinator::new(
+        vec![Arc::new(hotel)],
+        Duration::from_millis(50),
+        Arc::new(Disk::default()),
+    );
+
+    let result = timeout(MINUTE, coordinator.execute("rome")).await;
+    assert_eq!(
+        result.expect("`execute` should return within a minute"),
+        Err(TwoPCError::Aborted),
+        "the transaction should abort: the timeout is 50 ms, and the vote takes 500 ms"
+    );
+}
+
 /// Section 1.4, hint 4.
 #[tokio::test(start_paused = true)]
 async fn slow_participants_hear_the_decision_too() {
