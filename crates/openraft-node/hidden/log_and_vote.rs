@@ -11,7 +11,7 @@ use testbed::{MANY, check, check_eq};
 use super::calls::LogCall as Call;
 use super::sides::submission_side::{TestDisk, is_purged, log_id, purge, store_snapshot};
 use super::sides::{reference_side, submission_side};
-use crate::{MemStorage, TypeConfig};
+use crate::{LogId, MemStorage, StorageError, TypeConfig};
 
 const DURABLE_LOG: &str = "Everything that the storage reports as stored must be on its disk. A \
     crash at any moment must leave a log without a hole. (1.3)";
@@ -65,6 +65,18 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn the_storage_agrees_with_the_reference() {
     testbed::compare_sides!("the_storage", 75, calls, Log::default());
+    testbed::paused_runtime!().block_on(an_unreadable_disk_is_an_error());
+}
+
+async fn an_unreadable_disk_is_an_error() {
+    let opened = MemStorage::open(TestDisk::unreadable()).map(drop);
+    check(
+        opened.is_err(),
+        "open of a disk that cannot be read",
+        &opened,
+        "`Err`. If the node treated an unreadable disk as an empty one, it could vote a second \
+         time. (1.3)",
+    );
 }
 
 #[test]
@@ -74,81 +86,96 @@ fn a_crash_takes_back_no_entry_and_no_vote() {
 
 #[tokio::test]
 async fn a_full_disk_stores_nothing_and_says_so() {
+    changes_to_the_log_fail().await;
+    saving_a_vote_fails().await;
+    saving_the_commit_index_fails().await;
+    purging_fails().await;
+}
+
+/// Returns a storage with the entries 0 to 2, of which only the first is committed.
+async fn short_log() -> (Arc<TestDisk>, MemStorage) {
     let disk = Arc::<TestDisk>::default();
     let mut storage = disk.open_storage();
-    let stored = storage.blocking_append([blank(0)]).await;
-    check(stored.is_ok(), "append", &stored, "`Ok`: the disk works");
+    let appended = storage.blocking_append((0..3).map(blank)).await;
+    appended.expect("the disk works");
+    let saved = storage.save_committed(Some(log_id(1, 0))).await;
+    saved.expect("the disk works");
+    (disk, storage)
+}
 
+/// An error stops a node, so each kind of call is tried on a new storage.
+async fn short_log_on_full_disk() -> MemStorage {
+    let (disk, storage) = short_log().await;
+    disk.fill();
     storage
-        .save_committed(Some(log_id(1, 0)))
-        .await
-        .expect("the disk works");
-    let mut opened = MemStorage::open(disk.after_crash()).expect("the storage wrote this disk");
-    let kept = opened.read_committed().await.expect("the disk works");
-    let shown = storage
-        .clone()
-        .read_committed()
-        .await
-        .expect("the disk works");
+}
+
+async fn committed_on_disk(disk: &TestDisk) -> Option<LogId> {
+    let mut reopened = disk.after_crash().open_storage();
+    reopened.read_committed().await.expect("the disk works")
+}
+
+#[track_caller]
+fn check_fails(call: &str, result: Result<(), StorageError>) {
     check(
-        shown >= kept,
-        "read_committed of a clone",
-        &shown,
-        &format!(
-            "{kept:?}, which is the value on the disk. All clones of a storage must share the same \
-             state. (1.3)"
-        ),
+        result.is_err(),
+        &format!("{call} on a full disk"),
+        &result,
+        "`Err`, because the disk is full, and a failed write must be reported as a `StorageError` \
+         (1.3)",
     );
+}
+
+async fn changes_to_the_log_fail() {
+    let mut storage = short_log_on_full_disk().await;
+    check_fails("append", storage.blocking_append([blank(3)]).await);
+
+    let mut storage = short_log_on_full_disk().await;
+    check_fails("append_to_log", storage.append_to_log(vec![blank(3)]).await);
+
+    let mut storage = short_log_on_full_disk().await;
+    check_fails("truncate", storage.truncate(log_id(1, 1)).await);
+}
+
+async fn saving_a_vote_fails() {
+    let mut storage = short_log_on_full_disk().await;
+    let vote = Vote::new(3, 1);
+    check_fails("save_vote", storage.save_vote(&vote).await);
+    // A storage that skips an unchanged vote must not take this one for stored.
+    check_fails("a repeated save_vote", storage.save_vote(&vote).await);
+}
+
+async fn saving_the_commit_index_fails() {
+    let (disk, mut storage) = short_log().await;
+    // A node that delays its reads instead need not store the commit index (1.6).
+    if committed_on_disk(&disk).await.is_none() {
+        return;
+    }
 
     disk.fill();
-    let rule = "`Err`, because the disk is full, and a failed write must be reported as a \
-                `StorageError` (1.3)";
-    let stored = storage.blocking_append([blank(1)]).await;
-    check(stored.is_err(), "append on a full disk", &stored, rule);
+    let saved = storage.save_committed(Some(log_id(1, 1))).await;
+    check_fails("save_committed", saved);
+}
 
-    for _ in 0..2 {
-        let stored = storage.save_vote(&Vote::new(3, 1)).await;
-        check(stored.is_err(), "save_vote on a full disk", &stored, rule);
-    }
-    let stored = storage.append_to_log(vec![blank(1)]).await;
-    check(
-        stored.is_err(),
-        "append_to_log on a full disk",
-        &stored,
-        rule,
-    );
-
-    let stored = storage.truncate(log_id(1, 0)).await;
-    check(stored.is_err(), "truncate on a full disk", &stored, rule);
-
-    let stored = storage.save_committed(Some(log_id(1, 1))).await;
-    check(
-        stored.is_err() || kept.is_none(),
-        "save_committed on a full disk",
-        &stored,
-        rule,
-    );
-
-    let opened = MemStorage::open(TestDisk::unreadable()).map(drop);
-    check(
-        opened.is_err(),
-        "open of a disk that cannot be read",
-        &opened,
-        "`Err`. If the node treated an unreadable disk as an empty one, it could vote a second \
-         time. (1.3)",
-    );
-
-    let disk = disk.after_crash();
-    let mut storage = MemStorage::open(disk.clone()).expect("the storage wrote this disk");
+async fn purging_fails() {
+    let (disk, mut storage) = short_log().await;
     store_snapshot(&storage, log_id(1, 0)).await;
     disk.fill();
-    let stored = storage.purge(log_id(1, 0)).await;
-    let is_truthful = stored.is_err() || is_purged(&disk, log_id(1, 0)).await;
-    check(is_truthful, "purge on a full disk", &stored, rule);
+
+    let purged = storage.purge(log_id(1, 0)).await;
+    // The purge may already have been stored together with the snapshot.
+    if !is_purged(&disk, log_id(1, 0)).await {
+        check_fails("purge", purged);
+    }
 }
 
 #[tokio::test]
 async fn a_reader_sees_what_is_appended_later() {
+    a_reader_shares_the_log().await;
+    a_clone_shares_the_commit_index().await;
+}
+
+async fn a_reader_shares_the_log() {
     let mut storage = MemStorage::new();
     let mut reader = storage.get_log_reader().await;
     let stored = storage.blocking_append((0..200).map(blank)).await;
@@ -161,6 +188,23 @@ async fn a_reader_sees_what_is_appended_later() {
     let rule = "200. A reader must see later appends, because the library reads in one task while \
                 it appends in another. (1.3)";
     check(read == 200, action, &read, rule);
+}
+
+async fn a_clone_shares_the_commit_index() {
+    let (disk, storage) = short_log().await;
+    let on_disk = committed_on_disk(&disk).await;
+    let reported = storage.clone().read_committed().await;
+    let reported = reported.expect("the disk works");
+    // Storing the commit index is optional (1.6), so the disk may lack it.
+    check(
+        reported >= on_disk,
+        "read_committed of a clone",
+        &reported,
+        &format!(
+            "{on_disk:?}, which is the value on the disk. All clones of a storage must share the \
+             same state. (1.3)"
+        ),
+    );
 }
 
 #[tokio::test]
