@@ -119,6 +119,11 @@ impl Etcd {
         self.store().keys.contains_key(key.as_bytes())
     }
 
+    /// Returns the TTLs of the live leases, in seconds.
+    pub fn lease_ttls(&self) -> Vec<u64> {
+        self.store().leases.values().map(|&(ttl, _)| ttl).collect()
+    }
+
     /// How many times a key was written.
     pub fn writes(&self) -> usize {
         self.count_changes(|change| change.new.is_some())

@@ -15,10 +15,10 @@ use super::report::{ExpectOk, within};
 use super::{check, check_eq};
 use crate::{EtcdClient, EtcdServiceRegistry, WatchStream};
 
-const PUT_RULE: &str =
-    "A renewal may put the key only if it has found that the key does not exist. (1.12)";
-const DROP_RULE: &str =
-    "A watch that was dropped must close its connection and make no further requests. (1.12)";
+const PUT_RULE: &str = "A renewal may put the key only if it has found that the key does not \
+    exist. (1.12)";
+const DROP_RULE: &str = "A watch that was dropped must close its connection and make no further \
+    requests. (1.12)";
 
 /// The maximum number of requests to one path within a period. Paths are counted separately,
 /// because one round of a client's loop may make several calls.
@@ -82,9 +82,21 @@ async fn a_registration_asks_seldom_and_pauses_after_a_failure() {
         .await
         .expect_ok("`register`");
 
+    the_default_ttl_is_30_seconds(&etcd);
     the_lease_is_renewed_after_each_third_of_its_ttl(&network).await;
     an_existing_key_is_not_put_again(&etcd, &network).await;
     a_failed_renewal_pauses(&etcd, &network).await;
+}
+
+fn the_default_ttl_is_30_seconds(etcd: &Etcd) {
+    for ttl in etcd.lease_ttls() {
+        check_eq(
+            "the TTL in seconds of the lease that `register` has granted",
+            ttl,
+            30,
+            "Unless `with_lease_ttl` is called, a registry must grant leases of 30 s. (1.2)",
+        );
+    }
 }
 
 async fn the_lease_is_renewed_after_each_third_of_its_ttl(network: &Network) {
