@@ -24,6 +24,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn copies_agree_with_the_reference() {
     agree_with_the_reference("replicas", 90, calls, &[Shown::Copies]);
+
+    // With 70 nodes and a replication factor of 100, every node gets a copy.
     agree_at_size(3, 70, 100, long_walks(), &[Shown::Copies]);
 }
 
@@ -32,8 +34,12 @@ fn every_copy_is_on_another_node() {
     let shown = &[Shown::Distinct];
     agree_with_the_reference("distinct nodes", 90, calls, shown);
     agree_with_the_reference("distinct nodes at collisions", 60, collisions, shown);
+
+    // A node of weight 4,200 beside two others forces long walks to find three distinct nodes.
     agree_at_size(4_200, 2, 3, long_walks(), shown);
+    // With 300 nodes and a replication factor of 1,000, a walk must remember hundreds of nodes.
     agree_at_size(3, 300, 1_000, long_walks(), shown);
+
     check_shared(
         "the numbers of different nodes in lookup(key) and lookup_hash(0)",
         |shared| [shared.lookup("key"), shared.lookup_hash(0)].map(count_holders),

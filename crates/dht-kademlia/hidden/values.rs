@@ -104,7 +104,8 @@ fn check_get(network: &mut Network, key: u8) -> Result<(), String> {
     let mut nearest = lock(&network.others).by_distance(key).take(K);
     let must_be_found = before.contains(&LOCAL) || nearest.any(|id| before.contains(&id));
     let expected = Ok((!before.is_empty()).then(|| value_of(key)));
-    if found != expected && (must_be_found || found != Ok(None)) {
+    let is_allowed_miss = !must_be_found && found == Ok(None);
+    if found != expected && !is_allowed_miss {
         return Err(format!(
             "`get` returned {found:?}, expected {expected:?}, since the value is at the nodes \
              {before:?}. `get` must return the value if either the node itself or one of the k \
@@ -113,7 +114,16 @@ fn check_get(network: &mut Network, key: u8) -> Result<(), String> {
     }
 
     check_search_ended(&network.world, &before)?;
+    check_cached_copy(network, key, &before, &found)
+}
 
+/// Checks where `get` has cached the value, given the nodes that held it `before`.
+fn check_cached_copy(
+    network: &mut Network,
+    key: u8,
+    before: &BTreeSet<u8>,
+    found: &Result<Option<Vec<u8>>, DhtError>,
+) -> Result<(), String> {
     let mut lacked_it = Vec::new();
     for request in network.world.requests() {
         if let Some(KademliaMessage::ValueNotFound { .. }) = request.answer() {
@@ -121,11 +131,11 @@ fn check_get(network: &mut Network, key: u8) -> Result<(), String> {
         }
     }
     let nearest = lacked_it.iter().copied().min_by_key(|id| id ^ key);
-    let expected = match (&found, nearest) {
+    let expected = match (found, nearest) {
         (Ok(Some(_)), Some(nearest)) => vec![nearest],
         _ => Vec::new(),
     };
-    let mut copies: Vec<u8> = network.holders(key).difference(&before).copied().collect();
+    let mut copies: Vec<u8> = network.holders(key).difference(before).copied().collect();
     copies.retain(|id| *id != LOCAL);
     if copies != expected {
         return Err(format!(
@@ -274,6 +284,7 @@ fn get_ends_with_the_first_value() {
 #[test]
 fn republish_stores_each_of_many_values_again() {
     let (mut node, world) = node_among(1, K);
+    // This exceeds the batch sizes that people choose, such as 1,000 and 1,024.
     store_many(&mut node, 1_100);
     _ = run(node.republish());
 
@@ -287,7 +298,7 @@ fn republish_stores_each_of_many_values_again() {
     check_eq(
         "the number of keys that the only other node receives when `republish` is called with \
          1,100 values",
-        BTreeSet::from_iter(stored).len(),
+        stored.collect::<BTreeSet<_>>().len(),
         1_100,
         REPUBLISH,
     );
@@ -326,8 +337,7 @@ fn a_node_that_is_cut_off_reports_errors() {
         result.is_err(),
         "`republish` of a value while no node answers",
         &result,
-        "a `Network` error, because `republish` must fail as `put` does when no other node answers \
-         (1.8)",
+        "an error, because `republish` must fail as `put` does when no other node answers (1.8)",
     );
 
     let (key, value) = entry(0);

@@ -104,10 +104,15 @@ fn one_oversized_message_spoils_the_batch(bench: &mut Bench, batch: &[Message]) 
 
 /// Publishes the batch, and checks that it is spread evenly over the three partitions.
 fn publish_round_robin(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResult> {
-    let stored = bench
-        .broker
-        .publish_batch(&id("t"), batch.to_vec())
-        .unwrap_or_default();
+    let result = bench.broker.publish_batch(&id("t"), batch.to_vec());
+    check_eq(
+        &format!("the error for a batch of {MANY} small messages with long ids"),
+        result.as_ref().err().map(ToString::to_string),
+        None,
+        "The broker must accept a batch whose messages are all within the size limit. (1.4)",
+    );
+
+    let stored = result.unwrap_or_default();
     let offsets: Vec<Offset> = stored.iter().map(|it| it.offset).collect();
     let expected: Vec<Offset> = (0..MANY as Offset).map(|number| number / 3).collect();
     check_items(
@@ -147,6 +152,7 @@ fn a_size_limit_may_be_zero_or_large() {
             ..topic("t", 1)
         });
         bench.run(Join("c", &["t"]));
+        // The poll shows which messages were stored. Other tests check what `publish` returns.
         for (name, size) in [("a", limit), ("b", limit + 1), ("c", limit)] {
             let _ = bench.broker.publish(
                 &id("t"),

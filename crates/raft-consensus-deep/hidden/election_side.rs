@@ -26,9 +26,9 @@ impl Side<ElectionCall> for RaftElection {
         let term_before = self.current_term;
         match *call {
             ElectionCall::New(size) => *self = Self::new(1, size),
-            // The log of a candidate does not change, so neither does its configuration.
-            ElectionCall::Members { .. } if self.state == RaftState::Candidate => {}
             ElectionCall::LastLog { index, term } => self.set_last_log(index, term),
+            // A real candidate never gets a new configuration while it is counting votes.
+            ElectionCall::Members { .. } if self.state == RaftState::Candidate => {}
             ElectionCall::Members {
                 ref current,
                 ref new,
@@ -129,12 +129,12 @@ fn compare_fields(election: &RaftElection, call: &ElectionCall, term_before: u64
         "current_term",
         election.current_term,
         "`current_term` is the newest term that the member has seen in a message or started \
-         itelection. (1.4)",
+         itself. (1.4)",
     );
     view.equal(
         "voted_for",
         election.voted_for,
         "`voted_for` holds the member's vote in the current term, and a candidate votes for \
-         itelection. Only a newer term clears the vote. (1.4)",
+         itself. Only a newer term clears the vote. (1.4)",
     );
 }

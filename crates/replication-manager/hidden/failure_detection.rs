@@ -17,6 +17,8 @@ use crate::{MockReplicationClient, NodeHealth, NodeRole, ReplicationManager};
 
 const PEERS: RangeInclusive<u64> = 2..=5;
 const OBSERVER: u64 = 5;
+/// The priorities of nodes 1 to 5. A priority of 0 makes the last one an observer.
+const PRIORITIES: [u32; 5] = [100, 90, 80, 70, 0];
 
 #[derive(Clone)]
 enum Call {
@@ -57,7 +59,7 @@ impl Detector {
     async fn new() -> Self {
         let client = Arc::new(MockReplicationClient::new());
         Self {
-            node: lone_node(1, &[100, 90, 80, 70, 0], client).await,
+            node: lone_node(1, &PRIORITIES, client).await,
             last_heard: PEERS.map(|id| (id, Instant::now())).collect(),
         }
     }
@@ -91,10 +93,18 @@ impl Detector {
         let failed: Vec<u64> = PEERS.filter(|&id| silence(id) >= ELECTION).collect();
         let returned = self.node.failure_detection().await;
 
-        // Compare the silences and not the ids, since the handout leaves ties open.
-        let name = "how long the node that failure_detection() returns has been silent";
         let rule = "`failure_detection()` returns the failed node that has been silent longest, \
                     or `None` if no node has failed. (1.10)";
+        let stranger = returned.map(|id| id.0).filter(|id| !PEERS.contains(id));
+        let name = "the node that failure_detection() returns although it is not a peer";
+        expected.equal(name, None::<u64>, rule);
+        actual.equal(name, stranger, rule);
+        if stranger.is_some() {
+            return;
+        }
+
+        // Compare the silences and not the ids, since the handout leaves ties open.
+        let name = "how long the node that failure_detection() returns has been silent";
         expected.equal(name, failed.iter().copied().map(silence).max(), rule);
         actual.equal(name, returned.map(|id| silence(id.0)), rule);
 
