@@ -2,10 +2,10 @@
 
 mod campaigns;
 mod export;
-mod generated_mutants;
 mod lessons;
 mod links;
 mod modules;
+mod mutant_records;
 mod oldest_compiler;
 mod overlay_helpers;
 mod students;
