@@ -119,8 +119,9 @@ impl OneProposer {
         let report = *proposal.promises.entry(from).or_insert(report);
 
         // A submission may count rounds from 0, so shift the reported number to keep it below the
-        // proposal's.
-        let shift = proposal.nominal_round.saturating_sub(proposal.number.round);
+        // proposal's. One that ignores a `Nack` is further behind, but a greater shift could make
+        // different rounds equal.
+        let shift = u64::from(proposal.number.round < proposal.nominal_round);
         let accepted = report.map(|number| {
             let Number(round, proposer_id) = number;
             let round = round.saturating_sub(shift);
