@@ -284,9 +284,10 @@ fn join_and_leave(manager: &ClusterManager, node: NodeId, now: Instant, later: I
 
     manager.join(node, "", now);
     _ = manager.leave(node);
+    _ = manager.check_members(later);
     _ = manager.on_heartbeat(node, later);
     check_eq(
-        "the number of shards of node 1 after `leave` and a late heartbeat",
+        "the number of shards of node 1 after `leave`, `check_members` and a late heartbeat",
         manager.shards_of(node).len(),
         0,
         "A node that has left must own no shards. Only `join` brings it back, and a late \
