@@ -39,9 +39,11 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
     for entry in walkdir::WalkDir::new(html) {
         let entry = entry.map_err(|error| super::file_error(html)(error.into()))?;
         if entry.path().extension().is_some_and(|end| end == "html") {
+            // `print.html` holds the whole book, and exceeds the size limit for users' files.
+            let path = entry.path();
+            let text = std::fs::read_to_string(path).map_err(super::file_error(path))?;
             // The 404 page's `base` is the book's path on its server, which is not a file.
-            let text = super::read(entry.path())?.replace("<base href=", "<base ");
-            pages.insert(entry.path().to_owned(), text);
+            pages.insert(path.to_owned(), text.replace("<base href=", "<base "));
         }
     }
 

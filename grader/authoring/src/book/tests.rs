@@ -68,6 +68,15 @@ fn dead_links_are_found_and_others_are_not() {
 }
 
 #[test]
+fn a_page_of_several_megabytes_is_checked_too() {
+    let folder = tempfile::tempdir().unwrap();
+    let page = "x".repeat(5 << 20) + "<a href=\"gone.html\">";
+    std::fs::write(folder.path().join("print.html"), page).unwrap();
+    let dead = dead_links(folder.path()).unwrap();
+    assert_eq!(dead.len(), 1, "expected only gone.html, got {dead:?}");
+}
+
+#[test]
 #[cfg(unix)]
 fn neither_a_relative_folder_nor_the_site_s_path_makes_a_link_dead() {
     let folder = tempfile::tempdir().unwrap();
