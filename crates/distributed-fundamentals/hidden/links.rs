@@ -1,7 +1,6 @@
 //! Criterion "links": transfer costs, changing addresses, seals and protocol versions.
 
 use std::fmt;
-use std::ops::RangeInclusive;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, select, vec};
 use testbed::{MANY, check_eq};
@@ -25,9 +24,10 @@ enum Call {
         opened_with: &'static str,
         change: Change,
     },
+    /// Each pair holds the oldest and the newest version that one end speaks.
     CommonVersion {
-        ours: RangeInclusive<u32>,
-        theirs: RangeInclusive<u32>,
+        ours: (u32, u32),
+        theirs: (u32, u32),
     },
 }
 
@@ -95,6 +95,7 @@ impl fmt::Debug for Call {
                 )
             }
             Self::CommonVersion { ours, theirs } => {
+                let [ours, theirs] = [ours, theirs].map(|&(oldest, newest)| oldest..=newest);
                 write!(f, "common_version({ours:?}, {theirs:?})")
             }
         }
@@ -305,7 +306,7 @@ fn both_ends_speak_the_latest_version_that_both_know() {
         // Keep the ranges short, since a submission may loop over them.
         let versions = || {
             let first = prop_oneof![4 => 0..6_u32, 1 => Just(u32::MAX - 5)];
-            (first, 0..6_u32).prop_map(|(first, more)| first..=first + more)
+            (first, 0..6_u32).prop_map(|(first, more)| (first, first + more))
         };
         (versions(), versions()).prop_map(|(ours, theirs)| Call::CommonVersion { ours, theirs })
     });

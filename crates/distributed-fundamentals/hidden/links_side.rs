@@ -50,7 +50,7 @@ impl Side<Call> for Links {
             Call::CommonVersion { ours, theirs } => {
                 view.equal(
                     "common_version()",
-                    common_version(ours.clone(), theirs.clone()),
+                    common_version(ours.0..=ours.1, theirs.0..=theirs.1),
                     "`common_version` returns the highest version that is in both ranges, or \
                      `None` if the ranges do not overlap. (1.3)",
                 );
