@@ -117,7 +117,7 @@ pub(super) fn assemble(
                  package, and list its folder in `members`"
             ),
         })?;
-        let member = if COMMANDS.contains(&name) {
+        let member = if COMMANDS.contains(&name) || name == LAUNCHER {
             manifest::for_commands(&folder, root_manifest, &exported)?
         } else {
             manifest::for_simulator(&folder, root_manifest, &exported)?
