@@ -142,6 +142,10 @@ async fn trade(faults: &Injector) -> Result<(), String> {
     place_on_both_sides(&mut desk, random.below(NODES)).await?;
     wait_for_copies(&desk).await?;
     check_agreement(&mut desk).await?;
+
+    // Whatever was confirmed must be on the disks, and not only in memory.
+    lose_power_and_a_disk(&mut desk, random.below(NODES), faults).await;
+    check_agreement(&mut desk).await?;
     desk.call(random.below(NODES), Method::GET, PRICES, Value::Null)
         .await;
     check_history(&desk)
@@ -257,6 +261,24 @@ async fn place_on_both_sides(desk: &mut Desk, first: usize) -> Result<(), String
     place_at(desk, &nodes[1..3], reason).await?;
     desk.repair();
     Ok(())
+}
+
+/// Offers an order to a node that is cut off, and then restarts all nodes, that one with an empty
+/// disk. Random faults rarely destroy the only copy of an order in this way.
+async fn lose_power_and_a_disk(desk: &mut Desk, isolated: usize, faults: &Injector) {
+    let others: Vec<_> = ALL.into_iter().filter(|&node| node != isolated).collect();
+    faults.note(format_args!("node {isolated} is cut off"));
+    desk.machines.part(&[isolated], &others);
+    desk.call(isolated, Method::POST, "/orders", order("isolated"))
+        .await;
+
+    faults.note("the power fails everywhere, and that node loses its disk");
+    desk.machines.burn(isolated);
+    for node in others {
+        desk.machines.kill(node, faults.seed());
+    }
+    desk.repair();
+    sleep(RECOVERY).await;
 }
 
 /// Checks that all nodes show each accepted order with the same status, which is no lower than any
