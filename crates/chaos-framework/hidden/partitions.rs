@@ -147,8 +147,9 @@ enum Call {
     },
     HealAll,
     HealExpired,
+    /// Lets `s` seconds pass.
     Pass {
-        seconds: u64,
+        s: u64,
     },
 }
 
@@ -194,7 +195,7 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         5 => partition,
         1 => Just(Call::HealAll),
         2 => Just(Call::HealExpired),
-        4 => select(vec![10, 20, 40, 86_400]).prop_map(|seconds| Call::Pass { seconds }),
+        4 => select(vec![10, 20, 40, 86_400]).prop_map(|s| Call::Pass { s }),
     ];
     vec(call, 1..12)
 }

@@ -63,7 +63,7 @@ impl Side<Call> for Network {
                 }
                 Call::HealAll => network.heal_all().await,
                 Call::HealExpired => network.heal_expired().await,
-                Call::Pass { seconds } => tokio::time::advance(Duration::from_secs(*seconds)).await,
+                Call::Pass { s } => tokio::time::advance(Duration::from_secs(*s)).await,
             }
             show_links(network, view).await;
         });

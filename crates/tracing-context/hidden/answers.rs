@@ -37,7 +37,7 @@ impl fmt::Debug for Answer {
     }
 }
 
-testbed::sides!("answers_side.rs");
+testbed::sides!("answers_exporter_side.rs");
 
 fn answers() -> BoxedStrategy<Vec<Answer>> {
     let success = select(vec![

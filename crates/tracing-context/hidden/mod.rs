@@ -11,8 +11,9 @@
 //! | `delivery` | the same, and `overlaps`, `jaeger_losses` |
 //! | `jaeger`, `answers` | `receiver`, `otlp_json`, `unusual_success` |
 //!
-//! `numbered_spans` makes the spans for tests of exports. A file `x_side.rs` performs the calls
-//! that `x.rs` generates, once on the reference and once on the submission.
+//! `numbered_spans` makes the spans for tests of exports. A file such as `ids_side.rs` or
+//! `spans_calls_side.rs` performs the calls that its module generates, once on the reference and
+//! once on the submission.
 //!
 //! `spec.json` lists the tests of the essential rules. Each combines its rule with the other
 //! features of the library, and tolerates mistakes that leave the rule intact.

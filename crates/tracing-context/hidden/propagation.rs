@@ -148,7 +148,7 @@ enum Call {
     Compose(Vec<Option<u64>>),
 }
 
-testbed::sides!("propagation_side.rs");
+testbed::sides!("propagation_calls_side.rs");
 
 /// The rule that decides what `extract` returns for these headers.
 fn rule_for_extracting(headers: &Headers) -> &'static str {

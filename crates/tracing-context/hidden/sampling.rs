@@ -110,7 +110,7 @@ enum Focus {
     Exports,
 }
 
-testbed::sides!("sampling_side.rs", with doubles);
+testbed::sides!("sampling_calls_side.rs", with doubles);
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let name = || select(vec!["yes", "no"]);

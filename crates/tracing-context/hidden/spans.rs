@@ -236,7 +236,7 @@ impl fmt::Debug for Call {
     }
 }
 
-testbed::sides!("spans_side.rs", with doubles);
+testbed::sides!("spans_calls_side.rs", with doubles);
 
 fn values() -> BoxedStrategy<Value> {
     prop_oneof![

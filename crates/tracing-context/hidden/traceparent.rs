@@ -19,7 +19,7 @@ enum Call {
     Flags(u8),
 }
 
-testbed::sides!("traceparent_side.rs");
+testbed::sides!("traceparent_calls_side.rs");
 
 /// Headers of this version and of later ones, with and without damage.
 fn headers() -> BoxedStrategy<String> {
