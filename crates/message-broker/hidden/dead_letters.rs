@@ -108,7 +108,8 @@ fn a_dead_letter_can_fail_again() {
     let (mut bench, _) = fail_three_times(message("bad"));
     let letter = poll_dead_letter(&mut bench);
     let place = format!("t.dlq:{}", letter.partition);
-    let nack = Nack("c", &[(&place, 0)]);
+    let first = [(place.as_str(), 0)];
+    let nack = Nack("c", &first);
 
     let rule = "`max_delivery_attempts`, here 3, applies in a dead letter topic too. The broker \
                 must redeliver a message after the first two nacks, and skip it after the third. \
