@@ -6,7 +6,9 @@ mod load;
 mod ungraded;
 
 use std::cell::RefCell;
+use std::process::{self, Command};
 use std::time::Duration;
+use std::{env, thread};
 
 use futures_util::FutureExt as _;
 use libtest_mimic::{Failed, Trial};
@@ -30,13 +32,13 @@ const TEST_TIMEOUT: Duration = Duration::from_secs(420);
 /// How long subscribers may take to receive their next message once publishing has ended.
 const CATCH_UP: Duration = Duration::from_secs(45);
 
+const KAFKA_OUTAGE: &str = "Kafka loses nothing confirmed while all brokers are down";
+/// The environment variable that marks the process which runs only that test.
+const IS_KAFKA_PROCESS: &str = "REAL_PEERS_KAFKA_PROCESS";
+
 pub fn tests() -> Vec<Trial> {
     vec![
-        test(
-            "Kafka loses nothing confirmed while all brokers are down",
-            &[],
-            || block_on(kafka()),
-        ),
+        test(KAFKA_OUTAGE, &[], kafka_in_its_own_process),
         test(
             "RabbitMQ loses nothing confirmed in a crash",
             &["rabbitmq-server", "epmd"],
@@ -183,6 +185,33 @@ async fn nothing_confirmed_is_lost(
         _ = subscribers => unreachable!("subscribers do not end"),
         () = scenario => Ok(()),
     }
+}
+
+/// Child processes inherit the sockets of librdkafka's mock cluster. A server that another test
+/// starts would keep them open during the outage, and the clients would wait for answers instead
+/// of reconnecting.
+fn kafka_in_its_own_process() -> Result<(), Failed> {
+    if env::var_os(IS_KAFKA_PROCESS).is_some() {
+        // Dropping a client blocks the runtime, so the timeout of `block_on` cannot interrupt it.
+        thread::spawn(|| {
+            thread::sleep(TEST_TIMEOUT);
+            eprintln!("expected the test and its clients to end within {TEST_TIMEOUT:?}");
+            process::exit(1);
+        });
+        return block_on(kafka());
+    }
+
+    let output = Command::new(env::current_exe()?)
+        .arg(KAFKA_OUTAGE)
+        .env(IS_KAFKA_PROCESS, "1")
+        .output()?;
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(
+        output.status.success() && stdout.contains(" 1 passed"),
+        "expected the test to pass in its own process:\n{stdout}{stderr}"
+    );
+    Ok(())
 }
 
 async fn kafka() -> Result<(), Failed> {
