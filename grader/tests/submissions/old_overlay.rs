@@ -15,8 +15,8 @@ use crate::support::{self, MACHINE, options, trial};
 /// An overlay with names that had already changed in release 0.3.0.
 const STORED_OVERLAY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/old-overlay");
 
-/// The commit of release 0.3.0.
-const RELEASE: &str = "0d11321c";
+/// The commits of the releases 0.3.0 and 0.4.0.
+const RELEASES: [&str; 2] = ["0d11321c", "754c2637"];
 
 pub fn trials() -> Vec<Trial> {
     let stored = Path::new(STORED_OVERLAY);
@@ -29,9 +29,13 @@ pub fn trials() -> Vec<Trial> {
                 check(&name, stored);
             }));
         }
-        trials.push(trial(format!("old_overlay::copied::{name}"), move || {
-            check_copies_of_released_tests(&name);
-        }));
+        for release in RELEASES {
+            let title = format!("old_overlay::copied::{release}::{name}");
+            let name = name.clone();
+            trials.push(trial(title, move || {
+                check_copies_of_released_tests(&name, release);
+            }));
+        }
     }
     // These build the libraries of further exercises, which is too slow for `cargo test`.
     let ignore = |trial: Trial| trial.with_ignored_flag(true);
@@ -39,9 +43,9 @@ pub fn trials() -> Vec<Trial> {
 }
 
 /// Instructors start an overlay by copying a file of hidden tests, so this one copies them all.
-fn check_copies_of_released_tests(name: &str) {
+fn check_copies_of_released_tests(name: &str, release: &str) {
     let hidden = format!("crates/{name}/hidden");
-    if git(&["ls-tree", RELEASE, &hidden]).is_empty() {
+    if git(&["ls-tree", release, &hidden]).is_empty() {
         // The exercise was added after that release.
         return;
     }
@@ -51,7 +55,7 @@ fn check_copies_of_released_tests(name: &str) {
     fs::create_dir(&folder).unwrap();
 
     let files = format!(":(glob){hidden}/*.rs");
-    for object in git(&["grep", "-lE", r"^#\[(tokio::)?test", RELEASE, "--", &files]).lines() {
+    for object in git(&["grep", "-lE", r"^#\[(tokio::)?test", release, "--", &files]).lines() {
         let (_, file) = object.rsplit_once('/').unwrap();
         fs::write(folder.join(format!("ours_{file}")), git(&["show", object])).unwrap();
     }
