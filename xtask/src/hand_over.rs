@@ -45,8 +45,8 @@ pub(crate) fn to_start() -> Result<u8, Failure> {
 /// whereas `splitbrain` takes minutes.
 pub(crate) fn start_program() -> Command {
     cargo_run(&Build {
-        flags: "--package xtask --bin xtask-start --features start --profile xtask",
-        executable: "xtask/xtask-start",
+        flags: "--package xtask --bin xtask-start --features start",
+        executable: "debug/xtask-start",
         notice: "cargo is building the program that recognises known mistakes and writes \
                  workspaces",
     })

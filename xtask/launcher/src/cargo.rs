@@ -1,21 +1,17 @@
 //! Builds a program with cargo, and shows cargo's progress to the user.
 
-use std::fmt;
 use std::io::{self, BufRead, BufReader, IsTerminal, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
+use std::{fmt, fs};
 
 /// The flags for building any of the three programs in a checkout.
 ///
 /// Cargo unifies a library's features across all named packages, but compiles only what the
 /// requested binaries need. Naming all three packages every time therefore lets them share one
-/// build of each library, whichever is built first.
-const CHECKOUT_PROGRAMS: [&str; 4] = [
-    "--package=start",
-    "--package=student",
-    "--package=xtask",
-    "--profile=xtask",
-];
+/// build of each library, whichever is built first. They use the default profile, so that
+/// `cargo test` shares those builds too.
+const CHECKOUT_PROGRAMS: [&str; 3] = ["--package=start", "--package=student", "--package=xtask"];
 
 pub enum LaunchError {
     /// The build failed, and cargo has already printed the reason.
@@ -53,7 +49,28 @@ impl fmt::Display for LaunchError {
 /// Builds the programs with these `names` in the checkout at `root`, and returns the first one's
 /// path.
 pub fn build_in_checkout(root: &Path, names: &[&str]) -> Result<PathBuf, LaunchError> {
-    build(root, &CHECKOUT_PROGRAMS, names)
+    let built = build(root, &CHECKOUT_PROGRAMS, names)?;
+    // A program that cannot be linked, as on Windows while it runs, is started where it is.
+    Ok(link_into_own_folder(&built).unwrap_or(built))
+}
+
+/// Links a program from `target/debug` into `target/xtask`, where scripts expect it, and where
+/// other builds do not replace it. Returns its new path.
+fn link_into_own_folder(built: &Path) -> Option<PathBuf> {
+    let debug = built.parent().filter(|folder| folder.ends_with("debug"))?;
+    let folder = debug.with_file_name("xtask");
+    let link = folder.join(built.file_name()?);
+    let modified = |path: &Path| fs::metadata(path).and_then(|file| file.modified()).ok();
+    if modified(&link) != modified(built) {
+        // Link and then rename, so that a concurrent command always finds a program.
+        let unfinished = folder.join(format!("{}.tmp", std::process::id()));
+        fs::create_dir_all(&folder).ok()?;
+        fs::hard_link(built, &unfinished).ok()?;
+        let renamed = fs::rename(&unfinished, &link);
+        let _ = fs::remove_file(&unfinished);
+        renamed.ok()?;
+    }
+    Some(link)
 }
 
 /// Builds the programs with these `names` in any cargo workspace, and returns the path of the

@@ -3,7 +3,7 @@
 //! The launcher asks cargo to build the program that the command needs, and then starts it. It has
 //! no dependencies, because a user's first command has to wait for it to compile.
 //!
-//! Before a learner's first grade, Cargo builds in three folders. The programs share `target/xtask`
+//! Before a learner's first grade, Cargo builds in three folders. The programs share `target/debug`
 //! in the checkout, the exercise is built in the workspace's `target`, and the libraries of the
 //! hidden tests go into the checkout's `target/grader/deps`.
 

@@ -41,6 +41,11 @@ fn check(output: &Output, code: i32, expected: &[&str]) {
 #[test]
 fn the_reference_gets_100_points() {
     check(&grade(None), 0, &["PASSED  100 of 100 points"]);
+
+    // Scripts may start the program without cargo, once it is built.
+    let program = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("xtask/xtask");
+    let version = Command::new(program).arg("--version").output();
+    check(&version.unwrap(), 0, &[env!("CARGO_PKG_VERSION")]);
 }
 
 #[test]

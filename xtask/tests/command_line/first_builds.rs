@@ -15,7 +15,7 @@ const PROGRAMS: [&str; 3] = ["--package=start", "--package=student", "--package=
 /// version, a `|` and its features.
 fn trees(flags: &[&str]) -> String {
     let output = Command::new(env!("CARGO"))
-        .args(["tree", "--edges=no-dev", "--prefix=none", "--no-dedupe"])
+        .args(["tree", "--edges=normal,build", "--prefix=none", "--no-dedupe"])
         .arg("--format={p}|{f}")
         .args(flags)
         .output()
@@ -82,6 +82,16 @@ fn macros_and_programs_share_one_build_of_each_library() {
         twice.is_empty(),
         "built with two sets of features: {twice:?}"
     );
+}
+
+#[test]
+fn cargo_test_reuses_the_libraries_of_the_first_grade() {
+    let first = trees(&PROGRAMS);
+    let tested = trees(&["--edges=dev"]);
+    let mut again = rebuilt(&first, &tested);
+    again.retain(|package| tested.lines().any(|line| name(line) == *package));
+    // These two get the feature `rules/sandbox`.
+    assert_eq!(again, ["rules", "verdict"]);
 }
 
 #[test]

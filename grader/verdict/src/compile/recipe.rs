@@ -209,9 +209,10 @@ fn kept_arguments(recorded: &[String]) -> Vec<String> {
 
 fn codegen_is_kept(value: &str) -> bool {
     let name = value.split('=').next().unwrap_or(value);
+    // A submission keeps its debug assertions, even if the course's profile turns them off.
     matches!(
         name,
-        "opt-level" | "debug-assertions" | "overflow-checks" | "panic" | "target-cpu"
+        "opt-level" | "overflow-checks" | "panic" | "target-cpu"
     )
 }
 
@@ -239,6 +240,7 @@ mod tests {
         let recorded = words(
             "--crate-name a --edition=2024 src/lib.rs --error-format=json --emit=dep-info,link \
              -C debuginfo=1 -C overflow-checks=on --test --cfg feature=\"x\" -C metadata=1 \
+             -C debug-assertions=off \
              -C extra-filename=-1 --out-dir /t -C incremental=/i -L dependency=/d \
              --extern serde=/d/libserde.rlib --warn=missing_docs",
         );
