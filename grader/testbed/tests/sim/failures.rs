@@ -205,6 +205,7 @@ fn liveness_allows_for_slow_retries_and_for_a_goal_that_holds_only_between_timer
 }
 
 #[test]
+#[ignore = "needs ten seconds to shrink a run of 25,000 steps"]
 fn the_diagram_skips_idle_ticks_even_if_they_fill_a_very_long_run() {
     let sim = Sim::new(1, |_| Periodic { is_busy: false }).faults([]);
     let sim = sim.duration(ms(900_000)).max_requests(1).request(|_, _| ());

@@ -1,4 +1,4 @@
-//! Tests `Sim` through its public interface.
+//! Tests `Sim`, and the replay of every kind of search, through their public interfaces.
 
 mod assumptions;
 mod cost;
@@ -9,4 +9,5 @@ mod passes;
 mod register;
 mod reports;
 mod scripted;
+mod shortest_run;
 mod stored_seeds;
