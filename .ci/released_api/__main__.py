@@ -7,30 +7,9 @@ import sys
 from pathlib import Path
 
 from compiler import Compiler, Library, folders_in, libraries_in, used_by_workspace
-from release import Crate, Definition, Json, Release, SetupFault
+from release import Json, Release, SetupFault
 from snippets import PRELUDE
-from syntax import Inexpressible
-from uses import Use, uses
-
-
-class Paths:
-    """Names items for the program, and notes which items of other projects it needs."""
-
-    def __init__(self, release: Release) -> None:
-        self._release = release
-        self.foreign: dict[Definition, str] = {}
-        self.foreign_files: set[str] = set()
-
-    def __call__(self, crate: Crate, id: int) -> str:
-        definition = crate.definition(id)
-        if definition is None:
-            raise Inexpressible("it names a private item")
-        if definition.path[0] not in self._release.crates:
-            self.foreign_files.add(crate.library_file(id).name)
-            return self.foreign.setdefault(definition, "::" + "::".join(definition.path))
-        if definition not in self._release.exports:
-            raise Inexpressible(f"{'::'.join(definition.path)} has no public path")
-        return "::" + self._release.exports[definition].paths[0]
+from uses import Paths, Use, uses
 
 
 def choose_versions(libraries: list[Library], named: list[str]) -> list[Library]:
@@ -39,7 +18,7 @@ def choose_versions(libraries: list[Library], named: list[str]) -> list[Library]
 
 
 def generate(doc: Path, messages: Path, today: list[Library], search: set[Path], folder: Path) -> Json:
-    release = Release(doc)
+    release = Release(sorted(doc.glob("*.json")))
     paths = Paths(release)
     # The first pass only finds out what the interfaces name of other projects.
     list(uses(release, paths))

@@ -79,8 +79,8 @@ class Export:
 
 
 class Release:
-    def __init__(self, folder: Path) -> None:
-        self.crates = {crate.name: crate for crate in map(Crate, sorted(folder.glob("*.json")))}
+    def __init__(self, files: list[Path]) -> None:
+        self.crates = {crate.name: crate for crate in map(Crate, files)}
         self._sources = {
             definition: (crate, item)
             for crate in self.crates.values()

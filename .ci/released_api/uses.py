@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 
-from release import Export, Json, Release, identifier, tagged
+from release import Crate, Definition, Export, Json, Release, identifier, tagged
 from snippets import call, constant, definition, function, refuse, same_type, satisfies, type_of
 from syntax import Generics, Inexpressible, PublicPath, Syntax, angled
 
@@ -20,6 +20,26 @@ class Use:
     item: str
     code: str
     omitted: str | None = None  # Why the item is only imported.
+
+
+class Paths:
+    """Names items for the program, and notes which items of other projects it needs."""
+
+    def __init__(self, release: Release) -> None:
+        self._release = release
+        self.foreign: dict[Definition, str] = {}
+        self.foreign_files: set[str] = set()
+
+    def __call__(self, crate: Crate, id: int) -> str:
+        definition = crate.definition(id)
+        if definition is None:
+            raise Inexpressible("it names a private item")
+        if definition.path[0] not in self._release.crates:
+            self.foreign_files.add(crate.library_file(id).name)
+            return self.foreign.setdefault(definition, "::" + "::".join(definition.path))
+        if definition not in self._release.exports:
+            raise Inexpressible(f"{'::'.join(definition.path)} has no public path")
+        return "::" + self._release.exports[definition].paths[0]
 
 
 def uses(release: Release, public_path: PublicPath) -> Iterator[Use]:

@@ -29,6 +29,7 @@ runs:
           target/*/deps/*.d
           target/*/deps/lib*
           target/grader/deps
+          target/unlinked/debug
           target/oldest/*/.fingerprint
           target/oldest/*/build
           target/oldest/*/deps/*.d
