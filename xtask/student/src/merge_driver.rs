@@ -7,11 +7,13 @@ use crate::terminal;
 
 /// The git setting for the merge driver that the workspace's `.gitattributes` names.
 const SETTING: &str = "merge.cargo-lock.driver";
-/// Takes the other side's whole file, because a mix of two lock files may list a package twice.
-/// The next build adds whatever is missing.
-const DRIVER: &str = "cp %B %A";
-/// The driver that earlier releases defined, which does mix the files.
-const MIXING_DRIVER: &str = "git merge-file --ours %A %O %B";
+/// Takes the whole file that is being pulled, because a mix of two lock files may list a package
+/// twice. The next build adds whatever is missing. A rebase swaps the two sides, so there `%A` is
+/// that file already.
+const DRIVER: &str = "test -d \"$(git rev-parse --git-path rebase-merge)\" || \
+                      test -d \"$(git rev-parse --git-path rebase-apply)\" || cp %B %A";
+/// The drivers that earlier releases defined.
+const EARLIER_DRIVERS: [&str; 2] = ["git merge-file --ours %A %O %B", "cp %B %A"];
 
 /// Defines the driver in the repository at `root`, unless the student has chosen their own.
 pub fn define(root: &Path) {
@@ -19,7 +21,7 @@ pub fn define(root: &Path) {
         return;
     }
     let current = git::output(root, &["config", SETTING]);
-    if current.is_none_or(|driver| driver.trim() == MIXING_DRIVER)
+    if current.is_none_or(|driver| EARLIER_DRIVERS.contains(&driver.trim()))
         && git::output(root, &["config", "--local", SETTING, DRIVER]).is_some()
     {
         terminal::note(&format!(

@@ -131,9 +131,13 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
 
     authoring::export::update(&course, &["consistent-hash".to_owned()], &class).unwrap();
     commit(&class);
-    git(&own, "pull --no-rebase --no-edit");
     let lock = |root: &Path| std::fs::read_to_string(root.join("Cargo.lock")).unwrap();
-    assert_eq!(lock(&own), lock(&class), "the two files must not be mixed");
+    git(&own, "tag before");
+    for way in ["--rebase", "--no-rebase"] {
+        git(&own, "reset --hard before");
+        git(&own, &format!("pull {way} --no-edit"));
+        assert_eq!(lock(&own), lock(&class), "{way} must take the class's file");
+    }
     run(env!("CARGO"), &own, "tree -p consensus -p consistent-hash");
     let manifest = std::fs::read_to_string(own.join("Cargo.toml")).unwrap();
     assert!(
@@ -156,6 +160,7 @@ fn any_command_replaces_the_earlier_merge_driver_but_not_the_students_own() {
     git(&["init"]).expect(0, &[]);
     for (before, after) in [
         ("git merge-file --ours %A %O %B", "cp %B %A"),
+        ("cp %B %A", "rebase-merge"),
         ("my-driver %A", "my-driver %A"),
     ] {
         git(&["config", SETTING, before]).expect(0, &[]);
