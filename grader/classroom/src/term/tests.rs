@@ -1,6 +1,6 @@
 //! `tests/` has the files of a term as the first release with `[final]` wrote and read them, with a
-//! gradebook of format 3. `tests/format-4/` has those of the next release. Never change these
-//! files.
+//! gradebook of format 3. `tests/format-4/` and `tests/format-5/` have those of the next two
+//! releases. Never change these files.
 
 mod extensions;
 mod more_work;
@@ -16,7 +16,7 @@ use platforms::table::Table;
 use tempfile::TempDir;
 
 use super::Term;
-use crate::{Overwrite, Upload};
+use crate::{Overlays, Overwrite, Upload};
 
 const PACKAGE: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -55,6 +55,24 @@ fn a_term_of_format_4_gives_the_same_table_as_in_its_release() {
     for rosters in [&[][..], &[files.join("worksheet.csv")]] {
         let (table, _) = stored_term(sql, &files.join("class.toml"), rosters);
         assert_eq!(table, include_str!("tests/format-4/marks.csv"));
+    }
+}
+
+#[test]
+fn a_term_of_format_5_with_a_short_spec_gives_the_same_table_as_in_its_release() {
+    let files = Path::new(PACKAGE).join("src/term/tests/format-5");
+    let (mut gradebook, course, _folder) = open(include_str!("tests/format-5/gradebook.sql"));
+    let rules_path = files.join("class.toml");
+    let rules = Rules::read(&rules_path).unwrap();
+
+    let mut overlays = Overlays::choose(&course, &[], None, &gradebook, &[]).unwrap();
+    let with_copy = overlays.course().unwrap();
+    let with_file = course.with_spec(&files.join("quorum.json"), &[]).unwrap();
+    for course in [with_copy, with_file] {
+        let ask = Contradiction::Ask;
+        let term = Term::new(&mut gradebook, &course, &rules, &rules_path, &[], ask).unwrap();
+        let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
+        assert_eq!(table, include_str!("tests/format-5/marks.csv"));
     }
 }
 
