@@ -90,7 +90,7 @@ pub(crate) fn record(
         gradebook.set_ungraded(&exercise.name, &ungraded)?;
         gradebook.keep_download(&exercise.name, saved_at, &enrolments)?;
     }
-    Ok(())
+    gradebook.remove_placeholders()
 }
 
 /// An index of the students' keys by their current ids.

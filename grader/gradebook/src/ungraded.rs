@@ -54,6 +54,21 @@ impl Gradebook {
         })
     }
 
+    /// Removes the students who only stood in for a folder that matched no one on the roster, once
+    /// that folder has been renamed or assigned.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    #[doc(hidden)]
+    pub fn remove_placeholders(&mut self) -> Result<(), GradebookError> {
+        let sql = "DELETE FROM student WHERE NOT is_listed AND id NOT IN ( \
+                   SELECT student FROM student_id WHERE kind <> 'folder' \
+                   UNION SELECT student FROM attempt UNION SELECT student FROM correction \
+                   UNION SELECT student FROM ungraded UNION SELECT student FROM enrolment)";
+        self.transaction(|tx| tx.execute(sql, []).map(drop))
+    }
+
     /// Replaces what [`ungraded`](Self::ungraded) returns.
     ///
     /// # Errors

@@ -324,6 +324,12 @@ impl<'a> Lookup<'a> {
                      `folder` of the roster"
                 );
             }
+            if kind == Some(IdKind::Folder) {
+                return format!(
+                    "{why}; rename it to one of the student's ids, such as their email address, or \
+                     enter its name in a column `folder` of the roster"
+                );
+            }
             return why;
         }
 
