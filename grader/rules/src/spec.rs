@@ -5,6 +5,7 @@
 
 use std::path::Path;
 
+mod cap;
 mod check;
 mod error;
 mod model;
@@ -40,7 +41,7 @@ impl Spec {
     ///
     /// Fails in the same cases as [`Spec::load`].
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
-        let mut spec: Self = crate::json::from_str(text)
+        let mut spec = cap::parse_spec(text)
             .map_err(|error| SpecError::new(path, vec![format!("is not a valid spec: {error}")]))?;
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
@@ -67,7 +68,8 @@ impl Spec {
     #[cfg(feature = "schema")]
     #[must_use]
     pub fn schema_text() -> String {
-        let schema = schemars::schema_for!(Self);
+        let mut schema = schemars::schema_for!(Self);
+        cap::add_to_schema(&mut schema);
         let mut text = serde_json::to_string_pretty(&schema).expect("a schema is JSON");
         text.push('\n');
         text

@@ -98,12 +98,12 @@ pub fn earned_points(spec: &Spec, rows: &[Row], broken: &[BrokenRule]) -> Points
     capped(spec, total(rows), broken)
 }
 
-/// Returns `sum`, capped at one point below the passing score if an essential rule is broken.
+/// Returns `sum`, limited to the spec's cap if an essential rule is broken.
 pub(crate) fn capped(spec: &Spec, sum: Points, broken: &[BrokenRule]) -> Points {
     if broken.is_empty() {
         return sum;
     }
-    sum.min(Points::whole(spec.passing_score.saturating_sub(1)))
+    sum.min(Points::whole(spec.max_points_with_broken_rule()))
 }
 
 fn row(criterion: &Criterion, results: &BTreeMap<String, TestResult>) -> Row {

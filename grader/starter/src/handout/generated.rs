@@ -124,6 +124,9 @@ fn points(spec: &Spec) -> String {
     } else {
         text += ", and with none of these rules broken:\n\n";
         text += &list_of_rules(&essential);
+        if let Some(cap) = spec.essential_cap() {
+            text += &format!("\n\nIf you break one of them, you get at most {cap} of 100 points.");
+        }
     }
     if !waived.is_empty() {
         text += "\n\nThese rules are not essential in your class, even where this handout says \
