@@ -110,8 +110,12 @@ impl Class<'_> {
     }
 }
 
-/// Fails if `rules` name an exercise that `course` lacks.
-pub(crate) fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassError> {
+/// Checks the names of the exercises in `rules`.
+///
+/// # Errors
+///
+/// Fails if `course` lacks one of them.
+pub fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassError> {
     let unknown = rules.unknown_exercises(&course.written());
     let unknown: Vec<String> = unknown
         .iter()

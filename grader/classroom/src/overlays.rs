@@ -1,11 +1,12 @@
 //! Chooses each exercise's overlay. The gradebook keeps a copy of the one that an exercise was
-//! graded with, and only grading that exercise with `--overlay` or `--spec` replaces the copy.
+//! graded with. Only grading that exercise replaces the copy, and only if `--overlay`, `--spec` or
+//! `class.toml` names another.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
 use gradebook::{Gradebook, GradebookError, Overlay};
-use grader::course::{Course, CourseError};
+use grader::course::{Course, CourseError, overlay_spec_text as spec_text};
 use grader::source::Files;
 use tempfile::TempDir;
 
@@ -82,6 +83,8 @@ struct Choice {
     remembered: Overlay,
     /// The exercise's part of the folder that was passed to `--overlay`.
     named: Option<Overlay>,
+    /// The spec that `class.toml` names for the exercise.
+    of_class: Option<Overlay>,
     /// Whether this run may grade the exercise.
     is_asked_for: bool,
     has_attempts: bool,
@@ -91,11 +94,20 @@ struct Choice {
 
 impl Choice {
     fn for_grading(&self) -> &Overlay {
-        match &self.named {
-            Some(named) if self.is_asked_for => named,
-            _ => &self.remembered,
+        if !self.is_asked_for {
+            return &self.remembered;
+        }
+        let overlay = self.named.as_ref().unwrap_or(&self.remembered);
+        match &self.of_class {
+            // A spec must not drop the instructor's tests.
+            Some(spec) if !has_tests(overlay) => spec,
+            _ => overlay,
         }
     }
+}
+
+fn has_tests(overlay: &Overlay) -> bool {
+    overlay.files.keys().any(|file| file.ends_with(".rs"))
 }
 
 impl Overlays {
@@ -136,6 +148,7 @@ impl Overlays {
             let mut choice = Choice {
                 remembered: stored.remove(name).unwrap_or_default(),
                 named: newly_named.remove(name),
+                of_class: None,
                 is_asked_for: asked_for.is_empty() || asked_for.contains(&name),
                 has_attempts: unrecorded.contains_key(name),
                 from_shards: used.map(|part| part.files.clone()).collect(),
@@ -159,6 +172,33 @@ impl Overlays {
             copies: Vec::new(),
             unapplied: Vec::new(),
         })
+    }
+
+    /// Adds the `specs`, by exercise, that `class.toml` names. Each takes the place of the
+    /// remembered one when its exercise is graded.
+    ///
+    /// # Errors
+    ///
+    /// A spec cannot be read.
+    #[doc(hidden)]
+    pub fn add_class_specs(
+        &mut self,
+        specs: &BTreeMap<String, PathBuf>,
+    ) -> Result<(), OverlayError> {
+        for (name, choice) in &mut self.choices {
+            choice.of_class = specs.get(name).map(|file| read(file, name)).transpose()?;
+        }
+        Ok(())
+    }
+
+    /// Returns a warning for each graded exercise whose spec or overlay has been changed since.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn changed_since_grading(&self) -> Vec<String> {
+        let choices = self.choices.iter();
+        choices
+            .filter_map(|(name, choice)| warning(name, choice, &choice.remembered, false))
+            .collect()
     }
 
     /// Returns the course to grade with, with the chosen overlays applied.
@@ -191,8 +231,8 @@ impl Overlays {
             // If the run failed, the new overlay may be the cause, so keep one that has worked.
             let has_worked = run.faults.is_empty();
             let mut overlay = match &choice.named {
-                Some(named) if named.files == choice.remembered.files => named,
                 _ if is_graded && (has_worked || !was_used) => choice.for_grading(),
+                Some(named) if named.files == choice.remembered.files => named,
                 _ => &choice.remembered,
             }
             .clone();
@@ -295,7 +335,7 @@ fn read_named(
     let course = course.clone().with_spec(path, exercises)?;
     for (name, _) in course.exercise_overlays() {
         if let Some(earlier) = stored.get(name)
-            && earlier.files.keys().any(|file| file.ends_with(".rs"))
+            && has_tests(earlier)
         {
             return Err(OverlayError::DropsTests {
                 exercise: name.to_owned(),
@@ -357,6 +397,16 @@ fn kind_of(path: &Path) -> &'static str {
 
 /// Returns a warning if the instructor's files differ from the `overlay` that now applies.
 fn warning(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
+    if let Some(spec) = &choice.of_class {
+        if spec_text(&spec.files) != spec_text(&overlay.files) {
+            let has_grades = overlay.is_used || choice.has_attempts || is_graded;
+            return has_grades.then(|| warning_on_class_spec(name, spec, overlay));
+        }
+        if !has_tests(overlay) && !choice.named.as_ref().is_some_and(has_tests) {
+            return None;
+        }
+    }
+
     let path = choice.named.as_ref().unwrap_or(overlay).folder.as_deref()?;
     let differs = match &choice.named {
         Some(named) => named.files != overlay.files && (is_graded || !named.files.is_empty()),
@@ -372,14 +422,36 @@ fn warning(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> O
     })
 }
 
+fn warning_on_class_spec(name: &str, spec: &Overlay, overlay: &Overlay) -> String {
+    let advice = if has_tests(overlay) {
+        let folder = path_of(overlay);
+        format!(
+            "keep it beside your tests in {folder} as {name}.json, and grade `{name}` again with \
+             `--overlay {folder}`"
+        )
+    } else {
+        format!("grade `{name}` again")
+    };
+    format!(
+        "The spec {}, which the rules name, differs from what `{name}` was graded with, and has \
+         not been applied. To apply it, {advice}.",
+        path_of(spec)
+    )
+}
+
+fn path_of(overlay: &Overlay) -> std::path::Display<'_> {
+    overlay.folder.as_deref().unwrap_or(Path::new("")).display()
+}
+
 /// Returns a note for the instructor about the overlay that now applies to an exercise.
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
     let folder = overlay.folder.as_deref()?;
     if choice.named.is_some() && overlay.files.is_empty() && !choice.remembered.files.is_empty() {
         return Some(format!(
             "The overlay {} has nothing for `{name}`, which is graded without an overlay from now \
-             on.",
-            folder.display()
+             on, and no longer with what it had from {}.",
+            folder.display(),
+            path_of(&choice.remembered)
         ));
     }
 
@@ -389,7 +461,17 @@ fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Opti
         return None;
     }
     let folder = folder.display();
-    if overlay.files.is_empty() {
+    let earlier = &choice.remembered;
+    if spec_text(&earlier.files).is_some_and(|text| Some(text) != spec_text(&overlay.files)) {
+        let change = if earlier.folder == overlay.folder {
+            "which has been edited since the last run".to_owned()
+        } else {
+            format!("and no longer with {}", path_of(earlier))
+        };
+        Some(format!(
+            "`{name}` is graded with the {kind} {folder}, {change}."
+        ))
+    } else if overlay.files.is_empty() {
         if exists || choice.remembered.is_used {
             return None;
         }

@@ -192,6 +192,14 @@ impl<'a> Term<'a> {
         })?
     }
 
+    /// Adds `warnings` about settings that have no effect to the summary.
+    #[doc(hidden)]
+    pub fn add_ineffective_settings(&mut self, warnings: Vec<String>) {
+        for line in warnings {
+            self.notes.add(Topic::IneffectiveSettings, line);
+        }
+    }
+
     fn compute(
         gradebook: &Gradebook,
         course: &Course,

@@ -113,6 +113,30 @@ impl Exercise {
         Ok(spec.with_tests(&names_of_tests(&hidden)))
     }
 
+    /// Returns a note for the instructor if their spec moves the pass mark, and thereby the points
+    /// of the submissions that break an essential rule.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn note_on_cap(&self) -> Option<String> {
+        let spec = &self.spec;
+        let has_essential_rules = spec.essential_rules.iter().any(|rule| !spec.waives(rule));
+        if self.overlay.is_none() || spec.essential_cap().is_some() || !has_essential_rules {
+            return None;
+        }
+        let of_course = self.spec_without_overlay().ok()?;
+        (of_course.passing_score != spec.passing_score).then(|| {
+            format!(
+                "Your pass mark of {} for `{}` also moves the cap: a submission that breaks an \
+                 essential rule gets up to {} points instead of {}. To choose the cap yourself, \
+                 set `essential_cap` in your spec.",
+                spec.passing_score,
+                self.name,
+                spec.max_points_with_broken_rule(),
+                of_course.max_points_with_broken_rule()
+            )
+        })
+    }
+
     /// Returns the path to show for a hidden test file, which is in the overlay or in the course.
     #[must_use]
     pub fn place_of_hidden(&self, file: &str) -> String {

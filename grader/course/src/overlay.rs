@@ -30,7 +30,7 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     for spec in [format!("{package}.json"), format!("{package}/spec.json")] {
         let path = overlay.join(&spec);
         if path.exists() {
-            files.insert(spec, read(&path)?);
+            files.insert(spec, read_spec(&path)?);
         }
     }
     let tests = overlay.join(package);
@@ -40,6 +40,29 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
         }
     }
     Ok(files)
+}
+
+/// Reads an instructor's spec. A pipe is refused, because a command reads the spec several times,
+/// and workspaces and gradebooks remember its path.
+pub(super) fn read_spec(path: &Path) -> Result<String, CourseError> {
+    if path.exists() && !path.is_file() {
+        return Err(CourseError::Unreadable {
+            path: path.to_owned(),
+            fault:
+                "is not a regular file, but a spec has to be read more than once; save the spec \
+                    in a file, and name that file"
+                    .to_owned(),
+        });
+    }
+    read(path)
+}
+
+/// Returns the text of the spec among an exercise's [`files`], if there is one.
+#[doc(hidden)]
+#[must_use]
+pub fn spec_text(files: &Files) -> Option<&String> {
+    let spec = files.iter().find(|(path, _)| path.ends_with(".json"));
+    spec.map(|(_, text)| text)
 }
 
 /// Checks that everything in `overlay` belongs to an exercise, and that no file is too large or too

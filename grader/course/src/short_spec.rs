@@ -22,7 +22,7 @@ const EXAMPLE: &str = r#"{"passing_score": 80, "criteria": {"NAME": 20}}"#;
 /// Why a short spec cannot be applied. Each message follows the file's name.
 #[derive(Debug, thiserror::Error)]
 enum Problem {
-    #[error("is not a valid spec: {0}")]
+    #[error("is not a valid spec: {0}\nA spec is a JSON file, such as {EXAMPLE}")]
     Syntax(#[from] std::io::Error),
     #[error("is not a valid spec: it should look like {EXAMPLE}")]
     Shape,
@@ -53,31 +53,48 @@ pub(super) fn load(package: &str, path: &Path, course_path: &Path) -> Result<Spe
         path: path.to_owned(),
         faults,
     };
-    let mut text = read(path)?;
-    if serde_json::from_str::<Spec>(&text).is_err() {
-        let merged = merge(&Spec::load(course_path)?, &text);
-        text = merged
-            .map_err(|problem| invalid(vec![problem.to_string()]))?
-            .to_string();
+    let refuse = |problem: Problem| invalid(vec![problem.to_string()]);
+    let mut fields = parse(&read(path)?).map_err(refuse)?;
+
+    // Only `from_json` knows the cap's field, so set it aside until then.
+    let cap = fields.remove(Spec::CAP_FIELD);
+    let mut complete = json!(fields);
+    if serde_json::from_value::<Spec>(complete.clone()).is_err() {
+        complete = merge(&Spec::load(course_path)?, fields).map_err(refuse)?;
     }
+    if let Some(cap) = cap {
+        complete[Spec::CAP_FIELD] = cap;
+    }
+
     // `from_json` compares the crate with the file's name, but a single spec may have any name.
-    let spec = Spec::from_json(&text, Path::new(&format!("{package}.json")));
+    let spec = Spec::from_json(&complete.to_string(), Path::new(&format!("{package}.json")));
     Ok(spec.map_err(|error| invalid(error.faults))?)
 }
 
-/// Returns the exercise that the spec at `path` names in its field `crate` or `name`, if any.
-pub(super) fn named_exercise(path: &Path) -> Result<Option<String>, CourseError> {
+/// The fields in which a spec can say which exercise it is for.
+pub(super) struct Names {
+    /// The field `crate`, or else `name`.
+    pub(super) package: Option<String>,
+    pub(super) id: Option<String>,
+}
+
+pub(super) fn names(path: &Path) -> Result<Names, CourseError> {
     let fields = parse(&read(path)?).map_err(|problem| CourseError::Unreadable {
         path: path.to_owned(),
         fault: problem.to_string(),
     })?;
     let name = fields.get("crate").or_else(|| fields.get("name"));
-    Ok(name.and_then(as_package))
+    Ok(Names {
+        package: name.and_then(as_package),
+        id: fields.get("id").and_then(Value::as_str).map(str::to_owned),
+    })
 }
 
 /// Reads a spec without the byte order mark that some editors on Windows add.
 fn read(path: &Path) -> Result<String, CourseError> {
-    Ok(super::read(path)?.trim_start_matches('\u{feff}').to_owned())
+    Ok(super::overlay::read_spec(path)?
+        .trim_start_matches('\u{feff}')
+        .to_owned())
 }
 
 fn as_package(name: &Value) -> Option<String> {
@@ -92,9 +109,9 @@ fn parse(text: &str) -> Result<Fields, Problem> {
     }
 }
 
-fn merge(course: &Spec, text: &str) -> Result<Value, Problem> {
+fn merge(course: &Spec, changes: Fields) -> Result<Value, Problem> {
     let mut spec = json!(course);
-    for (field, value) in parse(text)? {
+    for (field, value) in changes {
         let merged = match (field.as_str(), value) {
             ("name", name) if as_package(&name).as_ref() != Some(&course.package) => {
                 let package = course.package.clone();
@@ -193,7 +210,9 @@ fn set<T: DeserializeOwned>(object: &mut Value, field: &str, value: Value) -> Re
     let Some(expected) = message.strip_prefix(&format!("unknown field `{field}`")) else {
         return Err(Problem::InvalidField { field, error });
     };
-    let advice = match nearest(&field, expected.split('`').skip(1).step_by(2)) {
+    let known = expected.split('`').skip(1).step_by(2);
+    let advice = match nearest(&field, known) {
+        _ if field.contains("cap") => format!("did you mean the top-level `{}`?", Spec::CAP_FIELD),
         Some(meant) => format!("did you mean `{meant}`?"),
         None => format!("a spec looks like {EXAMPLE}, and spec/schema.json lists all fields"),
     };

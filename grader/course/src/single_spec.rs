@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use rules::listing::is_same_number;
+
 use super::{Course, CourseError, short_spec};
 
 impl Course {
@@ -38,18 +40,22 @@ impl Course {
             .iter()
             .map(|name| self.package_of(name).map(str::to_owned))
             .collect::<Result<_, _>>()?;
-        let named = match short_spec::named_exercise(file)? {
+        let names = short_spec::names(file)?;
+        let named = match names.package {
             Some(name) => Some(
                 self.package_of(&name)
                     .map_err(|error| unusable(format!("cannot be used: {error}")))?,
             ),
-            None => self.package_in_path(file),
+            None => name_in_path(file)
+                .and_then(|name| self.package_called(name))
+                .or_else(|| self.package_called(names.id.as_deref()?)),
         };
 
         match named.map(str::to_owned) {
             Some(named) if requested.is_empty() || requested.contains(&named) => Ok(vec![named]),
             Some(named) => Err(unusable(format!(
-                "is the spec of `{named}`, but the command is about `{}`",
+                "is the spec of `{named}`, but is used for `{}`; use another file, or say in its \
+                 field \"name\" which exercise it is for",
                 requested.join("`, `")
             ))),
             None if requested.is_empty() => Err(unusable(
@@ -61,13 +67,28 @@ impl Course {
         }
     }
 
-    /// Recognises the paths `NAME.json` and `NAME/spec.json`.
-    fn package_in_path(&self, file: &Path) -> Option<&str> {
-        let name = if file.ends_with("spec.json") {
-            file.parent()?.file_name()?
-        } else {
-            file.file_stem()?
+    /// Recognises an exercise by its package, number or title, ignoring case and punctuation.
+    fn package_called(&self, name: &str) -> Option<&str> {
+        let simplify = |name: &str| {
+            name.replace(|c: char| !c.is_alphanumeric(), "")
+                .to_lowercase()
         };
-        self.written().into_iter().find(|package| name == *package)
+        let name = simplify(name);
+        let entry = self.entries().iter().find(|entry| {
+            simplify(&entry.package) == name
+                || simplify(&entry.title) == name
+                || is_same_number(&entry.id, &name)
+        })?;
+        self.package_of(&entry.package).ok()
     }
+}
+
+/// Returns the `NAME` in a path such as `NAME.json`, `NAME.spec.json` or `NAME/spec.json`.
+fn name_in_path(file: &Path) -> Option<&str> {
+    let name = if file.ends_with("spec.json") {
+        file.parent()?.file_name()?
+    } else {
+        file.file_name()?
+    };
+    name.to_str()?.split('.').next()
 }

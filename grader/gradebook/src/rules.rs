@@ -1,5 +1,5 @@
 //! Reads the rules of a class from `class.toml`: deadlines, late penalties, which attempt counts,
-//! and the platform's scale. Every setting is optional.
+//! the instructor's specs, and the platform's scale. Every setting is optional.
 
 mod error;
 mod file;
@@ -7,7 +7,7 @@ mod lint;
 mod typos;
 
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
@@ -124,6 +124,7 @@ impl Rules {
                 maximum: file.maximum,
                 step: file.step,
                 late: file.late,
+                spec: None,
             },
             exercises: file.exercises,
             extensions: file.extensions,
@@ -163,6 +164,18 @@ impl Rules {
             .iter()
             .filter_map(|extension| extension.exercise.as_deref());
         self.exercises.keys().map(String::as_str).chain(extended)
+    }
+
+    /// Returns the path of each spec that the rules name, by exercise. `path` is the rules' own
+    /// file, since the paths in it start from its folder.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn specs(&self, path: &Path) -> BTreeMap<String, PathBuf> {
+        let folder = path.with_file_name("");
+        let exercises = self.exercises.iter();
+        exercises
+            .filter_map(|(name, terms)| Some((name.clone(), folder.join(terms.spec.as_ref()?))))
+            .collect()
     }
 
     /// Returns the student id or group name of each extension.

@@ -30,6 +30,9 @@ pub struct Record {
     /// The paths of the instructor's single specs, relative to the workspace, by exercise.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub specs: BTreeMap<String, String>,
+    /// The path of the instructor's `class.toml`, relative to the workspace.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rules: Option<String>,
     /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
     /// the course's location here. Such a location is kept, because another computer may depend on
     /// it, and changing it could cause a merge conflict there.

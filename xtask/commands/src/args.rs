@@ -75,7 +75,7 @@ pub(crate) enum Command {
     #[command(after_help = "Examples:\n  \
         cargo xtask export --to ../workspace\n  \
         cargo xtask export --to ../workspace --plan 6-weeks\n  \
-        cargo xtask export vector-clock --to ../workspace --spec spec.json\n  \
+        cargo xtask export --to ../workspace --rules ../term/class.toml\n  \
         cargo xtask export --to ../workspace --overlay ../our-tests\n  \
         cargo xtask export vector-clock --gradescope autograder.zip\n  \
         cargo xtask export vector-clock --gradescope autograder.zip --max-points 25")]

@@ -17,6 +17,7 @@ pub fn main(host: &dyn Host) -> ExitCode {
 
     let code = exit::code_of(|| {
         args::refuse_workspace_command(host.name())?;
+        guesses::refuse_guessed_command(host.name())?;
         guesses::refuse_guessed_flag(host.name())?;
         let command = args::parse(host.name(), host.version());
         guesses::refuse_misplaced_words(&command, host)?;

@@ -18,7 +18,7 @@ use crate::guesses;
 use crate::host::{Feature, Host};
 use crate::output;
 use crate::sandboxing;
-use crate::session::Session;
+use crate::session::{Session, note_moved_caps};
 
 pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     if arguments.whole_class.class.is_some() || arguments.whole_class.final_marks.is_some() {
@@ -121,6 +121,8 @@ fn grade_solutions(
         output::summarise(&verdicts);
     }
     edited_reference::warn(session.course(), &verdicts);
+    let graded: Vec<String> = verdicts.iter().map(|it| it.exercise.clone()).collect();
+    note_moved_caps(session.course(), &graded);
 
     let reference_fails = submission.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
     // A reference solution that loses any point is a bug in the course, even if it passes.

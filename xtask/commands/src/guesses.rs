@@ -17,6 +17,11 @@ const VERBS: [&str; 4] = ["grade", "verify", "mutants", "export"];
 const HOW_TO_SET_THE_PASS_MARK: &str = "\nTo change the pass mark, write {\"passing_score\": 80} \
     into a file, and pass that file with `--spec`.";
 
+const HOW_TO_SET_THE_WEIGHTS: &str = "\nTo change the weights, write them into a file such as \
+    {\"criteria\": {\"NAME\": 26, \"OTHER\": 0}}, where 0 leaves a criterion out. Pass that file \
+    with `--spec`, or name it in class.toml with `spec = \"FILE\"` under [exercises.EXERCISE].";
+
+const GRADE_FINAL: Meaning = Meaning::new("compute the final marks", "grade", "--final");
 const GRADE_SUBMISSION: Meaning = Meaning::new("grade one submission", "grade", "--submission");
 const GRADE_CLASS: Meaning = Meaning::new("grade a whole class", "grade", "--class");
 const GRADE_TESTS: Meaning = Meaning::new("run tests on the mutants", "grade", "--tests");
@@ -28,6 +33,7 @@ const EXPORT_TO: Meaning = Meaning::new("write a workspace", "export", "--to");
 const EXPORT_ZIP: Meaning = Meaning::new("write an autograder", "export", "--gradescope");
 const EXPORT_PLAN: Meaning = Meaning::new("export a plan", "export", "--plan");
 const EXPORT_SPEC: Meaning = Meaning::new("export with your spec", "export", "--spec");
+const EXPORT_RULES: Meaning = Meaning::new("export with your specs", "export", "--rules");
 const EXPORT_OVERLAY: Meaning = Meaning::new("export with your overlay", "export", "--overlay");
 
 /// Something that the user may have wanted, with the command and the flag that do it.
@@ -95,16 +101,65 @@ impl Line {
     }
 }
 
+/// Fails if this process's arguments name a command that does not exist, but whose purpose is
+/// clear.
+pub(crate) fn refuse_guessed_command(program: &str) -> Result<(), Failure> {
+    let verb = std::env::args_os().skip(1).find(|word| word != "help");
+    let verb = verb.unwrap_or_default().to_string_lossy().into_owned();
+    match advice_on_command(program, &verb) {
+        Some(advice) => Err(Failure::usage(format!(
+            "there is no command `{verb}`.{advice}"
+        ))),
+        None => Ok(()),
+    }
+}
+
+fn advice_on_command(program: &str, verb: &str) -> Option<String> {
+    let class = format!("{program} grade EXERCISE --class FOLDER");
+    Some(match verb {
+        "marks" | "mark" | "final" | "finals" | "final-marks" | "final-grades" => {
+            format!(
+                "\nTo {}: {program} grade --final marks.csv",
+                GRADE_FINAL.purpose
+            )
+        }
+        "feedback" => format!("\nTo write feedback for a class: {class} --feedback feedback.zip"),
+        "class" | "regrade" => format!("\nTo {}: {class}", GRADE_CLASS.purpose),
+        "grades" | "gradebook" | "results" | "report" | "overview" => {
+            format!("\nTo see the results of a class: {class} --html class.html --csv grades.csv")
+        }
+        "spec" | "specs" | "rubric" | "weights" | "criteria" => format!(
+            "\nAn exercise's criteria are in its handout, crates/EXERCISE/README.md, and in \
+             spec/EXERCISE/spec.json.{HOW_TO_SET_THE_WEIGHTS}"
+        ),
+        "show" | "info" => format!(
+            "\nTo see the exercises: {program} list\n\
+             To see an exercise's criteria and points: {program} grade EXERCISE\n\
+             To see the results of a class: {class} --html class.html"
+        ),
+        _ => return None,
+    })
+}
+
 /// Fails if the command has a flag that it does not know, but whose purpose is clear.
 pub(crate) fn refuse_guessed_flag(program: &'static str) -> Result<(), Failure> {
     let Some(line) = Line::of_process(program) else {
         return Ok(());
     };
-    if line.words.iter().filter(|word| *word == "--spec").count() > 1 {
+    let count = |flag: &str| line.words.iter().filter(|word| *word == flag).count();
+    if count("--spec") > 1 {
         return Err(Failure::usage(
-            "`--spec` takes one file; to use several, put them into a folder as EXERCISE.json, and \
+            "`--spec` takes one file; to use several, name each of them in class.toml with `spec = \
+             \"FILE\"` under [exercises.EXERCISE], or put them into a folder as EXERCISE.json and \
              pass that folder with `--overlay`",
         ));
+    }
+    if count("--final") > 0 && count("--spec") + count("--overlay") > 0 {
+        return Err(Failure::usage(format!(
+            "`--final` takes no spec or overlay, because it uses those that each exercise was \
+             graded with.\nTo change one, first grade its exercise again: {program} grade EXERCISE \
+             --class FOLDER --spec FILE"
+        )));
     }
     for flag in line.words.iter().take_while(|word| *word != "--") {
         if let Some(advice) = advice_on_flag(line.clone(), flag) {
@@ -119,8 +174,18 @@ pub(crate) fn refuse_guessed_flag(program: &'static str) -> Result<(), Failure> 
 
 fn advice_on_flag(mut line: Line, flag: &str) -> Option<String> {
     if let Some(meaning) = meaning_of_flag(line.verb, flag) {
+        let value = line.words.iter().skip_while(|word| *word != flag).nth(1);
+        let is_file = value.is_some_and(|it| it.ends_with(".json") || Path::new(it).exists());
+        if meaning.flag == GRADE_SPEC.flag && !is_file {
+            return Some(HOW_TO_SET_THE_WEIGHTS.to_owned());
+        }
+        let has_value = value.is_some_and(|it| !it.starts_with('-'));
         line.verb = meaning.verb;
-        line.replace(flag, &[meaning.flag]);
+        if meaning.flag == GRADE_FINAL.flag && !has_value {
+            line.replace(flag, &[meaning.flag, "marks.csv"]);
+        } else {
+            line.replace(flag, &[meaning.flag]);
+        }
         return Some(line.suggest(meaning.purpose));
     }
     let (purpose, replacement): (&str, &[&str]) = match (line.verb, flag) {
@@ -130,6 +195,12 @@ fn advice_on_flag(mut line: Line, flag: &str) -> Option<String> {
         ("mutants", "--list") => ("run and list the mutants", &[]),
         (_, "--pass-mark" | "--passing-score" | "--threshold") => {
             return Some(HOW_TO_SET_THE_PASS_MARK.to_owned());
+        }
+        (
+            "grade" | "export",
+            "--skip" | "--exclude" | "--without" | "--drop" | "--criteria" | "--weight",
+        ) => {
+            return Some(HOW_TO_SET_THE_WEIGHTS.to_owned());
         }
         _ => return None,
     };
@@ -144,6 +215,7 @@ fn meaning_of_flag(verb: &str, flag: &str) -> Option<Meaning> {
         ("grade", "--weights" | "--rubric" | "--config") => GRADE_SPEC,
         ("grade", "--student" | "--solution" | "--file" | "--path") => GRADE_SUBMISSION,
         ("grade", "--students" | "--submissions") => GRADE_CLASS,
+        ("grade", "--marks" | "--final-marks") => GRADE_FINAL,
         ("grade", "--out" | "-o" | "--report") => GRADE_OUTPUT,
         ("verify" | "mutants", "--submission") => GRADE_SUBMISSION,
         ("verify" | "mutants", "--class") => GRADE_CLASS,
@@ -194,6 +266,10 @@ fn suggestions(mut line: Line, unknown: &[&str], course: &Course) -> Option<Stri
             line.replace(word, (!is_named).then_some(package).as_slice());
             suggestions = Some(line.suggest("run this command, name a whole exercise"));
             continue;
+        }
+
+        if line.verb == "grade" && ["final", "marks"].contains(word) && !Path::new(word).exists() {
+            return advice_on_command(line.program, word);
         }
 
         let meanings = meanings_of_word(&line, word, course)?;
@@ -251,6 +327,7 @@ fn meanings_of_word(line: &Line, word: &str, course: &Course) -> Option<&'static
             _ if course.outline().exercises_of(word).is_some() => &[EXPORT_PLAN],
             _ if is_overlay => &[EXPORT_OVERLAY],
             Some("json") => &[EXPORT_SPEC],
+            Some("toml") => &[EXPORT_RULES],
             _ if has_destination => return None,
             Some("zip") => &[EXPORT_ZIP],
             _ => &[EXPORT_TO],

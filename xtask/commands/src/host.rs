@@ -1,6 +1,7 @@
 //! The differences between the programs that share this command line.
 
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 use verdict::course::{Course, CourseError};
 
@@ -51,6 +52,18 @@ pub trait Host {
     /// Runs `grade --class` or `grade --final`.
     fn grade_class(&self, _arguments: &GradeArgs) -> Result<u8, Failure> {
         self.hand_over(Feature::Authoring)
+    }
+
+    /// Reads the `class.toml` at `path`, and returns the specs that it names, by exercise.
+    fn class_specs(
+        &self,
+        path: &Path,
+        _course: &Course,
+    ) -> Result<BTreeMap<String, PathBuf>, Failure> {
+        Err(Failure::usage(format!(
+            "this program was built without the code that reads {}",
+            path.display()
+        )))
     }
 
     /// Runs `correct`.

@@ -1,6 +1,7 @@
 //! `splitbrain grade --class`, which grades a whole class with the `classroom` library.
 
 use std::borrow::Cow;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -21,7 +22,7 @@ use grader::grade::Options;
 
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
-use crate::upload;
+use crate::{specs, upload};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -91,7 +92,11 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         session,
     };
     let intake = request.read_download()?;
+    let class_specs = request.class_specs(&rules_path)?;
     let (gradebook, mut overlays, seeds) = request.open_gradebook(&gradebook_path)?;
+    overlays
+        .add_class_specs(&class_specs)
+        .map_err(overlay_failure)?;
     let course = seeds.apply_to(overlays.course().map_err(overlay_failure)?);
     files.reads_course(&course);
     files.check()?;
@@ -122,6 +127,9 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut ineffective =
         classroom::ineffective_settings(&gradebook, rules, &course).map_err(Failure::setup)?;
     ineffective.extend(overlay_notes.extract_if(.., |note| overlays.unapplied().contains(note)));
+    let graded: Vec<String> = run.exercises.iter().map(|it| it.name.clone()).collect();
+    ineffective.extend(specs::unused(&course, &rules_path, &graded));
+    ineffective.extend(seeds.discarded_shards(&run));
     output::print(&classroom::summary_with_settings(
         &run,
         &without_leavers(&standings, &leavers),
@@ -130,7 +138,8 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         ineffective,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
-    for note in overlay_notes.iter().chain(&seed_notes) {
+    let cap_notes = run.exercises.iter().filter_map(Exercise::note_on_cap);
+    for note in overlay_notes.into_iter().chain(cap_notes).chain(seed_notes) {
         output::print(&format!("\n{note}\n"))?;
     }
 
@@ -164,6 +173,21 @@ impl Request<'_> {
             prefix: flags.prefix.as_deref(),
         };
         Intake::read(&class).map_err(failure)
+    }
+
+    /// Returns the specs that the rules name, after checking them against the command line.
+    fn class_specs(&self, rules_path: &Path) -> Result<BTreeMap<String, PathBuf>, Failure> {
+        let course = self.session.course();
+        let specs = specs::named_in(&self.rules, rules_path, course)?;
+        let with_flag = match self.arguments.overlay_or_spec() {
+            Some(folder) if folder.is_dir() => course.clone().with_overlay(folder),
+            Some(file) => course.clone().with_spec(file, &self.arguments.exercises),
+            None => Ok(course.clone()),
+        };
+        with_flag
+            .and_then(|course| course.with_class_specs(rules_path, &specs))
+            .map_err(Failure::usage)?;
+        Ok(specs)
     }
 
     /// Opens the gradebook, chooses the overlays and seeds, and merges in the shards' results.

@@ -13,9 +13,11 @@ mod progress;
 mod seeds;
 mod similar;
 mod simulate;
+mod specs;
 mod upload;
 
-use std::path::Path;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use commands::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
@@ -56,6 +58,15 @@ impl Host for Splitbrain {
             Some(table) => marks::write(table, &arguments.whole_class, self),
             None => class::grade(arguments, self),
         }
+    }
+
+    fn class_specs(
+        &self,
+        path: &Path,
+        course: &Course,
+    ) -> Result<BTreeMap<String, PathBuf>, Failure> {
+        let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
+        specs::named_in(&rules, path, course)
     }
 
     fn correct(&self, arguments: &CorrectArgs) -> Result<u8, Failure> {

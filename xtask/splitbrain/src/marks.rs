@@ -18,7 +18,7 @@ use crate::class::{self, beside, overlay_failure};
 use crate::outputs::{
     OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };
-use crate::{correct, upload};
+use crate::{correct, specs, upload};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
 pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Failure> {
@@ -35,6 +35,22 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
 
+    // A spec that has changed since then is reported, and is applied only by grading again.
+    let class_specs = specs::named_in(&rules, &rules_path, &course)?;
+    let checked = session
+        .course()
+        .clone()
+        .with_class_specs(&rules_path, &class_specs);
+    checked.map_err(Failure::usage)?;
+    overlays
+        .add_class_specs(&class_specs)
+        .map_err(overlay_failure)?;
+    let graded = gradebook.exercises().map_err(Failure::setup)?;
+    let mut unnamed = graded.clone();
+    unnamed.retain(|name| !class_specs.contains_key(name));
+    let mut warnings = overlays.changed_since_grading();
+    warnings.extend(specs::unused(&course, &rules_path, &unnamed));
+
     let mut files = file_roles(arguments, &gradebook_path, &rules_path, &rules);
     files.reads_course(&course);
     files.check()?;
@@ -42,14 +58,19 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
 
     // Store the roster and the upload records only if every file is accepted.
     let upload = open_optional(arguments.grades.as_deref().map(graded_copy_path))?;
-    let (term, filled) = gradebook
+    let (mut term, filled) = gradebook
         .all_or_nothing(|gradebook| {
             compute_marks(arguments, gradebook, &course, &rules, &rules_path)
         })
         .map_err(|error| class::failure(error.into()))??;
 
     // Write the files, and then print the summary.
+    term.add_ineffective_settings(warnings);
     let mut message = term.summary();
+    let exercises = graded.iter().flat_map(|name| course.exercise(name));
+    for note in exercises.filter_map(|exercise| exercise.note_on_cap()) {
+        message += &format!("\n{note}\n");
+    }
     let what = "the marks, each with its explanation";
     report_file(&mut message, to, what, &term.notes_on_table());
     if let (Some(OutputFile { path, outlet }), Some(filled)) = (upload, filled) {

@@ -161,6 +161,7 @@ pub fn file_roles(
     );
     files.reads("--gradebook", [gradebook]);
     files.reads("--rules", [rules_path]);
+    files.reads("a spec in the rules", rules.specs(rules_path).into_values());
     if let Some(scheme) = rules.scheme() {
         let folder = rules_path.with_file_name("");
         let columns = scheme

@@ -45,8 +45,12 @@ impl Seeds {
             let stored = gradebook.seed(name).map_err(Failure::setup)?;
             let inherited = gradebook.inherited_seed(name).map_err(Failure::setup)?;
             let mut of_shards = BTreeSet::new();
+            let mut has_unseeded_shard = false;
             for shard in shards {
-                of_shards.extend(shard.seed(name).map_err(Failure::usage)?);
+                let seed = shard.seed(name).map_err(Failure::usage)?;
+                has_unseeded_shard |=
+                    seed.is_none() && shard.has_results(name).map_err(Failure::usage)?;
+                of_shards.extend(seed);
             }
 
             let own = arguments.seed.as_ref().or(stored.as_ref());
@@ -58,7 +62,8 @@ impl Seeds {
             }
             if let Some(seed) = own.or(of_shards.first()).cloned().or(inherited) {
                 let choice = Choice {
-                    differs_from_a_shard: of_shards.iter().any(|other| *other != seed),
+                    differs_from_a_shard: of_shards.iter().any(|other| *other != seed)
+                        || has_unseeded_shard && seed != course.seed(),
                     seed,
                     stored,
                 };
@@ -104,13 +109,26 @@ impl Seeds {
                     "`{name}` is graded with your private seed, which the gradebook remembers."
                 ));
             }
-            if choice.differs_from_a_shard {
-                notes.push(format!(
-                    "A gradebook of --results-of has another seed for `{name}`, so its results \
-                     were not used."
-                ));
-            }
         }
         Ok(notes)
+    }
+
+    /// Returns a warning for each exercise of `run` that a shard has graded with another seed.
+    pub fn discarded_shards(&self, run: &Run) -> Vec<String> {
+        let names = run.exercises.iter().map(|exercise| &exercise.name);
+        names
+            .filter(|name| {
+                self.0
+                    .get(*name)
+                    .is_some_and(|choice| choice.differs_from_a_shard)
+            })
+            .map(|name| {
+                format!(
+                    "A gradebook of --results-of has another seed for `{name}`, so its results \
+                     were not used. A shard cannot see the seed that this gradebook remembers, so \
+                     pass --seed for every shard."
+                )
+            })
+            .collect()
     }
 }

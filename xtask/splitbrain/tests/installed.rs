@@ -172,17 +172,23 @@ fn an_unwritable_cache_is_reported_with_a_remedy() {
 }
 
 #[test]
-fn an_autograder_stops_before_the_longest_timeout_of_gradescope() {
+fn an_autograder_has_the_spec_of_the_class_and_at_most_the_longest_timeout() {
     let machine = Machine::fresh();
     let zip = machine.here.path().join("autograder.zip");
+    let rules = machine.here.path().join("class.toml");
+    fs::write(&rules, "exercises.vector-clock.spec = 'ours.json'").unwrap();
+    fs::write(rules.with_file_name("ours.json"), "{}").unwrap();
     let output = machine
         .splitbrain(&["export", "vector-clock", "--timeout", "60", "--gradescope"])
         .arg(zip)
+        .arg("--rules")
+        .arg(rules)
         .current_dir(checkout())
         .output()
         .unwrap();
     check(&output, 0, "so the timeout is 40 minutes instead of 60");
     check(&output, 0, "its timeout to 40 minutes");
+    check(&output, 0, "ours.json: vector-clock.json");
 }
 
 #[test]

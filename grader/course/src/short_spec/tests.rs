@@ -76,6 +76,61 @@ fn the_six_fields_of_the_syllabus_are_a_spec() {
 }
 
 #[test]
+fn a_short_or_a_complete_spec_can_set_the_cap() {
+    let mut complete = json!(spec_of_course());
+    complete.as_object_mut().unwrap().remove("essential_rules");
+    complete["essential_cap"] = json!(0);
+    assert_eq!(apply(complete.to_string()).unwrap().essential_rules, []);
+
+    for (spec, expected) in [
+        (complete, 0),
+        (json!({"passing_score": 90, "essential_cap": 55}), 55),
+        (json!({"passing_score": 90, "essential_cap": null}), 89),
+    ] {
+        let spec = apply(spec.to_string()).unwrap();
+        assert_eq!(spec.max_points_with_broken_rule(), expected);
+    }
+}
+
+#[test]
+fn a_file_that_is_named_after_another_exercise_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    std::fs::create_dir(folder.path().join("ex1")).unwrap();
+    let mut entries = course().entries().to_vec();
+    entries.retain(|entry| entry.package == "consistent-hash");
+    let title = format!("{}.json", entries[0].title.replace(':', ""));
+    for name in [
+        "consistent_hash.json",
+        "ConsistentHash.spec.json",
+        "EX01.json",
+        "ex1/spec.json",
+        &title,
+    ] {
+        let file = folder.path().join(name);
+        std::fs::write(&file, "{}").unwrap();
+        let used_for = |exercise: &str| course().with_spec(&file, &[exercise.to_owned()]);
+        let error = used_for("vector-clock").unwrap_err().to_string();
+        assert!(error.contains("spec of `consistent-hash`"), "{error}");
+        used_for("consistent-hash").unwrap();
+    }
+}
+
+#[test]
+#[cfg(unix)]
+fn a_spec_from_a_pipe_is_refused() {
+    use std::io::Write;
+    use std::os::fd::AsRawFd;
+
+    let (reader, mut writer) = std::io::pipe().unwrap();
+    writer.write_all(b"{}").unwrap();
+    drop(writer);
+    let pipe = format!("/dev/fd/{}", reader.as_raw_fd());
+    let result = course().with_spec(Path::new(&pipe), &["vector-clock".to_owned()]);
+    let error = result.unwrap_err().to_string();
+    assert!(error.contains("is not a regular file"), "{error}");
+}
+
+#[test]
 fn a_file_from_notepad_is_read() {
     let spec = apply("\u{feff}{\r\n\"passing_score\": 85\r\n}\r\n").unwrap();
     assert_eq!(spec.passing_score, 85);
@@ -103,6 +158,12 @@ fn no_mistake_is_ignored() {
         (r#"{"criteria": [{"name": "a"}, {"name": "a"}]}"#, "twice"),
         (r#"{"criteria": [12]}"#, "should look like"),
         ("[]", "should look like"),
+        ("passing_score = 80", "A spec is a JSON file"),
+        (r#"{"id": "EX01"}"#, "is the spec of `consistent-hash`"),
+        (r#"{"cap": 50}"#, "`essential_cap`?"),
+        (r#"{"essential_cap": 70}"#, "`passing_score` of 70"),
+        (r#"{"essential_cap": -1}"#, "a whole number"),
+        (r#"{"essential_cap": "50"}"#, "a whole number"),
     ] {
         let error = apply(text).unwrap_err();
         assert!(

@@ -1,6 +1,7 @@
 //! The structure of `class.toml`, as serde reads it.
 
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 use jiff::SignedDuration;
 use platforms::note::excerpt;
@@ -40,6 +41,8 @@ pub(super) struct Terms {
     pub(super) maximum: Option<f64>,
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
+    /// The instructor's spec, relative to the file's folder. It has no default.
+    pub(super) spec: Option<PathBuf>,
 }
 
 /// Which attempt counts.

@@ -23,6 +23,7 @@ pub(super) enum Typo {
     UnquotedKey,
     KeySpelling,
     MisplacedKey,
+    Rubric,
     Date,
     Duration,
     DecimalComma,
@@ -63,6 +64,19 @@ impl Typo {
         let respelled = key.to_lowercase().replace('_', "-");
         if expected.contains(&format!("`{respelled}`")) {
             return Some(Self::KeySpelling);
+        }
+        let rubric = [
+            "spec",
+            "specs",
+            "rubric",
+            "weights",
+            "criteria",
+            "pass-mark",
+            "passing-score",
+            "essential-cap",
+        ];
+        if rubric.contains(&respelled.as_str()) {
+            return Some(Self::Rubric);
         }
         let top_level = [
             "time-zone",
@@ -128,6 +142,7 @@ impl Typo {
             }
             "time-zone" | "attempt" | "student" | "exercise" | "reason" | "rounding" | "name"
             | "plan" | "file" | "header" => (!is_quoted).then_some(Self::UnquotedText),
+            "spec" => (!is_quoted).then_some(Self::Rubric),
             _ => (key.contains([' ', '+', '@']) || !key.is_ascii()).then_some(Self::UnquotedKey),
         }
     }
@@ -170,6 +185,10 @@ impl fmt::Display for Typo {
             Self::SingleBrackets => "this table can be repeated, so it needs [[double brackets]]",
             Self::UnquotedKey => "put a name with spaces or symbols in quotes, as in \"B+\" = 85",
             Self::KeySpelling => "write settings in lower case and with hyphens, as in per-day",
+            Self::Rubric => {
+                "put the weights and the pass mark into a JSON file, and name it with \
+                 `spec = \"FILE.json\"` under [exercises.NAME]"
+            }
             Self::MisplacedKey => {
                 "a setting belongs to the [table] above it; move this one to the top of the file"
             }

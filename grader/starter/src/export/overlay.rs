@@ -11,8 +11,10 @@ use super::destination::relative_path;
 /// Records the course's overlay, unless it is empty, and its single specs. The paths are relative
 /// to the workspace, so that students see as little as possible of the instructor's folders.
 pub(super) fn remember(course: &Course, record: &mut Record, workspace: &Path) {
-    let has_files = |folder: &&Path| folder.read_dir().is_ok_and(|files| files.count() > 0);
-    let overlay = course.overlay().filter(has_files);
+    if let Some(rules) = course.class_rules() {
+        record.rules = relative_path(workspace, rules);
+    }
+    let overlay = course.overlay().filter(|folder| has_files(folder));
     record.overlay = overlay.and_then(|folder| relative_path(workspace, folder));
     record.specs = course
         .exercise_overlays()
@@ -21,25 +23,31 @@ pub(super) fn remember(course: &Course, record: &mut Record, workspace: &Path) {
 }
 
 /// Applies what the workspace has recorded to the course. An overlay that the user has named
-/// replaces all of it, whereas a single spec replaces only that of its exercise.
+/// replaces the recorded overlay, but of the single specs only those for which it has one too. An
+/// empty overlay replaces everything.
 pub(super) fn recall(
     course: &Course,
     record: &Record,
     workspace: &Path,
 ) -> Result<Course, CourseError> {
     let mut course = course.clone();
-    if course.overlay().is_some() {
+    let named = course.overlay().map(Path::to_owned);
+    if named.as_deref().is_some_and(|folder| !has_files(folder)) {
         return Ok(course);
     }
-    if let Some(folder) = &record.overlay {
+    if let (None, Some(folder)) = (&named, &record.overlay) {
         let advice = "pass its new location with `--overlay`, or pass an empty folder to stop \
                       using it";
         course = course.with_overlay(&locate(workspace.join(folder), "the overlay", advice)?)?;
     }
     for (name, file) in &record.specs {
-        if course.exercise_overlays().all(|(named, _)| named != name) {
+        let is_in_overlay = named
+            .as_ref()
+            .is_some_and(|folder| course.spec_path_of(name).starts_with(folder));
+        if !is_in_overlay && course.exercise_overlays().all(|(other, _)| other != name) {
             let advice = format!(
-                "put it back, or run `export {name} --to {} --spec FILE` with its new location",
+                "put it back, or run `export {name} --to {} --spec FILE` with its new location. To \
+                 stop using all specs, pass an empty folder with `--overlay`",
                 workspace.display()
             );
             let file = locate(workspace.join(file), "a spec", &advice)?;
@@ -47,6 +55,10 @@ pub(super) fn recall(
         }
     }
     Ok(course)
+}
+
+fn has_files(folder: &Path) -> bool {
+    folder.read_dir().is_ok_and(|files| files.count() > 0)
 }
 
 fn locate(path: PathBuf, what: &str, advice: &str) -> Result<PathBuf, CourseError> {

@@ -27,6 +27,10 @@ pub struct ExportArgs {
         requires = "exercises"
     )]
     pub gradescope: Option<PathBuf>,
+    /// Use the specs that this class.toml names [default: that of the earlier export, or class.toml
+    /// in the current folder]
+    #[arg(long, value_name = "FILE")]
+    pub rules: Option<PathBuf>,
     /// Use your own pass mark or weights, as for `grade --spec`. A workspace remembers the file
     #[arg(long, value_name = "FILE", conflicts_with = "overlay")]
     pub spec: Option<PathBuf>,

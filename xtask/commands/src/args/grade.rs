@@ -102,8 +102,8 @@ pub struct ClassArgs {
     /// The file that stores all attempts and grades [default: gradebook.db beside the class]
     #[arg(long, value_name = "FILE", requires = "class_or_final")]
     pub gradebook: Option<PathBuf>,
-    /// The file with deadlines, late policy, scale and final marks [default: class.toml beside the
-    /// class, if there is one]
+    /// The file with deadlines, late policy, specs, scale and final marks [default: class.toml
+    /// beside the class, if there is one]
     #[arg(long, value_name = "FILE", requires = "class_or_final")]
     pub rules: Option<PathBuf>,
     /// Write an overview of the class as a web page

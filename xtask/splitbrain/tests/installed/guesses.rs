@@ -29,10 +29,24 @@ fn a_guess_is_answered_with_the_right_command() {
         ("mutants quorum cy.rs", "grade quorum --tests cy.rs"),
         ("mutants quorum half-is-a-majority", "mutants quorum"),
         ("export quorum ../ws", "export quorum --to ../ws"),
+        (
+            "export --to ws class.toml",
+            "export --to ws --rules class.toml",
+        ),
+        ("marks", "grade --final marks.csv"),
+        ("final", "grade --final marks.csv"),
+        ("grade final", "grade --final marks.csv"),
+        ("grade --marks", "grade --final marks.csv"),
+        ("feedback", "--class FOLDER --feedback feedback.zip"),
+        ("show quorum", "list"),
+        ("grade --final a --spec a.json", "FOLDER --spec FILE"),
         ("export --output ws", "export --to ws"),
         ("export quorum a.zip", "export quorum --gradescope a.zip"),
     ] {
         check(&school.run(Allowed, guess), 2, &format!(" {command}\n"));
+    }
+    for guess in ["spec", "grade --skip votes", "grade --weights votes=26"] {
+        check(&school.run(Allowed, guess), 2, "To change the weights");
     }
     check(&school.run(Allowed, "grade quorom"), 2, "did you mean");
 }

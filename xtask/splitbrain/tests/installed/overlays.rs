@@ -99,6 +99,16 @@ fn a_single_spec_does_not_replace_an_overlay_with_tests() {
     school.write("quorum.json", r#"{"passing_score": 50}"#);
     let output = school.run(Allowed, "grade --class hw --spec quorum.json");
     check(&output, 2, "which --spec would drop");
+
+    // The rules cannot drop the tests either, but they can name the overlay's own spec.
+    school.write("class.toml", "exercises.quorum.spec = 'quorum.json'");
+    grade(&school, "--class hw", "beside your tests", &["ada 100"]);
+    let output = school.run(Allowed, "grade --class hw --overlay ours");
+    check(&output, 2, "does not have the same spec");
+    school.write("class.toml", "exercises.quorum.spec = 'ours/quorum.json'");
+    for words in ["--class hw --overlay ours", "--class hw"] {
+        grade(&school, words, "graded with the overlay", &["ada 100"]);
+    }
 }
 
 #[test]

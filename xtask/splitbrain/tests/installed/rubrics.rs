@@ -13,6 +13,13 @@ const WITHOUT_DECISIONS: &str = r#"{
 }"#;
 const PRIVATE_SEED: &str = "is graded with your private seed";
 
+/// Returns a spec with a pass mark of 50, an essential rule that [`WRONG`] breaks, and more
+/// `fields`.
+fn strict_spec(fields: &str) -> String {
+    let rule = r#"{"rule": "Only a majority decides.", "tests": ["decisions"]}"#;
+    format!(r#"{{{fields} "passing_score": 50, "essential_rules": [{rule}]}}"#)
+}
+
 /// Runs a command that must succeed, and returns its output.
 #[track_caller]
 fn succeed(school: &School, words: &str, says: &str) -> String {
@@ -45,6 +52,43 @@ fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
 }
 
 #[test]
+fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
+    const SCHEME: &str = "[final]\ngroups = [{ weight = 100, items = ['quorum'] }]\n";
+    let school = School::new();
+    school.write("term/hw/ada/src/lib.rs", WRONG);
+    school.write("term/list.csv", "name,username\nAda,ada\n");
+    school.write("term/class.toml", SCHEME);
+    school.write("term/quorum.json", WEIGHTS);
+    let grade = "grade quorum --class term/hw --roster term/list.csv --csv all.csv";
+    let marks = "grade --final marks.csv --gradebook term/gradebook.db";
+    for words in [grade, marks] {
+        succeed(&school, words, "add `spec = \"quorum.json\"` under");
+    }
+
+    let rules = format!("exercises.quorum.spec = 'quorum.json'\n{SCHEME}");
+    school.write("term/class.toml", &rules);
+    succeed(&school, grade, "60 of 100 before, now 30");
+    succeed(&school, marks, "Nothing needs your attention");
+    school.write("other.json", "{}");
+    let contradicted = school.run(Allowed, &format!("{grade} --spec other.json"));
+    check(&contradicted, 2, "other.json does not have the same spec");
+
+    // An edit counts only once the exercise is graded again.
+    school.write("term/quorum.json", &strict_spec(""));
+    assert!(succeed(&school, marks, "has not been applied").contains("median 30 of"));
+    succeed(&school, grade, "gets up to 49 points instead of 69");
+    assert_eq!(school.points("all.csv"), ["Ada 49"]);
+
+    school.write("term/quorum.json", &strict_spec(r#""essential_cap": 25,"#));
+    let output = succeed(&school, grade, "which has been edited");
+    assert!(
+        output.contains("earlier run") && !output.contains("moves the cap"),
+        "{output}"
+    );
+    succeed(&school, marks, "median 25 of");
+}
+
+#[test]
 fn a_criterion_without_points_affects_neither_the_grade_nor_the_reports() {
     let school = school_with_two_weeks();
     school.write("ours.json", WITHOUT_DECISIONS);
@@ -73,11 +117,13 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
     }
     school.write("first.json", WEIGHTS);
     school.write("second.json", WITHOUT_DECISIONS);
+    school.write("ours/leases.json", WITHOUT_DECISIONS);
     let workspace = tempfile::tempdir().unwrap();
     let to = workspace.path().display();
     for words in [
         "quorum --spec first.json",
         "leases --spec second.json",
+        "leases --overlay ours",
         "quorum",
     ] {
         succeed(
@@ -98,6 +144,19 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
         let handout = school.read(&format!("{to}/crates/{name}/README.md"));
         assert!(handout.contains(expected), "{expected} is not in {handout}");
     }
+
+    // The workspace remembers the rules, and so sees a spec that is added to them later.
+    school.write("term/class.toml", "");
+    succeed(
+        &school,
+        &format!("export --to {to} --rules term/class.toml"),
+        "",
+    );
+    school.write("term/class.toml", "exercises.quorum.spec = 'a.json'");
+    school.write("term/a.json", &strict_spec(r#""essential_cap": 25,"#));
+    succeed(&school, &format!("export --to {to}"), "of 50 instead of 85");
+    let handout = school.read(&format!("{to}/crates/quorum/README.md"));
+    assert!(handout.contains("at most 25 of 100 points"), "{handout}");
 }
 
 #[test]
@@ -135,6 +194,27 @@ fn a_merge_takes_the_seed_of_its_shards_and_passes_it_on() {
     succeed(&school, &format!("{merge} a2.db"), "earlier run");
     succeed(&school, "grade --class hw1", PRIVATE_SEED);
     succeed(&school, "grade --class hw2", PRIVATE_SEED);
+
+    succeed(
+        &school,
+        "grade --class hw1 --shard 1/2 --gradebook c.db",
+        "",
+    );
+    succeed(&school, &format!("{merge} c.db"), "--seed for every shard");
+}
+
+#[test]
+fn a_misnamed_folder_leaves_no_student_behind_once_it_is_renamed() {
+    let school = School::new();
+    school.write("hw/ada_hw1/src/lib.rs", RIGHT);
+    school.write("list.csv", "name,username\nAda,ada\n");
+    let grade = "grade quorum --class hw --roster list.csv";
+    check(&school.run(Allowed, grade), 1, "rename it to one of");
+
+    std::fs::rename(school.path("hw/ada_hw1"), school.path("hw/ada")).unwrap();
+    succeed(&school, grade, "Nothing needs your attention");
+    let gradebook = gradebook::Gradebook::open(&school.path("gradebook.db")).unwrap();
+    assert_eq!(gradebook.students().unwrap().len(), 1);
 }
 
 #[test]
