@@ -13,7 +13,6 @@ mod process;
 #[doc(hidden)]
 pub mod replay_command;
 mod search;
-mod stopwatch;
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -26,7 +25,8 @@ pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
 pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete, supervise};
 pub use search::STEP_SECONDS_VARIABLE;
-use stopwatch::Stopwatch;
+
+use crate::time_limit::Stopwatch;
 
 /// The environment variable that names the journal to which a test writes its runs.
 const FIND_VARIABLE: &str = "SPLITBRAIN_FIND";
@@ -106,7 +106,7 @@ impl Program {
     fn run_whole_until(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Rerun> {
         let mut program = self.with("RUST_BACKTRACE", "full");
         program.memory_mib += BACKTRACE_MEMORY_MIB;
-        let finished = program.execute(is_obsolete)?;
+        let finished = program.execute_once(is_obsolete)?;
         Ok(Rerun::new(program, finished))
     }
 
@@ -198,7 +198,7 @@ impl Program {
             since.read() > RUN_LIMIT && names_a_run(&text) && !text.ends_with(END_MARK)
         };
         let finder = self.with(FIND_VARIABLE, journal.display());
-        let finished = finder.execute(&|| run_hangs() || is_obsolete())?;
+        let finished = finder.execute_once(&|| run_hangs() || is_obsolete())?;
         let mut found = Rerun::new(self.clone(), finished);
         let (_, mut since) = last_change.into_inner().expect("no holder panics");
         // The search was still making progress if the journal changed shortly before the time ran

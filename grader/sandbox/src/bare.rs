@@ -17,7 +17,7 @@ use super::limits::Limits;
 use super::outcome::{Observation, Output};
 use super::proof;
 use super::supervise::{Ended, Process, Streams, open_pidfd, supervise};
-use super::watched::{Bounds, Watched};
+use super::watched::{Bounds, Extender, Watched};
 
 /// Runs tests as plain processes.
 #[derive(Debug)]
@@ -48,11 +48,18 @@ impl PlainRunner {
         &mut self,
         ask: &Ask,
         arguments: &[&str],
+        extend: Extender<'_>,
     ) -> Result<Observation, SandboxError> {
-        self.observe(ask, arguments).map_err(SandboxError::Broken)
+        self.observe(ask, arguments, extend)
+            .map_err(SandboxError::Broken)
     }
 
-    fn observe(&mut self, ask: &Ask, arguments: &[&str]) -> Result<Observation, Trouble> {
+    fn observe(
+        &mut self,
+        ask: &Ask,
+        arguments: &[&str],
+        extend: Extender<'_>,
+    ) -> Result<Observation, Trouble> {
         let (ours, theirs, nonce) = proof::open_channel(&mut self.urandom, ask)?;
         let mut command = Command::new(&self.binary);
         command
@@ -61,13 +68,16 @@ impl PlainRunner {
             .envs(self.environment.iter().map(|(name, value)| (name, value)));
         command.stdin(OwnedFd::from(theirs));
         let bounds = Bounds::new(&self.limits, ask.deadline);
-        let watched = watch(&mut command, Some(ours.into()), bounds)?;
+        let watched = watch(&mut command, Some(ours.into()), bounds, extend)?;
         Ok(proof::observation(watched, &nonce))
     }
 }
 
 /// Runs a command as a plain process.
-pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxError> {
+pub(super) fn run_command(
+    wanted: &command::Command,
+    extend: Extender<'_>,
+) -> Result<Output, SandboxError> {
     let mut command = Command::new(&wanted.program);
     command
         .args(&wanted.arguments)
@@ -77,7 +87,7 @@ pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxEr
         .env_clear()
         .envs(wanted.environment.iter().map(|(name, value)| (name, value)));
     let bounds = Bounds::new(&wanted.limits, wanted.deadline);
-    let watched = watch(&mut command, None, bounds).map_err(SandboxError::Broken)?;
+    let watched = watch(&mut command, None, bounds, extend).map_err(SandboxError::Broken)?;
     Ok(watched.into_output())
 }
 
@@ -85,6 +95,7 @@ fn watch(
     command: &mut Command,
     proof: Option<OwnedFd>,
     bounds: Bounds,
+    extend: Extender<'_>,
 ) -> Result<Watched, Trouble> {
     let group = Group::start().during("starting /bin/sh, which ends a test if the grader dies")?;
     command
@@ -99,7 +110,8 @@ fn watch(
         return Err(Trouble::new(&step, "its stdout or stderr was not captured"));
     };
     let (stdout, stderr) = (stdout.into(), stderr.into());
-    let exit = open_pidfd(child.id().cast_signed());
+    let id = child.id();
+    let exit = open_pidfd(id.cast_signed());
     let streams = Streams {
         proof,
         stdout,
@@ -112,7 +124,7 @@ fn watch(
         group,
         ended: None,
     };
-    supervise(&mut spawned, streams, bounds).during("watching a process")
+    supervise(&mut spawned, streams, bounds, || extend(Some(id))).during("watching a process")
 }
 
 /// A process group that does not outlive the grader, however the grader ends.

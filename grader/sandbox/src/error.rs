@@ -37,11 +37,8 @@ pub enum SandboxError {
         /// The reason why the binary cannot be used.
         error: io::Error,
     },
-    /// A step of the sandbox failed that works elsewhere.
-    #[error(
-        "the sandbox failed while {0}; run `{command} doctor` to see what is missing",
-        command = command()
-    )]
+    /// A step of the sandbox failed that works elsewhere, or the machine was too busy.
+    #[error("{}", describe_broken(.0))]
     Broken(Trouble),
     /// The sandbox ended without an answer.
     #[error(
@@ -49,6 +46,27 @@ pub enum SandboxError {
          because the machine ran out of memory; grade again with fewer jobs"
     )]
     Lost(String),
+}
+
+/// The step of a [`SandboxError::busy`].
+const WAITING_STEP: &str = "waiting for a processor";
+
+impl SandboxError {
+    /// Creates the error for a machine that was too busy. `cause` is its whole message.
+    #[doc(hidden)]
+    pub fn busy(cause: impl fmt::Display) -> Self {
+        Self::Broken(Trouble::new(WAITING_STEP, cause))
+    }
+}
+
+fn describe_broken(trouble: &Trouble) -> String {
+    if trouble.step == WAITING_STEP {
+        return trouble.cause.clone();
+    }
+    format!(
+        "the sandbox failed while {trouble}; run `{} doctor` to see what is missing",
+        command()
+    )
 }
 
 /// One step that failed, with the system's reason.

@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use super::ask::{Ask, RunnerSpec};
 use super::error::{During, SandboxError};
 use super::outcome::{Captured, Ending, Observation, Output};
-use super::watched::{Bounds, FLOOD_BYTES, Watched};
+use super::watched::{Bounds, Extender, FLOOD_BYTES, Watched};
 use super::{command, proof};
 
 const TICK: Duration = Duration::from_millis(5);
@@ -34,7 +34,12 @@ impl PlainRunner {
         Ok(Self(spec.clone()))
     }
 
-    pub(super) fn run(&self, ask: &Ask, arguments: &[&str]) -> Result<Observation, SandboxError> {
+    pub(super) fn run(
+        &self,
+        ask: &Ask,
+        arguments: &[&str],
+        extend: Extender<'_>,
+    ) -> Result<Observation, SandboxError> {
         let random = RandomState::new();
         let nonce = std::array::from_fn(|index| random.hash_one(index).to_le_bytes()[0]);
         let inherited = INHERITED
@@ -44,7 +49,12 @@ impl PlainRunner {
         command.args(arguments).env_clear().envs(inherited);
         command.envs(self.0.environment.iter().cloned());
         let request = proof::request(ask.id, ask.mutant, &nonce);
-        let watched = watch(command, &request, Bounds::new(&self.0.limits, ask.deadline));
+        let watched = watch(
+            command,
+            &request,
+            Bounds::new(&self.0.limits, ask.deadline),
+            extend,
+        );
         let watched = watched
             .during("running a test")
             .map_err(SandboxError::Broken)?;
@@ -54,17 +64,30 @@ impl PlainRunner {
 
 /// Runs a command as a plain process. It inherits our environment, which the compiler needs to find
 /// Visual Studio's linker.
-pub(super) fn run_command(wanted: &command::Command) -> Result<Output, SandboxError> {
+pub(super) fn run_command(
+    wanted: &command::Command,
+    extend: Extender<'_>,
+) -> Result<Output, SandboxError> {
     let mut command = Command::new(&wanted.program);
     command.args(&wanted.arguments).current_dir(&wanted.folder);
     command.envs(wanted.environment.iter().cloned());
-    watch(command, &[], Bounds::new(&wanted.limits, wanted.deadline))
-        .map(Watched::into_output)
-        .during(&format!("running {}", wanted.program.display()))
-        .map_err(SandboxError::Broken)
+    watch(
+        command,
+        &[],
+        Bounds::new(&wanted.limits, wanted.deadline),
+        extend,
+    )
+    .map(Watched::into_output)
+    .during(&format!("running {}", wanted.program.display()))
+    .map_err(SandboxError::Broken)
 }
 
-fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Watched> {
+fn watch(
+    mut command: Command,
+    request: &[u8],
+    bounds: Bounds,
+    extend: Extender<'_>,
+) -> io::Result<Watched> {
     let mut channel = tempfile::tempfile()?;
     channel.write_all(request)?;
     channel.rewind()?;
@@ -75,7 +98,12 @@ fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Wat
         .stderr(stderr.try_clone()?);
     let mut child = command.spawn()?;
     let started = Instant::now();
-    let ending = wait(&mut child, [&channel, &stdout, &stderr], bounds.deadline);
+    let ending = wait(
+        &mut child,
+        [&channel, &stdout, &stderr],
+        bounds.deadline,
+        extend,
+    );
     let elapsed = started.elapsed();
     // The process is still running only if it has exceeded a limit.
     let _ = child.kill();
@@ -96,7 +124,12 @@ fn watch(mut command: Command, request: &[u8], bounds: Bounds) -> io::Result<Wat
     })
 }
 
-fn wait(child: &mut Child, streams: [&File; 3], deadline: Duration) -> io::Result<Ending> {
+fn wait(
+    child: &mut Child,
+    streams: [&File; 3],
+    mut deadline: Duration,
+    extend: Extender<'_>,
+) -> io::Result<Ending> {
     let started = Instant::now();
     loop {
         if let Some(status) = child.try_wait()? {
@@ -111,7 +144,11 @@ fn wait(child: &mut Child, streams: [&File; 3], deadline: Duration) -> io::Resul
             }
         }
         if started.elapsed() > deadline {
-            return Ok(Ending::TimedOut);
+            let extension = extend(Some(child.id()));
+            if extension.is_zero() {
+                return Ok(Ending::TimedOut);
+            }
+            deadline = started.elapsed().saturating_add(extension);
         }
         std::thread::sleep(TICK);
     }
@@ -146,7 +183,7 @@ mod tests {
         };
         PlainRunner::open(&spec)
             .unwrap()
-            .run(&ask, &["-c", script])
+            .run(&ask, &["-c", script], &mut |_| Duration::ZERO)
             .unwrap()
     }
 
@@ -170,7 +207,7 @@ mod tests {
     #[test]
     fn a_command_gets_its_variables_and_reports_its_status() {
         let command = command::Command::new("/bin/sh").args(["-c", "echo $WORD >&2; exit 3"]);
-        let output = run_command(&command.env("WORD", "given")).unwrap();
+        let output = run_command(&command.env("WORD", "given"), &mut |_| Duration::ZERO).unwrap();
         assert_eq!(
             (output.ending, output.stderr.text.as_str()),
             (Ending::Exited(3), "given\n")

@@ -1,6 +1,5 @@
 //! Runs one command, confined.
 
-#[cfg(target_os = "linux")]
 use std::time::Duration;
 
 #[cfg(unix)]
@@ -11,6 +10,7 @@ use super::outcome::Output;
 #[cfg(not(unix))]
 use super::portable as bare;
 use super::profile::Profile;
+use super::watched::Extender;
 
 impl Command {
     /// Runs the command to completion, and kills any processes that it leaves behind.
@@ -22,23 +22,37 @@ impl Command {
     ///
     /// Returns an error only if the sandbox itself fails.
     pub fn run(&self, profile: Profile) -> Result<Output, SandboxError> {
+        self.run_extended(profile, &mut |_| Duration::ZERO)
+    }
+
+    /// Works like [`Command::run`], but lets `extend` move the deadline.
+    #[doc(hidden)]
+    pub fn run_extended(
+        &self,
+        profile: Profile,
+        extend: Extender<'_>,
+    ) -> Result<Output, SandboxError> {
         match profile {
-            Profile::Off => bare::run_command(self),
+            Profile::Off => bare::run_command(self, extend),
             #[cfg(target_os = "linux")]
-            _ => self.run_in_worker(profile),
+            _ => self.run_in_worker(profile, extend),
             #[cfg(not(target_os = "linux"))]
             profile => Err(super::remedy::not_here(profile)),
         }
     }
 
     #[cfg(target_os = "linux")]
-    fn run_in_worker(&self, profile: Profile) -> Result<Output, SandboxError> {
+    fn run_in_worker(
+        &self,
+        profile: Profile,
+        extend: Extender<'_>,
+    ) -> Result<Output, SandboxError> {
         use super::wire::{Job, Reply};
         use super::worker_link::{Worker, unexpected};
 
         let job = Job::Command(profile, Box::new(self.clone()));
         let mut worker = Worker::start(profile, &job)?;
-        match worker.reply(self.deadline.saturating_add(Duration::from_secs(60)))? {
+        match worker.result(self.deadline, extend)? {
             Reply::Finished(output) => Ok(*output),
             other => Err(unexpected(&other)),
         }

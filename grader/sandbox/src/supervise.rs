@@ -46,7 +46,8 @@ pub(super) struct Streams<'a> {
     pub(super) grader: Option<BorrowedFd<'a>>,
 }
 
-/// Watches `process` until it ends, and then kills any processes that it left behind.
+/// Watches `process` until it ends, and then kills any processes that it left behind. Whenever the
+/// deadline has passed, `extend` says how much longer the process may run.
 ///
 /// # Errors
 ///
@@ -55,6 +56,7 @@ pub(super) fn supervise(
     process: &mut impl Process,
     streams: Streams<'_>,
     bounds: Bounds,
+    extend: impl FnMut() -> Duration,
 ) -> io::Result<Watched> {
     let started = Instant::now();
     // Keep the end of a test's output, which leads up to its failure, but the start of a
@@ -81,6 +83,7 @@ pub(super) fn supervise(
         streams.grader,
         started,
         bounds.deadline,
+        extend,
     );
     let elapsed = started.elapsed();
     process.kill_and_reap()?;
@@ -131,7 +134,8 @@ fn read_until_stopped(
     exit: &Option<OwnedFd>,
     grader: Option<BorrowedFd<'_>>,
     started: Instant,
-    deadline: Duration,
+    mut deadline: Duration,
+    mut extend: impl FnMut() -> Duration,
 ) -> io::Result<StopReason> {
     loop {
         if let Some(ended) = process.try_wait()? {
@@ -141,6 +145,10 @@ fn read_until_stopped(
             return Ok(StopReason::Flooded);
         }
         let mut timeout = deadline.saturating_sub(started.elapsed());
+        if timeout.is_zero() {
+            timeout = extend();
+            deadline = started.elapsed().saturating_add(timeout);
+        }
         if timeout.is_zero() {
             return Ok(StopReason::TimedOut);
         }

@@ -11,6 +11,10 @@ pub(super) const FLOOD_BYTES: u64 = 64 * 1024 * 1024;
 /// The maximum number of bytes that a test may send on its channel.
 pub(super) const MAX_CHANNEL_BYTES: usize = 1024 * 1024;
 
+/// Says how much longer a process may run, whenever its deadline has passed. Zero kills the
+/// process. The argument is the process's id, if the system reveals it.
+pub(super) type Extender<'a> = &'a mut dyn FnMut(Option<u32>) -> Duration;
+
 /// The limits that the supervisor enforces.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Bounds {

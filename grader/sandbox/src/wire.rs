@@ -38,6 +38,8 @@ pub(super) enum Reply {
     },
     /// The sandbox is set up.
     Ready { private_proc: bool },
+    /// The deadline has passed. The grader answers with the `Duration` by which it is extended.
+    Overdue,
     /// A test ran.
     Observed(Box<Observation>),
     /// The command ran.

@@ -11,6 +11,7 @@ use super::error::{SandboxError, Trouble};
 use super::opt_in;
 use super::profile::Profile;
 use super::remedy::remedy;
+use super::watched::Extender;
 use super::wire::{self, Job, Reply};
 
 /// The name under which the grader starts itself to become a worker.
@@ -18,6 +19,9 @@ pub(super) const MARKER: &str = "splitbrain-sandbox-worker";
 
 /// How long setting a sandbox up may take on the busiest machine.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// How much longer than a process's deadline the worker's reply may take.
+const GRACE: Duration = Duration::from_secs(60);
 
 /// A running worker. Dropping it ends the worker and all that runs in it.
 #[derive(Debug)]
@@ -62,14 +66,43 @@ impl Worker {
         self.reply(SETUP_TIMEOUT)
     }
 
-    /// Sends a request, and waits for the reply.
-    pub(super) fn ask(
+    /// Sends a request.
+    pub(super) fn send(&mut self, request: &impl serde::Serialize) -> Result<(), SandboxError> {
+        wire::send(&mut self.socket, request).map_err(|error| self.lost(&error))
+    }
+
+    /// Waits for the result of the process that the worker runs, and lets `extend` move its
+    /// `deadline`.
+    pub(super) fn result(
         &mut self,
-        question: &impl serde::Serialize,
-        timeout: Duration,
+        mut deadline: Duration,
+        extend: Extender<'_>,
     ) -> Result<Reply, SandboxError> {
-        wire::send(&mut self.socket, question).map_err(|error| self.lost(&error))?;
-        self.reply(timeout)
+        let mut id = None;
+        loop {
+            let reply = self.reply(deadline.saturating_add(GRACE))?;
+            if !matches!(reply, Reply::Overdue) {
+                return Ok(reply);
+            }
+            id = id.or_else(|| self.confined_process());
+            deadline = extend(id);
+            self.send(&deadline)?;
+        }
+    }
+
+    /// Returns the id that the confined process has outside the sandbox. The worker cannot tell us,
+    /// because its namespace has other ids.
+    fn confined_process(&self) -> Option<u32> {
+        let child_of = |id: u32| {
+            let children = std::fs::read_to_string(format!("/proc/{id}/task/{id}/children"));
+            children.ok()?.split_whitespace().next()?.parse().ok()
+        };
+        let child = child_of(self.process.id())?;
+        if self.profile == Profile::Full {
+            // This child is the namespace's `init`.
+            return child_of(child);
+        }
+        Some(child)
     }
 
     /// Waits for the next reply.

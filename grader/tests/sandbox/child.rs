@@ -11,12 +11,24 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use nix::libc;
+use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::time::TimeValLike;
 
 /// The environment variable that makes this binary act as the child instead of running the tests.
 pub const MARKER: &str = "SPLITBRAIN_TEST_CHILD";
 
 /// A behaviour's name and implementation.
 pub type Behaviour = (&'static str, fn(&mut Channel));
+
+/// Computes until the process has used this much more processor time.
+fn use_processor(time: Duration) {
+    let used = || {
+        let usage = getrusage(UsageWho::RUSAGE_SELF).unwrap();
+        Duration::from_micros((usage.user_time() + usage.system_time()).num_microseconds() as u64)
+    };
+    let before = used();
+    while used() - before < time {}
+}
 
 /// All behaviours. The runner selects one by passing its index as the test's id.
 pub const BEHAVIOURS: &[Behaviour] = &[
@@ -40,6 +52,19 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         loop {
             std::hint::spin_loop();
         }
+    }),
+    ("spins on eight threads", |_| {
+        for _ in 0..8 {
+            std::thread::spawn(|| use_processor(Duration::MAX));
+        }
+        std::thread::sleep(Duration::MAX);
+    }),
+    ("works on threads that exit", |channel| {
+        for _ in 0..4 {
+            let work = || use_processor(Duration::from_millis(100));
+            std::thread::spawn(work).join().unwrap();
+        }
+        channel.finish();
     }),
     ("starts threads without end", |channel| {
         let mut count = 0;

@@ -1,6 +1,7 @@
 //! Tests the pipeline's `run` stage, with the child's behaviours in place of hidden tests.
 
 use std::sync::mpsc::channel;
+use std::thread;
 use std::time::Duration;
 
 use grader::run::{
@@ -10,6 +11,8 @@ use grader::run::{
 use grader::sandbox::{Profile, RunnerSpec, SandboxError};
 use grader::stage::StagedTest;
 use libtest_mimic::Trial;
+use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
+use nix::unistd::Pid;
 
 use super::tests_of_runs::{ask, spec};
 
@@ -113,6 +116,31 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
     }
 }
 
+fn a_busy_processor_extends_the_deadline_but_not_for_ever(profile: Profile) {
+    // The work takes 400 ms on a free processor, and at least twice as long on a shared one.
+    let cases = ["works on threads that exit", "spins on eight threads"].map(|behaviour| Case {
+        deadline: Duration::from_millis(700),
+        ..case(behaviour, "is a negative control")
+    });
+    let plan = Plan {
+        controls: NegativeControls::None,
+        ..plan(profile, 1, cases.to_vec())
+    };
+    let on_one_processor = || {
+        // New threads and processes inherit this setting.
+        let mut processors = CpuSet::new();
+        processors.set(sched_getcpu().unwrap()).unwrap();
+        sched_setaffinity(Pid::from_raw(0), &processors).unwrap();
+        let grader = thread::spawn(move || run_plan(&plan));
+        while !grader.is_finished() {}
+        grader.join().unwrap()
+    };
+    let runs = thread::spawn(on_one_processor).join().unwrap().unwrap();
+    assert!(runs[0].passed(), "{runs:?}");
+    let message = runs[1].message.as_deref().unwrap();
+    assert!(message.contains("still running after 0.7 s"), "{message}");
+}
+
 fn deadlines_are_shortened_after_three_hangs() {
     let deadline = Duration::from_millis(1_500);
     let hangs = Case {
@@ -207,6 +235,7 @@ pub fn trials() -> Vec<Trial> {
     for profile in Profile::ALL {
         trials
             .extend(trials![format!("{profile}::"); (profile) => outcomes_come_in_the_plans_order]);
+        trials.extend(trials![format!("{profile}::"); (profile) => a_busy_processor_extends_the_deadline_but_not_for_ever]);
     }
     trials.extend(trials![
         deadlines_are_shortened_after_three_hangs,

@@ -2,7 +2,7 @@
 //! sandbox.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 mod diagnostics;
 pub(crate) mod digest;
@@ -29,8 +29,9 @@ pub use test_crate::{CompiledCrate, CrateCompiler};
 pub(crate) use toolchain::Toolchain;
 pub use warnings::warnings;
 
-use sandbox::{Command, Ending, Output, Profile};
+use sandbox::{Command, Ending, Output, Profile, SandboxError};
 
+use crate::fair_time;
 use crate::stage::Staged;
 
 // The former name, kept for compatibility.
@@ -94,7 +95,7 @@ pub fn compile(
     let binary = Binary::reserve(work_folder, &name)?;
     let command = staged_command(recipe, staged, CrateType::Program, &binary.path);
     let command = without_proc::adapt(command, recipe, profile);
-    let output = slots::COMPILERS.run(|| command.run(profile))?;
+    let output = run_compiler(&command, profile)?;
     if output.success() && binary.path.exists() {
         return Ok(Compiled::Binary(binary));
     }
@@ -125,7 +126,7 @@ pub(crate) fn for_replay(
     std::fs::create_dir_all(folder).map_err(|error| CompileError::io(folder, &error))?;
     let command = staged_command(recipe, staged, CrateType::Program, to);
     let command = command.args(["--cfg=splitbrain_replay", "-Cdebuginfo=2", "-Cstrip=none"]);
-    Ok(command.run(Profile::Off)?.success())
+    Ok(run_compiler(&command, Profile::Off)?.success())
 }
 
 /// Compiles staged sources of the course itself into the library `to`. On failure, returns the
@@ -133,7 +134,7 @@ pub(crate) fn for_replay(
 pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(), String> {
     let command = staged_command(recipe, staged, CrateType::Library, to);
     let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
-    let output = slots::COMPILERS.run(|| command.run(Profile::Off));
+    let output = run_compiler(&command, Profile::Off);
     let output = output.map_err(|error| error.to_string())?;
     if output.success() {
         return Ok(());
@@ -173,9 +174,14 @@ fn staged_command(recipe: &Recipe, staged: &Staged, kind: CrateType, to: &Path) 
     bare_command(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
 }
 
-/// Five times the compiler's limit of processor time, so that a busy machine does not stop a build
-/// which is within that limit.
+/// Only a compiler that hangs reaches this limit, since its processor time runs out much sooner.
 const COMPILER_DEADLINE: Duration = Duration::from_secs(300);
+
+/// Runs the compiler once a processor is free.
+fn run_compiler(command: &Command, profile: Profile) -> Result<Output, SandboxError> {
+    let queued = Instant::now();
+    slots::COMPILERS.run(|| fair_time::run_command(command, profile, COMPILER_DEADLINE, queued))
+}
 
 /// Returns a compiler command without arguments. It runs in the folder `sources`, and may write to
 /// the folder that contains `to`.
@@ -186,7 +192,6 @@ fn bare_command(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
         // The compiler needs `PATH` to find the linker.
         .env("PATH", std::env::var("PATH").unwrap_or_default())
         .env(tuning::HUGE_PAGES.0, tuning::HUGE_PAGES.1)
-        .deadline(COMPILER_DEADLINE)
         .folder(sources)
         .system()
         .readable(&recipe.sysroot)

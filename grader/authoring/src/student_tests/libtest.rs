@@ -8,8 +8,10 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
+use rules::time_limit::End;
 use sandbox::{Ask, Ending, Observation, Runner};
 use verdict::compile::Binary;
+use verdict::fair_time;
 use verdict::grade::{self, BuildContext};
 use verdict::report::sanitize::{self, Limit};
 
@@ -96,7 +98,6 @@ impl<'a> Libtest<'a> {
             .collect())
     }
 
-    /// Runs `program`. If the sandbox fails, perhaps for lack of memory, this retries in a new one.
     fn run(
         &self,
         program: &Binary,
@@ -110,22 +111,24 @@ impl<'a> Libtest<'a> {
             deadline: Duration::from_millis(self.kit.spec().limits.test_timeout_ms),
         };
 
-        let run_in = |runner: Option<Runner>| {
-            let mut runner = runner.map_or_else(|| self.open(program), Ok)?;
-            let observation = runner.run_with_arguments(&ask, arguments)?;
-            if sandbox == Sandbox::Shared {
-                let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
-                idle.push_front((program.path().to_owned(), runner));
-                idle.truncate(MAX_IDLE.max(self.options.jobs));
-            }
-            Ok(observation)
-        };
-        let used = match sandbox {
+        let mut runner = match sandbox {
             Sandbox::Shared => self.take_idle(program),
             Sandbox::Fresh => None,
         };
-        let observation = run_in(used).or_else(|_| run_in(None));
-        observation.map_err(|error: sandbox::SandboxError| error.to_string())
+        let classify = |observation: &Observation| match observation.ending {
+            Ending::Exited(0) => End::Passed,
+            Ending::Exited(_) => End::Failed,
+            _ => End::Final,
+        };
+        let open = || self.open(program);
+        let observation = fair_time::run_test(&mut runner, open, &ask, arguments, classify)
+            .map_err(|error| error.to_string())?;
+        if let (Sandbox::Shared, Some(runner)) = (sandbox, runner) {
+            let mut idle = self.idle.lock().unwrap_or_else(PoisonError::into_inner);
+            idle.push_front((program.path().to_owned(), runner));
+            idle.truncate(MAX_IDLE.max(self.options.jobs));
+        }
+        Ok(observation)
     }
 
     /// Takes an idle sandbox that already holds `program`, if there is one.

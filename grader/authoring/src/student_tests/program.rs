@@ -1,11 +1,10 @@
 //! Builds one crate of a student's tests against one library, without the pieces that are refused
 //! or do not compile.
 
-use std::time::Instant;
-
 use rules::policy::Rules;
 use rules::source::Files;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
+use verdict::fair_time::Budget;
 
 use super::crates::TestCrate;
 use super::interface::Interface;
@@ -31,21 +30,22 @@ pub(super) struct Builder<'a> {
 
 impl Builder<'_> {
     /// Compiles `tests`, removing faulty pieces until the rest builds, and lists them in
-    /// `left_out`. Returns `None` if no test remains or the time `end` has passed. An error means
+    /// `left_out`. Returns `None` if no test remains or the `budget` has run out. An error means
     /// that the machine failed.
     pub(super) fn build(
         &self,
         library: &Binary,
         tests: &mut TestCrate,
         left_out: &mut Vec<String>,
-        end: Instant,
+        budget: &Budget,
     ) -> Result<Option<Program>, String> {
         let mut why = String::new();
         for _ in 0..MAX_ROUNDS {
             // Each round inspects all files again: one refusal can hide another.
             let mut errors = refusals::inspect(tests, self.interface, self.rules);
             if errors.is_empty() {
-                let compiled = self.compiler.tests(library, &tests.root, &tests.files);
+                let compiled =
+                    budget.spend(|| self.compiler.tests(library, &tests.root, &tests.files));
                 match compiled.map_err(|error| error.to_string())? {
                     CompiledCrate::Binary(binary) => match self.libtest.list(&binary, false)? {
                         Some(tests) => return Ok(Some(Program { binary, tests })),
@@ -67,7 +67,7 @@ impl Builder<'_> {
             if let Some(first) = errors.first() {
                 why = format!("{}: {}", first.places[0], first.why);
             }
-            if Instant::now() > end || !prune(tests, &errors, left_out) {
+            if budget.left().is_zero() || !prune(tests, &errors, left_out) {
                 break;
             }
             if !tests.may_have_tests() {

@@ -1,9 +1,7 @@
 //! Finds out which of a student's tests are right, and which mutants these reject.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
-
-use sandbox::Ending;
+use std::time::Duration;
 
 use super::confirmation::{Confirmation, Subject, secret_draw};
 use super::libtest::{Sandbox, has_passed};
@@ -104,18 +102,7 @@ impl Search<'_, '_> {
 
         // It must also pass on it.
         let runs: Vec<(usize, Version)> = tests.into_iter().map(|test| (test, version)).collect();
-        for (run, mut observation) in runs.iter().zip(self.suite.run(&runs, Sandbox::Shared)?) {
-            // Retry once after a timeout, since the machine may have been busy.
-            if observation
-                .as_ref()
-                .is_some_and(|observation| observation.ending == Ending::TimedOut)
-            {
-                observation = self
-                    .suite
-                    .run(&[*run], Sandbox::Shared)?
-                    .remove(0)
-                    .or(observation);
-            }
+        for (run, observation) in runs.iter().zip(self.suite.run(&runs, Sandbox::Shared)?) {
             let (test, _) = *run;
             match observation {
                 None => self.disqualify(test, out_of_time.clone()),
@@ -187,11 +174,9 @@ impl Search<'_, '_> {
         for _ in 0..MAX_REPEATS {
             let mut tests = self.right_tests();
             tests.retain(|test| self.suite.tests[*test].time <= MAX_QUICK_TEST_TIME);
-            let began = Instant::now();
-            let failing = self
-                .suite
-                .failing(&tests, &self.open_mutants(), began + time_left)?;
-            time_left = time_left.saturating_sub(began.elapsed());
+            let reserve = self.suite.budget.left().saturating_sub(time_left);
+            let failing = self.suite.failing(&tests, &self.open_mutants(), reserve)?;
+            time_left = self.suite.budget.left().saturating_sub(reserve);
             for (test, mutant) in failing {
                 let is_new =
                     !self.found.contains_key(&mutant) && !self.tried.contains(&(test, mutant));

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::resolve_path;
 use sandbox::Observation;
+use verdict::fair_time::Budget;
 use verdict::parallel;
 
 use super::crates::TestCrate;
@@ -39,8 +40,8 @@ pub(super) struct Suite<'a> {
     /// The tests, ordered by file and line.
     pub(super) tests: Vec<Test>,
     pub(super) left_out: Vec<String>,
-    /// No build or test starts after this time.
-    end: Instant,
+    /// No build or test starts once this has run out.
+    pub(super) budget: Budget,
     /// Whether the time limit caused any build or test to be skipped.
     pub(super) is_cut_short: bool,
 }
@@ -61,7 +62,7 @@ impl<'a> Suite<'a> {
             programs: BTreeMap::new(),
             tests: Vec::new(),
             left_out: Vec::new(),
-            end: Instant::now() + TIME_LIMIT,
+            budget: Budget::until(Instant::now() + TIME_LIMIT),
             is_cut_short: false,
         };
         suite.build((0..suite.crates.len()).map(|index| (index, FOLDED)))?;
@@ -118,7 +119,7 @@ impl<'a> Suite<'a> {
             let program = on_a_deep_stack(|| {
                 suite
                     .builder
-                    .build(library, &mut sources, &mut left_out, suite.end)
+                    .build(library, &mut sources, &mut left_out, &suite.budget)
             });
             Ok((
                 program.map_err(|error| error.to_string())??,
@@ -163,27 +164,27 @@ impl<'a> Suite<'a> {
             let program = suite
                 .program(test.crate_index, version.library)
                 .expect("the test can run");
+            let libtest = suite.builder.libtest;
             suite
-                .builder
-                .libtest
-                .run_test(&program.binary, version.number, &test.path, sandbox)
+                .budget
+                .spend(|| libtest.run_test(&program.binary, version.number, &test.path, sandbox))
         })
     }
 
     /// Runs `tests` on each of the `versions`, a process for each crate, and returns the pairs that
-    /// fail. No process is begun after `end`.
+    /// fail. No process is begun once the budget is down to `reserve`.
     pub(super) fn failing(
         &self,
         tests: &[usize],
         versions: &[Version],
-        end: Instant,
+        reserve: Duration,
     ) -> Result<Vec<(usize, Version)>, String> {
         let crates =
             tests.chunk_by(|a, b| self.tests[*a].crate_index == self.tests[*b].crate_index);
         let runs = crates.flat_map(|tests| versions.iter().map(move |version| (tests, *version)));
         let failing = parallel::map(self.jobs, runs, |(tests, version)| {
             let program = self.program(self.tests[tests[0]].crate_index, version.library);
-            if Instant::now() >= end.min(self.end) {
+            if self.budget.left() <= reserve {
                 return Ok(Vec::new());
             }
             let Some(program) = program else {
@@ -193,10 +194,10 @@ impl<'a> Suite<'a> {
                 .iter()
                 .map(|test| self.tests[*test].path.as_str())
                 .collect();
+            let libtest = self.builder.libtest;
             let failed = self
-                .builder
-                .libtest
-                .failing(&program.binary, version.number, &paths)?;
+                .budget
+                .spend(|| libtest.failing(&program.binary, version.number, &paths))?;
             let failed = tests
                 .iter()
                 .filter(|test| failed.contains(&self.tests[**test].path));
@@ -229,7 +230,7 @@ impl<'a> Suite<'a> {
             tasks,
             || (),
             |(), task, queue| {
-                let result = (Instant::now() < suite.end).then(|| work(suite, task));
+                let result = (!suite.budget.left().is_zero()).then(|| work(suite, task));
                 result.transpose().inspect_err(|_| queue.stop())
             },
         );

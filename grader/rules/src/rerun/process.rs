@@ -6,8 +6,8 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::{Mutex, PoisonError, mpsc};
 use std::time::Duration;
 
-use super::stopwatch::Stopwatch;
 use super::{Program, kill};
+use crate::time_limit::{self, End, INTERVAL, Timer};
 
 /// A callback that returns true once the result is no longer needed.
 pub type IsObsolete<'a> = &'a (dyn Fn() -> bool + Sync);
@@ -21,7 +21,6 @@ const KEPT_BYTES: usize = 4 << 20;
 /// At most this many bytes are kept of one line.
 const MAX_LINE_BYTES: usize = 256 << 10;
 const PANIC_EXIT_CODE: i32 = 101;
-const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// How long to wait for the remaining output after killing a process.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -93,12 +92,22 @@ impl Crash {
 }
 
 impl Program {
-    /// Runs the program within its limits, and kills it early if `is_obsolete` returns true.
+    /// Runs the program within its limits, and kills it early if `is_obsolete` returns true. If
+    /// it fails after waiting long for a processor, it is repeated.
     ///
     /// # Errors
     ///
-    /// Fails if the program cannot be started.
+    /// Fails if the program cannot be started, or the machine is too busy to judge it.
     pub fn execute(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Finished> {
+        run(&mut self.command(), self.limit, is_obsolete, End::Failed)
+    }
+
+    /// Like [`execute`](Self::execute), for a run that only illustrates a known failure.
+    pub(super) fn execute_once(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Finished> {
+        supervise(&mut self.command(), self.limit, is_obsolete)
+    }
+
+    fn command(&self) -> Command {
         let mut command = Command::new(&self.path);
         if CAN_LIMIT_MEMORY {
             command = Command::new("/bin/sh");
@@ -107,7 +116,7 @@ impl Program {
                 .arg(&self.path);
         }
         self.prepare(&mut command).args(&self.arguments);
-        supervise(&mut command, self.limit, is_obsolete)
+        command
     }
 
     /// Returns a shell script that runs its arguments under the memory limit. An error from
@@ -131,30 +140,56 @@ impl Program {
 }
 
 /// Runs `command` and collects its output. Kills it after `limit`, or as soon as `is_obsolete`
-/// returns true. Time in which this program is suspended does not count.
+/// returns true. Time in which this program is suspended, or the command waits for a processor,
+/// does not count.
 ///
 /// # Errors
 ///
-/// Fails if the command cannot be started.
+/// Fails if the command cannot be started, and with `ResourceBusy` if the machine is too busy.
 #[doc(hidden)]
 pub fn supervise(
     command: &mut Command,
     limit: Duration,
     is_obsolete: IsObsolete<'_>,
 ) -> io::Result<Finished> {
-    let mut stopwatch = Stopwatch::start();
-    let finished = run_until(command, || stopwatch.read() > limit || is_obsolete())?;
-    stopwatch.read();
-    if !stopwatch.was_suspended || !finished.has_ended || finished.has_passed() {
-        return Ok(finished);
-    }
-
-    // A test may have deadlines of its own, which ran out while it was suspended.
-    let mut stopwatch = Stopwatch::start();
-    run_until(command, || stopwatch.read() > limit || is_obsolete())
+    run(command, limit, is_obsolete, End::Final)
 }
 
-fn run_until(command: &mut Command, mut should_stop: impl FnMut() -> bool) -> io::Result<Finished> {
+/// Like [`supervise`], but a failure of the command counts as `on_failure`.
+fn run(
+    command: &mut Command,
+    limit: Duration,
+    is_obsolete: IsObsolete<'_>,
+    on_failure: End,
+) -> io::Result<Finished> {
+    let attempt = |timer: &mut Timer| {
+        let mut run_once = |timer: &mut Timer| {
+            run_until(command, |id| {
+                timer.inspect(Some(id)).is_zero() || is_obsolete()
+            })
+        };
+        let mut finished = run_once(timer)?;
+        // A test may have deadlines of its own, which ran out while it was suspended.
+        if finished.has_ended && !finished.has_passed() && timer.restart_if_suspended() {
+            finished = run_once(timer)?;
+        }
+        let end = if finished.has_passed() {
+            End::Passed
+        } else if finished.has_ended {
+            on_failure
+        } else {
+            End::Final
+        };
+        Ok::<_, io::Error>((finished, end))
+    };
+    time_limit::run(limit, attempt)?
+        .map_err(|busy| io::Error::new(io::ErrorKind::ResourceBusy, busy))
+}
+
+fn run_until(
+    command: &mut Command,
+    mut should_stop: impl FnMut(u32) -> bool,
+) -> io::Result<Finished> {
     // macOS sets close-on-exec on a new pipe in a separate step. A test that started in between
     // would inherit this pipe and keep it open.
     static STARTING: Mutex<()> = Mutex::new(());
@@ -170,9 +205,9 @@ fn run_until(command: &mut Command, mut should_stop: impl FnMut() -> bool) -> io
     let (sender, receiver) = mpsc::channel();
     std::thread::spawn(move || sender.send(read_tail(reader)));
     let (output, has_ended) = loop {
-        match receiver.recv_timeout(POLL_INTERVAL) {
+        match receiver.recv_timeout(INTERVAL) {
             Ok(output) => break (output, true),
-            Err(_) if should_stop() => {
+            Err(_) if should_stop(child.id()) => {
                 kill::with_descendants(&mut child);
                 break (
                     receiver.recv_timeout(DRAIN_TIMEOUT).unwrap_or_default(),

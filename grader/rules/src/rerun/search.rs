@@ -5,8 +5,8 @@ use std::sync::Mutex;
 use std::time::Duration;
 use std::{fs, io};
 
-use super::stopwatch::Stopwatch;
 use super::{FIND_VARIABLE, Program, Rerun, SHOW_VARIABLE, names_a_run, read_journal};
+use crate::time_limit::Stopwatch;
 
 /// The environment variable with the time limit for one step of the simulator, in seconds. The
 /// value 0 turns the limit off.
@@ -62,7 +62,7 @@ impl Program {
         };
         let mut unlimited = self.with(HEARTBEAT_VARIABLE, journal.display());
         unlimited.limit = Duration::MAX;
-        let finished = unlimited.execute(&step_hangs)?;
+        let finished = unlimited.execute_once(&step_hangs)?;
         Ok(Rerun::new(self, finished))
     }
 }

@@ -3,10 +3,12 @@
 use std::ffi::CString;
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::net::UnixStream;
+use std::time::Duration;
 
 use super::super::error::{During, Trouble};
 use super::super::supervise::{Streams, supervise};
 use super::super::watched::{Bounds, Watched};
+use super::super::wire::{self, Reply};
 use super::child;
 
 /// Converts environment variables to the form that `execve` takes.
@@ -46,5 +48,11 @@ pub(crate) fn watch(
         exit,
         grader: Some(grader.as_fd()),
     };
-    supervise(&mut process, streams, bounds).during("watching a process")
+    let extend = || {
+        let mut grader = grader;
+        wire::send(&mut grader, &Reply::Overdue)
+            .and_then(|()| wire::receive(&mut grader))
+            .unwrap_or(Duration::ZERO)
+    };
+    supervise(&mut process, streams, bounds, extend).during("watching a process")
 }

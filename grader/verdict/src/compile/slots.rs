@@ -1,5 +1,5 @@
-//! Limits the number of running compilers to the number of processors. A compiler has a wall-clock
-//! time limit, which it would otherwise use up waiting for the other compilers.
+//! Limits the number of running compilers to the number of processors. More of them would only
+//! need more memory, and wait for each other.
 
 use std::sync::{Condvar, LazyLock, Mutex, PoisonError};
 

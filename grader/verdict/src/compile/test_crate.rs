@@ -12,7 +12,7 @@ use sandbox::Profile;
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
 use super::error::CompileError;
 use super::recipe::Recipe;
-use super::{Binary, bare_command, slots, why_stopped, without_proc};
+use super::{Binary, bare_command, run_compiler, why_stopped, without_proc};
 use crate::stage::{self, Names};
 
 /// The library's sources get their own folder, so that a location in them is never mistaken for one
@@ -141,7 +141,7 @@ impl CrateCompiler<'_> {
             command = command.readable(folder);
         }
         let command = without_proc::adapt(command, self.recipe, self.profile);
-        let output = slots::COMPILERS.run(|| command.run(self.profile))?;
+        let output = run_compiler(&command, self.profile)?;
         if output.success() && binary.path.exists() {
             return Ok(CompiledCrate::Binary(binary));
         }

@@ -39,7 +39,7 @@ pub fn warnings(
         command = command.env(name, value);
     }
     // These are the course's own sources, so they need no sandbox.
-    let output = command.run(Profile::Off)?;
+    let output = super::run_compiler(&command, Profile::Off)?;
     if !output.success() {
         return Ok(Vec::new());
     }

@@ -16,7 +16,6 @@ use super::prepared::Prepared;
 use super::stopped::Stopped;
 use crate::cache::Cache;
 use crate::run::{Case, NegativeControls};
-use crate::score::{Status, TestResult};
 
 /// A control's fingerprint, and the overlay's folder, which its error message names.
 type Key = (String, Option<PathBuf>);
@@ -82,23 +81,15 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
     let exercise = &context.exercise;
     let binary = control::build_reference(prepared, options.profile)
         .map_err(|error| Stopped::broken_overlay(exercise, &error.describe(exercise)))?;
-    let failures = |names: BTreeSet<&str>| {
-        let tests = binary
-            .tests
-            .iter()
-            .filter(|test| names.contains(test.name.as_str()));
-        let cases: Vec<Case> = tests.map(|test| context.case(test, 0)).collect();
-        let results = run(context, &binary, &cases, NegativeControls::None, options);
-        let mut results = results.map_err(|error| Stopped::grader_error(&error.to_string()))?;
-        results.retain(|result| result.status != Status::Passed);
-        Ok::<Vec<TestResult>, Stopped>(results)
-    };
-    let mut failed = failures(affected_tests(prepared))?;
-    let is_late = |result: &TestResult| result.status == Status::TimedOut;
-    if !failed.is_empty() && failed.iter().all(is_late) {
-        // Try once more, since the machine may have been busy.
-        failed = failures(failed.iter().map(|result| result.name.as_str()).collect())?;
-    }
+    let affected = affected_tests(prepared);
+    let tests = binary
+        .tests
+        .iter()
+        .filter(|test| affected.contains(test.name.as_str()));
+    let cases: Vec<Case> = tests.map(|test| context.case(test, 0)).collect();
+    let mut failed = run(context, &binary, &cases, NegativeControls::None, options)
+        .map_err(|error| Stopped::grader_error(&error.to_string()))?;
+    failed.retain(|result| !result.passed());
     if failed.is_empty() {
         return Ok(());
     }

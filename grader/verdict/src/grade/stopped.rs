@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use rules::time_limit;
 use sandbox::tools::command;
 
 use crate::course::Exercise;
@@ -30,6 +31,11 @@ impl Stopped {
 
     /// Stops because the machine or the grader failed.
     pub(super) fn grader_error(why: &str) -> Self {
+        if time_limit::is_too_busy(why) {
+            let remedy = "close other programs, or grade with fewer `--jobs`";
+            let finding = Finding::new("grader", why, Some(remedy));
+            return Self::new(Outcome::GraderFault, vec![finding]);
+        }
         let remedy = format!(
             "run `{} doctor`, and run the command again when `doctor` reports no problem",
             command()
@@ -42,6 +48,9 @@ impl Stopped {
 
     /// Stops because the exercise or its overlay is broken.
     pub(super) fn broken_exercise(exercise: &Exercise, why: &str) -> Self {
+        if time_limit::is_too_busy(why) {
+            return Self::grader_error(why);
+        }
         let name = &exercise.name;
         let remedy = match exercise.overlay_origin() {
             // `verify` ignores overlays, so it would not show the problem.
@@ -58,6 +67,9 @@ impl Stopped {
 
     /// Stops because the reference does not pass the tests of the exercise's overlay.
     pub(super) fn broken_overlay(exercise: &Exercise, why: &str) -> Self {
+        if time_limit::is_too_busy(why) {
+            return Self::grader_error(why);
+        }
         let folder = exercise.overlay_origin().unwrap_or(&exercise.folder);
         let message = format!(
             "the instructor must correct the overlay {}: {why}; `{}` shows the failure",

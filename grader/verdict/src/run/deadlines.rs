@@ -10,6 +10,7 @@ use sandbox::{Ending, Observation};
 use serde::{Deserialize, Serialize};
 
 use super::Case;
+use crate::fair_time::Budget;
 
 /// After this many tests have hung, the remaining tests get shorter deadlines.
 const MAX_HUNG_TESTS: usize = 3;
@@ -26,7 +27,7 @@ pub type ReferenceTimes = BTreeMap<String, Duration>;
 /// Tracks the deadlines for the tests of one submission.
 pub struct TestDeadlines<'a> {
     hung: AtomicUsize,
-    end: Option<Instant>,
+    budget: Option<Budget>,
     reference: Option<&'a (dyn Fn() -> ReferenceTimes + Sync)>,
     reference_times: OnceLock<ReferenceTimes>,
 }
@@ -57,7 +58,7 @@ impl<'a> TestDeadlines<'a> {
     pub fn endless() -> Self {
         Self {
             hung: AtomicUsize::new(0),
-            end: None,
+            budget: None,
             reference: None,
             reference_times: OnceLock::new(),
         }
@@ -74,19 +75,29 @@ impl<'a> TestDeadlines<'a> {
         }
     }
 
-    /// Stops every test at `end`, even if its own deadline is later.
+    /// Stops every test at `end`, even if its own deadline is later. A busy machine moves `end` by
+    /// the time that the tests lose.
     #[must_use]
     pub fn until(self, end: Option<Instant>) -> Self {
-        Self { end, ..self }
+        let budget = end.map(Budget::until);
+        Self { budget, ..self }
+    }
+
+    /// Calls `work`, which runs a test, and charges it to the time for the whole submission.
+    pub(super) fn spend<T>(&self, work: impl FnOnce() -> T) -> T {
+        match &self.budget {
+            Some(budget) => budget.spend(work),
+            None => work(),
+        }
     }
 
     /// Returns the deadline for a test that is about to start.
     pub(super) fn deadline(&self, case: &Case) -> Deadline {
         let alone = self.deadline_without_end(case);
-        let Some(end) = self.end else {
+        let Some(budget) = &self.budget else {
             return alone;
         };
-        let left = end.saturating_duration_since(Instant::now());
+        let left = budget.left();
         if left >= alone.after {
             return alone;
         }
@@ -107,7 +118,15 @@ impl<'a> TestDeadlines<'a> {
         let Some(reference) = self.reference else {
             return own;
         };
-        let times = self.reference_times.get_or_init(reference);
+        let times = self.reference_times.get_or_init(|| {
+            let began = Instant::now();
+            let times = reference();
+            // Measuring the reference is not part of the submission's time.
+            if let Some(budget) = &self.budget {
+                budget.extend(began.elapsed());
+            }
+            times
+        });
         let Some(time) = times.get(&case.test.name) else {
             return own;
         };

@@ -89,6 +89,17 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
 }
 
 #[test]
+fn a_hang_in_a_criterion_without_points_takes_no_time_from_the_others() {
+    let school = School::new();
+    school.write("ours.json", WITHOUT_DECISIONS);
+    let hangs = WRONG.replace("false", "loop { std::thread::park() }");
+    school.write("hw/ada/lib.rs", &hangs);
+    let command = "grade quorum --class hw --spec ours.json --limit 1 --csv all.csv";
+    succeed(&school, command, "");
+    assert_eq!(school.points("all.csv"), ["ada 100"]);
+}
+
+#[test]
 fn a_criterion_without_points_affects_neither_the_grade_nor_the_reports() {
     let school = school_with_two_weeks();
     school.write("ours.json", WITHOUT_DECISIONS);

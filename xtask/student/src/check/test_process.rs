@@ -25,6 +25,9 @@ pub fn program(binary: &Binary, workspace: &Workspace, exercise: &Exercise) -> P
 }
 
 pub fn not_run(program: &Program, error: &std::io::Error) -> Failure {
+    if error.kind() == std::io::ErrorKind::ResourceBusy {
+        return Failure::setup(error);
+    }
     Failure::setup(format!("cannot run {}: {error}", program.path.display()))
 }
 

@@ -6,14 +6,14 @@ use std::time::{Duration, Instant};
 const MAX_GAP: Duration = Duration::from_secs(1);
 
 /// A stopwatch that has to be read several times a second.
-pub(super) struct Stopwatch {
+pub(crate) struct Stopwatch {
     last_reading: Instant,
     elapsed: Duration,
     pub(super) was_suspended: bool,
 }
 
 impl Stopwatch {
-    pub(super) fn start() -> Self {
+    pub(crate) fn start() -> Self {
         Self {
             last_reading: Instant::now(),
             elapsed: Duration::ZERO,
@@ -21,7 +21,7 @@ impl Stopwatch {
         }
     }
 
-    pub(super) fn read(&mut self) -> Duration {
+    pub(crate) fn read(&mut self) -> Duration {
         self.read_at(Instant::now())
     }
 
