@@ -264,10 +264,7 @@ fn timed_out(entry: &Entry) -> Option<String> {
     let count = tests.filter(|test| test.status == Status::TimedOut).count();
     let tests = if count == 1 { "test" } else { "tests" };
     (count > 0).then(|| {
-        format!(
-            "{count} {tests}; the code may have an endless loop, or the \
-         machine may have been too busy"
-        )
+        format!("{count} {tests}; the code may have an endless loop (`--retest` tests it again)")
     })
 }
 

@@ -5,6 +5,7 @@ use grader::score::Verdict;
 use rusqlite::{Connection, OptionalExtension, params};
 
 use crate::error::GradebookError;
+use crate::identity::StudentKey;
 use crate::store::{Gradebook, variant_name};
 
 /// How many results of another gradebook are in memory at a time.
@@ -17,12 +18,29 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn result(&self, fingerprint: &str) -> Result<Option<Verdict>, GradebookError> {
+        if self.distrusted.contains(fingerprint) {
+            return Ok(None);
+        }
         let report: Option<String> = self
             .connection
             .prepare_cached("SELECT report FROM result WHERE fingerprint = ?")
             .and_then(|mut query| query.query_row([fingerprint], |row| row.get(0)).optional())
             .map_err(|error| self.wrap_error(error))?;
         report.map(|report| self.verdict(&report)).transpose()
+    }
+
+    /// Ignores the cached results of a student's attempts, so that they are tested again. Each one
+    /// stays in the file until [`keep_result`](Self::keep_result) replaces it.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    #[doc(hidden)]
+    pub fn distrust_results_of(&mut self, student: StudentKey) -> Result<(), GradebookError> {
+        let sql = "SELECT fingerprint FROM attempt WHERE student = ?";
+        let fingerprints: Vec<String> = self.select(sql, [student], |row| row.get(0))?;
+        self.distrusted.extend(fingerprints);
+        Ok(())
     }
 
     /// Whether any result of this exercise is stored.
@@ -47,7 +65,15 @@ impl Gradebook {
         fingerprint: &str,
         verdict: &Verdict,
     ) -> Result<(), GradebookError> {
-        self.transaction(|tx| keep(tx, fingerprint, verdict))
+        let replaces = self.distrusted.remove(fingerprint);
+        self.transaction(|tx| {
+            if replaces {
+                // Attempts refer to the result, which is back before the transaction ends.
+                tx.pragma_update(None, "defer_foreign_keys", true)?;
+                tx.execute("DELETE FROM result WHERE fingerprint = ?", [fingerprint])?;
+            }
+            keep(tx, fingerprint, verdict)
+        })
     }
 
     /// Imports the cached results of another gradebook, such as a shard's, and returns their

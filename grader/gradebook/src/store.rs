@@ -1,5 +1,6 @@
 //! Opens and migrates the SQLite file, and provides transactions and queries to the other modules.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -17,6 +18,8 @@ const BUSY_TIMEOUT: Duration = Duration::from_secs(20);
 pub struct Gradebook {
     pub(crate) connection: Connection,
     path: PathBuf,
+    /// The fingerprints whose results must not be reused until they have been replaced.
+    pub(crate) distrusted: BTreeSet<String>,
 }
 
 impl Gradebook {
@@ -60,6 +63,7 @@ impl Gradebook {
         Ok(Self {
             connection,
             path: path.to_owned(),
+            distrusted: BTreeSet::new(),
         })
     }
 

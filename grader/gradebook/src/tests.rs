@@ -158,6 +158,24 @@ fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
 }
 
 #[test]
+fn a_distrusted_result_counts_until_it_is_replaced() {
+    let (mut book, _folder) = new_gradebook();
+    let ada = [person("Ada", &[(IdKind::Folder, "ada")])];
+    let ada = book.enrol(&ada).unwrap()[0];
+    let points = |book: &Gradebook| book.attempts_of("quorum", ada).unwrap()[0].verdict.points;
+    record(&mut book, ada, handed_in("a", 69.0, None));
+
+    book.distrust_results_of(ada).unwrap();
+    assert_eq!(book.result("result of a").unwrap(), None);
+    assert_eq!(points(&book), Some(Points::from(69.0)));
+
+    let again = verdict(100.0, "a");
+    book.keep_result("result of a", &again).unwrap();
+    assert_eq!(book.result("result of a").unwrap(), Some(again));
+    assert_eq!(points(&book), Some(Points::from(100.0)));
+}
+
+#[test]
 fn a_foreign_or_newer_file_is_left_alone() {
     let folder = tempfile::tempdir().unwrap();
     let text = folder.path().join("notes.txt");

@@ -22,7 +22,7 @@ use grader::grade::Options;
 
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
-use crate::{specs, upload};
+use crate::{retest, specs, upload};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -212,6 +212,7 @@ impl Request<'_> {
         for shard in shards {
             gradebook.take_results_of(&shard).map_err(Failure::usage)?;
         }
+        retest::prepare(&self.arguments.whole_class, &mut gradebook)?;
         Ok((gradebook, overlays, seeds))
     }
 
@@ -230,6 +231,7 @@ impl Request<'_> {
             let line = crate::progress::Line::new();
             let show = |progress: Progress| line.show(progress);
             let check = |run: &Run, gradebook: &Gradebook| {
+                retest::check(flags, run, gradebook).map_err(RunError)?;
                 upload::check(flags, run, gradebook).map_err(RunError)
             };
             classroom::run_checked(machine, &order, intake, &gradebook, &show, check)

@@ -10,6 +10,7 @@ mod exam;
 mod marks;
 mod outputs;
 mod progress;
+mod retest;
 mod seeds;
 mod similar;
 mod simulate;

@@ -161,6 +161,15 @@ pub struct ClassArgs {
         value_parser = clap::value_parser!(u64).range(1..)
     )]
     pub limit: Option<u64>,
+    /// Test this student's submission again, and replace its stored result. The student is named as
+    /// for `correct`; may be given more than once
+    #[arg(
+        long,
+        value_name = "STUDENT",
+        requires = "class",
+        conflicts_with = "shard"
+    )]
+    pub retest: Vec<String>,
     /// Replace the grade and comment that were entered on the platform for this student, named as
     /// for `correct`; may be given more than once
     #[arg(long, value_name = "STUDENT", requires = "grades")]
@@ -192,6 +201,7 @@ const ONLY_FOR_GRADING: &[&str] = &[
     "shard",
     "prefix",
     "limit",
+    "retest",
     "without_names",
     "similar",
 ];

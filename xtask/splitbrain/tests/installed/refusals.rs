@@ -61,6 +61,14 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
             "--overwrite: no student",
         ),
         (
+            format!("grade quorum {roster} --retest eve"),
+            "--retest: no student",
+        ),
+        (
+            format!("grade quorum {roster} --retest bob"),
+            "`bob` has no submission in this run",
+        ),
+        (
             format!("grade quorum leases {roster} {upload}"),
             "can hold the grades of only one exercise",
         ),
