@@ -15,7 +15,12 @@ const PROGRAMS: [&str; 3] = ["--package=start", "--package=student", "--package=
 /// version, a `|` and its features.
 fn trees(flags: &[&str]) -> String {
     let output = Command::new(env!("CARGO"))
-        .args(["tree", "--edges=normal,build", "--prefix=none", "--no-dedupe"])
+        .args([
+            "tree",
+            "--edges=normal,build",
+            "--prefix=none",
+            "--no-dedupe",
+        ])
         .arg("--format={p}|{f}")
         .args(flags)
         .output()
