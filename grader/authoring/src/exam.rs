@@ -68,8 +68,8 @@ impl Pool {
     pub fn build(course: &Course, exercise: &Exercise, seed: u64) -> Result<Self, Box<dyn Error>> {
         let complete = exercise.reference()?;
         let reference = complete.without_tests();
-        let variants = patches::fit_variants(exercise, &complete)?;
-        let mut variants: Vec<Patch> = variants.into_iter().map(Patch::new).collect();
+        let variants = mutant::fit_folder(&exercise.folder.join("honest"), &complete)?;
+        let mut variants: Vec<Patch> = variants.into_iter().map(|(_, it)| Patch::new(it)).collect();
         let mut mutants = BTreeMap::new();
         for (story, name) in patches::mutant_names(exercise)? {
             let fit = patches::fit_mutant(exercise, &name, &complete)?;

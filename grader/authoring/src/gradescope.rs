@@ -16,8 +16,9 @@ use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
 
-use verdict::course::Course;
+use verdict::course::{Course, Exercise};
 
+use crate::under_test::fit_patches;
 use contents::Contents;
 pub use error::GradescopeError;
 use scripts::{COURSE, OVERLAY};
@@ -55,8 +56,8 @@ pub fn autograder(course: &Course, name: &str, to: &Path) -> Result<(), Gradesco
 ///
 /// # Errors
 ///
-/// Fails if the exercise is unknown, a file cannot be read or written, or Cargo cannot load the
-/// packed workspace.
+/// Fails if the exercise is unknown, a file cannot be read or written, Cargo cannot load the packed
+/// workspace, or students' tests count and a patch would not apply on Gradescope.
 pub fn write_autograder(
     course: &Course,
     name: &str,
@@ -64,10 +65,31 @@ pub fn write_autograder(
     settings: &Settings,
 ) -> Result<Packed, GradescopeError> {
     let mut archive = Archive::collect(course, name, settings)?;
+    check_patches(&course.exercise(name)?)?;
     archive.reduce_lock_file()?;
     let zip = archive.zip(CompressionMethod::Deflated);
     std::fs::write(to, zip).map_err(|error| GradescopeError::write(to, error))?;
     Ok(archive.summary(course))
+}
+
+/// Checks that the exercise's patches apply without the git history, which the zip lacks. If one
+/// does not, that is an error only if students' tests count.
+fn check_patches(exercise: &Exercise) -> Result<(), GradescopeError> {
+    let error = match fit_patches(exercise) {
+        Err(error) => error.into(),
+        Ok(patches) => match patches.iter().find(|(_, fit)| fit.needs_history()) {
+            None => return Ok(()),
+            Some((mutant, _)) => {
+                let fault = "needs the git history, which Gradescope lacks; convert it first";
+                GradescopeError::unusable(&mutant.path, fault.to_owned())
+            }
+        },
+    };
+    if exercise.spec.student_tests_percent.is_some() {
+        return Err(error);
+    }
+    eprintln!("note: the autograder may be unable to name known mistakes: {error}");
+    Ok(())
 }
 
 /// The files of an autograder.

@@ -35,7 +35,7 @@ mod walk;
 pub use changes::Fit;
 pub use convert::{ConvertError, Converted, convert};
 pub use error::MutantError;
-pub use fit::{fit, fit_all, splice};
+pub use fit::{fit, fit_all, fit_folder, splice};
 pub use fold::fold;
 pub(crate) use fold::number_at_line;
 pub use folder::load_folder;

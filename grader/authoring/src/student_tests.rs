@@ -42,7 +42,7 @@ pub use result::{GradedTest, GradedTests, Section};
 pub use submitted::TestsError;
 
 use crate::report::ExerciseReport;
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::{ExerciseUnderTest, fit_patches};
 use interface::Interface;
 use libtest::Libtest;
 use program::Builder;
@@ -119,6 +119,12 @@ impl TestsGrader {
             let breach = report.breaches.first().map(|breach| breach.message.clone());
             return Err(report.fault.or(breach).unwrap_or_default());
         };
+        // Most breaches do not affect the score, but a patch that was left out does.
+        if !report.breaches.is_empty() {
+            fit_patches(&exercise.kit.exercise).map_err(|error| {
+                format!("students' tests for `{name}` cannot be graded: {error}")
+            })?;
+        }
         let mut rules = Rules::new(exercise.kit.spec(), exercise.kit.recipe.extern_names());
         // Tests may use what the public ones do.
         rules.dependencies.append(&mut rules.foreign_crates);

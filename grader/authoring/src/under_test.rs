@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
-use verdict::course::Course;
+use verdict::course::{Course, CourseError, Exercise};
 use verdict::grade::{
     self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, PreparedError, Stopped,
     TestBinary, admit,
@@ -116,6 +116,13 @@ impl PreparedMutant {
     pub(crate) fn selector(&self) -> u32 {
         self.number.unwrap_or(UNSWITCHED)
     }
+}
+
+/// Applies all mutants and correct variants of an exercise, and fails if one of them is unusable.
+pub(crate) fn fit_patches(exercise: &Exercise) -> Result<Vec<(Mutant, Fit)>, CourseError> {
+    let reference = exercise.reference()?;
+    let fit = |folder| mutant::fit_folder(&exercise.folder.join(folder), &reference);
+    Ok([fit("mutants")?, fit("honest")?].concat())
 }
 
 /// Returns the path of a mutant's file, relative to the exercise's folder.

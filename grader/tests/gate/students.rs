@@ -4,6 +4,7 @@ use grader::deep_stack::on_a_deep_stack;
 use grader::student_tests::{GradedTests, GradingError, TestsGrader, grade_tests};
 use libtest_mimic::Trial;
 
+use super::breaches::HALF_IS_A_MAJORITY;
 use super::tiny::Tiny;
 use crate::support;
 
@@ -16,6 +17,7 @@ pub fn trials() -> Vec<Trial> {
         tests_that_state_no_expectation_earn_nothing,
         what_the_public_tests_find_earns_nothing,
         every_test_that_cargo_runs_counts,
+        no_patch_is_left_out_of_a_score,
     ])
 }
 
@@ -90,6 +92,22 @@ fn grade_nodes(tiny: &Tiny, tests: &str) -> Result<GradedTests, GradingError> {
         tiny,
         &[("tests/common/mod.rs", SHARED), ("tests/nodes.rs", tests)],
     )
+}
+
+fn no_patch_is_left_out_of_a_score() {
+    let stale_variant = VARIANT_ACROSS_FILES.replace("-    nodes / 2", "-    nodes / 3");
+    for change in [
+        (HALF_IS_A_MAJORITY, "-    nodes / 2", "-    nodes / 3"),
+        (HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:"),
+        ("crates/quorum/honest/half.patch", "", &stale_variant),
+    ] {
+        let error = grade_nodes(&Tiny::with(&[change]), RIGHT).err();
+        assert!(
+            matches!(&error, Some(GradingError::Ours(why)) if why.contains(change.0)),
+            "expected a refusal that names {}, got {error:?}",
+            change.0
+        );
+    }
 }
 
 /// The tests catch one of the two mutants. Adding a wrong test does not take that away.

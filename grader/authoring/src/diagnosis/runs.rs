@@ -33,7 +33,6 @@ pub(super) struct MutantRuns {
 }
 
 impl MutantRuns {
-    /// Loads an exercise's mutants. Broken ones are skipped, since `verify` reports them.
     pub(super) fn open(
         course: &Course,
         name: &str,
@@ -41,14 +40,10 @@ impl MutantRuns {
     ) -> Result<Self, Box<dyn Error>> {
         let kit = Prepared::of(course, &course.exercise(name)?)?.kit;
         let reference = kit.exercise.reference()?;
-        let (mut mutants, _) = mutant::load_folder(&kit.exercise.folder.join("mutants"));
-        mutants.retain(|it| it.dies_by != DiesBy::Timeout && !it.kills_by().is_empty());
-        let fits = mutant::fit_all(&mutants, &reference);
-        let mutants = mutants.into_iter().zip(fits);
+        let mut mutants = mutant::fit_folder(&kit.exercise.folder.join("mutants"), &reference)?;
+        mutants.retain(|(it, _)| it.dies_by != DiesBy::Timeout && !it.kills_by().is_empty());
         Ok(Self {
-            mutants: mutants
-                .filter_map(|(mutant, fit)| Some((mutant, fit.ok()?)))
-                .collect(),
+            mutants,
             fingerprint: format!(
                 "{} {} {} {} {}",
                 env!("CARGO_PKG_VERSION"),

@@ -214,6 +214,12 @@ fn no_zip_is_written_that_could_not_be_built() {
         assert!(!error.is_usage() && !zip.exists());
         error.to_string()
     };
+    let spec = fs::read_to_string(root.join("spec/quorum.json")).unwrap();
+    let spec = spec.replacen('{', "{\"student_tests_percent\": 20,", 1);
+    write(&root, "spec/quorum.json", &spec);
+    write(&root, "crates/quorum/src/nodes.rs", "");
+    assert!(refusal().contains("half-is-a-majority.patch is invalid or does not apply"));
+
     write_package(place.path(), "beside", "[workspace]");
     write_package(
         &root,

@@ -1,10 +1,15 @@
 //! Matching a mutant to the reference.
 
+use std::path::Path;
+
 use rules::source::{Edit, Files, SourceTree, apply};
+use verdict::course::CourseError;
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
 use super::compat::{match_up, released};
+use super::error::MutantError;
+use super::folder::load_folder;
 use super::misfit::Misfit;
 use super::outlined::Outlined;
 use super::patch;
@@ -30,12 +35,41 @@ pub fn fit_all(mutants: &[Mutant], reference: &SourceTree) -> Vec<Result<Fit, Ve
         .collect()
 }
 
+/// Reads every mutant in `folder`, if it exists, and matches it to the `reference`.
+///
+/// # Errors
+///
+/// Fails if any mutant is invalid or does not apply, since leaving it out would change a result.
+#[doc(hidden)]
+pub fn fit_folder(
+    folder: &Path,
+    reference: &SourceTree,
+) -> Result<Vec<(Mutant, Fit)>, CourseError> {
+    let unusable = |path: &Path| CourseError::Unreadable {
+        path: path.to_owned(),
+        fault: "is invalid or does not apply to the reference; run `cargo xtask verify` on its \
+                exercise to see how to correct it"
+            .to_owned(),
+    };
+    let (mutants, mut errors) = load_folder(folder);
+    errors.retain(|error| folder.exists() && !matches!(error, MutantError::Letter { .. }));
+    if let Some(error) = errors.first() {
+        return Err(unusable(error.path()));
+    }
+    let fits = fit_all(&mutants, reference);
+    let pair = |(mutant, fit): (Mutant, Result<Fit, _>)| match fit {
+        Ok(fit) => Ok((mutant, fit)),
+        Err(_) => Err(unusable(&mutant.path)),
+    };
+    mutants.into_iter().zip(fits).map(pair).collect()
+}
+
 fn fit_one(
     mutant: &Mutant,
     reference: &SourceTree,
     outlined: &Outlined<'_>,
 ) -> Result<Fit, Vec<Misfit>> {
-    if let Some(fit) = released::fit(mutant, reference, released::RELEASE) {
+    if let Some(fit) = released::fit(mutant, reference, &released::RELEASES) {
         return Ok(fit);
     }
     let changes = match &mutant.mistake {
@@ -60,8 +94,8 @@ fn patched(
         item: rejected.hunk,
         message: rejected.message,
         remedy: format!(
-            "make the mistake in the reference as it is now, then run `cargo xtask mutants \
-             EXERCISE --record {}`",
+            "commit the reference as it is now, make the mistake in it, then run `cargo xtask \
+             mutants EXERCISE --record {}`",
             mutant.name
         ),
     };
@@ -76,6 +110,10 @@ fn patched(
 #[must_use]
 pub fn splice(tree: &SourceTree, fit: &Fit) -> Files {
     let mut files = tree.texts();
+    // An earlier release may have had more files.
+    for change in &fit.changes {
+        files.entry(change.path.clone()).or_default();
+    }
     for (path, text) in &mut files {
         let changes = fit.changes.iter().filter(|change| change.path == *path);
         let edits: Vec<Edit> = changes.map(|change| change.edit.clone()).collect();

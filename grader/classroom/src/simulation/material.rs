@@ -57,7 +57,7 @@ impl Material {
         let tree = reference.without_tests();
         let sources = tree.texts();
         let functions = functions::find_all(&tree);
-        let mutants = load_mutants(exercise, &reference, &tree);
+        let mutants = load_mutants(exercise, &reference, &tree)?;
         let promised: BTreeSet<String> = contract.paths().into_iter().collect();
         let tested = infer_tested_functions(&functions, &mutants, &sources);
         let is_given = |(function, _): &&(Function, _)| promised.contains(&function.path());
@@ -138,28 +138,30 @@ impl Material {
     }
 }
 
-/// Applies each valid mutant to `tree`, which is the `reference` without its tests. Invalid mutants
-/// are left for `verify` to report.
-fn load_mutants(exercise: &Exercise, reference: &SourceTree, tree: &SourceTree) -> Vec<Mutant> {
-    let (mutants, _) = mutant::load_folder(&exercise.folder.join("mutants"));
+/// Applies each mutant to `tree`, which is the `reference` without its tests.
+fn load_mutants(
+    exercise: &Exercise,
+    reference: &SourceTree,
+    tree: &SourceTree,
+) -> Result<Vec<Mutant>, SimulationError> {
+    let mutants = mutant::fit_folder(&exercise.folder.join("mutants"), reference)?;
     let known = exercise.spec.tests();
-    let fits = mutant::fit_all(&mutants, reference);
-    let sound = mutants.iter().zip(fits).filter_map(|(mutant, fit)| {
+    let applied = mutants.iter().map(|(mutant, fit)| {
         let before = |path: &str| tree.file(path).map(|file| file.text.as_str());
-        let changed = mutant::splice(tree, &fit.ok()?)
+        let changed = mutant::splice(tree, fit)
             .into_iter()
             .filter(|(path, text)| before(path) != Some(text));
-        Some(Mutant {
+        Mutant {
             name: mutant.name.clone(),
             fails: mutant.kills_by().iter().cloned().collect(),
             hangs: mutant.dies_by == DiesBy::Timeout,
             changed: changed.collect(),
-        })
+        }
     });
-    sound
+    Ok(applied
         .filter(|mutant| !mutant.fails.is_empty())
         .filter(|mutant| mutant.fails.iter().all(|test| known.contains(&**test)))
-        .collect()
+        .collect())
 }
 
 /// Infers which tests call which functions. A test that rejects a mutant of a single function must

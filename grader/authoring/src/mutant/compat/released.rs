@@ -1,19 +1,28 @@
-//! Applies a patch that was written for release 0.3.0 to that release's reference, if the course
+//! Applies a user's patch to the reference of the release that it was written for, if the course
 //! has since rewritten the lines or renamed the functions that it uses. The old reference comes from
 //! the git history.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
 
 use rules::source::{Edit, Files, SourceTree, apply};
 use verdict::course::files::run_git;
 
-use crate::mutant::changes::{Change, Fit};
+use crate::mutant::changes::{Change, FROM_HISTORY, Fit};
 use crate::mutant::patch;
 use crate::mutant::read::Mutant;
 
-pub(in crate::mutant) const RELEASE: &str = "0d11321c";
+/// The commits of the releases 0.4.0 and 0.3.0, newest first.
+pub(in crate::mutant) const RELEASES: [&str; 2] = ["754c2637", "0d11321c"];
 
-/// Fits `mutant` to the reference of the commit `release`. Returns `None` if it works with the
-/// `current` reference, or with neither.
-pub(in crate::mutant) fn fit(mutant: &Mutant, current: &SourceTree, release: &str) -> Option<Fit> {
+/// Fits `mutant` to the first of the `releases` that it works with, and prints a note. Returns
+/// `None` if it works with the `current` reference or with none, or is one of the course's own.
+pub(in crate::mutant) fn fit(
+    mutant: &Mutant,
+    current: &SourceTree,
+    releases: &[&str],
+) -> Option<Fit> {
     let text = mutant.patch()?;
     let applies = patch::changes(text, current).is_ok();
     let mut unknown = added_calls(text);
@@ -22,31 +31,67 @@ pub(in crate::mutant) fn fit(mutant: &Mutant, current: &SourceTree, release: &st
             .files()
             .all(|file| !mentions_function(&file.text, name))
     });
-    if applies && unknown.is_empty() {
+    if (applies && unknown.is_empty()) || is_in_release(&mutant.path, releases.first()?) {
         return None;
     }
 
     // An unknown function usually belongs to a library, or to the mutant itself.
-    let files = read_reference(mutant, release)?;
-    let was_defined = |name: &&str| files.values().any(|text| defines(text, name));
-    if applies && !unknown.iter().any(was_defined) {
+    let folder = mutant.path.parent()?.parent()?;
+    let references = releases.iter().filter_map(|it| read_reference(folder, it));
+    let references: Vec<Files> = references.collect();
+    unknown.retain(|name| references.iter().any(|files| defines(files, name)));
+    if applies && unknown.is_empty() {
         return None;
     }
+    let (released, mistake) = references
+        .iter()
+        .filter(|files| unknown.iter().all(|name| defines(files, name)))
+        .filter_map(|files| SourceTree::parse(files).ok())
+        .find_map(|tree| patch::changes(text, &tree).ok().map(|it| (tree, it)))?;
 
-    let released = SourceTree::parse(&files).ok()?;
-    let mistake = patch::changes(text, &released).ok()?;
     let mut changes = Vec::new();
     for (path, text) in released.without_tests().texts() {
         let in_file = mistake.iter().filter(|change| change.path == path);
         let edits: Vec<Edit> = in_file.map(|change| change.edit.clone()).collect();
-        let edit = Edit::replace(0..current.file(&path)?.text.len(), apply(&text, edits));
+        let length = current.file(&path).map_or(0, |file| file.text.len());
+        let edit = Edit::replace(0..length, apply(&text, edits));
         changes.push(Change { path, edit });
     }
+    print_note(mutant, &folder.file_name()?.to_string_lossy());
     Some(Fit {
         name: mutant.name.clone(),
         changes,
-        bodies: Err("it was written for an earlier release".to_owned()),
+        bodies: Err(FROM_HISTORY.to_owned()),
     })
+}
+
+/// Whether the course itself had a file at `path` in this `release`.
+fn is_in_release(path: &Path, release: &str) -> bool {
+    let name = path.file_name().unwrap_or_default().display();
+    let arguments = ["cat-file", "-e", &format!("{release}:./{name}")];
+    path.parent()
+        .is_some_and(|folder| run_git(folder, &arguments).is_ok())
+}
+
+/// Tells the user how to convert the patch, once per process.
+fn print_note(mutant: &Mutant, exercise: &str) {
+    static NOTED: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
+    let mut noted = NOTED.lock().unwrap_or_else(PoisonError::into_inner);
+    if !noted.insert(mutant.path.clone()) {
+        return;
+    }
+    let last_step = if mutant.is_right() {
+        "replace its diff with the output of `git diff`".to_owned()
+    } else {
+        let name = &mutant.name;
+        format!("run `cargo xtask mutants {exercise} --record {name}`")
+    };
+    eprintln!(
+        "note: {} no longer fits the reference, so it was applied to an earlier release from the \
+         git history. That fails in a shallow clone, in the installed program and on Gradescope. \
+         To convert the patch, make its change in the current reference, and {last_step}",
+        mutant.path.display()
+    );
 }
 
 /// Returns each name that is followed by a parenthesis in the lines that `patch` adds.
@@ -70,13 +115,13 @@ fn mentions_function(code: &str, name: &str) -> bool {
             .any(|(at, _)| !code[..at].ends_with(ends_a_name))
 }
 
-fn defines(code: &str, name: &str) -> bool {
-    code.contains(&format!("fn {name}("))
+fn defines(files: &Files, name: &str) -> bool {
+    let start = format!("fn {name}(");
+    files.values().any(|code| code.contains(&start))
 }
 
-/// Reads the sources of the mutant's exercise as they were at `commit`.
-fn read_reference(mutant: &Mutant, commit: &str) -> Option<Files> {
-    let folder = mutant.path.parent()?.parent()?;
+/// Reads the sources of the exercise in `folder` as they were at `commit`.
+fn read_reference(folder: &Path, commit: &str) -> Option<Files> {
     // This prints every line as `COMMIT:PATH\0LINE`.
     let grep =
         format!("grep --null --no-color --no-line-number --no-full-name ^ {commit} -- src/*.rs");
@@ -92,7 +137,7 @@ fn read_reference(mutant: &Mutant, commit: &str) -> Option<Files> {
 #[cfg(test)]
 mod tests {
     use super::{Mutant, fit, patch, run_git};
-    use crate::fixtures::{folder_with, library, real_course};
+    use crate::fixtures::{folder_with, library, real_course, write};
     use crate::mutant::{load_folder, splice};
 
     const RELEASED: &str = "fn end() {}\npub fn run() {\n    let x = 1;\n}\n";
@@ -100,30 +145,38 @@ mod tests {
         --- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -3,1 +3,1 @@\n-    let x = 1;\n+    end();\n";
 
     #[test]
-    fn the_released_reference_is_used_only_if_the_patch_needs_it() {
-        let folder = folder_with(&[("src/lib.rs", RELEASED)]);
-        for command in ["init", "add ."] {
-            run_git(folder.path(), &command.split(' ').collect::<Vec<_>>()).unwrap();
-        }
-        let release = run_git(folder.path(), &["write-tree"]).unwrap();
-        let mutant = Mutant::parse(&folder.path().join("mutants/ends.patch"), PATCH).unwrap();
+    fn a_released_reference_is_used_only_if_a_users_patch_needs_it() {
+        let folder = folder_with(&[("mutants/own.patch", PATCH), ("src/gone.rs", "// Gone.\n")]);
+        run_git(folder.path(), &["init"]).unwrap();
+        let release = |reference: &str| {
+            write(folder.path(), "src/lib.rs", reference);
+            run_git(folder.path(), &["add", "."]).unwrap();
+            run_git(folder.path(), &["write-tree"]).unwrap()
+        };
+        let renamed = RELEASED.replace("fn end", "fn append");
+        let older = release(RELEASED);
+        let newer = release(&renamed);
 
         let mutated = RELEASED.replace("let x = 1;", "end();");
-        for (old, new, expected) in [
-            ("let x", "let count", Some(&mutated)),
-            ("fn end", "fn append", Some(&mutated)),
-            ("fn run", "fn start", None),
+        let rewritten = renamed.replace("let x", "let count");
+        for (name, current, expected) in [
+            ("ours", rewritten.clone(), Some(&mutated)),
+            ("ours", renamed, Some(&mutated)),
+            ("ours", RELEASED.replace("fn run", "fn start"), None),
+            ("own", rewritten, None),
         ] {
-            let current = library(&RELEASED.replace(old, new));
-            let files = fit(&mutant, &current, release.trim()).map(|fit| splice(&current, &fit));
-            assert_eq!(
-                files.as_ref().map(|files| &files["src/lib.rs"]),
-                expected,
-                "{new}"
-            );
+            let path = folder.path().join(format!("mutants/{name}.patch"));
+            let mutant = Mutant::parse(&path, PATCH).unwrap();
+            let tree = library(&current);
+            let fit = fit(&mutant, &tree, &[newer.trim(), older.trim()]);
+            let files = fit.map(|fit| splice(&tree, &fit));
+            let actual = files.as_ref().map(|files| &files["src/lib.rs"]);
+            assert_eq!(actual, expected, "{name} on {current}");
+            assert!(files.is_none_or(|files| files.contains_key("src/gone.rs")));
         }
     }
 
+    /// No release has the newest patches, so `verify` would take them for a user's.
     #[test]
     fn the_courses_own_patches_apply_to_the_current_references() {
         let course = real_course();
