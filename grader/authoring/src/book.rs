@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use rules::outline::Chapter;
 use rules::source::Files;
-use verdict::course::Course;
+use verdict::course::{Course, Exercise};
 
 mod concepts;
 mod contents;
@@ -123,10 +123,34 @@ pub fn may_replace(folder: &Path) -> bool {
         || read(&folder.join(SETTINGS)).is_ok_and(|text| text.starts_with(SETTINGS_HEADER))
 }
 
+/// Describes the figures of an exercise that lack a description, and the stories that its lesson
+/// does not mention in a numbered section.
+pub(crate) fn problems_of(course: &Course, exercise: &Exercise) -> Result<Vec<String>, BookError> {
+    let name = &exercise.name;
+    let unit = unit::Unit::load(exercise.clone())?;
+    let lesson = unit.lesson.as_deref().unwrap_or_default();
+    let mut pages = Files::from([
+        (format!("{name}.md"), unit.handout.clone()),
+        (format!("{name}-lesson.md"), story::embed(lesson, &unit)),
+    ]);
+    let mut problems = figures::describe(&mut pages, course.root())?;
+    problems.retain(|it| pages.keys().any(|page| it.contains(&format!(" {page}"))));
+
+    for story in unit.stories.iter().map(|it| &it.narration.name) {
+        let section = live::lesson_section(lesson, name, story);
+        if !section.is_some_and(|(_, heading)| heading.starts_with(char::is_numeric)) {
+            problems.push(format!(
+                "must show or name the story `{story}` in a numbered section"
+            ));
+        }
+    }
+    Ok(problems)
+}
+
 /// Returns the book's text files, keyed by their paths.
 fn files(course: &Course, edition: Edition, live: &Live) -> Result<Files, BookError> {
     let mut pages = contents::pages(course, edition, live)?;
-    // A figure without a description fails a test, but does not stop the book from building.
+    // A figure without a description fails a check, but does not stop the book from building.
     figures::describe(&mut pages, course.root())?;
     pages.extend(live.files.clone());
     let mut files: Files = pages

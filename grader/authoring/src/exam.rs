@@ -1,7 +1,7 @@
 //! The questions from which exam sheets are drawn.
 
 mod decisions;
-mod open;
+pub(crate) mod open;
 mod oral;
 mod runs;
 mod scope;

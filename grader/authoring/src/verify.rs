@@ -30,6 +30,7 @@ mod proposal;
 mod reference;
 mod render;
 mod repeat;
+mod requirements;
 mod rows;
 mod second_run;
 mod starter_scores_zero;
@@ -38,6 +39,7 @@ mod static_checks;
 mod stories;
 mod stub_values;
 mod tasks;
+mod update;
 mod uses;
 mod variants;
 
@@ -51,6 +53,7 @@ pub use messages::{Messages, messages};
 pub use proposal::write_proposals;
 pub use render::{render, render_matrix};
 pub use rows::{Matrix, MatrixRow};
+pub use update::update;
 
 use crate::under_test::ExerciseUnderTest;
 use opening::{open, resolve_names};
@@ -72,6 +75,7 @@ fn open_all(
     parallel::map(threads, names, |name| {
         let mut report = ExerciseReport::new(name);
         let exercise = open(course, name, options, &mut report);
+        requirements::check(course, name, &mut report);
         (report, exercise)
     })
 }
@@ -82,6 +86,17 @@ fn open_all(
 ///
 /// Fails if a name is unknown. All other problems are in the report.
 pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Report, CourseError> {
+    run(course, names, options, false)
+}
+
+/// Runs every check. With `write`, it updates the stories' recordings and the generated texts
+/// instead of reporting that they are outdated.
+fn run(
+    course: &Course,
+    names: &[String],
+    options: &Options,
+    write: bool,
+) -> Result<Report, CourseError> {
     let began = Instant::now();
     let names = resolve_names(course, names)?;
     let mut exercises = Vec::new();
@@ -95,8 +110,12 @@ pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Re
 
     // Build and run the reference, the starter, the mutants and the variants in parallel.
     let mut observations = vec![Observations::default(); reports.len()];
-    for (index, outcome) in tasks::run(&exercises, options.grading.jobs) {
+    for (index, outcome) in tasks::run(&exercises, options.grading.jobs, write) {
         outcome.add_to(&mut reports[index], &mut observations[index]);
+    }
+    if write {
+        // A file that cannot be written is reported as outdated below.
+        let _ = crate::generated::write(course);
     }
 
     // The remaining checks look at all results of an exercise together.

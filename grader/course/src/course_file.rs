@@ -36,6 +36,10 @@ pub(super) struct Stored {
     title: String,
     seed: String,
     #[serde(default)]
+    complete: Vec<String>,
+    #[serde(default)]
+    without_campaign: Vec<String>,
+    #[serde(default)]
     parts: Vec<Part>,
     #[serde(default)]
     chapters: Vec<Chapter>,
@@ -47,6 +51,8 @@ pub(super) struct Stored {
 impl Stored {
     pub(super) fn outline(&self) -> Outline {
         let mut outline = Outline::default();
+        outline.complete.clone_from(&self.complete);
+        outline.without_campaign.clone_from(&self.without_campaign);
         outline.parts.clone_from(&self.parts);
         outline.chapters.clone_from(&self.chapters);
         outline.plans.clone_from(&self.plans);

@@ -24,6 +24,15 @@ pub struct Outline {
     /// The chapters. Several chapters at the same position are read in this order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub chapters: Vec<Chapter>,
+    /// The exercises of which `verify` also requires a lesson, a campaign and measured mutants.
+    /// They are listed apart, so that an exercise which a user has added is not among them.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub complete: Vec<String>,
+    /// The complete exercises to which no fault applies.
+    #[doc(hidden)]
+    #[serde(skip)]
+    pub without_campaign: Vec<String>,
 }
 
 /// A page of theory that belongs to no exercise. Either `before` or `after` gives its position in
@@ -183,6 +192,13 @@ impl Outline {
         self.exercises
             .iter()
             .find(|exercise| exercise.package == package)
+    }
+
+    /// Whether the exercise is listed in [`Self::complete`].
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_complete(&self, package: &str) -> bool {
+        self.complete.iter().any(|name| name == package)
     }
 
     /// Returns all exercises in course order, grouped by part. Exercises without a part are grouped

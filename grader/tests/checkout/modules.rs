@@ -1,7 +1,5 @@
-//! Checks that dependencies between our modules and packages point one way. The reference solutions
-//! are left to `verify`.
-
-use std::path::Path;
+//! Checks that dependencies between our modules and packages point one way. The exercises are left
+//! to `verify`.
 
 use grader::modules;
 use grader::source::{Files, SourceTree};
@@ -84,106 +82,6 @@ fn no_modules_of_class_grading_form_a_cycle() {
     assert_no_cycles("grader/gradebook", "src/lib.rs");
     assert_no_cycles("grader/classroom", "src/lib.rs");
     assert_no_cycles("xtask/splitbrain", "src/main.rs");
-}
-
-/// Reads a file in `folder`, and appends the code that its `include!` and `sides!` calls add.
-fn with_included(folder: &Path, file: &str) -> String {
-    let text = std::fs::read_to_string(folder.join(file)).unwrap();
-    let arguments_of = |call| {
-        let calls = text.split(call).skip(1);
-        calls.map(|rest| rest.split_once(");").unwrap().0)
-    };
-    let code_of = |arguments: &str| -> String {
-        let files = arguments.split('"').filter(|it| it.ends_with(".rs"));
-        files.map(|file| with_included(folder, file)).collect()
-    };
-    let mut included: String = arguments_of("include!(").map(code_of).collect();
-    for arguments in arguments_of("sides!(").filter(|it| it.contains(".rs\"")) {
-        included += &format!("mod submission_side {{ {} }}", code_of(arguments));
-        if let Some((_, shared)) = arguments.split_once("\", with ") {
-            included += &format!("use super::{shared};");
-        }
-    }
-    text + &included
-}
-
-/// Describes the cycles in a folder of tests or a simulation. Tests are treated as a module of an
-/// empty crate. A simulation has its own `main.rs`, which may declare both the folder's files and
-/// the folder itself as modules.
-fn cycles_in(folder: &Path) -> Vec<String> {
-    let name = folder.file_name().unwrap().to_str().unwrap();
-    let mut files = Files::from([("src/main.rs".to_owned(), format!("mod {name};"))]);
-    let is_program = folder.join("main.rs").exists();
-    for entry in walkdir::WalkDir::new(folder) {
-        let path = entry.unwrap().into_path();
-        if path.extension().is_some_and(|end| end == "rs") {
-            let file = path.strip_prefix(folder).unwrap().to_str().unwrap();
-            let text = with_included(folder, file);
-            let file = file.replace('\\', "/");
-            if is_program {
-                files.insert(format!("src/{file}"), text.clone());
-            }
-            files.insert(format!("src/{name}/{file}"), text);
-        }
-    }
-    let cycles = modules::circles(&SourceTree::parse(&files).unwrap(), "src/main.rs");
-    let describe = |cycle| format!("in {}, {cycle}", folder.display());
-    cycles.iter().map(describe).collect()
-}
-
-#[test]
-fn no_modules_of_tests_or_simulations_form_a_cycle() {
-    let course = grader::course::Course::find(root()).unwrap();
-    let exercises = course.written();
-    assert!(!exercises.is_empty());
-    let cycles: Vec<String> = exercises
-        .iter()
-        .map(|name| course.exercise(name).unwrap().folder)
-        .flat_map(|folder| ["hidden", "public", "simulation"].map(|name| folder.join(name)))
-        .filter(|folder| !folder.ends_with("simulation") || folder.exists())
-        .flat_map(|folder| cycles_in(&folder))
-        .collect();
-    assert!(cycles.is_empty(), "{}", cycles.join("\n\n"));
-}
-
-/// Counts the cycles in a temporary folder with this `name` and these `files`.
-fn count_cycles(name: &str, files: &[(&str, &str)]) -> usize {
-    let exercise = tempfile::tempdir().unwrap();
-    let folder = exercise.path().join(name);
-    for (file, text) in files {
-        let path = folder.join(file);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
-    }
-    cycles_in(&folder).len()
-}
-
-#[test]
-fn a_cycle_through_a_side_file_is_found() {
-    let files = [
-        ("mod.rs", "mod clocks; mod facts;"),
-        ("facts.rs", "use super::clocks::Call;"),
-        (
-            "clocks.rs",
-            "pub struct Call; testbed::sides!(\"side.rs\");",
-        ),
-        ("side.rs", "use super::super::facts;"),
-    ];
-    assert_eq!(count_cycles("hidden", &files), 1);
-}
-
-#[test]
-fn cycles_in_both_parts_of_a_simulation_are_found() {
-    let files = [
-        ("main.rs", "mod play; #[path = \"mod.rs\"] mod simulation;"),
-        ("play.rs", "mod faulty; mod node;"),
-        ("play/faulty.rs", "use super::node;"),
-        ("play/node.rs", "use super::faulty;"),
-        ("mod.rs", "mod storm; mod wire;"),
-        ("storm.rs", "use super::wire;"),
-        ("wire.rs", "use super::storm;"),
-    ];
-    assert_eq!(count_cycles("simulation", &files), 2);
 }
 
 #[test]

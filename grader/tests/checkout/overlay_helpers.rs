@@ -6,7 +6,7 @@ use std::path::Path;
 use grader::course::Course;
 use syn::{Item, UseTree, Visibility};
 
-use crate::{read, root};
+use crate::{is_selected, read, root};
 
 /// Each line holds the path of a hidden file, followed by the names that it had in the release.
 const LIST: &str = "grader/tests/checkout/overlay_helpers.txt";
@@ -19,7 +19,7 @@ fn helpers(checkout: &Path) -> BTreeMap<String, BTreeSet<String>> {
     let course = Course::find(checkout).unwrap();
     let course = course.with_overlay(overlay.path()).unwrap();
     let mut helpers = BTreeMap::new();
-    for exercise in course.written() {
+    for exercise in course.written().into_iter().filter(|it| is_selected(it)) {
         let tests = overlay.path().join(exercise);
         std::fs::create_dir(&tests).unwrap();
         std::fs::write(tests.join("ours.rs"), include_listed_sides(exercise)).unwrap();
@@ -105,6 +105,9 @@ fn every_helper_of_the_last_release_still_exists() {
     let current = helpers(root());
     let mut missing = Vec::new();
     for line in read(&root().join(LIST)).lines() {
+        if !is_selected(line.split_once('/').unwrap().0) {
+            continue;
+        }
         let (file, names) = line.split_once(' ').unwrap();
         for name in names.split(' ') {
             if !current.get(file).is_some_and(|names| names.contains(name)) {

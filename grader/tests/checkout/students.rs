@@ -1,15 +1,13 @@
-//! Checks that the starters, handouts and public tests agree with each other and with the syllabus.
+//! Checks that the starters and handouts agree with each other and with the syllabus.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use grader::authoring::public_tests;
 use grader::contract::{Contract, differences};
 use grader::course::Course;
 use grader::derive::contract_text;
-use grader::handout::Handout;
 
-use crate::{read, root};
+use crate::{is_selected, read, root};
 
 /// The exercises whose handout repeats the starter's doc comments. Other handouts shorten them.
 const WITH_SAME_COMMENTS: [&str; 10] = [
@@ -54,7 +52,7 @@ fn doc_lines(text: &str) -> impl Iterator<Item = &str> {
 fn the_starters_have_all_names_of_the_syllabus() {
     let course = Course::find(root()).unwrap();
     let mut missing = BTreeSet::new();
-    for name in course.written() {
+    for name in course.written().into_iter().filter(|it| is_selected(it)) {
         let exercise = course.exercise(name).unwrap();
         let Ok(syllabus) = Contract::load(&exercise.syllabus_path()) else {
             continue;
@@ -66,13 +64,14 @@ fn the_starters_have_all_names_of_the_syllabus() {
         let absent = changed.filter(|path| !names.contains(path));
         missing.extend(absent.map(|path| format!("{name}: {path}")));
     }
-    let replaced = BTreeSet::from(REPLACED.map(str::to_owned));
+    let mut replaced = BTreeSet::from(REPLACED.map(str::to_owned));
+    replaced.retain(|item| is_selected(item.split_once(':').unwrap().0));
     assert_eq!(missing, replaced, "names of the syllabus without an item");
 }
 
 #[test]
 fn handout_and_starter_describe_each_item_alike() {
-    for exercise in WITH_SAME_COMMENTS {
+    for exercise in WITH_SAME_COMMENTS.into_iter().filter(|it| is_selected(it)) {
         let sources = walkdir::WalkDir::new(root().join("crates").join(exercise).join("src"));
         let files = sources.into_iter().map(|entry| entry.unwrap().into_path());
         let files = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
@@ -87,22 +86,6 @@ fn handout_and_starter_describe_each_item_alike() {
         assert!(
             others.is_empty(),
             "the handout of `{exercise}` has doc comments that the starter lacks: {others:#?}"
-        );
-    }
-}
-
-#[test]
-fn every_public_test_names_its_section_of_the_handout() {
-    let course = Course::find(root()).unwrap();
-    for name in course.written() {
-        let exercise = course.exercise(name).unwrap();
-        let handout = Handout::read(&exercise.handout_path()).unwrap();
-        let files = exercise.public_files().unwrap();
-        assert_eq!(public_tests::faults(&files, &handout), [], "in {name}");
-        let tests = public_tests::list(&files, &handout);
-        assert!(
-            tests.iter().all(|test| test.section.is_some()),
-            "a public test of {name} names no section"
         );
     }
 }

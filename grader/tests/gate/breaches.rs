@@ -277,7 +277,7 @@ pub const BREACHES: &[Planted] = &[
         Expected::Law(3, "mutants/half-is-a-majority.patch"),
         &[
             "names no test",
-            "`cargo xtask mutants quorum --write` proposes",
+            "`cargo xtask verify quorum --update` proposes",
         ],
     ),
     // Law 4: every hidden test is needed to reject some mutant.
@@ -672,7 +672,7 @@ pub const BREACHES: &[Planted] = &[
         Expected::Law(12, "mutants/generated.json"),
         &[
             "the reference or the hidden tests have changed since",
-            "run `cargo xtask mutants quorum --generated`",
+            "run `cargo xtask verify quorum --update`",
         ],
     ),
     // Law 13: public tests tell a student enough.

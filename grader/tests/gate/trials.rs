@@ -25,6 +25,7 @@ pub fn run() -> ! {
         a_mutant_of_the_released_form_is_still_tried,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
         a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried,
+        a_complete_exercise_needs_more,
         a_valid_course_passes,
     ]);
     let breaches = BREACHES.iter().rev();
@@ -43,6 +44,32 @@ fn a_valid_course_passes() {
     let (tiny, report) = tiny::original();
     assert_passes(report);
     assert_eq!(verify::deprecation_note(&tiny.course(), report), None);
+}
+
+fn a_complete_exercise_needs_more() {
+    let tiny = Tiny::with(&[
+        (
+            "spec/course.json",
+            r#""tiny","#,
+            r#""tiny", "complete": ["quorum"],"#,
+        ),
+        (
+            "spec/course.json",
+            r#""Quorum""#,
+            r#""Quorum", "strict": true"#,
+        ),
+    ]);
+    let text = verify::render(&tiny.verify(1));
+    for expected in [
+        "LESSON.md: is missing",
+        "tests/campaign.rs: is missing",
+        "mutants/costs.json: is missing",
+        "mutants/generated.json: is missing",
+        "the public tests: name no section",
+        "hints.json: `decisions::a_majority_decides` has the hints []",
+    ] {
+        assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
+    }
 }
 
 fn a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried() {

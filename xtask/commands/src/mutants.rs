@@ -208,7 +208,7 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
     ))?;
     if failed == 0 {
         output::print(&format!(
-            "add a hidden test that fails on it, then run `cargo xtask mutants {} --write`\n",
+            "add a hidden test that fails on it, then run `cargo xtask verify {} --update`\n",
             exercise.name
         ))?;
         return Ok(FINDINGS);

@@ -14,14 +14,25 @@ use crate::session::Session;
 
 pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
-    let work = |grading| {
-        let options = verify::Options {
-            grading,
-            repeat: arguments.repeat,
-            variants: arguments.variants.unwrap_or(usize::MAX),
-        };
-        verify::verify(session.course(), &arguments.exercises, &options)
+    let options = |grading| verify::Options {
+        grading,
+        repeat: arguments.repeat,
+        variants: arguments.variants.unwrap_or(usize::MAX),
     };
+    if arguments.update {
+        let course = session.checkout()?;
+        // The steps show the progress themselves. The exit code stands even if they cannot.
+        let print = |text: &str| drop(output::print(text));
+        let work = |grading| {
+            let mut options = options(grading);
+            options.grading.progress = None;
+            verify::update(course, &arguments.exercises, &options, &print)
+        };
+        return session
+            .with_progress(arguments.jobs, work)
+            .map_err(Failure::usage);
+    }
+    let work = |grading| verify::verify(session.course(), &arguments.exercises, &options(grading));
     let report = session
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;

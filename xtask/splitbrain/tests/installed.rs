@@ -153,6 +153,7 @@ fn commands_that_modify_the_course_require_a_checkout() {
         &["new", "leader-lease"][..],
         &["generate"],
         &["mutants", "vector-clock", "--write"],
+        &["verify", "vector-clock", "--update"],
     ] {
         check(&machine.run(verb), 2, "inside a checkout");
     }

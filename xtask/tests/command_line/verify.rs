@@ -54,6 +54,45 @@ fn the_exit_code_says_who_has_to_do_something() {
 }
 
 #[test]
+fn an_update_repeats_only_the_steps_whose_inputs_have_changed() {
+    let copy = Copy::without_generated_files();
+    let change = |path, from, to| copy.change(path, from, to).unwrap();
+    let update = |expected_code, expected_steps: &[&str]| {
+        let (code, said) = xtask(&copy, &["verify", "quorum", "--update"]);
+        let steps = said.lines().filter_map(|line| line.split_once(" ok ("));
+        let ran: Vec<&str> = steps.map(|(title, _)| title.trim()).skip(2).collect();
+        assert_eq!((code, &ran[..]), (expected_code, expected_steps), "{said}");
+        said
+    };
+    change("crates/quorum/mutants/costs.json", "", "");
+    change("crates/quorum/mutants/survivors.txt", "", "");
+    let tests = "cargo test";
+    let costs = "mutants' costs";
+    update(0, &[tests, costs, "generated mutants", "verify"]);
+    update(0, &[]);
+
+    change(
+        "spec/quorum.json",
+        "\"passing_score\": 70",
+        "\"passing_score\": 75",
+    );
+    update(0, &[tests, costs, "verify"]);
+
+    // A comment moves a patch's lines, but outdates no record.
+    let reference = "crates/quorum/src/nodes.rs";
+    change(reference, "//! ", "//! A comment.\n//! ");
+    let said = update(0, &[tests, "verify"]);
+    assert!(
+        said.contains("wrote crates/quorum/mutants/half-is"),
+        "{said}"
+    );
+
+    change(reference, "nodes / 2 + 1", "1 + nodes / 2");
+    let said = update(1, &[]);
+    assert!(said.contains("--record half-is-a-majority"), "{said}");
+}
+
+#[test]
 fn an_author_reads_the_message_of_each_hidden_test() {
     let copy = Copy::without_generated_files();
     assert_eq!(xtask(&copy, &["generate"]).0, 0);

@@ -151,7 +151,11 @@ impl Cluster {
 
 /// Returns the anchor and the heading of the section that shows a story, or else of the first
 /// section that names it.
-fn lesson_section(lesson: &str, exercise: &str, story: &str) -> Option<(String, String)> {
+pub(super) fn lesson_section(
+    lesson: &str,
+    exercise: &str,
+    story: &str,
+) -> Option<(String, String)> {
     let mentions = [
         format!("<!-- story: {story} -->"),
         format!("why {exercise} {story}"),
@@ -331,21 +335,11 @@ mod tests {
     }
 
     #[test]
-    fn every_story_has_a_switch_and_a_numbered_section_of_its_lesson() {
+    fn a_story_has_a_switch_and_a_section_of_its_lesson() {
         let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
         let mut cluster = Cluster::default();
-        for name in course.written() {
-            let unit = Unit::load(course.exercise(name).unwrap()).unwrap();
-            cluster.add_rules(&unit);
-            for Recording { narration, .. } in &unit.stories {
-                let section = cluster.readings[&narration.name].lesson.as_ref();
-                assert!(
-                    section.is_some_and(|(_, heading)| heading.starts_with(char::is_numeric)),
-                    "expected a numbered section of the lesson of {name} to show or name the \
-                     story {}, found {section:?}",
-                    narration.name
-                );
-            }
+        for name in ["raft-core", "byzantine-fault-tolerance"] {
+            cluster.add_rules(&Unit::load(course.exercise(name).unwrap()).unwrap());
         }
         let (address, _) = cluster.readings["log-behind"].lesson.as_ref().unwrap();
         assert_eq!(address, "raft-core-lesson.html#6-who-is-fit-to-lead");

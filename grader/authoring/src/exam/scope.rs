@@ -148,22 +148,4 @@ mod tests {
         assert!(refusal("6-weeks").contains("does not have paxos-engine"));
         assert!(refusal("6").contains("6-weeks, 14-weeks, core"));
     }
-
-    #[test]
-    fn every_exercise_with_stories_has_a_question_that_needs_only_its_prerequisites() {
-        let course = real_course();
-        let mut examined = 0;
-        for place in &course.outline().exercises {
-            let folder = course.root().join("crates").join(&place.package);
-            if folder.join(spacetime::story::FOLDER).is_dir() {
-                let lesson = rules::text::read(&folder.join(crate::lesson::FILE)).unwrap();
-                let scope = Scope::of_exercise(course.outline(), &place.package);
-                let mut questions = open::read(&lesson);
-                questions.retain(|it| scope.allows(it));
-                assert!(!questions.is_empty(), "{} has none", place.package);
-                examined += 1;
-            }
-        }
-        assert!(examined >= 12, "only {examined} exercises have stories");
-    }
 }

@@ -10,29 +10,42 @@ pub(super) fn path(course: &Course) -> PathBuf {
     course.spec_folder().join("course.json")
 }
 
-/// Returns the entry for `name`. If it had to be created, the file's new text is returned too.
+/// Returns the entry for `name`, and the file's new text if it changes.
 pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String>), ScaffoldError> {
+    let path = path(course);
+    let unreadable = |fault: String| ScaffoldError::Unreadable {
+        path: path.clone(),
+        fault,
+    };
+    let old =
+        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
+    let mut text = old.clone();
+    let outline = course.outline();
+    if !outline.complete.is_empty() && !outline.is_complete(name) {
+        text = with_complete(&text, name).unwrap_or(text);
+    }
     if let Some(entry) = course.entries().iter().find(|entry| entry.package == name) {
-        return Ok((entry.clone(), None));
+        return Ok((entry.clone(), (text != old).then_some(text)));
     }
     let entry = Entry {
         id: next_id(course.entries()),
         package: name.to_owned(),
         title: title(name),
     };
-    let path = path(course);
-    let unreadable = |fault: String| ScaffoldError::Unreadable {
-        path: path.clone(),
-        fault,
-    };
-    let text =
-        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
     let text = with_entry(&text, &entry).ok_or_else(|| {
         unreadable(format!(
             "cannot take a new entry at its end; add one for `{name}` by hand first"
         ))
     })?;
     Ok((entry, Some(text)))
+}
+
+/// Adds `name` to the list of complete exercises, which must not be empty. It comes first, so that
+/// its line can be deleted without leaving a comma behind.
+fn with_complete(text: &str, name: &str) -> Option<String> {
+    let key = text.find("\"complete\":")?;
+    let (head, tail) = text.split_at(key + text[key..].find('[')? + 1);
+    Some(format!("{head}\n    \"{name}\",{tail}"))
 }
 
 /// Returns the ID that follows the highest `EX` number.

@@ -9,7 +9,7 @@ macro_rules! templates {
     };
 }
 
-const TEMPLATES: [(&str, &str); 10] = templates! {
+const TEMPLATES: [(&str, &str); 11] = templates! {
     "crates/{{name}}/Cargo.toml": "Cargo.toml.in",
     "crates/{{name}}/README.md": "README.md.in",
     "crates/{{name}}/src/lib.rs": "lib.rs.in",
@@ -18,6 +18,7 @@ const TEMPLATES: [(&str, &str); 10] = templates! {
     "crates/{{name}}/hidden/mod.rs": "hidden_mod.rs.in",
     "crates/{{name}}/hidden/majorities.rs": "hidden_majorities.rs.in",
     "crates/{{name}}/mutants/half-is-a-majority.patch": "mutant.patch.in",
+    "crates/{{name}}/mutants/survivors.txt": "survivors.txt.in",
     "spec/{{name}}/spec.json": "spec.json.in",
     "spec/{{name}}/contract.rs": "contract.rs.in",
 };

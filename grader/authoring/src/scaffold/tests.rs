@@ -32,6 +32,7 @@ missing_docs = "warn"
 const PLAN: &str = r#"{
   "title": "Votes",
   "seed": "s",
+  "complete": ["vote-count"],
   "exercises": [
     {"id": "EX07", "crate": "vote-count", "title": "Counting \"votes\""}
   ]
@@ -92,6 +93,7 @@ fn a_new_name_gets_the_next_number_and_a_line_in_the_plan() {
     assert!(plan(&course).contains(line), "{}", plan(&course));
     let course = Course::find(course.root()).unwrap();
     assert_eq!(course.exercise("leader-lease").unwrap().spec.id, "EX08");
+    assert_eq!(course.outline().complete, ["leader-lease", "vote-count"]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Identifies the code on which a stored result was measured.
 
 use rules::source::Files;
+use verdict::course::Exercise;
 use verdict::grade::digest_of;
 use verdict::stage::Suite;
 
@@ -14,6 +15,14 @@ pub(super) fn digest(reference: &Files, hidden: &Suite) -> String {
     let sources = sources.map(|(path, text)| (path.clone(), without_comments(text)));
     let files: Files = sources.chain(hidden).collect();
     digest_of(&files)
+}
+
+/// Computes the [`digest`] from the exercise's files, or returns `None` if they cannot be read.
+pub(super) fn current_digest(exercise: &Exercise) -> Option<String> {
+    let reference = exercise.reference().ok()?.without_tests();
+    let files = exercise.hidden_files().ok()?;
+    let hidden = Suite::read(&files, &exercise.folder.join("hidden")).ok()?;
+    Some(digest(&reference.texts(), &hidden))
 }
 
 fn without_comments(text: &str) -> String {

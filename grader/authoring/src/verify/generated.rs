@@ -105,9 +105,11 @@ pub fn try_generated_keeping_survivors(
 }
 
 #[derive(Clone, Copy)]
-enum Survivors {
+pub(super) enum Survivors {
     Retry,
     Keep,
+    /// Keeps those that the author has explained, except for gaps, which a new test may close.
+    KeepHarmless,
 }
 
 fn try_exercises(
@@ -135,7 +137,12 @@ pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option
     }
 }
 
-fn try_exercise(course: &Course, name: &str, options: &Options, survivors: Survivors) -> Generated {
+pub(super) fn try_exercise(
+    course: &Course,
+    name: &str,
+    options: &Options,
+    survivors: Survivors,
+) -> Generated {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
     let mut generated = Generated {
@@ -172,10 +179,20 @@ fn try_mutants(
     generated.made = generation.candidates.len();
     let kept = match survivors {
         Survivors::Retry => Vec::new(),
-        Survivors::Keep => match Record::read(exercise) {
+        Survivors::Keep => match Record::read(&exercise.kit.exercise) {
             Ok(record) => record.survivors,
             Err(error) => return Err(format!("there are no survivors to keep: {error}")),
         },
+        Survivors::KeepHarmless => {
+            let record = Record::read(&exercise.kit.exercise);
+            let mut names = record.map_or(Vec::new(), |record| record.survivors);
+            names.retain(|it| {
+                explanations
+                    .reason(it)
+                    .is_some_and(|why| !why.starts_with("gap:"))
+            });
+            names
+        }
     };
 
     let fates = trial::try_all(exercise, &tree, &generation, &kept)?;

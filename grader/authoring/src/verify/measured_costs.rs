@@ -4,15 +4,17 @@
 //!
 //! An exercise without the file, and a mutant that it does not list, are not checked.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
+use rules::spec::Spec;
 use serde::{Deserialize, Serialize};
 use verdict::course::Exercise;
-use verdict::stage::Suite;
+use verdict::grade::digest_of;
 
-use super::digest::digest;
-use crate::mutant::{self, Cost};
+use super::costs::points_left;
+use super::digest::{current_digest, digest};
+use crate::mutant::{self, Cost, Mutant};
 use crate::report::{ExerciseReport, Law};
 use crate::under_test::ExerciseUnderTest;
 
@@ -22,6 +24,9 @@ pub(super) const FILE: &str = "mutants/costs.json";
 struct Record {
     /// A digest of the reference and the hidden tests, without their comments.
     made_from: String,
+    /// A digest of the spec's points, which only `verify --update` compares. Older records lack it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    weights: Option<String>,
     /// The cost of each mutant, by name.
     costs: BTreeMap<String, Cost>,
 }
@@ -44,7 +49,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     let Some(record) = Record::read(&exercise.kit.exercise) else {
         return;
     };
-    let remedy = format!("run `cargo xtask mutants {} --write`", exercise.name());
+    let remedy = format!("run `cargo xtask verify {} --update`", exercise.name());
     if record.made_from != digest(&exercise.sources, &exercise.kit.hidden) {
         let message =
             format!("has no measurements for the current reference and hidden tests; {remedy}");
@@ -74,6 +79,7 @@ pub(super) fn update(exercise: &Exercise, measured: BTreeMap<String, Cost>) -> i
     let mut record = old.clone();
     if are_all_measured && let Some(made_from) = current_digest(exercise) {
         record.made_from = made_from;
+        record.weights = Some(weights_digest(&exercise.spec));
         record.costs.clear();
     }
     record.costs.extend(measured);
@@ -85,10 +91,38 @@ pub(super) fn update(exercise: &Exercise, measured: BTreeMap<String, Cost>) -> i
     Ok(true)
 }
 
-/// Returns `None` if the reference or the hidden tests cannot be read.
-fn current_digest(exercise: &Exercise) -> Option<String> {
-    let reference = exercise.reference().ok()?.without_tests();
-    let files = exercise.hidden_files().ok()?;
-    let hidden = Suite::read(&files, &exercise.folder.join("hidden")).ok()?;
-    Some(digest(&reference.texts(), &hidden))
+/// Says why the mutants need not be measured, or returns `None` if the record or a header needs it.
+pub(super) fn reason_to_skip(exercise: &Exercise, needs_record: bool) -> Option<&'static str> {
+    let (mutants, _) = mutant::load_folder(&exercise.folder.join("mutants"));
+    let named: BTreeSet<&str> = mutants
+        .iter()
+        .flat_map(Mutant::kills_by)
+        .map(String::as_str)
+        .collect();
+    let tests: BTreeSet<&str> = exercise.spec.tests().into_iter().collect();
+    if named != tests || mutants.iter().any(|it| it.kills_by().is_empty()) {
+        return None;
+    }
+    let Some(record) = Record::read(exercise) else {
+        return (!needs_record).then_some("the exercise has no costs.json");
+    };
+    let is_measured = |mutant: &Mutant| {
+        let measured = record.costs.get(&mutant.name);
+        measured.is_some() && measured <= mutant.costs.as_ref()
+    };
+    let is_current = mutants.iter().all(is_measured)
+        && record
+            .weights
+            .is_none_or(|it| it == weights_digest(&exercise.spec))
+        && Some(record.made_from) == current_digest(exercise);
+    is_current.then_some("costs.json is up to date")
+}
+
+/// Hashes the passing score, and what failing each test costs.
+fn weights_digest(spec: &Spec) -> String {
+    let weigh = |test: &str| {
+        let left = points_left(spec, &[test.to_owned()]);
+        (test.to_owned(), format!("{left} {}", spec.passing_score))
+    };
+    digest_of(&spec.tests().into_iter().map(weigh).collect())
 }

@@ -182,7 +182,7 @@ pub(super) fn check_idle_tests(
 ) {
     for mutant in exercise.mutants.iter().filter(|it| it.killed_by.is_empty()) {
         let message = format!(
-            "its header names no test in `Killed by:`; `cargo xtask mutants {} --write` proposes \
+            "its header names no test in `Killed by:`; `cargo xtask verify {} --update` proposes \
              some, for you to confirm",
             exercise.name()
         );

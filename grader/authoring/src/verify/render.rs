@@ -60,7 +60,7 @@ fn render_exercise(report: &ExerciseReport) -> String {
     out
 }
 
-fn render_counts(counts: &Counts) -> String {
+pub(super) fn render_counts(counts: &Counts) -> String {
     if counts.hidden_tests == 0 {
         return "not tried".to_owned();
     }

@@ -144,7 +144,7 @@ fn check_all(
             .is_ok_and(|old| old.lines().eq(text.lines()))
         {
             let message = format!(
-                "differs from what the stories show; run `cargo xtask mutants {} --public --write`",
+                "differs from what the stories show; run `cargo xtask verify {} --update`",
                 exercise.name()
             );
             outcome.breach(Law::Agreement, path, message);
@@ -187,9 +187,12 @@ fn mutant_of<'a>(
             )
         })?;
     let mutant = exercise.mutants.iter().find(|mutant| mutant.name == name);
-    mutant.ok_or_else(|| format!(
-        "{STORIES_FILE} names the unknown mutant `{name}`; expected a file in mutants/, without \
-         its extension"))
+    mutant.ok_or_else(|| {
+        format!(
+            "{STORIES_FILE} names the unknown mutant `{name}`; expected a patch in mutants/ that \
+         applies, without its extension"
+        )
+    })
 }
 
 /// Says why the run without the rule fails to show the mistake, if it does.

@@ -16,6 +16,10 @@ pub struct NewArgs {
 pub struct VerifyArgs {
     /// The exercises [default: all]
     pub exercises: Vec<String>,
+    /// First format the exercise and refresh its patches, records and generated texts, and also
+    /// run clippy, rustdoc and its Cargo tests. Steps whose inputs have not changed are skipped
+    #[arg(long, conflicts_with_all = ["repeat", "counts"])]
+    pub update: bool,
     /// Run every hidden test N times, each repetition with a fresh seed
     #[arg(long, default_value_t = 1, value_name = "N")]
     pub repeat: u32,

@@ -84,6 +84,7 @@ impl Invocation {
             messages: false,
             public: false,
             keep_survivors: false,
+            update: false,
             no_diagnosis: false,
             verbose: false,
             plan: None,
@@ -143,7 +144,10 @@ impl Invocation {
             },
             Command::Correct(new) => Self::new(Verb::Correct(new.into())),
             Command::SimulateClass(new) => Self::new(Verb::SimulateClass(new.into())),
-            Command::Verify(new) => Self::new(Verb::Verify(new.into())),
+            Command::Verify(new) => Self {
+                update: new.update,
+                ..Self::new(Verb::Verify(new.into()))
+            },
             Command::New(new) => Self::new(Verb::New(new.into())),
             Command::Concepts(new) => Self::new(Verb::Concepts(new.into())),
             Command::Generate(new) => Self::new(Verb::Generate(new.into())),
@@ -180,6 +184,7 @@ impl Invocation {
                 new.overlay = self.gradescope.overlay.clone();
                 new.plan = self.plan.clone();
             }
+            Command::Verify(new) => new.update = self.update,
             Command::Book(new) => *new = self.book.clone(),
             _ => {}
         }

@@ -18,6 +18,7 @@ fn the_conversion_to_an_invocation_and_back_loses_no_flag() {
         "mutants --messages",
         "mutants --public --write",
         "verify a --repeat 3",
+        "verify a --update",
         "book --to a --no-hunts",
     ] {
         let command = Command::try_parse_from(format!("xtask {line}").split(' ')).unwrap();

@@ -36,6 +36,8 @@ pub struct Invocation {
     pub public: bool,
     /// Whether `mutants --keep-survivors` was given.
     pub keep_survivors: bool,
+    /// Whether `verify --update` was given.
+    pub(super) update: bool,
     /// Whether `grade --no-diagnosis` was given.
     pub no_diagnosis: bool,
     /// Whether `grade --verbose` was given.

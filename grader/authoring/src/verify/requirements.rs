@@ -1,0 +1,114 @@
+//! The further requirements for the exercises that `spec/course.json` lists as `complete`.
+
+mod cycles;
+mod hints;
+
+use std::path::Path;
+
+use verdict::course::{Course, Exercise, SIMULATION};
+
+use crate::handout::Handout;
+use crate::report::{ExerciseReport, Law};
+use crate::{book, exam, lesson, public_tests};
+
+/// Names a mutant for each campaign, on which CI shows that the campaign can fail.
+const CAMPAIGN_MUTANTS: &str = ".ci/campaigns.txt";
+
+pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
+    if !course.outline().is_complete(name) {
+        return;
+    }
+    // Opening the exercise reports a faulty spec.
+    let Ok(exercise) = &course.exercise(name) else {
+        return;
+    };
+    check_lesson(course, exercise, report);
+    check_campaign(course, name, report);
+    hints::check(course, exercise, report);
+
+    for (law, file) in [
+        (Law::Costs, super::measured_costs::FILE),
+        (Law::Generated, super::generated::record::FILE),
+    ] {
+        if !exercise.folder.join(file).exists() {
+            let message = format!("is missing; run `cargo xtask verify {name} --update`");
+            report.breach(law, file, message);
+        }
+    }
+    for folder in ["hidden", "public", SIMULATION] {
+        for cycle in cycles::in_folder(&exercise.folder.join(folder)) {
+            report.breach(Law::Handout, folder, cycle.to_string());
+        }
+    }
+
+    // The static checks report a suite in which only some tests lack a section.
+    let files = exercise.public_files().unwrap_or_default();
+    if let Ok(handout) = Handout::read(&exercise.handout_path())
+        && let [first, ..] = &public_tests::list(&files, &handout)[..]
+        && first.section.is_none()
+    {
+        let message = "name no section of the handout; begin each doc comment like `/// Section \
+                       1.4.`";
+        report.breach(Law::PublicTests, "the public tests", message);
+    }
+
+    let place = course.outline().placement(name);
+    if place.is_some_and(|place| place.core) && is_default_member(course, name) == Some(false) {
+        let message = format!(
+            "plain `cargo test` must cover the core; add \"crates/{name}\" to `default-members`"
+        );
+        report.breach(Law::Agreement, "Cargo.toml", message);
+    }
+}
+
+fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
+    let mut breach = |message: &str| report.breach(Law::Handout, lesson::FILE, message);
+    let Some(path) = lesson::path_of(exercise) else {
+        return breach(
+            "is missing; write it as docs/reference/lessons.md describes, or remove the exercise \
+             from `complete` in spec/course.json",
+        );
+    };
+    match book::problems_of(course, exercise) {
+        Ok(problems) => problems.iter().for_each(|problem| breach(problem)),
+        Err(error) => breach(&format!("cannot be added to the book: {error}")),
+    }
+    let scope = exam::Scope::of_exercise(course.outline(), &exercise.name);
+    let questions = exam::open::read(&rules::text::read(&path).unwrap_or_default());
+    let has_stories = exercise.folder.join(spacetime::story::FOLDER).is_dir();
+    if has_stories && !questions.iter().any(|question| scope.allows(question)) {
+        breach(
+            "has no question for exams; under `To think about`, add one that needs only this \
+             exercise and its prerequisites",
+        );
+    }
+}
+
+fn check_campaign(course: &Course, name: &str, report: &mut ExerciseReport) {
+    let exists = |file: &str| course.folder_of(name).join(file).is_file();
+    if !exists("tests/campaign.rs") && !exists("tests/campaign/main.rs") {
+        let exempt = &course.outline().without_campaign;
+        if !exempt.iter().any(|other| other == name) {
+            let message = "is missing; write it as docs/reference/campaigns.md describes. If no \
+                           fault applies to the exercise, list it under `without_campaign` in \
+                           spec/course.json";
+            report.breach(Law::Agreement, "tests/campaign.rs", message);
+        }
+    } else if let Ok(list) = rules::text::read(&course.root().join(CAMPAIGN_MUTANTS)) {
+        let mut mutants = list.lines().filter_map(|line| line.strip_prefix(name));
+        if !mutants.any(|mutant| exists(&format!("mutants/{}.patch", mutant.trim()))) {
+            let message =
+                format!("needs the line `{name} MUTANT`, with a mutant that the campaign rejects");
+            report.breach(Law::Agreement, CAMPAIGN_MUTANTS, message);
+        }
+    }
+}
+
+/// Returns `None` if the workspace lists no default members.
+fn is_default_member(course: &Course, name: &str) -> Option<bool> {
+    let text = rules::text::read(&course.root().join("Cargo.toml")).ok()?;
+    let manifest: toml_edit::DocumentMut = text.parse().ok()?;
+    let members = manifest.get("workspace")?.get("default-members")?;
+    let mut paths = members.as_array()?.iter().filter_map(|it| it.as_str());
+    Some(paths.any(|path| Path::new(path).ends_with(name)))
+}
