@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use crate::{PbftMessage, PbftReplica};
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn three_of_four_replicas_execute_a_request() {
     let mut replicas: Vec<PbftReplica> = (0..3).map(|id| PbftReplica::new(id, 4)).collect();
     let request = PbftMessage::Request {

@@ -31,7 +31,7 @@ fn message(
 }
 
 /// Section 1.6, no hint.
-#[test]
+#[test_kit::test]
 fn a_second_proposal_in_a_view_gets_no_vote() {
     let mut replica = HotStuffReplica::new(3);
     assert_eq!(
@@ -42,7 +42,7 @@ fn a_second_proposal_in_a_view_gets_no_vote() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn another_branch_needs_a_later_certificate() {
     let mut replica = HotStuffReplica::new(3);
     replica.process(message(Prepare, 2, X, None));

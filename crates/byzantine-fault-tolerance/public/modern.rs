@@ -3,7 +3,7 @@
 use crate::{HotStuffMessage, HotStuffPhase, HotStuffReplica, TendermintReplica};
 
 /// Section 1.6. The second half checks the first prevote of Tendermint (1.7).
-#[test]
+#[test_kit::test]
 fn a_replica_without_a_lock_votes_for_the_proposal() {
     let mut hotstuff = HotStuffReplica::new(1);
     let proposal = HotStuffMessage {

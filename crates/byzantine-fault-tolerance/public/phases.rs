@@ -17,7 +17,7 @@ fn deliver_all_votes(backup: &mut PbftReplica, order: &PbftMessage) {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn a_backup_votes_for_one_request() {
     let mut backup = PbftReplica::new(3, 4);
     let x = pre_prepare(0, 1, b'x');
@@ -34,7 +34,7 @@ fn a_backup_votes_for_one_request() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn only_matching_prepares_of_backups_count() {
     let mut backup = PbftReplica::new(3, 4);
     let [x, y] = [b'x', b'y'].map(|letter| pre_prepare(0, 1, letter));
@@ -63,7 +63,7 @@ fn only_matching_prepares_of_backups_count() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn prepared_is_not_yet_committed() {
     let mut backup = PbftReplica::new(3, 4);
     let x = pre_prepare(0, 1, b'x');
@@ -86,7 +86,7 @@ fn prepared_is_not_yet_committed() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn execution_waits_at_a_gap() {
     let mut backup = PbftReplica::new(3, 4);
     deliver_all_votes(&mut backup, &pre_prepare(0, 2, b'y'));
@@ -104,7 +104,7 @@ fn execution_waits_at_a_gap() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn a_stable_checkpoint_moves_the_window() {
     let mut backup = PbftReplica::new(3, 4);
     deliver_all_votes(&mut backup, &pre_prepare(0, 1, b'x'));

@@ -4,7 +4,7 @@ use super::messages::request;
 use crate::{PbftMessage, PbftReplica, accepted_result};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn five_replicas_need_four_votes() {
     assert_eq!(
         PbftReplica::new(0, 5).quorum_size(),
@@ -14,7 +14,7 @@ fn five_replicas_need_four_votes() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn a_client_waits_for_a_second_opinion() {
     let replies = [(0, "lie"), (0, "lie"), (1, "paid"), (2, "paid")].map(|(replica_id, result)| {
         PbftMessage::Reply {

@@ -6,7 +6,7 @@ use crate::{
 };
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_bft_requirement() {
     assert_eq!(
         [1, 2, 3].map(minimum_nodes_for_faults),
@@ -21,7 +21,7 @@ fn test_bft_requirement() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_pbft_quorum() {
     assert_eq!(
         PbftReplica::new(0, 4).quorum_size(),
@@ -36,7 +36,7 @@ fn test_pbft_quorum() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_pbft_primary() {
     assert!(
         PbftReplica::new(0, 4).is_primary(),
@@ -49,7 +49,7 @@ fn test_pbft_primary() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn test_view_change() {
     let mut votes = ViewChangeManager::new(3);
     votes.request_view_change(1, 0);
@@ -70,7 +70,7 @@ fn test_view_change() {
 }
 
 /// Section 1.6, no hint.
-#[test]
+#[test_kit::test]
 fn test_hotstuff_complexity() {
     assert!(
         HotStuffReplica::new(0)
@@ -81,7 +81,7 @@ fn test_hotstuff_complexity() {
 }
 
 /// Section 1.7, no hint.
-#[test]
+#[test_kit::test]
 fn test_tendermint_rounds() {
     let mut replica = TendermintReplica::new(0);
     assert_eq!(replica.round, 0, "a new replica should start in round 0");
@@ -99,7 +99,7 @@ fn test_tendermint_rounds() {
 }
 
 /// Section 1.3, no hint. It checks only given code, which earns no points.
-#[test]
+#[test_kit::test]
 fn test_rust_bft_crates() {
     let themis = rust_bft::Themis::new(0, vec![0, 1, 2, 3]);
     assert_eq!(

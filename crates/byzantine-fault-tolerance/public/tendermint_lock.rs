@@ -22,7 +22,7 @@ fn deliver_votes(
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn another_value_needs_recent_prevotes() {
     for (valid_round, expected) in [(None, None), (Some(0), None), (Some(2), Some("y"))] {
         let mut replica = TendermintReplica::new(3);
@@ -46,7 +46,7 @@ fn another_value_needs_recent_prevotes() {
 }
 
 /// Section 1.7, no hint.
-#[test]
+#[test_kit::test]
 fn three_precommits_in_one_round_decide() {
     let mut replica = TendermintReplica::new(3);
     deliver_votes(&mut replica, Precommit, 0, "x", &[0]);

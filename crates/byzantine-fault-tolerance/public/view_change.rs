@@ -4,7 +4,7 @@ use super::messages::{pre_prepare, prepare, view_change};
 use crate::{PbftMessage, PbftReplica, digest};
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn a_prepared_request_is_reported() {
     let mut primary = PbftReplica::new(0, 4);
     let request = PbftMessage::Request {
@@ -37,7 +37,7 @@ fn certificate(order: PbftMessage) -> Vec<PbftMessage> {
 }
 
 /// Section 1.5, no hint.
-#[test]
+#[test_kit::test]
 fn a_replica_that_has_reported_stops_voting() {
     let mut backup = PbftReplica::new(2, 4);
     backup.start_view_change(1);
@@ -49,7 +49,7 @@ fn a_replica_that_has_reported_stops_voting() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn the_new_primary_repeats_the_latest_certificate() {
     let mut primary = PbftReplica::new(2, 4);
     let own = primary
@@ -78,7 +78,7 @@ fn the_new_primary_repeats_the_latest_certificate() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_backup_checks_the_new_primary() {
     let proof = certificate(pre_prepare(0, 1, b'x'));
     for (report, letter, view, reason) in [

@@ -74,7 +74,7 @@ async fn node_3_behind() -> CapSimulator {
 }
 
 /// Section 1.4, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn a_node_that_is_behind_writes_the_newest_version() {
     let mut system = node_3_behind().await;
     system.network().heal();
@@ -88,7 +88,7 @@ async fn a_node_that_is_behind_writes_the_newest_version() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_read_finds_the_last_write_through_one_common_node() {
     for nodes in 1..=5 {
         let mut system = CapSimulator::new(nodes, CP);
@@ -110,7 +110,7 @@ async fn a_read_finds_the_last_write_through_one_common_node() {
 
 /// Section 1.4, hint 4.
 /// Green is written at node 3 without knowing of black, so both have the count 1.
-#[tokio::test]
+#[test_kit::test]
 async fn the_node_decides_between_equal_counts() {
     for (reader, cut_off) in [(1, 2), (1, 3), (2, 3), (3, 2)] {
         let mut system = half_written();
@@ -133,7 +133,7 @@ async fn the_node_decides_between_equal_counts() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_small_write_quorum_means_asking_everybody() {
     for (w, r, read_needs, write_needs) in [(1, 1, 5, 5), (2, 5, 5, 4), (3, 3, 3, 3), (4, 1, 2, 4)]
     {
@@ -155,7 +155,7 @@ async fn a_small_write_quorum_means_asking_everybody() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn clients_may_crash_after_any_message() {
     // Two rounds with two other nodes take eight messages.
     for writer in 0..=8 {
@@ -190,7 +190,7 @@ async fn clients_may_crash_after_any_message() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn ap_and_ca_need_all_nodes_for_a_strong_read() {
     for kind in [AP, CA] {
         let mut system = CapSimulator::new(3, kind).with_quorum(QuorumConfig::strong(3));
@@ -209,7 +209,7 @@ async fn ap_and_ca_need_all_nodes_for_a_strong_read() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_remembers_its_newest_read() {
     let mut system = node_3_behind().await;
     assert_eq!(
@@ -240,7 +240,7 @@ async fn a_session_remembers_its_newest_read() {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_comment_brings_its_photo() {
     let mut system = CapSimulator::new(3, AP);
     let mut ann = client();
@@ -263,7 +263,7 @@ async fn a_comment_brings_its_photo() {
 }
 
 /// Section 1.6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_must_see_what_its_level_and_guarantees_say() {
     for (is_writer, read_your_writes) in
         [(true, true), (true, false), (false, true), (false, false)]
@@ -301,7 +301,7 @@ async fn a_session_must_see_what_its_level_and_guarantees_say() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_restricts_strong_reads_too() {
     for level in [Sequential, Linearizable] {
         let mut system = half_written();
@@ -317,7 +317,7 @@ async fn a_session_restricts_strong_reads_too() {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_follows_causes_from_client_to_client() {
     for level in [Eventual, Session, Causal, Sequential, Linearizable] {
         // Causes are passed on whatever the guarantees of a session.
@@ -361,7 +361,7 @@ async fn a_session_follows_causes_from_client_to_client() {
 }
 
 /// Section 1.6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_writes_above_what_it_has_read() {
     for key in ["tea", "cup"] {
         let mut system = CapSimulator::new(3, AP);
@@ -382,7 +382,7 @@ async fn a_session_writes_above_what_it_has_read() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_writes_above_its_unanswered_write() {
     for messages in 0..=8 {
         let mut system = CapSimulator::new(3, CP);
@@ -402,7 +402,7 @@ async fn a_session_writes_above_its_unanswered_write() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_session_orders_its_writes_key_by_key() {
     let mut system = CapSimulator::new(3, AP);
     system.network().cut([3]);
@@ -428,7 +428,7 @@ async fn a_session_orders_its_writes_key_by_key() {
 }
 
 /// Section 1.5, hint 4.
-#[tokio::test]
+#[test_kit::test]
 async fn both_sides_agree_after_healing() {
     let mut system = CapSimulator::new(3, AP);
     system.create_partition(vec!["node-3".into()]).await;

@@ -6,7 +6,7 @@ use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel};
 
 /// Section 1.4, hint 1. A writer crashes after it has reached one other node. If a read returns its
 /// value, the next read must too.
-#[tokio::test]
+#[test_kit::test]
 async fn strong_reads_agree_after_half_a_write() {
     let mut system = CapSimulator::new(3, CapClassification::CP);
     // The answers of two nodes arrive, and then one of them stores the value.
@@ -36,7 +36,7 @@ async fn strong_reads_agree_after_half_a_write() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_cut_off_client_is_not_shown_less_than_it_has_written() {
     let mut system = CapSimulator::new(3, CapClassification::AP);
     system.create_partition(vec!["node-1".to_owned()]).await;
@@ -54,7 +54,7 @@ async fn a_cut_off_client_is_not_shown_less_than_it_has_written() {
 }
 
 /// Section 1.7, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn an_eventual_read_takes_no_time() {
     let mut system = CapSimulator::new(3, CapClassification::CP);
     system

@@ -3,7 +3,7 @@
 use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel, QuorumConfig};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_quorum_strong_consistency() {
     assert!(
         QuorumConfig { n: 3, w: 2, r: 2 }.is_strongly_consistent(),
@@ -17,7 +17,7 @@ fn test_quorum_strong_consistency() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_cp_rejects_during_partition() {
     let mut system =
         CapSimulator::new(3, CapClassification::CP).with_quorum(QuorumConfig::strong(3));
@@ -30,7 +30,7 @@ async fn test_cp_rejects_during_partition() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_ap_accepts_during_partition() {
     let mut system = CapSimulator::new(3, CapClassification::AP);
     system.create_partition(vec!["node-1".to_string()]).await;
@@ -42,7 +42,7 @@ async fn test_ap_accepts_during_partition() {
 }
 
 /// Section 1.6, hint 7.
-#[test]
+#[test_kit::test]
 fn test_consistency_ordering() {
     assert!(
         ConsistencyLevel::Eventual < ConsistencyLevel::Linearizable,

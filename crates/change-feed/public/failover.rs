@@ -6,7 +6,7 @@ use node_kit::Network;
 use super::node::{A, B, C, TestNode, ask, wait};
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_histories_with_the_same_numbers_are_told_apart() {
     let network = Network::new(1);
     let a = TestNode::new(&network, A, None).await;
@@ -35,7 +35,7 @@ async fn two_histories_with_the_same_numbers_are_told_apart() {
 }
 
 /// Section 1.7, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_client_can_write_at_the_leader_only() {
     let network = Network::new(1);
     let _leader = TestNode::new(&network, A, None).await;

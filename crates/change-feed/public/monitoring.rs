@@ -6,7 +6,7 @@ use node_kit::Network;
 use super::node::{A, B, TestNode, ask, wait};
 
 /// Section 1.6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_silent_leader_causes_lag_and_an_idle_one_does_not() {
     let network = Network::new(1);
     let mut leader = TestNode::new(&network, A, None).await;
@@ -31,7 +31,7 @@ async fn a_silent_leader_causes_lag_and_an_idle_one_does_not() {
 }
 
 /// Section 1.8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_leader_reports_what_a_dead_follower_lacks() {
     let network = Network::new(1);
     let leader = TestNode::new(&network, A, None).await;

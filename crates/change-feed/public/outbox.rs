@@ -8,7 +8,7 @@ use super::node::{A, TestNode, ask};
 use super::replication::Order;
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_changes_match_the_records_after_a_crash() {
     for commit in 1..=4 {
         let network = Network::new(1);

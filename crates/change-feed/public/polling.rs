@@ -5,7 +5,7 @@ use node_kit::Network;
 use super::node::{A, B, TestNode, wait};
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_backlog_is_fetched_without_pauses() {
     let network = Network::new(1);
     let leader = TestNode::new(&network, A, None).await;
@@ -20,7 +20,7 @@ async fn a_backlog_is_fetched_without_pauses() {
 }
 
 /// Section 1.5, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_dead_leader_is_asked_less_and_less_often() {
     let follower = TestNode::new(&Network::new(1), B, Some(A)).await;
     wait(20).await;

@@ -5,7 +5,7 @@ use node_kit::Network;
 use super::node::{A, B, TestNode, wait};
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_crash_neither_skips_nor_repeats_a_change() {
     for commit in 1..=4 {
         let network = Network::new(1);

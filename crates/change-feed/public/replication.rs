@@ -49,7 +49,7 @@ pub fn config(id: &str, address: &str, leader: Option<&str>) -> ReplicationConfi
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn a_record_that_was_put_can_be_read() {
     let db = database();
     let order = Order { id: 1, amount: 9.5 };
@@ -75,7 +75,7 @@ async fn a_record_that_was_put_can_be_read() {
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_follower_has_the_orders_of_its_leader() {
     let network = Network::new(1);
     let leader_db = database();
@@ -125,7 +125,7 @@ async fn a_follower_has_the_orders_of_its_leader() {
 }
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn only_a_committed_order_is_confirmed() {
     let open = |store: InMemoryAdapter| {
         let builder = PrkDb::builder()

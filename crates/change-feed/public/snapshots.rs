@@ -9,7 +9,7 @@ use serde_json::json;
 use super::node::{A, B, TestNode, wait};
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_follower_behind_the_outbox_starts_from_a_snapshot() {
     let network = Network::new(1);
     let leader = TestNode::start(Machine::new(&network, A), None, 3).await;
@@ -38,7 +38,7 @@ async fn a_follower_behind_the_outbox_starts_from_a_snapshot() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_snapshot_without_its_last_line_changes_nothing() {
     let network = Network::new(1);
     let mut leader = TestNode::new(&network, A, None).await;

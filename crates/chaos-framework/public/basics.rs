@@ -24,7 +24,7 @@ fn runner() -> ChaosRunner {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn a_simulated_day_takes_no_time() {
     let scenario = ScenarioBuilder::new("day")
         .wait(Duration::from_secs(86_400))
@@ -45,7 +45,7 @@ async fn a_simulated_day_takes_no_time() {
 }
 
 /// Section 1.7, hints 2 and 5.
-#[tokio::test]
+#[test_kit::test]
 async fn a_crashed_node_refuses_to_write() {
     let runner = runner();
     let node = runner.register_node("a", NodeSpec::default()).await;
@@ -86,7 +86,7 @@ async fn a_crashed_node_refuses_to_write() {
 }
 
 /// Section 1.12, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn a_stale_read_is_not_linearizable() {
     let history = History::new();
     history.ok(history.invoke(1, write("x", 7)), RegisterRet::Written);
@@ -102,7 +102,7 @@ fn a_stale_read_is_not_linearizable() {
 }
 
 /// Section 1.9, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
     let runner = runner();
     let node = runner.register_node("a", NodeSpec::default()).await;
@@ -142,7 +142,7 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
 }
 
 /// Section 1.8, hint 4.
-#[tokio::test]
+#[test_kit::test]
 async fn a_scenario_with_an_unknown_action_is_refused() {
     let scenario = ScenarioBuilder::new("typo")
         .action("not registered")

@@ -1,48 +1,19 @@
-//! Runs a test once for each seed, and turns a hang into a failure.
-
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::time::Duration;
-use std::{panic, thread};
+//! Runs a test once for each seed or case, with the generator of `rand`.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-/// One seed takes milliseconds, so even a busy machine stays far below this limit.
-const MAX_TIME_PER_SEED: Duration = Duration::from_secs(30);
-
 /// Calls `test` with each seed below `count`, and with a generator that starts from that seed.
-pub(super) fn for_seeds(count: usize, test: impl Fn(usize, &mut StdRng) + Send + 'static) {
-    let (finished, progress) = mpsc::channel();
-    let name = thread::current().name().unwrap_or("test").to_owned();
-    let worker = thread::Builder::new().name(name).spawn(move || {
-        for seed in 0..count {
-            test(seed, &mut StdRng::seed_from_u64(seed as u64));
-            let _ = finished.send(());
-        }
+pub(super) fn for_seeds(count: usize, test: impl Fn(usize, &mut StdRng)) {
+    test_kit::for_seeds(count as u64, |run| {
+        test(run.seed() as usize, &mut StdRng::seed_from_u64(run.seed()));
     });
-    let worker = worker.expect("the test's thread should start");
-
-    for seed in 0..count {
-        match progress.recv_timeout(MAX_TIME_PER_SEED) {
-            Ok(()) => {}
-            Err(RecvTimeoutError::Timeout) => {
-                panic!("seed {seed}: a call never returned; look for a deadlock or an endless loop")
-            }
-            Err(RecvTimeoutError::Disconnected) => {
-                eprintln!("The test failed with seed {seed}.");
-                break;
-            }
-        }
-    }
-    if let Err(failure) = worker.join() {
-        panic::resume_unwind(failure);
-    }
 }
 
 /// Runs `test` for each case, in a tokio runtime whose clock is paused. A case's index is its seed.
-pub(super) fn simulate<T: Clone + Send + 'static>(
+pub(super) fn simulate<T: Clone>(
     cases: impl IntoIterator<Item = T>,
-    test: impl AsyncFn(T, &mut StdRng) + Send + 'static,
+    test: impl AsyncFn(T, &mut StdRng),
 ) {
     let cases: Vec<T> = cases.into_iter().collect();
     for_seeds(cases.len(), move |seed, rng| {

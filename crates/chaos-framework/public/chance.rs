@@ -148,7 +148,7 @@ async fn run_with_seed(source: &Source, seed: u64) -> Vec<Round> {
 }
 
 /// Section 1.4, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn each_random_choice_follows_the_seed() {
     simulate(sources(), async |source, rng| {
         let seed = rng.random_range(0..1_000);

@@ -13,7 +13,7 @@ fn during_and_after(fault: FaultSpec) -> ScenarioBuilder {
 }
 
 /// Section 1.9, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_of_three_disks_are_full_for_a_second() {
     let rig = Rig::new().await;
     let writes = rig
@@ -40,7 +40,7 @@ async fn two_of_three_disks_are_full_for_a_second() {
 }
 
 /// Section 1.9, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_targets_of_a_partition_stay_together() {
     let rig = Rig::new().await;
     let links = rig
@@ -63,7 +63,7 @@ async fn the_targets_of_a_partition_stay_together() {
 }
 
 /// Section 1.6, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_crashed_node_is_off_the_network() {
     let rig = Rig::new().await;
     let sends = rig
@@ -92,7 +92,7 @@ async fn a_crashed_node_is_off_the_network() {
 }
 
 /// Section 1.7, hints 1 and 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn work_does_not_outlive_a_short_crash() {
     let rig = Rig::new().await;
     let work = rig
@@ -115,7 +115,7 @@ async fn work_does_not_outlive_a_short_crash() {
 }
 
 /// Section 1.9, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_random_target_is_as_many_nodes_as_it_says() {
     let rig = Rig::new().await;
     let is_down = |node: &&SimNode| node.state() == ProcessState::Crashed;
@@ -157,7 +157,7 @@ fn interrupt_probe(kind: FaultType) -> ScenarioBuilder {
 }
 
 /// Section 1.7, hints 2 and 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
     for kind in [FaultType::ProcessPause, FaultType::CpuThrottle(0.01)] {
         let rig = Rig::new().await;
@@ -174,7 +174,7 @@ async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
 }
 
 /// Section 1.6, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_message_in_flight_does_not_reach_a_crashed_node() {
     let slow = NetworkConfig {
         base_latency: 10 * SECOND,
@@ -194,7 +194,7 @@ async fn a_message_in_flight_does_not_reach_a_crashed_node() {
 }
 
 /// Section 1.6, hints 1 and 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn overlapping_partitions_end_one_by_one() {
     let network = NetworkSimulator::new(NetworkConfig::default(), Some(42));
     let [a, b] = ["a", "b"].map(String::from);

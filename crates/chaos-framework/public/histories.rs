@@ -39,7 +39,7 @@ fn assert_linearizable(history: &History<RegisterOp, RegisterRet>, why: &str) {
 }
 
 /// Section 1.12, hint 7.
-#[test]
+#[test_kit::test]
 fn the_model_behaves_like_a_register() {
     let model = RegisterModel { initial: 5 };
     assert_eq!(model.init(), 5, "a register should start with `initial`");
@@ -62,7 +62,7 @@ fn the_model_behaves_like_a_register() {
 }
 
 /// Section 1.12, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn either_of_two_overlapping_writes_may_win() {
     for winner in [1, 2] {
         let history = History::new();
@@ -79,7 +79,7 @@ fn either_of_two_overlapping_writes_may_win() {
 }
 
 /// Section 1.12, hints 1, 2 and 10.
-#[test]
+#[test_kit::test]
 fn a_write_that_timed_out_may_arrive_late() {
     let history = History::new();
     history.invoke(1, write("x", 7));
@@ -92,7 +92,7 @@ fn a_write_that_timed_out_may_arrive_late() {
 }
 
 /// Section 1.12, hint 6.
-#[test]
+#[test_kit::test]
 fn a_refused_write_must_not_be_read() {
     let history = History::new();
     history.fail(history.invoke(1, write("x", 7)));
@@ -106,7 +106,7 @@ fn a_refused_write_must_not_be_read() {
 }
 
 /// Section 1.12, hint 7.
-#[test]
+#[test_kit::test]
 fn a_lost_compare_and_set_changes_nothing() {
     let history = History::new();
     for (new, swapped) in [(1, true), (2, false)] {
@@ -121,7 +121,7 @@ fn a_lost_compare_and_set_changes_nothing() {
 }
 
 /// Section 1.12, hint 4.
-#[test]
+#[test_kit::test]
 fn a_write_to_x_leaves_y_alone() {
     let history = History::new();
     call(&history, write("x", 7), Written);
@@ -130,7 +130,7 @@ fn a_write_to_x_leaves_y_alone() {
 }
 
 /// Section 1.12, hints 3 and 9.
-#[test]
+#[test_kit::test]
 fn three_calls_cannot_decide_ten_writes() {
     let history = History::new();
     for value in 1..=10 {
@@ -145,7 +145,7 @@ fn three_calls_cannot_decide_ten_writes() {
 }
 
 /// Section 1.12, hints 2, 9 and 10.
-#[test]
+#[test_kit::test]
 fn forty_pairs_of_writes_fit_in_the_budget() {
     let history = History::new();
     for _ in 0..40 {

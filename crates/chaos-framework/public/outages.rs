@@ -124,7 +124,7 @@ async fn check_node(node: &SimNode, outage: Outage, allocated: u64, trace: &str)
 }
 
 /// Section 1.7, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn a_crash_spares_only_files_and_a_pause_spares_everything() {
     let calls = [Call::Work, Call::Run, Call::Host, Call::Read, Call::Write];
     simulate(calls.repeat(SEEDS_PER_CALL), async |call, rng| {

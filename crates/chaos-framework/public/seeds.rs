@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn another_seed_loses_other_messages() {
     assert_ne!(
         in_time(lost_messages(1)).await,
@@ -18,7 +18,7 @@ async fn another_seed_loses_other_messages() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_ping_on_another_link_changes_no_loss() {
     let config = NetworkConfig {
         base_drop_rate: 0.1,
@@ -42,7 +42,7 @@ async fn a_ping_on_another_link_changes_no_loss() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_second_run_crashes_the_same_nodes() {
     let rig = Rig::new().await;
     let states = rig
@@ -87,7 +87,7 @@ async fn hits_with_own_seed(seed: u64) -> Vec<bool> {
 }
 
 /// Section 1.4, hints 2 and 3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_registry_follows_its_own_seed() {
     let first = hits_with_own_seed(1).await;
     assert_eq!(
@@ -103,7 +103,7 @@ async fn a_registry_follows_its_own_seed() {
 }
 
 /// Section 1.4, hint 3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_slow_computer_does_not_change_a_simulated_run() {
     let rig = Rig::new().await;
     rig.probe(|_, _| tokio::time::advance(5 * SECOND)).await;

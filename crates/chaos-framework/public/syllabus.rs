@@ -39,7 +39,7 @@ async fn failures(registry: &FailpointRegistry, name: &str, hits: usize) -> usiz
 }
 
 /// Section 1.13.
-#[tokio::test]
+#[test_kit::test]
 async fn a_failpoint_fails_until_it_is_disabled() {
     const NAME: &str = "test::fail";
     let registry = registry_with(NAME, returns_error()).await;
@@ -54,7 +54,7 @@ async fn a_failpoint_fails_until_it_is_disabled() {
 }
 
 /// Section 1.13, hint 5.
-#[tokio::test]
+#[test_kit::test]
 async fn a_failpoint_fails_half_the_time() {
     const NAME: &str = "maybe::fail";
     let percent = 50;
@@ -91,7 +91,7 @@ async fn check_link(network: &NetworkSimulator, from: &str, to: &str, expected: 
 }
 
 /// Section 1.6, hints 1 and 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_partition_cuts_both_ways_until_it_is_healed() {
     let network = partitioned("node1", "node2", PartitionType::Bidirectional).await;
     for (from, to, expected, why) in [
@@ -113,7 +113,7 @@ async fn a_partition_cuts_both_ways_until_it_is_healed() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn an_asymmetric_partition_cuts_one_way() {
     let network = partitioned("leader", "follower", PartitionType::AsymmetricAtoB).await;
     let why = "`AsymmetricAtoB` cuts only from A, the leader, to B";
@@ -122,7 +122,7 @@ async fn an_asymmetric_partition_cuts_one_way() {
 }
 
 /// Section 1.6, hints 5 and 6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_latency_rule_makes_a_link_slower() {
     let slow = "slow_node".to_owned();
     let added = Duration::from_millis(100);
@@ -142,7 +142,7 @@ async fn a_latency_rule_makes_a_link_slower() {
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_clock_can_be_advanced() {
     let clock = ClockSimulator::new(1.0);
     let step = Duration::from_secs(10);
@@ -156,7 +156,7 @@ async fn a_clock_can_be_advanced() {
 }
 
 /// Section 1.5, hint 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn nodes_have_clocks_that_are_wrong() {
     let clock = ClockSimulator::new(1.0);
     let skews = [
@@ -178,7 +178,7 @@ async fn nodes_have_clocks_that_are_wrong() {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn a_scenario_is_a_list_of_steps() {
     use ChaosStep::{CheckInvariant, InjectFault, RemoveFault, Wait};
 
@@ -225,7 +225,7 @@ pub(super) async fn lost_messages(seed: u64) -> Vec<u32> {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_same_seed_drops_the_same_messages() {
     for seed in [12345, 67890] {
         assert_eq!(
@@ -257,7 +257,7 @@ impl Invariant for SumIs100 {
 }
 
 /// Section 1.10.
-#[tokio::test]
+#[test_kit::test]
 async fn an_invariant_holds_until_it_does_not() {
     let config = ChaosConfig {
         seed: Some(42),
@@ -291,7 +291,7 @@ fn count_variants<T>(values: &[T]) -> usize {
 }
 
 /// Section 1.9, hint 7.
-#[test]
+#[test_kit::test]
 fn there_are_ten_kinds_of_faults() {
     use FaultType as Fault;
 
@@ -315,7 +315,7 @@ fn there_are_ten_kinds_of_faults() {
 }
 
 /// Section 1.11, hint 4.
-#[test]
+#[test_kit::test]
 fn there_are_seven_kinds_of_events() {
     use ChaosEventType as Event;
 

@@ -175,7 +175,7 @@ fn random_scenario(
 }
 
 /// Section 1.9, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn random_faults_disturb_their_targets_while_they_last() {
     let simulated = KINDS.map(|kind| (SimulationMode::Simulated, kind));
     let real_time = KINDS.map(|kind| (SimulationMode::RealTime, kind));
@@ -200,7 +200,7 @@ fn random_faults_disturb_their_targets_while_they_last() {
 }
 
 /// Section 1.9, hint 2.
-#[test]
+#[test_kit::test]
 fn a_second_fault_neither_hides_nor_ends_the_first() {
     simulate(KINDS, async |kind, _| {
         let rig = Rig::new().await;
@@ -280,7 +280,7 @@ async fn run_all_faults(rig: &Rig, ending: Ending) {
 }
 
 /// Section 1.9, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
     let endings = [
         Ending::Success,

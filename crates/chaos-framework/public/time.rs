@@ -9,7 +9,7 @@ use super::syllabus::SumIs100;
 use crate::{ClockSimulator, ScenarioBuilder};
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn heartbeats_keep_their_pace_during_an_advance() {
     let clock = Arc::new(ClockSimulator::new(0.0));
     let own_clock = Arc::clone(&clock);
@@ -35,7 +35,7 @@ async fn heartbeats_keep_their_pace_during_an_advance() {
 }
 
 /// Section 1.10.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn money_that_is_missing_for_a_second_is_noticed() {
     let rig = Rig::new().await;
     let sum = Arc::new(RwLock::new(100));

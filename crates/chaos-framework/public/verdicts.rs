@@ -183,14 +183,14 @@ fn check_short_histories<M>(
 }
 
 /// Section 1.12, hints 1, 2 and 3.
-#[test]
+#[test_kit::test]
 fn short_histories_are_judged_by_the_definition() {
     check_short_histories(REGISTER, [0, 1, 2], register_ops);
     check_short_histories(Dial, [0, 1, 2], turns);
 }
 
 /// Section 1.12, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn a_correct_system_is_never_accused() {
     for_seeds(1_200, |seed, rng| {
         // The histories grow, so that the first failure is a short one.
@@ -206,7 +206,7 @@ fn a_correct_system_is_never_accused() {
 }
 
 /// Section 1.12, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn open_operations_may_take_effect_in_any_order() {
     for_seeds(1_000, |_, rng| {
         let mut open = register_ops(rng, 4);
@@ -233,7 +233,7 @@ fn open_operations_may_take_effect_in_any_order() {
 }
 
 /// Section 1.12, hint 2.
-#[test]
+#[test_kit::test]
 fn the_last_read_of_a_long_history_counts() {
     for_seeds(4, |_, rng| {
         // The budget keeps the test fast, even with a slow search.

@@ -149,7 +149,7 @@ async fn register_actions(rig: &Rig, invariant: &Healthy, glitch_time: Duration)
 }
 
 /// Section 1.10, hint 2.
-#[test]
+#[test_kit::test]
 fn a_brief_violation_is_reported_wherever_it_happens() {
     let mut cases = Vec::new();
     for nesting in [

@@ -51,7 +51,7 @@ impl Cluster {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn the_next_bully_replaces_a_crashed_leader() {
     let mut cluster = Cluster::new(LeaderElectionAlgorithm::Bully);
     cluster.run(1, LeaderElection::start_election);
@@ -75,7 +75,7 @@ fn the_next_bully_replaces_a_crashed_leader() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_late_announcement_makes_no_second_leader() {
     let mut node =
         LeaderElection::new(NodeId(3), LeaderElectionAlgorithm::Bully).with_peers(&[NodeId(4)]);
@@ -92,7 +92,7 @@ fn a_late_announcement_makes_no_second_leader() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn the_token_finds_the_greatest_id() {
     let mut cluster = Cluster::new(LeaderElectionAlgorithm::Ring);
     cluster.run(2, LeaderElection::start_election);

@@ -1,35 +1,21 @@
 //! Four members that share 64 shards.
 
-use std::sync::mpsc;
-use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::{ClusterConfig, ClusterManager, NodeId};
 
 const NODES: [NodeId; 4] = [NodeId(1), NodeId(2), NodeId(3), NodeId(4)];
 
-/// Runs a scenario on four nodes that have just joined. It gets a thread, so that a deadlock fails
-/// the test.
+/// Runs a scenario on four nodes that have just joined. A deadlock fails the test.
 fn with_four_members(scenario: fn(&ClusterManager, Instant)) {
-    let (done, finished) = mpsc::channel();
-    thread::spawn(move || {
+    test_kit::watch_steps(Duration::from_secs(3), String::new, move || {
         let manager = ClusterManager::new(ClusterConfig::default());
         let start = Instant::now();
         for node in NODES {
             manager.join(node, &format!("node-{}", node.0), start);
         }
         scenario(&manager, start);
-        done.send(())
     });
-    match finished.recv_timeout(Duration::from_secs(3)) {
-        Ok(()) => {}
-        Err(mpsc::RecvTimeoutError::Disconnected) => {
-            panic!("the scenario failed: see the message above")
-        }
-        Err(mpsc::RecvTimeoutError::Timeout) => {
-            panic!("a call hangs: does it wait for a lock whose guard it still holds?")
-        }
-    }
 }
 
 /// The number of shards of each node, with those of nodes 1 to 3 sorted: any of them may have the
@@ -47,7 +33,7 @@ fn heartbeat(manager: &ClusterManager, node: NodeId, now: Instant) {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_silent_node_loses_its_share_and_gets_it_back() {
     with_four_members(|manager, mut now| {
         for _ in 0..10 {
@@ -77,7 +63,7 @@ fn a_silent_node_loses_its_share_and_gets_it_back() {
 }
 
 /// Section 1.6, no hint.
-#[test]
+#[test_kit::test]
 fn a_late_heartbeat_does_not_undo_a_leave() {
     with_four_members(|manager, start| {
         manager

@@ -3,7 +3,7 @@
 use crate::{NodeId, ShardId, ShardManager};
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn only_the_shards_of_a_lost_node_move() {
     let shards = ShardManager::new(12);
     shards.assign(&[1, 2, 3, 4].map(NodeId));
@@ -27,7 +27,7 @@ fn only_the_shards_of_a_lost_node_move() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn the_extra_shards_stay_where_they_are() {
     let shards = ShardManager::new(8);
     shards.assign(&[2, 3].map(NodeId));

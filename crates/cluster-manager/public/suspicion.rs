@@ -18,7 +18,7 @@ fn phi(intervals: [u64; 2], silence: u64) -> f64 {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_jittery_node_gets_more_time() {
     let steady = phi([1_000, 1_000], 1_400);
     assert!(

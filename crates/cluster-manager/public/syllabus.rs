@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_phi_accrual_detector() {
     let mut detector = PhiAccrualDetector::new(8.0, 100);
     for _ in 0..10 {
@@ -24,7 +24,7 @@ fn test_phi_accrual_detector() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn test_bully_election() {
     let mut election = LeaderElection::new(NodeId(5), LeaderElectionAlgorithm::Bully);
     let messages = election.start_election();
@@ -46,7 +46,7 @@ fn test_bully_election() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_shard_assignment() {
     let manager = ShardManager::new(16);
     manager.assign(&[NodeId(1), NodeId(2), NodeId(3), NodeId(4)]);
@@ -59,7 +59,7 @@ fn test_shard_assignment() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_shard_rebalance() {
     let manager = ShardManager::new(8);
     manager.assign(&[NodeId(1), NodeId(2)]);
@@ -71,7 +71,7 @@ fn test_shard_rebalance() {
 }
 
 /// Section 1.6, no hint.
-#[test]
+#[test_kit::test]
 fn test_cluster_config_default() {
     let config = ClusterConfig::default();
     assert_eq!(
@@ -90,7 +90,7 @@ fn test_cluster_config_default() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn test_cluster_membership_subscribe() {
     let manager = ClusterManager::new(ClusterConfig::default());
     let watched = manager.subscribe();
@@ -107,7 +107,7 @@ fn test_cluster_membership_subscribe() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn test_health_probes() {
     let probes = HealthProbes {
         liveness: true,

@@ -24,7 +24,7 @@ fn ring(virtual_nodes: usize, replication_factor: usize, ids: &[&str]) -> Consis
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn positions_are_those_of_the_handout() {
     for (key, position) in [
         ("abc", 0xba78_16bf_8f01_cfea),
@@ -45,7 +45,7 @@ fn positions_are_those_of_the_handout() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn the_order_of_arrival_leaves_no_trace() {
     let (one, other) = (ring(10, 1, &["a", "b"]), ring(10, 1, &["b", "a"]));
     assert_eq!(
@@ -56,7 +56,7 @@ fn the_order_of_arrival_leaves_no_trace() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_key_belongs_to_the_next_position() {
     let ring = ring(1, 1, &["a", "b"]);
     let (a, b) = (hash_vnode("a", 0), hash_vnode("b", 0));
@@ -79,7 +79,7 @@ fn a_key_belongs_to_the_next_position() {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn the_smaller_id_owns_a_shared_position() {
     let (smaller, greater) = ("node-48493b8c24e2efef", "node-ef3145663cbe4414");
     for ids in [[smaller, greater], [greater, smaller]] {
@@ -102,7 +102,7 @@ fn the_smaller_id_owns_a_shared_position() {
 }
 
 /// Section 1.9. It also checks what the removal of the same node returns (1.10).
-#[test]
+#[test_kit::test]
 fn a_newcomer_moves_keys_at_its_positions_and_a_leaver_too() {
     for (others, weight) in [
         (&["a", "b"][..], 1),
@@ -129,7 +129,7 @@ fn a_newcomer_moves_keys_at_its_positions_and_a_leaver_too() {
 }
 
 /// Section 1.11.
-#[test]
+#[test_kit::test]
 fn a_member_that_is_added_again_is_replaced() {
     let mut ring = ring(10, 1, &["a", "b"]);
     ring.add_node(node("b", 5));
@@ -151,7 +151,7 @@ fn holders(ring: &ConsistentHashRing, key: &str) -> Vec<String> {
 }
 
 /// Section 1.5. On a scale of 0 to 100, b is at 4.2, c at 7.6 and a at 62.7.
-#[test]
+#[test_kit::test]
 fn three_teas_find_their_servers() {
     let ring = ring(1, 1, &["a", "b", "c"]);
     assert_eq!(
@@ -175,7 +175,7 @@ fn three_teas_find_their_servers() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn the_weight_multiplies_the_positions() {
     for weight in [1, 3, 0, 300] {
         let mut ring = ring(2, 1, &[]);
@@ -199,7 +199,7 @@ fn the_weight_multiplies_the_positions() {
 }
 
 /// Section 1.7. Clockwise, the positions are b#0, c#0, b#1, a#1, a#0 and c#1.
-#[test]
+#[test_kit::test]
 fn the_walk_skips_machines_that_have_a_copy() {
     let ring = ring(2, 3, &["a", "b", "c"]);
     assert_eq!(
@@ -215,7 +215,7 @@ fn the_walk_skips_machines_that_have_a_copy() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn each_copy_is_on_another_machine_while_there_are_enough() {
     for (machines, copies) in [(1, 3), (2, 3), (3, 3), (5, 4), (100, 200)] {
         let mut ring = ring(4, copies, &[]);
@@ -238,7 +238,7 @@ fn each_copy_is_on_another_machine_while_there_are_enough() {
 }
 
 /// Section 1.9. It also checks the removal of the same node (1.10).
-#[test]
+#[test_kit::test]
 fn the_arcs_that_move_end_at_the_node_that_joins_or_leaves() {
     let mut ring = ring(2, 1, &["a", "b", "c"]);
     let positions = HashSet::from([hash_vnode("d", 0), hash_vnode("d", 1)]);
@@ -265,7 +265,7 @@ fn the_arcs_that_move_end_at_the_node_that_joins_or_leaves() {
 }
 
 /// Section 1.11.
-#[test]
+#[test_kit::test]
 fn a_smaller_weight_gives_positions_up() {
     let mut shrunk = ring(2, 1, &["a"]);
     shrunk.add_node(node("b", 3));

@@ -3,7 +3,7 @@
 use crate::{ConsistentHashConfig, PhysicalNode, SharedRing, hash_vnode};
 
 /// Section 1.15.
-#[test]
+#[test_kit::test]
 fn threads_share_a_ring() {
     let ring = SharedRing::new(ConsistentHashConfig::default());
     std::thread::scope(|scope| {

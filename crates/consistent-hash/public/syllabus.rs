@@ -29,7 +29,7 @@ fn keys() -> Vec<String> {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_basic_lookup() {
     let members = [node("node1", 1, 1), node("node2", 2, 1)];
     let mut ring = ConsistentHashRing::new(ConsistentHashConfig::default());
@@ -47,7 +47,7 @@ fn test_basic_lookup() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_consistent_lookup() {
     let ring = ring(100, 3, 5);
     let primary = || {
@@ -64,7 +64,7 @@ fn test_consistent_lookup() {
 }
 
 /// Section 1.13.
-#[test]
+#[test_kit::test]
 fn test_minimal_redistribution() {
     let moving = ring(150, 1, 10).simulate_add(&node("node_new", 100, 1), &keys());
     assert!(
@@ -75,7 +75,7 @@ fn test_minimal_redistribution() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn test_replication_different_nodes() {
     let found = ring(100, 3, 5)
         .lookup("test_key")
@@ -91,7 +91,7 @@ fn test_replication_different_nodes() {
 }
 
 /// Section 1.6, hint 4.
-#[test]
+#[test_kit::test]
 fn test_weight_distribution() {
     let mut ring = ring(100, 1, 0);
     ring.add_node(node("light", 1, 1));

@@ -3,7 +3,7 @@
 use crate::{Causal, MVReg, Orswot, StateCrdt};
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn concurrent_writes_both_show() {
     let (mut here, mut there) = (MVReg::new(), MVReg::new());
     for (register, actor) in [(&mut here, 1), (&mut there, 2)] {
@@ -22,7 +22,7 @@ fn concurrent_writes_both_show() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn a_removed_element_does_not_come_back() {
     let mut here = Orswot::new();
     here.add("milk", 1);
@@ -38,7 +38,7 @@ fn a_removed_element_does_not_come_back() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_removal_leaves_what_it_has_not_seen() {
     let mut here = Orswot::new();
     here.add("milk", 1);
@@ -53,7 +53,7 @@ fn a_removal_leaves_what_it_has_not_seen() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn an_element_learned_by_merging_can_be_removed() {
     let (mut phone, mut laptop) = (Orswot::new(), Orswot::new());
     phone.add("milk", 1);
@@ -68,7 +68,7 @@ fn an_element_learned_by_merging_can_be_removed() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn a_set_forgets_removed_elements() {
     let mut set = Orswot::new();
     for number in 1_000..1_300 {
@@ -84,7 +84,7 @@ fn a_set_forgets_removed_elements() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_write_replaces_the_writes_that_it_has_seen() {
     let write = |register: &mut MVReg<_>, value, actor| {
         let mut clock = register.seen();

@@ -7,7 +7,7 @@ fn text(list: &CrdtList<char>) -> String {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn words_typed_into_the_same_list_stay_whole() {
     let (mut here, mut there) = (CrdtList::new(), CrdtList::new());
     for (index, letter) in "cat".chars().enumerate() {
@@ -35,7 +35,7 @@ fn words_typed_into_the_same_list_stay_whole() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn list_operations_may_arrive_in_any_order() {
     let (mut here, mut there) = (CrdtList::new(), CrdtList::new());
     let insertion = here.prepare_insert(0, 'a', 1);
@@ -54,7 +54,7 @@ fn list_operations_may_arrive_in_any_order() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn an_insertion_and_a_deletion_both_survive_a_merge() {
     let mut phone = CrdtList::new();
     for (index, letter) in "cat".chars().enumerate() {
@@ -75,7 +75,7 @@ fn an_insertion_and_a_deletion_both_survive_a_merge() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_late_operation_is_not_a_repeated_one() {
     let (mut phone, mut laptop) = (CrdtList::new(), CrdtList::new());
     let [c, a, t] = [(0, 'c'), (1, 'a'), (2, 't')].map(|(index, letter)| {

@@ -3,7 +3,7 @@
 use crate::{CrdtMap, GCounter, Orswot, StateCrdt};
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn a_removed_counter_starts_again() {
     let mut counter = GCounter::new();
     (0..5).for_each(|_| counter.inc(1));
@@ -56,7 +56,7 @@ fn items(map: &Lists, key: &'static str) -> Vec<&'static str> {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn changes_under_different_keys_get_different_dots() {
     let (mut phone, mut laptop) = (Lists::new(), Lists::new());
     phone.insert("cart", set_of("milk"));

@@ -13,7 +13,7 @@ fn counted(actors: &[u64]) -> GCounter {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_gcounter_basic() {
     let (mut one, two) = (counted(&[1, 1]), counted(&[2]));
     assert_eq!(
@@ -30,7 +30,7 @@ fn test_gcounter_basic() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_gcounter_idempotent() {
     let (mut counter, same) = (counted(&[1]), counted(&[1]));
     counter.merge(&same);
@@ -43,7 +43,7 @@ fn test_gcounter_idempotent() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_pncounter() {
     let mut counter = PNCounter::new();
     counter.inc(1);
@@ -57,7 +57,7 @@ fn test_pncounter() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_gset_merge() {
     let (mut one, mut two) = (GSet::new(), GSet::new());
     for elem in ["a", "b"] {
@@ -80,7 +80,7 @@ fn test_gset_merge() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn test_orswot_add_remove() {
     let mut set = Orswot::new();
     set.add("item1", 1);
@@ -97,7 +97,7 @@ fn test_orswot_add_remove() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn test_orswot_concurrent_merge() {
     let (mut one, mut two) = (Orswot::new(), Orswot::new());
     one.add("x", 1);
@@ -111,7 +111,7 @@ fn test_orswot_concurrent_merge() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_mvreg_concurrent_writes() {
     let mut register = MVReg::new();
     for (actor, value) in [(1, "value1"), (2, "value2")] {
@@ -126,7 +126,7 @@ fn test_mvreg_concurrent_writes() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn test_crdt_map() {
     let (mut one, mut two) = (CrdtMap::new(), CrdtMap::new());
     let key = "counter1".to_string();
@@ -143,7 +143,7 @@ fn test_crdt_map() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn test_crdt_list() {
     let mut list = CrdtList::new();
     for (index, item) in ["a", "b", "c"].into_iter().enumerate() {
@@ -160,7 +160,7 @@ fn test_crdt_list() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_custom_crdt() {
     let mut state = MaxRegister::initial();
     MaxRegister::apply_op(&mut state, 10);
@@ -177,7 +177,7 @@ fn test_custom_crdt() {
 }
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn test_automerge_autocommit() {
     let mut doc = AutoCommit::new();
     let fields = [
@@ -203,7 +203,7 @@ fn test_automerge_autocommit() {
 }
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn test_automerge_merge() {
     let (mut one, mut two) = (Automerge::new(), Automerge::new());
     one.put("key1", Value::String("from_doc1".into()));
@@ -217,7 +217,7 @@ fn test_automerge_merge() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn test_vector_clock() {
     let (mut one, mut two) = (VectorClock::new(), VectorClock::new());
     one.inc(1);

@@ -3,7 +3,7 @@
 use crate::{AutoCommit, Value};
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn both_documents_pick_the_same_winner() {
     let [mut laptop, mut phone] = [("laptop", 6), ("phone", 4)].map(|(actor, guests)| {
         let mut document = AutoCommit::with_actor(actor);

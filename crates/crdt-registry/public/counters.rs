@@ -3,7 +3,7 @@
 use crate::{CRDT, GCounter, PNCounter};
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_late_state_takes_no_like_away() {
     let (mut a, mut b) = (GCounter::new(), GCounter::new());
     a.increment(&"A".to_string());
@@ -19,7 +19,7 @@ fn a_late_state_takes_no_like_away() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn every_replica_counts_once_in_any_order() {
     for replicas in [2, 3, 1_100] {
         let names = Vec::from_iter((0..replicas).map(|number| format!("R{number}")));
@@ -44,7 +44,7 @@ fn every_replica_counts_once_in_any_order() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_merge_carries_both_directions() {
     let (mut a, mut b) = (PNCounter::new(), PNCounter::new());
     a.increment_by(&"A".to_string(), 10);

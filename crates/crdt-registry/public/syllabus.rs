@@ -10,7 +10,7 @@ fn id(replica: &str) -> String {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn test_gcounter_increment() {
     let mut counter = GCounter::new();
     counter.increment(&id("A"));
@@ -30,7 +30,7 @@ fn test_gcounter_increment() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_gcounter_merge_convergence() {
     let mut counter_a = GCounter::new();
     (0..2).for_each(|_| counter_a.increment(&id("A")));
@@ -55,7 +55,7 @@ fn test_gcounter_merge_convergence() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_pncounter_negative() {
     let mut counter = PNCounter::new();
     counter.increment(&id("A"));
@@ -69,7 +69,7 @@ fn test_pncounter_negative() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_pncounter_concurrent_operations() {
     let mut counter_a = PNCounter::new();
     let mut counter_b = PNCounter::new();
@@ -93,7 +93,7 @@ fn test_pncounter_concurrent_operations() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn test_lww_register_last_write_wins() {
     let mut reg_a = LWWRegister::<String>::new("A".to_string());
     let mut reg_b = LWWRegister::<String>::new("B".to_string());
@@ -111,7 +111,7 @@ fn test_lww_register_last_write_wins() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn test_orset_add_remove() {
     let mut set = ORSet::new("A".to_string());
     set.insert("apple");
@@ -137,7 +137,7 @@ fn test_orset_add_remove() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn test_orset_add_wins_concurrent() {
     let mut set_a = ORSet::new("A".to_string());
     let mut set_b = ORSet::new("B".to_string());
@@ -160,7 +160,7 @@ fn test_orset_add_wins_concurrent() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_crdt_idempotence() {
     let mut counter = GCounter::new();
     counter.increment(&id("A"));
@@ -173,7 +173,7 @@ fn test_crdt_idempotence() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_crdt_commutativity() {
     let mut a = ORSet::new("A".to_string());
     let mut b = ORSet::new("B".to_string());

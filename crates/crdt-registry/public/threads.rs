@@ -37,7 +37,7 @@ impl Clock for SlowClock {
 }
 
 /// Section 1.8, hint 2.
-#[test]
+#[test_kit::test]
 fn clones_in_threads_write_at_different_times() {
     let clocks: [(Arc<dyn Clock>, _); 2] = [
         (Arc::new(SlowClock), 5),
@@ -61,7 +61,7 @@ fn clones_in_threads_write_at_different_times() {
 }
 
 /// Section 1.11, hint 1.
-#[test]
+#[test_kit::test]
 fn clones_in_threads_use_different_tags() {
     let set = ORSet::new("A".to_string());
     let batch = |_| {
@@ -95,7 +95,7 @@ impl CRDT for SlowList {
 }
 
 /// Section 1.14, hint 2.
-#[test]
+#[test_kit::test]
 fn a_merge_of_handles_keeps_a_concurrent_update() {
     let ((is_merging, merging), (updated, is_updated)) = (channel(), channel());
     let is_updated = Arc::new(Mutex::new(is_updated));

@@ -20,7 +20,7 @@ fn by_letter() -> Partitioner {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn rows_are_divided_by_their_keys() {
     let rows = ["zebra", "ant", "pear"].map(Word).into();
     let partitions = HorizontalPartition::split_rows(rows, &by_letter());
@@ -41,7 +41,7 @@ fn rows_are_divided_by_their_keys() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn a_busy_partition_among_idle_ones_is_hot() {
     let mut detector = HotSpotDetector::new(2.0);
     (0..4).for_each(|partition| detector.watch(partition));
@@ -54,7 +54,7 @@ fn a_busy_partition_among_idle_ones_is_hot() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn a_partition_splits_at_the_median() {
     let mut scheme = DynamicPartitionScheme::new(5, 1);
     for key in [1, 2, 3, 4, 1_000_000] {
@@ -83,7 +83,7 @@ fn a_partition_splits_at_the_median() {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_partition_that_shrinks_is_merged() {
     let mut scheme = DynamicPartitionScheme::new(4, 2);
     for key in 0..4 {
@@ -114,7 +114,7 @@ fn a_partition_that_shrinks_is_merged() {
 }
 
 /// Section 1.5, no hint.
-#[test]
+#[test_kit::test]
 fn the_number_of_fixed_partitions_does_not_change() {
     let mut scheme = FixedPartitionScheme::new(2);
     scheme.assign_partition(1, "a".to_string());
@@ -132,7 +132,7 @@ fn the_number_of_fixed_partitions_does_not_change() {
 }
 
 /// Section 1.5, no hint.
-#[test]
+#[test_kit::test]
 fn a_router_finds_the_node_of_a_partition() {
     let mut router = PartitionRouter::new(by_letter());
     router.update_routing(0, "a".to_string());
@@ -149,7 +149,7 @@ fn a_router_finds_the_node_of_a_partition() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_partition_map_ignores_old_news() {
     let mut scheme = DynamicPartitionScheme::new(2, 1);
     let old = scheme.partition_of(0).clone();
@@ -174,7 +174,7 @@ fn a_partition_map_ignores_old_news() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_split_and_a_merge_leave_no_gap_and_no_overlap() {
     let ranges = |scheme: &DynamicPartitionScheme| -> Vec<_> {
         let partitions = scheme.partitions().iter();

@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn an_index_follows_its_rows() {
     let mut local = LocalSecondaryIndex::new();
     let mut global = GlobalSecondaryIndex::new();
@@ -56,7 +56,7 @@ fn an_index_follows_its_rows() {
 }
 
 /// Section 1.8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_query_names_the_partitions_that_do_not_answer() {
     let mut query = ScatterGather::new();
     let ask = |partition| async move {
@@ -84,7 +84,7 @@ async fn a_query_names_the_partitions_that_do_not_answer() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn two_new_nodes_take_six_of_nine_partitions() {
     let current = (0..9).map(|partition| (partition, "a".to_string()));
     let rebalancer = PartitionRebalancer::new(RebalanceStrategy::MinimumMovement);
@@ -103,7 +103,7 @@ fn two_new_nodes_take_six_of_nine_partitions() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn an_update_to_the_same_key_keeps_the_row() {
     let mut local = LocalSecondaryIndex::new();
     local.index(0, "paid", 17);

@@ -14,7 +14,7 @@ fn all_keys(node: &str, epoch: u64) -> DynamicPartition {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_server_hands_its_rows_over() {
     let [mut a, mut b] = ["a", "b"].map(PartitionServer::new);
     assert_eq!(
@@ -65,7 +65,7 @@ fn a_move_under_way() -> (PartitionServer, PartitionServer, Handover) {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_lost_handover_can_be_sent_again() {
     let (mut a, _, lost) = a_move_under_way();
     assert_eq!(
@@ -76,7 +76,7 @@ fn a_lost_handover_can_be_sent_again() {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_duplicate_handover_undoes_no_write() {
     let (_, mut b, handover) = a_move_under_way();
     b.take_over(handover.clone());
@@ -95,7 +95,7 @@ fn a_duplicate_handover_undoes_no_write() {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_partition_comes_back_without_its_deleted_rows() {
     let (mut a, mut b, handover) = a_move_under_way();
     b.take_over(handover);

@@ -14,7 +14,7 @@ impl PartitionKey for TestKey {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn test_hash_partitioning() {
     let partitioner = Partitioner::new(PartitionStrategy::Hash { num_partitions: 4 }, 4);
     let first = partitioner.partition_for_key(&TestKey(100));
@@ -30,7 +30,7 @@ fn test_hash_partitioning() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn test_range_partitioning() {
     let boundaries = vec![100, 200, 300];
     let partitioner = Partitioner::new(PartitionStrategy::Range { boundaries }, 4);
@@ -52,7 +52,7 @@ fn test_range_partitioning() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_hot_spot_detection() {
     let mut detector = HotSpotDetector::new(2.0);
     for (partition, accesses) in [(0, 100), (1, 10), (2, 10)] {
@@ -67,7 +67,7 @@ fn test_hot_spot_detection() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn test_dynamic_partition_split() {
     let mut scheme = DynamicPartitionScheme::new(100, 10);
     for key in 0..150 {
@@ -86,7 +86,7 @@ fn test_dynamic_partition_split() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn test_local_secondary_index() {
     let mut index: LocalSecondaryIndex<String, u64> = LocalSecondaryIndex::new();
     index.index(0, "status".to_string(), 1);
@@ -101,7 +101,7 @@ fn test_local_secondary_index() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn test_global_secondary_index() {
     let mut index: GlobalSecondaryIndex<String, u64> = GlobalSecondaryIndex::new();
     index.index(0, "active".to_string(), 1);

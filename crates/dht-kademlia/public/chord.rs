@@ -4,7 +4,7 @@ use super::network::addr;
 use crate::FingerTable;
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn fingers_lead_to_the_owner_in_three_hops() {
     let ring = [0, 10, 20, 40, 70, 90, 110, 130, 200].map(|id| addr(id).id);
     for (local, next) in [(0, 70), (70, 90), (90, 110)] {

@@ -4,7 +4,7 @@ use super::network::{addr, connection, first_bytes, introduce, network, node, wi
 use crate::KademliaNode;
 
 /// Section 1.6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_new_node_finds_the_nearest_nodes() {
     let nodes = network((1..=20).map(|id| id * 12)).await;
     let mut newcomer = node(7, &nodes);
@@ -21,7 +21,7 @@ async fn a_new_node_finds_the_nearest_nodes() {
 }
 
 /// Section 1.6. The target is 0, so each id is its own distance. Node 20 is gone; k = 3, α = 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_lookup_goes_on_after_an_answer_without_news() {
     let nodes = wired(&[
         (5, &[50]),

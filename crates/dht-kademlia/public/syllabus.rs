@@ -15,7 +15,7 @@ fn addr(id: NodeId) -> NodeAddr {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn test_xor_distance() {
     assert_eq!(
         id(0).xor_distance(&id(0b1111)),
@@ -25,7 +25,7 @@ fn test_xor_distance() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn test_common_prefix() {
     let mut other = [0xFF; 32];
     other[0] = 0xFE;
@@ -37,7 +37,7 @@ fn test_common_prefix() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn test_kbucket_add() {
     let mut bucket = KBucket::new(3);
     for byte in 0..5 {
@@ -53,7 +53,7 @@ fn test_kbucket_add() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_routing_table_closest() {
     let mut table = RoutingTable::new(id(0), 20);
     (1..10).for_each(|last| table.add(addr(id(last))));
@@ -65,7 +65,7 @@ fn test_routing_table_closest() {
 }
 
 /// Section 1.9, no hint.
-#[test]
+#[test_kit::test]
 fn test_key_from_bytes() {
     let key = Key::from_bytes(b"hello world");
     assert_eq!(
@@ -76,7 +76,7 @@ fn test_key_from_bytes() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn test_local_store_get() {
     let mut node = KademliaNode::new(NodeId::random());
     let (key, value) = (Key::from_bytes(b"test key"), b"test value".to_vec());
@@ -91,7 +91,7 @@ async fn test_local_store_get() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_kademlia_messages() {
     use KademliaMessage::{FindNode, NodesFound, Ping, Pong, Store, StoreAck};
 

@@ -4,7 +4,7 @@ use super::network::{addr, first_bytes, introduce, node, wired};
 use crate::{KBucket, RoutingTable};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn the_nearest_node_is_the_one_with_the_least_xor() {
     let mut table = RoutingTable::new(addr(0).id, 20);
     for id in [0b0100, 0b0111, 0b1000] {
@@ -25,7 +25,7 @@ fn the_nearest_node_is_the_one_with_the_least_xor() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_newcomer_gets_the_place_of_a_silent_node() {
     let mut bucket = KBucket::new(2);
     for id in [1, 2, 3] {
@@ -45,7 +45,7 @@ fn a_newcomer_gets_the_place_of_a_silent_node() {
 }
 
 /// Section 1.4. All four nodes belong in bucket 0 of node 0, which has room for three.
-#[tokio::test]
+#[test_kit::test]
 async fn only_a_silent_node_loses_its_place() {
     let nodes = wired(&[(130, &[]), (140, &[]), (150, &[]), (160, &[])]);
     let mut local = node(0, &nodes);

@@ -4,7 +4,7 @@ use super::network::{addr, connection, introduce, network, node, wired};
 use crate::{Dht, KademliaMessage, KademliaNode, Key};
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn another_node_finds_a_value() {
     let nodes = network((1..=20).map(|id| id * 12)).await;
     let key = Key::from_bytes(b"the key");
@@ -30,7 +30,7 @@ async fn another_node_finds_a_value() {
 }
 
 /// Section 1.8. The k = 3 nodes nearest to the key are 120, 108 and 96. The writer has α = 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_value_outlives_two_of_its_three_nodes() {
     let nodes = network((1..=20).map(|id| id * 12)).await;
     let key = Key(addr(120).id.0);
@@ -53,7 +53,7 @@ async fn a_value_outlives_two_of_its_three_nodes() {
 }
 
 /// Section 1.9. Node 1 answers first, with forged data. Node 2 leads to node 3, which has the data.
-#[tokio::test]
+#[test_kit::test]
 async fn fetch_looks_past_a_liar() {
     let nodes = wired(&[(1, &[]), (2, &[3]), (3, &[])]);
     let key = Key::from_bytes(b"steep for 3 minutes");

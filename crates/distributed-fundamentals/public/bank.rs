@@ -28,7 +28,7 @@ fn charge(key: u64) -> Request {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn a_lost_response_does_not_charge_twice() {
     let mut bank = Bank::default();
     let lost = bank.handle(&charge(7));
@@ -61,7 +61,7 @@ fn a_lost_response_does_not_charge_twice() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn an_old_key_is_still_remembered() {
     // Keys come in any order, may be far apart, and a response may be empty.
     let keys = || (0..20_000).rev().chain([1 << 32, 1 << 62]);

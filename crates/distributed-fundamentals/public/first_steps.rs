@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::{FailureDetector, FailureMode, Link, Observation, PartialFailureHandler, failure_mode};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn nothing_arrives_at_once() {
     let link = Link::new(b"key");
     let time = link.transfer_time(0);
@@ -17,7 +17,7 @@ fn nothing_arrives_at_once() {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_node_that_is_silent_is_suspected() {
     let detector = FailureDetector::new(300);
     assert!(
@@ -33,7 +33,7 @@ fn a_node_that_is_silent_is_suspected() {
 }
 
 /// Section 1.4, hint 3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_third_try_succeeds() {
     let mut tries = 0;
     let retries = PartialFailureHandler::default();
@@ -64,7 +64,7 @@ async fn the_third_try_succeeds() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn an_answer_after_silence_is_omission() {
     let answered = |question| Observation::Answered {
         question,

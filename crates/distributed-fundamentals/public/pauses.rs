@@ -3,7 +3,7 @@
 use crate::{PartialFailureHandler, RetryBudget};
 
 /// Section 1.4, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn pauses_double_up_to_the_limit() {
     let retries = PartialFailureHandler::default();
     assert_eq!(
@@ -14,7 +14,7 @@ fn pauses_double_up_to_the_limit() {
 }
 
 /// Section 1.4, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn callers_that_fail_together_spread_out() {
     let mut pauses = Vec::new();
     for seed in 0..100 {
@@ -39,7 +39,7 @@ async fn callers_that_fail_together_spread_out() {
 }
 
 /// Section 1.4, hint 6.
-#[test]
+#[test_kit::test]
 fn ten_calls_refill_the_budget() {
     let mut budget = RetryBudget::new(1);
     let mut may_retry_after = |calls: u32| {

@@ -103,7 +103,7 @@ async fn pay(caller: &mut Caller, time: Duration) -> Result<String, CallError> {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_orders_are_charged_once_each() {
     let network = Network::new(&[ResponseLost, Answered, ResponseLost, Answered]);
     let mut caller = network.caller(0, 10);
@@ -129,7 +129,7 @@ async fn two_orders_are_charged_once_each() {
 }
 
 /// Section 1.5, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_late_response_is_not_mine() {
     for other in [7, 9, 0, 8 + (1 << 32)] {
         let network = Network::new(&[OtherKey(other), OtherKey(other), Answered]);
@@ -142,7 +142,7 @@ async fn a_late_response_is_not_mine() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_dropped_or_failed_call_uses_up_its_key() {
     // A call is dropped while it waits for a response, and another one while it pauses.
     let script = [
@@ -183,7 +183,7 @@ async fn a_dropped_or_failed_call_uses_up_its_key() {
 }
 
 /// Section 1.5, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_refusal_does_not_remove_the_doubt() {
     for (doubtful, expected) in [
         (Silence, CallError::Unknown),
@@ -215,7 +215,7 @@ async fn a_refusal_does_not_remove_the_doubt() {
 }
 
 /// Section 1.5, hint 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_call_ends_by_its_deadline() {
     let network = Network::new(&[Silence, Silence]);
     let start = Instant::now();
@@ -239,7 +239,7 @@ async fn a_call_ends_by_its_deadline() {
 }
 
 /// Section 1.5, hints 6 and 7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn an_empty_budget_ends_the_call() {
     let network = Network::new(&[ResponseLost, Answered]);
     let result = pay(&mut network.caller(7, 0), MINUTE).await;

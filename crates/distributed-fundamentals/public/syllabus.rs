@@ -5,7 +5,7 @@ use std::time::Duration;
 use crate::{FailureDetector, FailureMode, Observation, failure_mode};
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn partial_byzantine_and_fail_stop_failures_are_told_apart() {
     let answered = |question, answer| Observation::Answered { question, answer };
     let unanswered = Observation::Silent { question: 1 };
@@ -24,7 +24,7 @@ fn partial_byzantine_and_fail_stop_failures_are_told_apart() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_node_is_alive_at_the_time_of_its_heartbeat() {
     let mut detector = FailureDetector::new(1000);
     let now = Duration::from_secs(60);

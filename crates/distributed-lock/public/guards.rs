@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use crate::{Clock, LockClient, LockError, LockGuard, LockService, LockServiceConfig, ManualClock};
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_guard_holds_the_lock_until_it_is_dropped() {
     let clock = Arc::new(ManualClock::new());
     let mut service = LockService::with_clock(LockServiceConfig::default(), clock.clone());
@@ -39,7 +39,7 @@ fn a_guard_holds_the_lock_until_it_is_dropped() {
 }
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn a_guard_that_wakes_too_late_has_lost_its_lock() {
     let clock = Arc::new(ManualClock::new());
     let mut service = LockService::with_clock(LockServiceConfig::default(), clock.clone());
@@ -106,7 +106,7 @@ fn paused_guard(seconds: u64) -> (LockService, Arc<PausingClock>, LockGuard) {
 }
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
     for next in ["bob", "alice"] {
         let (mut service, clock, guard) = paused_guard(10);
@@ -133,7 +133,7 @@ fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
 }
 
 /// Section 1.3, hint 5.
-#[test]
+#[test_kit::test]
 fn a_guard_does_not_shorten_a_manual_renewal() {
     let (mut service, clock, guard) = paused_guard(0);
     let minute = Some(Duration::from_secs(60));
@@ -155,7 +155,7 @@ fn a_guard_does_not_shorten_a_manual_renewal() {
 }
 
 /// Section 1.3, hint 3.
-#[test]
+#[test_kit::test]
 fn a_delayed_thread_does_not_revive_a_lease() {
     for (late, paused) in [("the guard's alarm", 4), ("`renew`", 9)] {
         let (mut service, clock, guard) = paused_guard(paused);

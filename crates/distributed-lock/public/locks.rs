@@ -22,7 +22,7 @@ fn gets(service: &mut LockService, lock: &str, client: &str) -> bool {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_silent_holder_loses_the_lock_when_its_lease_ends() {
     let (mut service, clock) = service();
     assert!(
@@ -44,7 +44,7 @@ fn a_silent_holder_loses_the_lock_when_its_lease_ends() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_lease_that_is_over_cannot_be_renewed() {
     let (mut service, clock) = service();
     assert!(
@@ -63,7 +63,7 @@ fn a_lease_that_is_over_cannot_be_renewed() {
 }
 
 /// Section 1.7, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn a_release_may_be_repeated() {
     let (mut service, _clock) = service();
     assert!(
@@ -80,7 +80,7 @@ fn a_release_may_be_repeated() {
 }
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn a_tick_tells_of_a_lease_that_ran_out() {
     let (mut service, clock) = service();
     assert!(
@@ -97,7 +97,7 @@ fn a_tick_tells_of_a_lease_that_ran_out() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn the_end_of_a_session_frees_the_locks_of_one_client() {
     let (mut service, _clock) = service();
     assert!(
@@ -126,7 +126,7 @@ fn the_end_of_a_session_frees_the_locks_of_one_client() {
 }
 
 /// Section 1.6, hint 3.
-#[test]
+#[test_kit::test]
 fn a_lease_has_a_maximum() {
     let (mut service, _clock) = service();
     let lease = Some(Duration::from_secs(301));
@@ -138,7 +138,7 @@ fn a_lease_has_a_maximum() {
 }
 
 /// Section 1.10, hint 4.
-#[test]
+#[test_kit::test]
 fn a_holder_is_warned_before_its_lease_ends() {
     let (mut service, clock) = service();
     assert!(
@@ -163,7 +163,7 @@ fn grant(service: &mut LockService, client: &str) -> FencingToken {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn the_instant_between_two_leases_belongs_to_the_second() {
     let (mut service, clock) = service();
     grant(&mut service, "alice");
@@ -175,7 +175,7 @@ fn the_instant_between_two_leases_belongs_to_the_second() {
 }
 
 /// Section 1.3, hint 6.
-#[test]
+#[test_kit::test]
 fn the_holder_is_refused_too() {
     let (mut service, clock) = service();
     grant(&mut service, "alice");
@@ -193,7 +193,7 @@ fn the_holder_is_refused_too() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_client_that_returns_gets_a_greater_token() {
     let (mut service, clock) = service();
     let first = grant(&mut service, "alice");
@@ -206,7 +206,7 @@ fn a_client_that_returns_gets_a_greater_token() {
 }
 
 /// Section 1.7, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn a_duplicate_release_leaves_the_next_lease_alone() {
     let (mut service, _clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());
@@ -223,7 +223,7 @@ fn a_duplicate_release_leaves_the_next_lease_alone() {
 }
 
 /// Section 1.3, hint 9.
-#[test]
+#[test_kit::test]
 fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
     let (mut service, clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());
@@ -247,7 +247,7 @@ fn a_token_lasts_through_a_renewal_and_ends_with_the_release() {
 }
 
 /// Section 1.3, hint 8.
-#[test]
+#[test_kit::test]
 fn only_the_current_grant_releases_or_renews() {
     // The client, and its token: of an earlier grant, of the current one, or a greater one.
     for (client, index) in [("alice", 0), ("alice", 2), ("bob", 0), ("bob", 1)] {
@@ -273,7 +273,7 @@ fn only_the_current_grant_releases_or_renews() {
 }
 
 /// Section 1.7, hint 6.
-#[test]
+#[test_kit::test]
 fn a_late_renewal_does_not_cut_a_lease_short() {
     let (mut service, clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());
@@ -291,7 +291,7 @@ fn a_late_renewal_does_not_cut_a_lease_short() {
 }
 
 /// Section 1.3, hint 5.
-#[test]
+#[test_kit::test]
 fn no_clean_up_ends_a_renewed_lease_or_resets_the_tokens() {
     let (mut service, clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());

@@ -24,7 +24,7 @@ fn acquire(
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn the_first_grant_has_token_one_and_can_be_released() {
     let mut service = LockService::new(LockServiceConfig::default());
     let (token, _) = acquire(&mut service, "my_lock", "client1", None);
@@ -38,7 +38,7 @@ fn the_first_grant_has_token_one_and_can_be_released() {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn a_held_lock_names_its_holder() {
     let mut service = LockService::new(LockServiceConfig::default());
     acquire(&mut service, "contested_lock", "client1", None);
@@ -63,7 +63,7 @@ fn a_held_lock_names_its_holder() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn tokens_rise_from_lock_to_lock() {
     let mut service = LockService::new(LockServiceConfig::default());
     let tokens: Vec<u64> = (0..5)
@@ -77,7 +77,7 @@ fn tokens_rise_from_lock_to_lock() {
 }
 
 /// Section 1.7, hint 7.
-#[test]
+#[test_kit::test]
 fn another_client_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
     let (token, _) = acquire(&mut service, "lock", "client1", None);
@@ -91,7 +91,7 @@ fn another_client_cannot_release() {
 }
 
 /// Section 1.7, hint 7.
-#[test]
+#[test_kit::test]
 fn another_token_cannot_release() {
     let mut service = LockService::new(LockServiceConfig::default());
     let (token, _) = acquire(&mut service, "lock", "client1", None);
@@ -107,7 +107,7 @@ fn another_token_cannot_release() {
 }
 
 /// Section 1.7, hint 6.
-#[test]
+#[test_kit::test]
 fn a_renewal_puts_the_end_off() {
     let config = LockServiceConfig {
         default_lease_duration: 1000,
@@ -131,7 +131,7 @@ fn a_renewal_puts_the_end_off() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn an_expired_lock_is_free_again() {
     let config = LockServiceConfig {
         default_lease_duration: 10,
@@ -152,7 +152,7 @@ fn an_expired_lock_is_free_again() {
 }
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn only_the_token_of_the_holder_is_valid() {
     let mut service = LockService::new(LockServiceConfig::default());
     let (token, _) = acquire(&mut service, "lock", "client", None);

@@ -3,7 +3,7 @@
 use crate::{DatabaseService, fail_each_hit};
 
 /// Section 1.9, hint 3.
-#[test]
+#[test_kit::test]
 fn fail_each_hit_runs_a_test_once_for_each_hit() {
     let mut runs = 0;
     let hits = fail_each_hit(|registry| {
@@ -19,7 +19,7 @@ fn fail_each_hit_runs_a_test_once_for_each_hit() {
 }
 
 /// Section 1.9, hint 4.
-#[test]
+#[test_kit::test]
 fn a_write_that_fails_stores_nothing() {
     let result = fail_each_hit(|registry| {
         let database = DatabaseService::new(registry.clone());

@@ -9,7 +9,7 @@ use crate::{Action, Outcome, Step, System, find, run};
 const THREE_ACTIONS: [(&str, &[u64]); 3] = [("write", &[]), ("crash", &[]), ("read", &[])];
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn all_81_histories_of_four_steps_are_tried() {
     // Three ways to have three possible steps.
     for actions in [
@@ -36,7 +36,7 @@ fn all_81_histories_of_four_steps_are_tried() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     let make = || {
         watched(&THREE_ACTIONS, |steps| {
@@ -52,7 +52,7 @@ fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
 }
 
 /// Section 1.5, hint 11.
-#[test]
+#[test_kit::test]
 fn a_failure_that_does_not_repeat_is_flaky() {
     for length in [0, 2, 12] {
         let has_failed = Cell::new(false);
@@ -73,7 +73,7 @@ fn a_failure_that_does_not_repeat_is_flaky() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn random_steps_stay_within_their_limits() {
     for actions in [
         &[][..],
@@ -133,7 +133,7 @@ impl System for Broker {
 }
 
 /// Section 1.5, hint 7.
-#[test]
+#[test_kit::test]
 fn a_correct_broker_survives_all_200_runs() {
     let made = Cell::new(0);
     let make = || {

@@ -5,7 +5,7 @@ use super::store::{Store, history, lost_value};
 use crate::{Outcome, Step, find, run};
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_run_ends_at_the_first_failure() {
     let outcome = run(Queue::default, &sends(&[1, 2, 3, 4, 5]));
     assert_eq!(
@@ -24,7 +24,7 @@ fn a_run_ends_at_the_first_failure() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_search_finds_the_lost_message() {
     let found = find(Queue::default, 1, 1_000)
         .expect("the search should find that the queue loses a message once four are waiting");
@@ -35,7 +35,7 @@ fn a_search_finds_the_lost_message() {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_later_write_does_not_hide_a_lost_value() {
     assert_eq!(
         run(Store::default, &history("write crash read write read")),

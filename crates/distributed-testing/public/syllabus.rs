@@ -29,7 +29,7 @@ fn counters(nodes: u64, count: u64, entries: usize) -> impl Strategy<Value = CRD
 
 /// Section 1.8, hint 5. The first of three laws, checked with the crate `proptest`. A counter that
 /// forgets updates may obey them all.
-#[test]
+#[test_kit::test]
 fn merging_is_commutative() {
     let pairs = (counters(10, 100, 20), counters(10, 100, 20));
     let outcome = TestRunner::deterministic().run(&pairs, |(a, b)| {
@@ -40,7 +40,7 @@ fn merging_is_commutative() {
 }
 
 /// Section 1.8, hint 5.
-#[test]
+#[test_kit::test]
 fn merging_is_idempotent() {
     let outcome = TestRunner::deterministic().run(&counters(10, 50, 10), |a| {
         prop_assert_eq!(merged(a.clone(), &a).value(), a.value());
@@ -50,7 +50,7 @@ fn merging_is_idempotent() {
 }
 
 /// Section 1.8, hint 5.
-#[test]
+#[test_kit::test]
 fn merging_is_associative() {
     let triples = [(); 3].map(|()| counters(5, 20, 5));
     let outcome = TestRunner::deterministic().run(&triples, |[a, b, c]| {
@@ -62,7 +62,7 @@ fn merging_is_associative() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_challenges_documented() {
     let challenges = TestingChallenges::challenges();
     for challenge in ["Non-determinism", "Race conditions"] {
@@ -74,7 +74,7 @@ fn test_challenges_documented() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn test_fail_point_cfg() {
     let registry = FailPointRegistry::new();
     registry.cfg("test_point", true);
@@ -88,7 +88,7 @@ fn test_fail_point_cfg() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn test_fail_point_trigger() {
     let mut service = DatabaseService::new(FailPointRegistry::new());
     let written = service.write("key", "value");
@@ -105,7 +105,7 @@ fn test_fail_point_trigger() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_testcontainers_config() {
     let config = TestContainerConfig {
         image: "postgres:15".into(),
@@ -119,7 +119,7 @@ fn test_testcontainers_config() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn test_multi_node_setup() {
     assert_eq!(
         MultiNodeSetup::three_node_raft().nodes.len(),

@@ -62,7 +62,7 @@ fn soon<T: Send + 'static>(expected: &str, action: impl FnOnce() -> T + Send + '
 }
 
 /// Section 1.6. A full batch leaves by itself, and a flush exports the rest.
-#[test]
+#[test_kit::test]
 fn spans_leave_in_batches() {
     let (provider, sizes, _) = provider();
     end_spans(&provider, 3);
@@ -84,7 +84,7 @@ fn spans_leave_in_batches() {
 }
 
 /// Section 1.3, hint 1. `Tracer::start` looks for the current span too.
-#[test]
+#[test_kit::test]
 fn a_tracer_continues_the_current_trace() {
     let (provider, _, _) = provider();
     let order = provider.tracer("checkout").start("order");
@@ -99,7 +99,7 @@ fn a_tracer_continues_the_current_trace() {
 
 /// Section 1.7, hint 2.
 /// While the exporter is stuck, spans beyond the queue's size are dropped and counted.
-#[test]
+#[test_kit::test]
 fn a_full_queue_drops_spans() {
     let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 2);
@@ -128,7 +128,7 @@ fn a_full_queue_drops_spans() {
 
 /// Section 1.7, hint 1.
 /// The flush waits for the stuck exporter, and other threads do not wait for the flush.
-#[test]
+#[test_kit::test]
 fn a_waiting_flush_holds_up_no_request() {
     let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 1);
@@ -158,7 +158,7 @@ impl SpanExporter for Picky {
 }
 
 /// Section 1.7. The first exporter hangs, and its queue of 1 overflows.
-#[test]
+#[test_kit::test]
 fn a_healthy_exporter_gets_what_a_stuck_one_loses() {
     let (stuck, _, _keep_stuck) = exporter();
     let (healthy, sizes, _) = exporter();
@@ -185,7 +185,7 @@ fn a_healthy_exporter_gets_what_a_stuck_one_loses() {
 }
 
 /// Section 1.8. The first batch fails, and the last one is not full.
-#[test]
+#[test_kit::test]
 fn the_last_span_leaves_with_the_shutdown() {
     let config = BatchConfig {
         max_batch_size: 2,
@@ -215,7 +215,7 @@ fn the_last_span_leaves_with_the_shutdown() {
 }
 
 /// Section 1.8. A shutdown gives up on a stuck exporter, and says what it lost.
-#[test]
+#[test_kit::test]
 fn a_shutdown_ends_in_time() {
     let (provider, sizes, _keep_stuck) = provider();
     end_spans(&provider, 3);
@@ -239,7 +239,7 @@ fn a_shutdown_ends_in_time() {
 }
 
 /// Section 1.9, no hint. `Unavailable` is retried, and `InvalidArgument` is not.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn only_temporary_failures_are_retried() {
     let mut answers = [
         Err(Status::unavailable("down")),

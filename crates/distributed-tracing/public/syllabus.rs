@@ -9,7 +9,7 @@ use crate::{
 };
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn a_span_without_a_parent_is_a_root() {
     let span = info_span!("test-operation");
     assert_eq!(
@@ -20,7 +20,7 @@ fn a_span_without_a_parent_is_a_root() {
 }
 
 /// Section 1.3, no hint.
-#[test]
+#[test_kit::test]
 fn a_child_joins_the_trace_of_its_parent() {
     let parent = info_span!("parent");
     let child = info_span!("child", parent);
@@ -32,7 +32,7 @@ fn a_child_joins_the_trace_of_its_parent() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_span_is_current_while_its_guard_lives() {
     let current = || SpanContext::current().map(|context| context.span_id);
     let span = info_span!("operation");
@@ -47,7 +47,7 @@ fn a_span_is_current_while_its_guard_lives() {
 }
 
 /// Section 1.2.
-#[test]
+#[test_kit::test]
 fn a_span_records_attributes_events_and_its_duration() {
     let attributes = [("http.method", "GET"), ("http.url", "/api/users")];
     let events = ["request_started", "response_received"];
@@ -71,7 +71,7 @@ fn a_span_records_attributes_events_and_its_duration() {
 }
 
 /// Section 1.2.
-#[test]
+#[test_kit::test]
 fn a_span_keeps_the_reason_of_its_failure() {
     let mut span = info_span!("failing-op");
     span.set_status(SpanStatus::Error("Connection timeout".to_owned()));
@@ -83,7 +83,7 @@ fn a_span_keeps_the_reason_of_its_failure() {
 }
 
 /// Section 1.2.
-#[test]
+#[test_kit::test]
 fn a_trace_finds_its_root() {
     let mut trace = Trace::new();
     let root = Span::new("root", trace.trace_id.clone(), None);
@@ -99,7 +99,7 @@ fn a_trace_finds_its_root() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn an_injected_context_is_extracted() {
     let sent = SpanContext::from_span(&info_span!("origin-span"));
     let propagator = TraceContextPropagator::new();
@@ -114,7 +114,7 @@ fn an_injected_context_is_extracted() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn traceparent_has_version_ids_and_flags() {
     let trace = "0af7651916cd43dd8448eb211c80319c";
     let span = "b7ad6b7169203331";
@@ -129,7 +129,7 @@ fn traceparent_has_version_ids_and_flags() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_provider_with_two_exporters_starts_spans_before_a_collector_answers() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let address = silent.local_addr().unwrap().to_string();
@@ -142,7 +142,7 @@ fn a_provider_with_two_exporters_starts_spans_before_a_collector_answers() {
 }
 
 /// Section 1.10, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn a_counter_adds_up() {
     let requests = Meter::new("test").counter("requests_total");
     for value in [1, 1, 5] {
@@ -152,7 +152,7 @@ async fn a_counter_adds_up() {
 }
 
 /// Section 1.10.
-#[tokio::test]
+#[test_kit::test]
 async fn a_histogram_has_its_values_and_their_median() {
     let durations = Meter::new("test").histogram("request_duration_ms");
     let values = [10.0, 20.0, 15.0, 100.0];

@@ -139,7 +139,7 @@ async fn book(
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_of_three_are_not_enough() {
     for car in [Some(VoteAbort), None] {
         let (result, heard) = book(car, None).await;
@@ -158,7 +158,7 @@ async fn two_of_three_are_not_enough() {
 }
 
 /// Section 1.4, hint 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_yes_after_the_timeout_counts_as_a_no() {
     let hotel = Company {
         delay: Duration::from_millis(500),
@@ -179,7 +179,7 @@ async fn a_yes_after_the_timeout_counts_as_a_no() {
 }
 
 /// Section 1.4, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn slow_participants_hear_the_decision_too() {
     for (vote, delay, decision) in [
         (Some(VoteCommit), Duration::ZERO, Commit),
@@ -215,7 +215,7 @@ async fn slow_participants_hear_the_decision_too() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_log_comes_before_the_message() {
     let (result, heard) = book(Some(VoteCommit), Some(Prepare)).await;
     assert!(
@@ -245,7 +245,7 @@ async fn the_log_comes_before_the_message() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_restart_finishes_what_the_log_has_begun() {
     for car in [Some(VoteCommit), None] {
         let disk = Disk::default();
@@ -277,7 +277,7 @@ async fn a_restart_finishes_what_the_log_has_begun() {
 }
 
 /// Section 1.4, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_restart_gets_to_the_end_of_a_long_log_on_a_full_disk() {
     let disk = Disk {
         fails_at: Some(Abort),

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use crate::{EventLog, SagaEventStore, SagaOrchestrator};
 
 /// Section 1.6, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn the_steps_run_in_their_order() {
     let log = Arc::new(SagaEventStore::default());
     let mut saga = SagaOrchestrator::new("saga-1", log.clone());

@@ -4,7 +4,7 @@ use crate::ThreePCState::{Aborted, Committed, PreCommitted, Ready};
 use crate::ThreePhaseParticipant;
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn survivors_decide_by_what_they_can_see() {
     for (own, others, expected) in [
         (Ready, vec![Ready], Aborted),

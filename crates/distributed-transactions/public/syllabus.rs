@@ -51,7 +51,7 @@ async fn execute_with(ballots: [ParticipantVote; 2]) -> Result<(), TwoPCError> {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_coordinator_commits_if_all_say_yes() {
     assert_eq!(
         execute_with([VoteCommit, VoteCommit]).await,
@@ -61,7 +61,7 @@ async fn a_coordinator_commits_if_all_say_yes() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_coordinator_aborts_if_one_says_no() {
     assert_eq!(
         execute_with([VoteCommit, VoteAbort]).await,
@@ -71,7 +71,7 @@ async fn a_coordinator_aborts_if_one_says_no() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_participant_commits_in_three_phases() {
     let mut participant = ThreePhaseParticipant::restore(ThreePCState::Working);
     participant.can_commit(true);
@@ -91,7 +91,7 @@ fn a_participant_commits_in_three_phases() {
 }
 
 /// Section 1.6, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn sagas_that_succeed_compensate_nothing() {
     let calls = Arc::new(Mutex::new(Vec::new()));
     let record = |name: &'static str| {
@@ -116,7 +116,7 @@ async fn sagas_that_succeed_compensate_nothing() {
 }
 
 /// Section 1.6, hint 6.
-#[test]
+#[test_kit::test]
 fn the_event_store_of_sagas_keeps_an_event() {
     let store = SagaEventStore::default();
     let started = SagaEvent::StepStarted {

@@ -97,7 +97,7 @@ async fn log_during(name: &str) -> Vec<SagaEvent> {
 }
 
 /// Section 1.6, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_journey_is_cancelled_from_its_end() {
     let mut journey = Journey::new(
         Vec::new(),
@@ -117,7 +117,7 @@ async fn a_journey_is_cancelled_from_its_end() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_silent_hotel_is_cancelled_too() {
     let mut journey = Journey::new(Vec::new(), &[("book hotel", SagaError::Timeout)]);
     assert_eq!(
@@ -133,7 +133,7 @@ async fn a_silent_hotel_is_cancelled_too() {
 }
 
 /// Section 1.6, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_cancellation_is_never_given_up() {
     const OUTAGE: Duration = Duration::from_secs(2 * 60 * 60);
     /// Ends the outage early, so that the test stays fast if the pauses are short.
@@ -164,7 +164,7 @@ async fn a_cancellation_is_never_given_up() {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_log_shows_a_step_in_doubt() {
     let log = log_during("book hotel").await;
     assert_eq!(
@@ -180,7 +180,7 @@ async fn the_log_shows_a_step_in_doubt() {
 }
 
 /// Section 1.6, hints 2 and 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_crash_leaves_no_half_journey() {
     for call in ["book hotel", "cancel hotel"] {
         let log = log_during(call).await;
@@ -235,7 +235,7 @@ fn other_saga() -> Vec<SagaEvent> {
 }
 
 /// Section 1.6, hints 2 and 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_crash_at_any_moment_leaves_all_or_nothing() {
     for failing_call in ["book flight", "book hotel", "book car", "no call"] {
         for error in [refused(), SagaError::Timeout] {

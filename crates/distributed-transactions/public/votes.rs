@@ -3,7 +3,7 @@
 use crate::{ParticipantState, ParticipantVote, TwoPhaseParticipant};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_participant_votes_and_then_follows() {
     for (commit, outcome) in [
         (true, ParticipantState::Committed),
@@ -25,7 +25,7 @@ fn a_participant_votes_and_then_follows() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_yes_cannot_be_taken_back() {
     let mut hotel = TwoPhaseParticipant::restore(ParticipantState::Working);
     hotel.prepare(true);
@@ -43,7 +43,7 @@ fn a_yes_cannot_be_taken_back() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_participant_that_has_aborted_votes_no() {
     let [mut timed_out, mut told, mut full] =
         [ParticipantState::Working; 3].map(TwoPhaseParticipant::restore);
@@ -70,7 +70,7 @@ fn a_participant_that_has_aborted_votes_no() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn an_outcome_is_final() {
     for (outcome, opposite) in [
         (ParticipantState::Committed, false),

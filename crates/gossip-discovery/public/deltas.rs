@@ -28,7 +28,7 @@ async fn ask(to: &ChitchatCluster, from: &ChitchatCluster) -> usize {
 }
 
 /// Section 1.3, hint 8.
-#[tokio::test]
+#[test_kit::test]
 async fn only_new_changes_are_sent() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("port".into(), "80".into()).await;
@@ -54,7 +54,7 @@ async fn only_new_changes_are_sent() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn a_deletion_arrives() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("port".into(), "80".into()).await;
@@ -75,7 +75,7 @@ async fn a_deletion_arrives() {
 }
 
 /// Section 1.3, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn the_rest_of_a_cut_delta_arrives_later() {
     let (api, web) = (node("api", 1), node("web", 1));
     for (key, value) in [("zone", "north"), ("port", "80"), ("load", "7")] {
@@ -97,7 +97,7 @@ async fn the_rest_of_a_cut_delta_arrives_later() {
 }
 
 /// Section 1.3, hint 7.
-#[tokio::test]
+#[test_kit::test]
 async fn a_late_delta_does_not_undo_a_newer_one() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("port".into(), "80".into()).await;
@@ -113,7 +113,7 @@ async fn a_late_delta_does_not_undo_a_newer_one() {
 }
 
 /// Section 1.3, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn a_restart_replaces_the_old_keys() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("zone".into(), "north".into()).await;
@@ -139,7 +139,7 @@ async fn a_restart_replaces_the_old_keys() {
 }
 
 /// Section 1.3, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_delta_must_not_leave_a_gap() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("zone".into(), "north".into()).await;
@@ -161,7 +161,7 @@ async fn a_delta_must_not_leave_a_gap() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn a_copy_that_missed_a_tombstone_is_reset() {
     let (api, web) = (node("api", 1), node("web", 1));
     api.set("zone".into(), "north".into()).await;
@@ -178,7 +178,7 @@ async fn a_copy_that_missed_a_tombstone_is_reset() {
 }
 
 /// Section 1.4, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn a_restart_discards_the_old_tombstones() {
     let (api, web) = (node("api", 1), node("web", 1));
     for key in ["port", "role"] {

@@ -10,11 +10,9 @@ use super::runner::{Outcome, for_seeds, pick, pick_weighted};
 const START_TIME: u64 = 10;
 /// A purge keeps the tombstones of this many recent steps.
 const PURGE_AGES: [u64; 4] = [0, 0, 2, 8];
-/// Removing one step can make another unnecessary, so shrinking takes several passes.
-const SHRINKING_PASSES: usize = 5;
 
 /// Section 1.3, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn copies_get_every_change_despite_faults() {
     for_seeds(150, |random| {
         let mut steps = random_steps(random);
@@ -24,13 +22,13 @@ fn copies_get_every_change_despite_faults() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn deleted_keys_stay_deleted_despite_faults() {
     for_seeds(500, |random| play_and_shrink(random_steps(random)));
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn deleted_keys_stay_deleted_however_late_deltas_arrive() {
     const RESTARTS: usize = 10;
     const LATE_DELTAS_PER_RESTART: usize = 6;
@@ -212,21 +210,9 @@ impl Script {
 }
 
 /// Plays the steps. If they fail, it reports only those that the failure needs.
-fn play_and_shrink(mut steps: Vec<Step>) -> Outcome {
-    let Err(mut error) = play(&steps) else {
-        return Ok(());
-    };
-
-    for _ in 0..SHRINKING_PASSES {
-        for index in (0..steps.len()).rev() {
-            let step = steps.remove(index);
-            match play(&steps) {
-                Ok(()) => steps.insert(index, step),
-                Err(simpler) => error = simpler,
-            }
-        }
-    }
-
-    let lines: Vec<String> = steps.iter().map(Step::to_string).collect();
-    Err(format!("{error} The steps were:\n  {}", lines.join("\n  ")))
+fn play_and_shrink(steps: Vec<Step>) -> Outcome {
+    test_kit::shrink(steps, play).map_err(|(steps, error)| {
+        let lines: Vec<String> = steps.iter().map(Step::to_string).collect();
+        format!("{error} The steps were:\n  {}", lines.join("\n  "))
+    })
 }

@@ -103,7 +103,7 @@ impl Chain {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_large_state_arrives_whole() {
     for_seeds(1, |_| {
         for (count, room) in [(20, 1), (20, 3), (MANY_KEYS, 500), (MANY_KEYS, NO_LIMIT)] {
@@ -118,7 +118,7 @@ fn a_large_state_arrives_whole() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn many_deletions_arrive() {
     const PURGE_NONE: u64 = 0;
     const PURGE_HALF: u64 = SOME_KEYS as u64 / 2;
@@ -148,7 +148,7 @@ fn delete_all_keys(count: usize, purge_before: u64) -> Outcome {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_reset_arrives_in_parts() {
     for_seeds(20, |random| {
         let count = 12;
@@ -167,7 +167,7 @@ fn a_reset_arrives_in_parts() {
 }
 
 /// Section 1.3, hint 4.
-#[test]
+#[test_kit::test]
 fn a_small_change_needs_only_a_small_delta() {
     for_seeds(6, |random| {
         let mut chain = Chain::with_keys(SOME_KEYS);

@@ -9,7 +9,7 @@ pub(super) fn start_member(id: &str, mode: GossipMode) -> GossipProtocol {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn both_learn_by_push_pull() {
     let [one, other] = ["one", "other"].map(|id| start_member(id, GossipMode::PushPull));
     one.announce("10.0.0.1:80".into()).await;
@@ -38,7 +38,7 @@ async fn api_that_knows_web(mode: GossipMode) -> [GossipProtocol; 2] {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_pull_fetches_only_what_is_missing() {
     let [api, web] = api_that_knows_web(GossipMode::Pull).await;
     let answer = api.handle_data(web.open_exchange().await).await;
@@ -50,7 +50,7 @@ async fn a_pull_fetches_only_what_is_missing() {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn a_dead_member_is_still_contacted() {
     let [api, _] = api_that_knows_web(GossipMode::PushPull).await;
     for _ in 0..35 {

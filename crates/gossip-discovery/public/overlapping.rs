@@ -38,7 +38,7 @@ fn two_nodes() -> [AggregateGossip; 2] {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_dropped_exchange_keeps_the_sum() {
     let _turn = AVERAGING.lock().await;
     let nodes = two_nodes();
@@ -64,7 +64,7 @@ async fn a_dropped_exchange_keeps_the_sum() {
 }
 
 /// Section 1.5, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn two_nodes_may_average_with_each_other_at_once() {
     let _turn = AVERAGING.lock().await;
     let [a, b] = two_nodes();
@@ -85,7 +85,7 @@ async fn two_nodes_may_average_with_each_other_at_once() {
 }
 
 /// Section 1.5, hint 3.
-#[tokio::test]
+#[test_kit::test]
 async fn two_nodes_may_compare_with_each_other_at_once() {
     let [a, b] = ["a", "b"].map(|id| start_member(id, GossipMode::Push));
     let writers = (a.members.write().await, b.members.write().await);

@@ -13,20 +13,20 @@ use super::scheduler::{Race, cancel_after};
 use crate::{AggregateGossip, ChitchatCluster, Digest, GossipMessage, GossipMode};
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn racing_exchanges_return_and_keep_the_sum() {
     let _turn = AVERAGING.blocking_lock();
     for_seeds(3_000, race_averages);
 }
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn racing_calls_about_members_return() {
     for_seeds(800, race_members);
 }
 
 /// Section 1.5, hints 3 and 4.
-#[test]
+#[test_kit::test]
 fn racing_calls_about_keys_return_and_lose_no_change() {
     for_seeds(400, race_keys);
 }

@@ -4,7 +4,7 @@ use super::AVERAGING;
 use crate::{AggregateGossip, ChitchatCluster, GossipMessage, GossipMode, GossipProtocol};
 
 /// Section 1.7, hint 4.
-#[tokio::test]
+#[test_kit::test]
 async fn test_gossip_announce() {
     let node = GossipProtocol::new("node1".to_string(), GossipMode::PushPull);
     node.announce("127.0.0.1:8000".to_string()).await;
@@ -21,7 +21,7 @@ async fn test_gossip_announce() {
 }
 
 /// Section 1.5, hint 5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_gossip_merge() {
     let [node1, node2] =
         ["node1", "node2"].map(|id| GossipProtocol::new(id.to_string(), GossipMode::PushPull));
@@ -37,7 +37,7 @@ async fn test_gossip_merge() {
 }
 
 /// Section 1.6.
-#[tokio::test]
+#[test_kit::test]
 async fn test_aggregate_gossip() {
     let _turn = AVERAGING.lock().await;
     let node1 = AggregateGossip::new("node1".to_string(), 10.0);
@@ -54,7 +54,7 @@ async fn test_aggregate_gossip() {
 }
 
 /// Section 1.3, hint 5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_chitchat_state() {
     let cluster = ChitchatCluster::new("node1".to_string());
     cluster.set("service".to_string(), "api".to_string()).await;
@@ -70,7 +70,7 @@ async fn test_chitchat_state() {
 }
 
 /// Section 1.3, hint 5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_chitchat_merge() {
     let [cluster1, cluster2] = ["node1", "node2"].map(|id| ChitchatCluster::new(id.to_string()));
     cluster1.set("key1".to_string(), "value1".to_string()).await;

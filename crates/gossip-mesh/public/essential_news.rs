@@ -6,7 +6,7 @@ use super::model::events::Event;
 use super::model::load;
 use super::model::names::{address, claim, id, list_of};
 use super::model::news::{self, Backlog};
-use super::watchdog::watch;
+use super::watch;
 use crate::MemberState::Alive;
 use crate::{GossipConfig, GossipProtocol, MemberUpdate};
 
@@ -18,13 +18,13 @@ fn check_spreading(run: &mut Run, updates: Vec<MemberUpdate>, min_receivers: usi
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn every_kind_of_news_is_spread() {
     watch(news::news_is_spread_whatever_else_happens);
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn news_that_replaces_older_news_is_spread() {
     watch(|runs| {
         for mut run in runs.take(3, &[24]) {
@@ -40,7 +40,7 @@ fn news_that_replaces_older_news_is_spread() {
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn no_news_is_lost_in_a_burst() {
     watch(|runs| {
         let size = 300;
@@ -52,7 +52,7 @@ fn no_news_is_lost_in_a_burst() {
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn a_call_contacts_few_members_of_a_large_cluster() {
     watch(load::no_call_is_a_broadcast);
 }
@@ -70,7 +70,7 @@ fn first_receivers(n: u16) -> Vec<u16> {
 }
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn members_make_different_random_choices() {
     assert_ne!(
         first_receivers(30),

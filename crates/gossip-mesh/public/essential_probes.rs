@@ -4,7 +4,7 @@ use super::model::driver::{Run, SMALL_CLUSTERS};
 use super::model::events::Event;
 use super::model::names::{claim, id};
 use super::model::probes;
-use super::watchdog::watch;
+use super::watch;
 use crate::GossipMessage::Ack;
 use crate::MemberState::{Alive, Dead};
 
@@ -12,28 +12,28 @@ use crate::MemberState::{Alive, Dead};
 const MAX_TICKS_UNTIL_PING: usize = 200;
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn silence_leads_to_suspicion_and_then_to_death() {
     watch(probes::no_unanswered_probe_is_forgotten);
     watch(probes::every_unrefuted_suspicion_ends_in_death);
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_member_that_answers_or_refutes_is_spared() {
     watch(probes::only_a_failed_probe_raises_a_suspicion);
     watch(probes::only_an_expired_suspicion_ends_a_life);
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn every_answer_is_reported_and_none_is_invented() {
     watch(probes::every_request_gets_its_answer);
     watch(probes::no_answer_is_invented);
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn a_member_that_comes_back_is_probed_again() {
     watch(|runs| {
         for mut run in runs.take(SMALL_CLUSTERS.len(), SMALL_CLUSTERS) {

@@ -4,7 +4,7 @@ use super::{address, id, listed, node1, sync_of};
 use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
 
 /// Section 1.4, hint 4.
-#[test]
+#[test_kit::test]
 fn a_ping_is_answered() {
     let mut gossip = node1(GossipConfig::default());
     let ping = GossipMessage::Ping {
@@ -27,7 +27,7 @@ fn a_ping_is_answered() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_suspicion_that_is_not_refuted_is_death() {
     for (refuted, state) in [(false, MemberState::Dead), (true, MemberState::Alive)] {
         let mut gossip = node1(GossipConfig::default());
@@ -58,7 +58,7 @@ fn a_suspicion_that_is_not_refuted_is_death() {
 }
 
 /// Section 1.6, hint 6.
-#[test]
+#[test_kit::test]
 fn timers_work_for_any_id() {
     for name in ["db_eu_2", "suspicion_2", "Node-2.é:80"] {
         let mut gossip = node1(GossipConfig::default());
@@ -76,7 +76,7 @@ fn timers_work_for_any_id() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn a_helper_pings_for_others() {
     let mut gossip = node1(GossipConfig::default());
     gossip.handle_message(address(8002), sync_of("node2", 8002));

@@ -30,7 +30,7 @@ fn unanswered_ping(gossip: &mut GossipProtocol) -> (&'static str, u16, u64) {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn one_broken_link_makes_no_suspect() {
     let mut gossip = node1_of_three();
     let (target, helper, seq) = unanswered_ping(&mut gossip);
@@ -50,7 +50,7 @@ fn one_broken_link_makes_no_suspect() {
 }
 
 /// Section 1.5, hint 4.
-#[test]
+#[test_kit::test]
 fn silence_on_every_path_makes_a_suspect() {
     let mut gossip = node1_of_three();
     let (target, ..) = unanswered_ping(&mut gossip);
@@ -63,7 +63,7 @@ fn silence_on_every_path_makes_a_suspect() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_helper_waits_for_the_real_answer() {
     let is_report = |action: &GossipAction| {
         matches!(

@@ -4,7 +4,7 @@ use super::{address, id, node1, sync_of};
 use crate::GossipConfig;
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_new_member_is_alone() {
     let gossip = node1(GossipConfig::default());
     assert_eq!(
@@ -19,7 +19,7 @@ fn a_new_member_is_alone() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_list_is_learnt() {
     let mut gossip = node1(GossipConfig::default());
     gossip.handle_message(address(8002), sync_of("node2", 8002));

@@ -12,19 +12,38 @@ mod helpers;
 mod joining;
 mod rumours;
 mod syllabus;
-mod watchdog;
 // end generated
 
 mod model;
 
 use std::collections::HashMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
-use std::time::Instant;
+use std::sync::mpsc;
+use std::time::{Duration, Instant};
 
 use crate::{
     GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState,
     MemberUpdate,
 };
+use model::driver::Runs;
+
+/// Runs `check`, and names the call if one does not return at once (1.3).
+#[track_caller]
+fn watch(check: fn(&Runs)) {
+    let (sender, events) = mpsc::channel();
+    let runs = Runs {
+        seed: 1,
+        observer: Some(sender),
+    };
+    let mut last_call = "\nm1 hangs at the first Sync".to_owned();
+    let steps = || {
+        if let Some(event) = events.try_iter().last() {
+            last_call = format!("\nm1 hangs at: {event}");
+        }
+        last_call.clone()
+    };
+    test_kit::watch_steps(Duration::from_secs(5), steps, move || check(&runs));
+}
 
 fn address(port: u16) -> SocketAddr {
     SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port)

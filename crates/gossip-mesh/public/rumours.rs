@@ -33,7 +33,7 @@ fn hear_list_with_death(gossip: &mut GossipProtocol, name: &str) {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn two_claims_end_the_same_in_either_order() {
     for (loser, winner) in [
         ((Alive, 4), (Suspect, 4)),
@@ -57,7 +57,7 @@ fn two_claims_end_the_same_in_either_order() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_listener_becomes_a_teller() {
     let mut gossip = node1_of_three();
     hear(&mut gossip, "node2", (Alive, 1));
@@ -69,7 +69,7 @@ fn a_listener_becomes_a_teller() {
 }
 
 /// Section 1.8, hint 2.
-#[test]
+#[test_kit::test]
 fn a_restarted_member_outbids_the_rumour() {
     for state in [Dead, Alive] {
         let mut gossip = node1_of_three();
@@ -84,7 +84,7 @@ fn a_restarted_member_outbids_the_rumour() {
 }
 
 /// Section 1.11.
-#[test]
+#[test_kit::test]
 fn a_list_can_accuse_but_not_kill() {
     let mut gossip = node1_of_three();
     hear_list_with_death(&mut gossip, "node2");

@@ -4,7 +4,7 @@ use super::{address, id, node1, sync_of, updates};
 use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberState, MemberUpdate};
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn joining_bootstrap_connects_to_seeds() {
     let mut gossip = node1(GossipConfig::default());
     let actions = gossip.bootstrap(vec![address(8002), address(8003)]);
@@ -27,7 +27,7 @@ fn joining_bootstrap_connects_to_seeds() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn failure_detection_probe_cycle() {
     let mut gossip = node1(GossipConfig::default());
     gossip.handle_message(address(8002), sync_of("node2", 8002));
@@ -48,7 +48,7 @@ fn failure_detection_probe_cycle() {
 }
 
 /// Section 1.5, hint 4.
-#[test]
+#[test_kit::test]
 fn failure_detection_suspicion_on_timeout() {
     let config = GossipConfig {
         probe_timeout: 10,
@@ -70,7 +70,7 @@ fn failure_detection_suspicion_on_timeout() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn failure_detection_refute_suspicion_with_incarnation() {
     let mut node2 = GossipProtocol::new(id("node2"), address(8002), GossipConfig::default());
     let accusation = MemberUpdate {
@@ -98,7 +98,7 @@ fn failure_detection_refute_suspicion_with_incarnation() {
 }
 
 /// Section 1.10, hint 1.
-#[test]
+#[test_kit::test]
 fn dissemination_metadata_propagation() {
     let mut gossip = node1(GossipConfig::default());
     let mut node2 = GossipProtocol::new(id("node2"), address(8002), GossipConfig::default());
@@ -120,7 +120,7 @@ fn dissemination_metadata_propagation() {
 }
 
 /// Section 1.10, hint 2.
-#[test]
+#[test_kit::test]
 fn dissemination_graceful_leave() {
     let mut gossip = node1(GossipConfig::default());
     gossip.handle_message(address(8002), sync_of("node2", 8002));

@@ -26,7 +26,7 @@ async fn client(strategy: LoadBalancingStrategy) -> GrpcClient<()> {
 }
 
 /// Section 1.9, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn endpoints_take_turns() {
     let client = client(LoadBalancingStrategy::RoundRobin).await;
     let first = client.channel().endpoint().to_string();
@@ -43,7 +43,7 @@ async fn endpoints_take_turns() {
 }
 
 /// Section 1.10.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_call_is_repeated_until_it_succeeds() {
     let client = client(LoadBalancingStrategy::RoundRobin).await;
     let attempts = AtomicU32::new(0);
@@ -92,7 +92,7 @@ async fn failing_call(code: Code, seconds: u64) -> (ClientError, u32) {
 }
 
 /// Section 1.10.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_code_decides_whether_to_try_again() {
     let (_, attempts) = failing_call(Code::Internal, 0).await;
     assert_eq!(
@@ -107,7 +107,7 @@ async fn the_code_decides_whether_to_try_again() {
 }
 
 /// Section 1.10, no hint. Each attempt takes 4 s, and the call has 10 s.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn all_attempts_share_one_deadline() {
     let outcome = failing_call(Code::Unavailable, 4).await;
     assert!(
@@ -117,7 +117,7 @@ async fn all_attempts_share_one_deadline() {
 }
 
 /// Section 1.9, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_busy_server_gets_no_more_calls() {
     let client = client(LoadBalancingStrategy::LeastConnections).await;
     let slow_call = client.channel();

@@ -57,7 +57,7 @@ fn sweep() -> CreateTaskRequest {
 }
 
 /// Section 1.3, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn calls_reach_the_service() {
     let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let (mut client, _stop) = start(builder).await;
@@ -104,7 +104,7 @@ impl TokenValidator for KnownTokens {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn only_a_valid_token_opens_the_door() {
     let builder = GrpcServerBuilder::new(local_config())
         .with_interceptor(AuthInterceptor::new(Arc::new(KnownTokens)))
@@ -131,7 +131,7 @@ async fn only_a_valid_token_opens_the_door() {
 }
 
 /// Section 1.4. The validator accepts this token, but its claims expired in 1970.
-#[tokio::test]
+#[test_kit::test]
 async fn an_expired_token_creates_no_task() {
     let store = TaskStore::new();
     let builder = GrpcServerBuilder::new(local_config())
@@ -188,7 +188,7 @@ impl MetricsCollector for Count {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn a_call_is_counted() {
     let count = Arc::new(Count::default());
     let collector: Arc<dyn MetricsCollector> = count.clone();

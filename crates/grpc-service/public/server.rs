@@ -9,7 +9,7 @@ use super::calls::local_config;
 use crate::{GrpcServerBuilder, GrpcServerConfig, ServerError, TaskStore};
 
 /// Section 1.6, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn a_server_says_that_its_port_is_taken() {
     let first = GrpcServerBuilder::new(local_config())
         .build()
@@ -28,7 +28,7 @@ async fn a_server_says_that_its_port_is_taken() {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn a_server_reports_its_health() {
     let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let server = builder
@@ -54,7 +54,7 @@ async fn a_server_reports_its_health() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn a_server_stops_when_it_is_told_to() {
     let builder = GrpcServerBuilder::new(local_config()).add_service(TaskStore::new());
     let server = builder

@@ -24,7 +24,7 @@ type Answer<T> = Result<Response<T>, Status>;
 type Handler = oneshot::Sender<()>;
 
 /// Section 1.6, hint 1. The client would wait for an hour, but the server allows 10 s.
-#[tokio::test]
+#[test_kit::test]
 async fn a_handler_is_dropped_at_the_shorter_deadline() {
     let mut server = Running::start().await;
     let call = server.get_task();
@@ -40,7 +40,7 @@ async fn a_handler_is_dropped_at_the_shorter_deadline() {
 }
 
 /// Section 1.6, hints 1 and 3.
-#[tokio::test]
+#[test_kit::test]
 async fn an_unread_stream_lives_until_the_clients_deadline() {
     let mut server = Running::start().await;
     let _unread = server.list_tasks(20).await;
@@ -59,7 +59,7 @@ async fn an_unread_stream_lives_until_the_clients_deadline() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn a_draining_server_finishes_old_calls_and_refuses_new_ones() {
     let mut server = Running::start().await;
     let old = server.get_task();
@@ -86,7 +86,7 @@ async fn a_draining_server_finishes_old_calls_and_refuses_new_ones() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn one_endless_stream_does_not_keep_a_server_alive() {
     let mut server = Running::start().await;
     let _unread = server.list_tasks(3_600).await;

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Section 1.2.
-#[test]
+#[test_kit::test]
 fn settings_have_their_defaults() {
     let config = GrpcServerConfig::default();
     assert_eq!(
@@ -38,7 +38,7 @@ fn settings_have_their_defaults() {
 }
 
 /// Section 1.2.
-#[test]
+#[test_kit::test]
 fn errors_say_what_happened() {
     let texts = [
         (AuthError::MissingToken, "Token missing"),
@@ -73,7 +73,7 @@ fn errors_say_what_happened() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn an_interceptor_can_be_called_alone() {
     let mut request = Request::new(());
     let passed = LoggingInterceptor::new().intercept_request(&mut request);
@@ -84,7 +84,7 @@ fn an_interceptor_can_be_called_alone() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_health_status_can_be_set_and_watched() {
     let health = HealthCheckService::new();
     assert_eq!(
@@ -137,7 +137,7 @@ impl Interceptor for RequestIds {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn an_interceptor_needs_three_methods_and_reads_metadata() {
     let interceptor = RequestIds::default();
     let mut request = Request::new(());
@@ -153,7 +153,7 @@ fn an_interceptor_needs_three_methods_and_reads_metadata() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn claims_have_a_subject_roles_and_an_expiry() {
     let claims = Claims {
         subject: "user123".to_string(),
@@ -191,7 +191,7 @@ async fn first_endpoint(endpoints: &[String], load_balancing: LoadBalancingStrat
 }
 
 /// Section 1.9, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn a_client_is_made_from_its_settings() {
     let (_port, endpoint) = silent_port();
     let endpoints = [endpoint];
@@ -203,7 +203,7 @@ async fn a_client_is_made_from_its_settings() {
 }
 
 /// Section 1.9.
-#[tokio::test]
+#[test_kit::test]
 async fn each_of_the_four_strategies_picks_an_endpoint() {
     use LoadBalancingStrategy::{LeastConnections, Random, RoundRobin, WeightedRoundRobin};
 

@@ -17,7 +17,7 @@ fn sweep() -> Request<CreateTaskRequest> {
 }
 
 /// Section 1.3, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn a_task_can_be_created_and_read() {
     let store = TaskStore::new();
     let task = store
@@ -56,7 +56,7 @@ async fn a_task_can_be_created_and_read() {
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn tasks_can_be_listed_and_watched() {
     let store = TaskStore::new();
     let task = store

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use super::model::client::read_all;
 use super::model::trace::Trace;
-use super::watchdog::watch;
+use super::watch;
 use super::{join, poll, publish, topic};
 use crate::{BrokerConfig, ManualClock, MessageBroker};
 
@@ -14,7 +14,7 @@ const ROUNDS: usize = 10;
 const ORDERS_PER_ROUND: usize = 500;
 
 /// Section 1.14, hint 4.
-#[test]
+#[test_kit::test]
 fn thousands_of_orders_outlast_all_their_workers() {
     // The second shop has more than 256 partitions and 64 workers.
     for (partitions, workers) in [(1, 1), (320, 72)] {
@@ -35,7 +35,7 @@ fn take_over(partitions: u32, workers: usize, trace: &Trace) -> Result<(), Strin
         .create_topic(topic("t", partitions))
         .expect("creating a topic with a new name should succeed");
 
-    // Each round changes the trace, which shows the watchdog that the broker is still working.
+    // Each round changes the trace, which shows `watch` that the broker is still working.
     for round in 0..ROUNDS {
         trace.restart(format!(
             "{} orders are published",

@@ -6,7 +6,7 @@ use super::{at, broker, id, offsets, poll, publish};
 use crate::{BrokerConfig, BrokerError, DeliverySemantics};
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_message_that_is_nacked_comes_again_before_those_behind_it() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["consumer"]);
     publish(&mut broker, "t", 3);
@@ -26,7 +26,7 @@ fn a_message_that_is_nacked_comes_again_before_those_behind_it() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn an_acknowledgement_names_the_last_message_that_is_done() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["consumer"]);
     publish(&mut broker, "t", 3);
@@ -42,7 +42,7 @@ fn an_acknowledgement_names_the_last_message_that_is_done() {
 }
 
 /// Section 1.10, hint 1.
-#[test]
+#[test_kit::test]
 fn a_consumer_without_room_is_told_so() {
     let config = BrokerConfig {
         max_unacked_messages: 2,
@@ -64,7 +64,7 @@ fn a_consumer_without_room_is_told_so() {
 }
 
 /// Section 1.11.
-#[test]
+#[test_kit::test]
 fn a_message_that_fails_too_often_becomes_a_dead_letter() {
     let config = BrokerConfig {
         max_delivery_attempts: 1,
@@ -89,7 +89,7 @@ fn a_message_that_fails_too_often_becomes_a_dead_letter() {
 }
 
 /// Section 1.14, hint 1.
-#[test]
+#[test_kit::test]
 fn at_most_once_is_committed_as_it_is_delivered() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &[]);
     let semantics = DeliverySemantics::AtMostOnce;
@@ -105,7 +105,7 @@ fn at_most_once_is_committed_as_it_is_delivered() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn each_poll_continues_where_the_last_one_stopped() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     publish(&mut broker, "t", 5);
@@ -122,7 +122,7 @@ fn each_poll_continues_where_the_last_one_stopped() {
 }
 
 /// Section 1.8, hint 2. The network delivers two commits in the wrong order.
-#[test]
+#[test_kit::test]
 fn a_late_commit_does_not_undo_work() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     publish(&mut broker, "t", 5);
@@ -140,7 +140,7 @@ fn a_late_commit_does_not_undo_work() {
 }
 
 /// Section 1.8, hint 5.
-#[test]
+#[test_kit::test]
 fn a_commit_cannot_skip_unread_orders() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     publish(&mut broker, "t", 8);
@@ -153,7 +153,7 @@ fn a_commit_cannot_skip_unread_orders() {
 }
 
 /// Section 1.9, hint 2. Ann has finished order 0 and is still packing order 1 when order 2 fails.
-#[test]
+#[test_kit::test]
 fn a_nack_leaves_earlier_orders_unfinished() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     publish(&mut broker, "t", 3);

@@ -7,7 +7,7 @@ use super::{at, broker, id, join, offsets, poll, publish, topic};
 use crate::{BrokerConfig, BrokerError, DeliverySemantics, ManualClock, MessageBroker};
 
 /// Section 1.7, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     publish(&mut broker, "t", 3);
@@ -39,7 +39,7 @@ fn who_has_left_is_refused_and_the_next_owner_starts_at_what_is_committed() {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn the_remaining_worker_takes_all_partitions() {
     let mut broker = broker(BrokerConfig::default(), "t", 4, &["ann", "bob"]);
     broker
@@ -54,7 +54,7 @@ fn the_remaining_worker_takes_all_partitions() {
 }
 
 /// Section 1.14, hint 1. Ann takes an order and crashes, while bob keeps polling.
-#[test]
+#[test_kit::test]
 fn the_order_of_a_crashed_worker_is_not_lost() {
     for semantics in [
         DeliverySemantics::AtLeastOnce,
@@ -95,7 +95,7 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
 }
 
 /// Section 1.7, hints 1 and 2. Ann is still a member, but her partition has gone to bob.
-#[test]
+#[test_kit::test]
 fn a_former_owner_cannot_commit() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
     broker

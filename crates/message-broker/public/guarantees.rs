@@ -2,28 +2,28 @@
 
 use super::model::search::{Rule, search};
 use super::model::{rules, scenarios};
-use super::watchdog::watch;
+use super::watch;
 
 /// Section 1.7, hint 3.
-#[test]
+#[test_kit::test]
 fn one_live_member_controls_each_partition() {
     check(&rules::ONE_OWNER);
 }
 
 /// Section 1.8, hint 3.
-#[test]
+#[test_kit::test]
 fn commits_only_move_forward_over_delivered_messages() {
     check(&rules::COMMITS);
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn polls_never_skip_or_reorder_messages() {
     check(&rules::ORDER);
 }
 
 /// Section 1.14, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn accepted_messages_arrive_and_refused_ones_do_not() {
     check(&rules::NO_LOSS);
     watch(|trace| {

@@ -9,12 +9,12 @@ mod groups;
 mod guarantees;
 mod syllabus;
 mod topics;
-mod watchdog;
 // end generated
 
 mod model;
 
 use std::collections::HashMap;
+use std::panic::{self, AssertUnwindSafe};
 use std::time::{Duration, Instant};
 
 use crate::{
@@ -22,6 +22,24 @@ use crate::{
     TopicId,
 };
 use model::client::{id, topic};
+use model::trace::Trace;
+
+/// Fails if `test` returns an error, panics, or stops adding to its trace.
+#[track_caller]
+fn watch(test: impl FnOnce(&Trace) -> Result<(), String> + Send + 'static) {
+    let trace = Trace::default();
+    let shared = trace.clone();
+    let steps = || format!("\n{}", trace.text());
+    let scenario = move || panic::catch_unwind(AssertUnwindSafe(|| test(&shared)));
+    match test_kit::watch_steps(Duration::from_secs(8), steps, scenario) {
+        Ok(Ok(())) => {}
+        Ok(Err(failure)) => panic!("{failure}"),
+        Err(cause) => {
+            eprintln!("{}", trace.text());
+            panic::resume_unwind(cause);
+        }
+    }
+}
 
 fn make_message(payload: &str) -> Message {
     Message {

@@ -7,7 +7,7 @@ use super::{at, broker, id, join, make_message, poll, publish, topic};
 use crate::{BrokerConfig, DeliverySemantics, ManualClock, MessageBroker};
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_message_that_is_published_is_consumed() {
     let mut broker = broker(BrokerConfig::default(), "test", 1, &[]);
     let group = id("group1");
@@ -35,7 +35,7 @@ fn a_message_that_is_published_is_consumed() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn messages_with_one_key_go_to_one_partition() {
     let mut broker = broker(BrokerConfig::default(), "keyed", 4, &[]);
     for i in 0..10 {
@@ -56,7 +56,7 @@ fn messages_with_one_key_go_to_one_partition() {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn the_members_of_a_group_share_the_messages() {
     let config = BrokerConfig::default();
     let mut broker = broker(config, "distributed", 2, &["consumer1", "consumer2"]);
@@ -79,7 +79,7 @@ fn the_members_of_a_group_share_the_messages() {
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn what_is_not_acknowledged_in_time_is_delivered_again() {
     let clock = Arc::new(ManualClock::new());
     let config = BrokerConfig {
@@ -120,7 +120,7 @@ fn what_is_not_acknowledged_in_time_is_delivered_again() {
 }
 
 /// Section 1.13.
-#[test]
+#[test_kit::test]
 fn everything_comes_again_after_a_seek_to_the_beginning() {
     let mut broker = broker(BrokerConfig::default(), "seekable", 1, &["consumer"]);
     publish(&mut broker, "seekable", 5);

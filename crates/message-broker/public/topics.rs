@@ -7,7 +7,7 @@ use super::{broker, id, make_message, publish, topic};
 use crate::{BrokerConfig, BrokerError, ManualClock, MessageBroker, TopicConfig};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn there_is_nothing_to_publish_to_without_a_topic() {
     let mut broker = broker(BrokerConfig::default(), "test", 0, &[]);
     assert_eq!(
@@ -28,7 +28,7 @@ fn there_is_nothing_to_publish_to_without_a_topic() {
 }
 
 /// Section 1.12.
-#[test]
+#[test_kit::test]
 fn old_messages_are_dropped() {
     let clock = Arc::new(ManualClock::new());
     let mut broker = MessageBroker::with_clock(BrokerConfig::default(), clock.clone());
@@ -49,7 +49,7 @@ fn old_messages_are_dropped() {
 }
 
 /// Section 1.4, hint 3. The producer got no response, and publishes the same message again.
-#[test]
+#[test_kit::test]
 fn a_retried_order_is_stored_once() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &[]);
     let order = make_message("green tea");

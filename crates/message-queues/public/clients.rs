@@ -15,7 +15,7 @@ use crate::{
 const WAIT: Duration = Duration::from_secs(10);
 
 /// Section 1.3. The next member of a group starts at the first record that is not acknowledged.
-#[tokio::test]
+#[test_kit::test]
 async fn kafka_commits_up_to_the_first_open_record() {
     let cluster = MockCluster::new(1).unwrap();
     cluster.create_topic("jobs", 1, 1).unwrap();
@@ -62,7 +62,7 @@ async fn kafka_commits_up_to_the_first_open_record() {
 }
 
 /// Section 1.4. Two subscriptions are active when `subscribe` returns, and both get a message.
-#[tokio::test]
+#[test_kit::test]
 async fn nats_reaches_each_subscription() {
     let broker = MockBroker::<Nats>::start();
     let client = nats_connect(&broker.url())
@@ -101,7 +101,7 @@ async fn nats_reaches_each_subscription() {
 }
 
 /// Section 1.5. A message that is not acknowledged goes to the next consumer.
-#[tokio::test]
+#[test_kit::test]
 async fn rabbitmq_redelivers_what_a_consumer_leaves() {
     let broker = MockBroker::<Rabbit>::start();
     let connection = RabbitConnection::connect(&broker.url())
@@ -135,7 +135,7 @@ async fn rabbitmq_redelivers_what_a_consumer_leaves() {
 }
 
 /// Section 1.6. A group gets an entry once, and it is pending until `xack`.
-#[tokio::test]
+#[test_kit::test]
 async fn redis_gives_an_entry_to_one_member() {
     let broker = MockBroker::<Redis>::start();
     let redis = RedisStreams::new(&broker.url()).expect("expected a client");
@@ -165,7 +165,7 @@ async fn redis_gives_an_entry_to_one_member() {
 }
 
 /// Section 1.7, no hint. The broker refuses a record, and the caller has to learn of it.
-#[tokio::test]
+#[test_kit::test]
 async fn kafka_reports_a_refused_record() {
     let cluster = MockCluster::new(1).unwrap();
     cluster.create_topic("jobs", 1, 1).unwrap();
@@ -181,7 +181,7 @@ async fn kafka_reports_a_refused_record() {
 }
 
 /// Section 1.6. An order waits in the stream, although no packer is running.
-#[tokio::test]
+#[test_kit::test]
 async fn an_order_waits_in_a_stream() {
     let broker = MockBroker::<Redis>::start();
     let redis = RedisStreams::new(&broker.url()).expect("expected a client");

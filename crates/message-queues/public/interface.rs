@@ -60,7 +60,7 @@ async fn take(subscription: &mut Subscription) -> Message {
 }
 
 /// Section 1.7. A message that reaches no queue, or that the broker refuses, is an error.
-#[tokio::test]
+#[test_kit::test]
 async fn only_a_stored_message_is_ok() {
     let (broker, queue) = rabbit().await;
     let message = Message::new("jobs", b"job".into());
@@ -79,7 +79,7 @@ async fn only_a_stored_message_is_ok() {
 }
 
 /// Section 1.8. A message goes to every listener, but to only one of the workers.
-#[tokio::test]
+#[test_kit::test]
 async fn the_pattern_selects_the_subscribers() {
     let (_broker, queue) = redis();
     publish(&queue).await;
@@ -97,7 +97,7 @@ async fn the_pattern_selects_the_subscribers() {
 }
 
 /// Section 1.9. The entry of a failed worker is claimed.
-#[tokio::test]
+#[test_kit::test]
 async fn at_least_once_repeats_a_message() {
     let (broker, queue) = redis();
     publish(&queue).await;
@@ -115,7 +115,7 @@ async fn at_least_once_repeats_a_message() {
 }
 
 /// Section 1.10. `next` has acknowledged a message when it returns it.
-#[tokio::test]
+#[test_kit::test]
 async fn at_most_once_acknowledges_first() {
     let (broker, queue) = redis();
     publish(&queue).await;
@@ -127,7 +127,7 @@ async fn at_most_once_acknowledges_first() {
 }
 
 /// Section 1.11. The second `forward` of an input publishes nothing.
-#[tokio::test]
+#[test_kit::test]
 async fn exactly_once_publishes_one_output() {
     let (broker, queue) = redis();
     publish(&queue).await;
@@ -149,7 +149,7 @@ async fn exactly_once_publishes_one_output() {
 
 /// Section 1.12, hint 1.
 /// The same subscription gets its message again after a restart of the broker.
-#[tokio::test]
+#[test_kit::test]
 async fn a_subscription_outlives_a_restart() {
     let (broker, queue) = rabbit().await;
     let mut worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
@@ -166,7 +166,7 @@ async fn a_subscription_outlives_a_restart() {
 }
 
 /// Section 1.7, no hint. A broker that is down has stored nothing.
-#[tokio::test]
+#[test_kit::test]
 async fn a_publish_to_a_crashed_redis_is_not_ok() {
     let (broker, queue) = redis();
     publish(&queue).await;
@@ -180,7 +180,7 @@ async fn a_publish_to_a_crashed_redis_is_not_ok() {
 }
 
 /// Section 1.9. An entry is pending from `next` until `ack`.
-#[tokio::test]
+#[test_kit::test]
 async fn an_order_is_pending_until_it_is_packed() {
     let (broker, queue) = redis();
     publish(&queue).await;
@@ -205,7 +205,7 @@ async fn an_order_is_pending_until_it_is_packed() {
 }
 
 /// Section 1.12. The subscription's own connection has to come back too.
-#[tokio::test]
+#[test_kit::test]
 async fn a_redis_worker_carries_on_after_a_restart() {
     let (broker, queue) = redis();
     let mut worker = subscribe(&queue, "a", PointToPoint, AtLeastOnce).await;
@@ -224,7 +224,7 @@ async fn a_redis_worker_carries_on_after_a_restart() {
 
 /// Section 1.12, hint 1.
 /// The library queues publishes while the server is down, and waits when its queue is full.
-#[tokio::test]
+#[test_kit::test]
 async fn publishes_end_while_nats_is_down() {
     let broker = MockBroker::<Nats>::start();
     let client = nats_connect(&broker.url()).await;

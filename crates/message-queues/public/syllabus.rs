@@ -40,7 +40,7 @@ async fn xadd(redis: &RedisStreams, stream: &str, fields: &[(&str, &str)]) -> St
 
 /// Section 1.3, no hint.
 /// The first record of a topic has offset 0, and a member of a group polls it.
-#[tokio::test]
+#[test_kit::test]
 async fn a_kafka_consumer_polls_what_a_producer_has_sent() {
     let cluster = MockCluster::new(1).unwrap();
     cluster.create_topic("test-topic", 1, 1).unwrap();
@@ -54,7 +54,7 @@ async fn a_kafka_consumer_polls_what_a_producer_has_sent() {
 }
 
 /// Section 1.3, no hint. One partition keeps its records in order, even without a key.
-#[tokio::test]
+#[test_kit::test]
 async fn a_kafka_partition_keeps_the_order() {
     let cluster = MockCluster::new(1).unwrap();
     cluster.create_topic("ordered", 1, 1).unwrap();
@@ -74,7 +74,7 @@ async fn a_kafka_partition_keeps_the_order() {
 }
 
 /// Section 1.4. A client gets its own message.
-#[tokio::test]
+#[test_kit::test]
 async fn a_nats_subscription_gets_an_event() {
     let broker = MockBroker::<Nats>::start();
     let client = nats_connect(&broker.url())
@@ -91,7 +91,7 @@ async fn a_nats_subscription_gets_an_event() {
 }
 
 /// Section 1.5. A queue keeps tasks until a consumer comes, and delivers the oldest first.
-#[tokio::test]
+#[test_kit::test]
 async fn a_rabbitmq_consumer_starts_with_the_oldest_task() {
     let broker = MockBroker::<Rabbit>::start();
     let connection = RabbitConnection::connect(&broker.url())
@@ -113,7 +113,7 @@ async fn a_rabbitmq_consumer_starts_with_the_oldest_task() {
 }
 
 /// Section 1.6. `xread` after the id 0 returns the whole stream.
-#[tokio::test]
+#[test_kit::test]
 async fn xread_returns_what_xadd_has_appended() {
     let broker = MockBroker::<Redis>::start();
     let redis = RedisStreams::new(&broker.url()).expect("expected a client");
@@ -135,7 +135,7 @@ async fn xread_returns_what_xadd_has_appended() {
 }
 
 /// Section 1.6. A group that starts at 0 gets older entries, and one `xack` acknowledges them all.
-#[tokio::test]
+#[test_kit::test]
 async fn a_redis_group_reads_and_acknowledges_older_entries() {
     let broker = MockBroker::<Redis>::start();
     let redis = RedisStreams::new(&broker.url()).expect("expected a client");
@@ -160,7 +160,7 @@ async fn a_redis_group_reads_and_acknowledges_older_entries() {
 }
 
 /// Section 1.8. There are two patterns.
-#[test]
+#[test_kit::test]
 fn the_two_patterns_differ() {
     assert_ne!(
         DeliveryPattern::PointToPoint,
@@ -170,7 +170,7 @@ fn the_two_patterns_differ() {
 }
 
 /// Section 1.3, no hint. A message carries its topic and its key.
-#[test]
+#[test_kit::test]
 fn a_message_keeps_its_topic_and_key() {
     let message = Message::new("topic1", b"payload".into()).with_key("partition-key");
     assert_eq!(
@@ -181,7 +181,7 @@ fn a_message_keeps_its_topic_and_key() {
 }
 
 /// Section 1.3, no hint. The settings carry the servers and the group.
-#[test]
+#[test_kit::test]
 fn kafka_settings_keep_the_servers_and_the_group() {
     let config = KafkaConfig::new("localhost:9092").group_id("my-consumer-group");
     assert_eq!(

@@ -47,7 +47,7 @@ async fn ask(network: &mut NetworkImpl, to: u64, term: u64) -> Result<Vote<u64>,
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_request_after_a_timeout_gets_its_own_answer() {
     let mut network = network_to_node_2().await;
     let first = timeout(Duration::from_millis(50), ask(&mut network, 2, 5)).await;
@@ -63,7 +63,7 @@ async fn a_request_after_a_timeout_gets_its_own_answer() {
 }
 
 /// Section 1.5, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_node_does_not_vote_in_the_name_of_another() {
     let mut network = network_to_node_2().await;
     assert_eq!(

@@ -40,7 +40,7 @@ async fn start_cluster() -> Vec<RaftNode> {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn the_others_serve_when_the_leader_stops() {
     let mut nodes = start_cluster().await;
     let leader = write_somewhere(&nodes).await;

@@ -34,7 +34,7 @@ async fn start(voters: &[u64]) -> (RaftNode, Vec<RaftNode>) {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_leader_alone_neither_reads_nor_writes() {
     let (leader, followers) = start(&[1, 2, 3]).await;
     for follower in followers {
@@ -55,7 +55,7 @@ async fn a_leader_alone_neither_reads_nor_writes() {
 }
 
 /// Section 1.8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_learner_catches_up_before_it_votes() {
     let (leader, others) = start(&[1]).await;
     assert_eq!(

@@ -7,7 +7,7 @@ use super::nodes::{Nodes, member, set};
 use crate::{MemoryDisk, Response};
 
 /// Section 1.6, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_restarted_leader_reads_the_last_write() {
     let nodes = Nodes::default();
     let disks = BTreeMap::from([1, 2, 3].map(|id| (id, Arc::new(MemoryDisk::new()))));

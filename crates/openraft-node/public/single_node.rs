@@ -17,7 +17,7 @@ async fn start(id: u64) -> RaftNode {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn it_writes_and_reads() {
     let node = start(42).await;
     assert!(
@@ -44,7 +44,7 @@ async fn it_writes_and_reads() {
 }
 
 /// Section 1.6, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_bad_request_blocks_no_later_one() {
     let node = start(1).await;
     let delete = |key_len| {
@@ -69,7 +69,7 @@ async fn a_bad_request_blocks_no_later_one() {
 }
 
 /// Section 1.9.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_stopped_node_serves_no_client() {
     let node = start(1).await;
     in_time("shutdown", node.shutdown()).await;

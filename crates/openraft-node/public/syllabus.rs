@@ -22,7 +22,7 @@ async fn single_leader() -> RaftNode {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_single_node_becomes_leader() {
     assert!(
         single_leader().await.is_leader(),
@@ -31,7 +31,7 @@ async fn test_single_node_becomes_leader() {
 }
 
 /// Section 1.6, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_client_write() {
     assert_eq!(
         single_leader().await.client_write(set("k1", b"v1")).await,
@@ -41,7 +41,7 @@ async fn test_client_write() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_client_read() {
     let node = single_leader().await;
     let written = node.client_write(set("key", b"value")).await;
@@ -54,7 +54,7 @@ async fn test_client_read() {
 }
 
 /// Section 1.9, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_metrics() {
     assert_eq!(
         start(42).await.metrics().id,
@@ -64,7 +64,7 @@ async fn test_metrics() {
 }
 
 /// Section 1.9, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_raft_states() {
     let states = [RaftState::Follower, RaftState::Candidate, RaftState::Leader];
     let state = single_leader().await.metrics().state;
@@ -77,7 +77,7 @@ async fn test_raft_states() {
 }
 
 /// Section 1.3, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn test_storage_append() {
     let log_id = LogId::new(CommittedLeaderId::new(1, 0), 1);
     let payload = EntryPayload::Normal(set("k", &[1]));

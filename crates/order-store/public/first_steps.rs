@@ -5,7 +5,7 @@ use vector_clock::{CausalOrder, VectorClock};
 
 /// Section 1.1.
 /// If this fails, finish `vector-clock` and `consistent-hash` first: your own crates are used here.
-#[test]
+#[test_kit::test]
 fn vector_clock_and_consistent_hash_are_finished() {
     let mut one = VectorClock::new();
     one.tick(&"eu".to_owned());

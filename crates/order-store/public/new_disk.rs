@@ -7,7 +7,7 @@ use tokio::time::{Duration, Instant, sleep, sleep_until};
 use super::cluster::{ORDER, ThreeRegions};
 
 /// Section 1.5, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_next_id_waits_for_the_slowest_node() {
     let mut cluster = ThreeRegions::new().await;
     // Only node 1 learns of the first order, and its messages are slow from then on.
@@ -42,7 +42,7 @@ async fn the_next_id_waits_for_the_slowest_node() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn an_empty_home_is_refilled() {
     let mut cluster = ThreeRegions::new().await;
     let order = cluster.place(0).await;
@@ -63,7 +63,7 @@ async fn an_empty_home_is_refilled() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_late_message_of_the_dead_disk_changes_no_order() {
     let mut cluster = ThreeRegions::new().await;
     cluster.place(0).await;

@@ -3,7 +3,7 @@
 use super::cluster::ThreeRegions;
 
 /// Section 1.6, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_silent_nodes_may_have_the_order() {
     let cluster = ThreeRegions::new().await;
     assert_eq!(

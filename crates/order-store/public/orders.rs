@@ -6,7 +6,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::{ORDER, ThreeRegions};
 
 /// Section 1.6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn an_order_is_seen_in_all_regions() {
     let cluster = ThreeRegions::new().await;
     let (status, placed) = cluster.ask(0, Method::POST, "/orders", ORDER).await;
@@ -28,7 +28,7 @@ async fn an_order_is_seen_in_all_regions() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_region_that_is_cut_off_goes_on() {
     let cluster = ThreeRegions::new().await;
     cluster.machines.part(&[0, 1], &[2, 3, 4]);

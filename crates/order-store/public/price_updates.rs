@@ -23,7 +23,7 @@ fn update(writer: &str, price: f64, written_at: u64, read: &[&str]) -> PriceUpda
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn a_conflict_lasts_until_a_writer_has_seen_both_sides() {
     let mut updates = vec![
         update("eu", 42100.0, 5_000, &[]),
@@ -49,7 +49,7 @@ fn a_conflict_lasts_until_a_writer_has_seen_both_sides() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn only_the_majority_sets_and_reads_a_price() {
     let cluster = ThreeRegions::new().await;
     let path = "/prices/BTC/USD";

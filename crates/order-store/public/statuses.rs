@@ -7,7 +7,7 @@ use crate::Order;
 use crate::OrderStatus::{Cancelled, Failed, Filled, Pending};
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn two_copies_merge_the_same_way_at_both_nodes() {
     let copy = |status| Order {
         id: 1,
@@ -31,7 +31,7 @@ fn two_copies_merge_the_same_way_at_both_nodes() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_fill_outlasts_a_cancellation_and_a_power_cut() {
     let mut cluster = ThreeRegions::new().await;
     let order = cluster.place(0).await;

@@ -7,7 +7,7 @@ use super::cluster::{ORDER, ThreeRegions};
 use crate::QuorumCluster;
 
 /// Section 1.2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_quorum_does_not_wait_for_the_slowest_node() {
     let confirm = async |millis| {
         sleep(Duration::from_millis(millis)).await;
@@ -23,7 +23,7 @@ async fn a_quorum_does_not_wait_for_the_slowest_node() {
 }
 
 /// Section 1.5, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_node_that_is_alone_accepts_no_order() {
     let cluster = ThreeRegions::new().await;
     cluster.place(0).await;
@@ -36,7 +36,7 @@ async fn a_node_that_is_alone_accepts_no_order() {
 }
 
 /// Section 1.5, no hint.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_full_disk_is_no_second_copy() {
     let cluster = ThreeRegions::new().await;
     cluster.place(0).await;

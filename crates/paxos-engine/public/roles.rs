@@ -22,7 +22,7 @@ fn start_proposal(proposer: &mut Proposer) -> ProposalNumber {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_slow_accept_is_rejected() {
     let proposal = number(1, 1);
     let mut acceptor = Acceptor::new(0);
@@ -44,7 +44,7 @@ fn a_slow_accept_is_rejected() {
 }
 
 /// Section 1.3, hint 4.
-#[test]
+#[test_kit::test]
 fn every_promise_reports_the_accepted_value() {
     let mut acceptor = Acceptor::new(0);
     acceptor.receive_prepare(number(1, 1));
@@ -60,7 +60,7 @@ fn every_promise_reports_the_accepted_value() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn the_report_with_the_greatest_number_wins() {
     for first in 0..3 {
         let mut proposer = Proposer::new(9);
@@ -93,7 +93,7 @@ fn the_report_with_the_greatest_number_wins() {
 }
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn only_fresh_promises_make_a_quorum() {
     let mut proposer = Proposer::new(1);
     let old = start_proposal(&mut proposer);
@@ -126,7 +126,7 @@ fn only_fresh_promises_make_a_quorum() {
 }
 
 /// Section 1.3, hint 3.
-#[test]
+#[test_kit::test]
 fn a_promise_survives_a_restart() {
     let mut before = Acceptor::new(0);
     before.receive_accept(number(1, 1), value("x"));
@@ -149,7 +149,7 @@ fn a_promise_survives_a_restart() {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_restarted_proposer_takes_a_new_round() {
     let mut proposer = Proposer::restore(1, 70);
     for from in 0..3 {
@@ -170,7 +170,7 @@ fn a_restarted_proposer_takes_a_new_round() {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_proposer_jumps_past_every_nack() {
     let mut proposer = Proposer::new(1);
     let proposal = start_proposal(&mut proposer);
@@ -192,7 +192,7 @@ fn a_proposer_jumps_past_every_nack() {
 }
 
 /// Section 1.4, hint 4.
-#[test]
+#[test_kit::test]
 fn a_nack_does_not_renumber_the_current_proposal() {
     let mut proposer = Proposer::new(1);
     let proposal = start_proposal(&mut proposer);
@@ -222,7 +222,7 @@ fn a_nack_does_not_renumber_the_current_proposal() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn acceptances_count_under_one_number() {
     let mut learner = Learner::new(0);
     learner.learn(number(1, 1), value("x"), 0);
@@ -242,7 +242,7 @@ fn acceptances_count_under_one_number() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_learner_needs_three_acceptors_of_four() {
     let mut learner = Learner::new(0);
     for from in [0, 1, 1] {

@@ -12,7 +12,7 @@ const SECOND: ProposalNumber = ProposalNumber {
 };
 
 /// Section 1.4, hint 6.
-#[test]
+#[test_kit::test]
 fn test_proposal_ordering() {
     assert!(
         FIRST < SECOND,
@@ -21,7 +21,7 @@ fn test_proposal_ordering() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_acceptor_promise() {
     let answer = Acceptor::new(0).receive_prepare(FIRST);
     assert!(
@@ -31,7 +31,7 @@ fn test_acceptor_promise() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn test_acceptor_nack_lower() {
     let mut acceptor = Acceptor::new(0);
     acceptor.receive_prepare(SECOND);
@@ -43,7 +43,7 @@ fn test_acceptor_nack_lower() {
 }
 
 /// Section 1.7, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn test_consensus_reached() {
     let mut instance = PaxosInstance::new(0, 5, 1);
     let result = instance.propose(Value(b"val".to_vec())).await;
@@ -54,7 +54,7 @@ async fn test_consensus_reached() {
 }
 
 /// Section 1.7, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn test_minority_failure_ok() {
     let mut instance = PaxosInstance::new(0, 5, 1);
     instance.fail_acceptor(3);
@@ -67,7 +67,7 @@ async fn test_minority_failure_ok() {
 }
 
 /// Section 1.7, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn test_majority_failure_no_quorum() {
     let mut instance = PaxosInstance::new(0, 5, 1);
     (2..5).for_each(|id| instance.fail_acceptor(id));

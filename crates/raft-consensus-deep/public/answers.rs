@@ -38,7 +38,7 @@ fn vote_saved_first(effects: &[Effect]) -> Option<(u64, Option<u64>)> {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn a_vote_is_written_before_it_is_sent() {
     let effects = member_2().receive(1, Message::RequestVote(vote_request(1, 1, (0, 0))));
     assert_eq!(
@@ -57,7 +57,7 @@ fn a_vote_is_written_before_it_is_sent() {
 }
 
 /// Section 1.5, no hint.
-#[test]
+#[test_kit::test]
 fn an_inherited_entry_waits_for_the_empty_one() {
     let mut member = member_2();
     member.receive(1, Message::AppendEntries(append_request(1, (0, 0), 1)));
@@ -89,7 +89,7 @@ fn an_inherited_entry_waits_for_the_empty_one() {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn a_newcomer_gets_state_and_members_from_a_snapshot() {
     let mut newcomer = RaftMember::start(4, Disk::new([].into()));
     let request = InstallSnapshot {
@@ -117,7 +117,7 @@ fn a_newcomer_gets_state_and_members_from_a_snapshot() {
 }
 
 /// Section 1.11.
-#[test]
+#[test_kit::test]
 fn a_follower_stays_loyal_to_a_working_leader() {
     let mut member = member_2();
     member.receive(1, Message::AppendEntries(append_request(1, (0, 0), 0)));

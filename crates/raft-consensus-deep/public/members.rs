@@ -95,7 +95,7 @@ fn save(disk: &mut Disk, write: Write) {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_command_survives_a_restart_of_all_members() {
     let mut cluster = Cluster::new();
     cluster.run(200);
@@ -124,7 +124,7 @@ fn a_command_survives_a_restart_of_all_members() {
 }
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn a_leader_can_remove_itself() {
     let mut cluster = Cluster::new();
     cluster.run(200);

@@ -18,7 +18,7 @@ fn indexes(log: &RaftLog) -> Vec<u64> {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn a_later_term_beats_a_longer_log() {
     for (last, is_granted) in [((4, 1), false), ((2, 2), true)] {
         let mut voter = RaftElection::new(2, 3);
@@ -36,7 +36,7 @@ fn a_later_term_beats_a_longer_log() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn a_vote_from_the_last_election_elects_no_leader() {
     let mut candidate = RaftElection::new(1, 3);
     candidate.start_election();
@@ -52,7 +52,7 @@ fn a_vote_from_the_last_election_elects_no_leader() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_heartbeat_says_nothing_about_later_entries() {
     let mut log = log_of(&[1, 1, 1, 1]);
     let mut heartbeat = append_request(2, (1, 1), 0);
@@ -71,7 +71,7 @@ fn a_heartbeat_says_nothing_about_later_entries() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn a_late_message_removes_nothing() {
     let mut log = log_of(&[1, 1, 1]);
     log.handle_append_entries(&append_request(1, (0, 0), 1), 1);
@@ -83,7 +83,7 @@ fn a_late_message_removes_nothing() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn the_log_goes_on_after_a_snapshot() {
     let mut log = log_of(&[1, 1, 2, 2, 2]);
     (log.commit_index, log.last_applied) = (3, 3);
@@ -106,7 +106,7 @@ fn the_log_goes_on_after_a_snapshot() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn the_last_entry_of_a_snapshot_decides_what_stays() {
     for (terms, kept) in [([1, 1, 2, 2, 2], vec![4, 5]), ([1, 1, 1, 1, 1], vec![])] {
         let mut log = log_of(&terms);
@@ -126,7 +126,7 @@ fn the_last_entry_of_a_snapshot_decides_what_stays() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_joint_quorum_needs_both_majorities() {
     let mut members = MembershipManager::new([1, 2, 3].into());
     members.change_to([1, 4, 5].into());

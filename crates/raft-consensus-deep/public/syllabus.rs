@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn test_leader_election() {
     let mut node = RaftElection::new(1, 3);
     let request = node.start_election();
@@ -34,7 +34,7 @@ fn request(term: u64) -> RequestVote {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn test_request_vote_rpc() {
     let mut voter = RaftElection::new(2, 3);
     assert!(
@@ -44,7 +44,7 @@ fn test_request_vote_rpc() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn test_vote_rules() {
     let mut voter = RaftElection::new(2, 3);
     voter.current_term = 5;
@@ -55,7 +55,7 @@ fn test_vote_rules() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn test_majority_wins() {
     let mut candidate = RaftElection::new(1, 5);
     candidate.start_election();
@@ -79,7 +79,7 @@ fn test_majority_wins() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_append_entries_rpc() {
     let mut log = RaftLog::new();
     let entry = LogEntry {
@@ -107,7 +107,7 @@ fn test_append_entries_rpc() {
 }
 
 /// Section 1.5, no hint.
-#[test]
+#[test_kit::test]
 fn test_log_entry() {
     let mut log = RaftLog::new();
     assert_eq!(
@@ -122,7 +122,7 @@ fn test_log_entry() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn test_log_repair() {
     let mut log = RaftLog::new();
     log.append(1, vec![1]);
@@ -143,7 +143,7 @@ fn test_log_repair() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn test_membership_changes() {
     let mut members = MembershipManager::new(HashSet::from([1, 2, 3]));
     assert!(
@@ -162,7 +162,7 @@ fn test_membership_changes() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn test_log_compaction() {
     let mut log = RaftLog::new();
     for command in 0..100 {
@@ -184,7 +184,7 @@ fn test_log_compaction() {
 }
 
 /// Section 1.1. It checks only given code, which earns no points.
-#[test]
+#[test_kit::test]
 fn test_raft_vs_paxos() {
     let differences = RaftVsPaxos::differences();
     assert!(

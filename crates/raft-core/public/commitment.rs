@@ -22,7 +22,7 @@ fn confirm(node: &mut RaftCore<String>, follower: u64, index: u64) -> Vec<u64> {
 }
 
 /// Section 1.9, hint 2.
-#[test]
+#[test_kit::test]
 fn an_old_entry_waits_for_a_new_one() {
     let mut node = member(1);
     node.handle_append_entries(append(1, &[1], 0));
@@ -42,7 +42,7 @@ fn an_old_entry_waits_for_a_new_one() {
 }
 
 /// Section 1.9, hint 2.
-#[test]
+#[test_kit::test]
 fn a_majority_of_copies_commits_in_a_cluster_of_any_size() {
     for size in (2..=7).chain([70]) {
         let mut node = member_of(size, 1);
@@ -61,7 +61,7 @@ fn a_majority_of_copies_commits_in_a_cluster_of_any_size() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_slow_success_confirms_no_newer_entry() {
     let mut node = leader();
     node.on_heartbeat_timeout();
@@ -75,7 +75,7 @@ fn a_slow_success_confirms_no_newer_entry() {
 }
 
 /// Section 1.9, hint 5.
-#[test]
+#[test_kit::test]
 fn a_success_counts_only_in_its_term() {
     let mut node = member_of(5, 1);
     elect(&mut node, &[2, 4]);
@@ -107,7 +107,7 @@ fn a_success_counts_only_in_its_term() {
 }
 
 /// Section 1.9, hint 3.
-#[test]
+#[test_kit::test]
 fn a_follower_applies_each_entry_once() {
     let mut node = member(2);
     // The last entry of a message, its `leader_commit`, and what it commits. The third and the fourth message are late.
@@ -136,7 +136,7 @@ fn a_follower_applies_each_entry_once() {
 }
 
 /// Section 1.9, hint 3.
-#[test]
+#[test_kit::test]
 fn one_call_applies_thousands_of_entries() {
     let mut node = member(1);
     node.handle_append_entries(append(1 << 32, &[1; 9_999], 0));

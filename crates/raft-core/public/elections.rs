@@ -6,7 +6,7 @@ use super::{answer, append, ask, elect, leader, member, member_in, member_of, vo
 use crate::{RaftCore, RaftOutput, RaftState, RequestVoteRequest, RequestVoteResponse};
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn the_election_timer_is_armed_within_the_configured_range() {
     let timeout = |node: &mut RaftCore<String>| {
         let outputs = node.on_election_timeout();
@@ -32,7 +32,7 @@ fn the_election_timer_is_armed_within_the_configured_range() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_leader_that_hears_of_a_newer_term_steps_down() {
     let mut node = leader();
     node.handle_request_vote_response(
@@ -60,7 +60,7 @@ fn a_leader_that_hears_of_a_newer_term_steps_down() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_member_votes_once_per_term_and_not_for_a_log_that_is_behind() {
     let mut node = member(1);
     assert!(
@@ -80,7 +80,7 @@ fn a_member_votes_once_per_term_and_not_for_a_log_that_is_behind() {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn a_leader_that_steps_down_arms_its_election_timer() {
     let newer = RequestVoteResponse {
         term: 4,
@@ -129,7 +129,7 @@ fn a_leader_that_steps_down_arms_its_election_timer() {
 }
 
 /// Section 1.6, hint 6.
-#[test]
+#[test_kit::test]
 fn every_heartbeat_arms_the_timer_for_the_next() {
     let mut node = member(1);
     node.on_election_timeout();
@@ -157,7 +157,7 @@ fn every_heartbeat_arms_the_timer_for_the_next() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_heartbeat_frees_no_vote() {
     let (mut voter, mut candidate) = (member(1), member(1));
     voter.handle_request_vote(ask(1, 3));
@@ -173,7 +173,7 @@ fn a_heartbeat_frees_no_vote() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn a_vote_is_spent_until_the_next_term() {
     for (first, second) in [(2, 3), (0, 3), (1 << 32, 0), (u64::MAX, 3)] {
         let mut node = member_in(vec![1, first, second], 1);
@@ -192,7 +192,7 @@ fn a_vote_is_spent_until_the_next_term() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_majority_elects_in_a_cluster_of_any_size() {
     for size in (2..=7).chain([130]) {
         let mut node = member_of(size, 1);
@@ -209,7 +209,7 @@ fn a_majority_elects_in_a_cluster_of_any_size() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn four_members_need_three_votes_of_one_term() {
     let mut node = member_of(4, 1);
     node.on_election_timeout();
@@ -244,7 +244,7 @@ fn four_members_need_three_votes_of_one_term() {
 }
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn the_last_term_counts_before_the_length() {
     for (last_log_index, last_log_term, expected) in
         [(5, 1, false), (2, 2, false), (3, 2, true), (2, 3, true)]
@@ -267,7 +267,7 @@ fn the_last_term_counts_before_the_length() {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_candidate_names_its_last_entry() {
     let mut node = member(1);
     node.handle_append_entries(append(4, &[1, 2, 2], 0));

@@ -6,7 +6,7 @@ use super::{answer, append, elect, leader, member, terms, vote};
 use crate::{AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftCore, RaftOutput};
 
 /// Section 1.8, hint 4.
-#[test]
+#[test_kit::test]
 fn the_next_heartbeat_carries_what_was_proposed() {
     let mut node = leader();
     node.propose("cmd1".to_string());
@@ -25,7 +25,7 @@ fn the_next_heartbeat_carries_what_was_proposed() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
     let mut node = member(2);
     let entry = |index, command: &str| LogEntry {
@@ -65,7 +65,7 @@ fn a_follower_takes_over_entries_and_says_how_far_it_agrees() {
 }
 
 /// Section 1.7, hint 3.
-#[test]
+#[test_kit::test]
 fn the_previous_entry_must_match() {
     for (log, reason) in [
         (
@@ -97,7 +97,7 @@ fn the_previous_entry_must_match() {
 }
 
 /// Section 1.7, hint 3.
-#[test]
+#[test_kit::test]
 fn an_empty_heartbeat_must_match_too() {
     for (log, reason) in [
         (
@@ -120,7 +120,7 @@ fn an_empty_heartbeat_must_match_too() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn a_leader_of_an_older_term_is_refused() {
     let mut node = member(2);
     node.handle_append_entries(append(2, &[2], 0));
@@ -133,7 +133,7 @@ fn a_leader_of_an_older_term_is_refused() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn only_a_conflict_removes_entries() {
     let mut node = member(2);
     node.handle_append_entries(append(1, &[1, 1, 1], 0));
@@ -152,7 +152,7 @@ fn only_a_conflict_removes_entries() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn leftovers_are_neither_confirmed_nor_committed() {
     let mut node = member(2);
     node.handle_append_entries(append(1, &[1, 1, 1], 0));
@@ -174,7 +174,7 @@ fn leftovers_are_neither_confirmed_nor_committed() {
 }
 
 /// Section 1.8, hint 3.
-#[test]
+#[test_kit::test]
 fn a_follower_turns_clients_away() {
     let (mut candidate, mut deposed) = (member(1), leader());
     candidate.on_election_timeout();
@@ -212,7 +212,7 @@ fn exchange(
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn a_new_leader_repairs_any_log() {
     for log in [
         &[][..],
@@ -252,7 +252,7 @@ fn a_new_leader_repairs_any_log() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn a_refusal_without_an_index_changes_nothing() {
     // Member 1 has led term 1 and leads term 3. Member 2 refuses a heartbeat of term 1 that arrives only now.
     let (mut node, mut follower) = (leader(), member(2));

@@ -7,7 +7,7 @@ use crate::{
 };
 
 /// Section 1.3, hint 5.
-#[test]
+#[test_kit::test]
 fn elections_initial_state() {
     let node = member(1);
     assert_eq!(
@@ -30,7 +30,7 @@ fn elections_initial_state() {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn elections_timeout_starts_election() {
     let mut node = member(1);
     let outputs = node.on_election_timeout();
@@ -61,7 +61,7 @@ fn elections_timeout_starts_election() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn elections_win_with_majority() {
     let mut node = member(1);
     node.on_election_timeout();
@@ -99,7 +99,7 @@ fn elections_win_with_majority() {
 }
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn elections_step_down_on_higher_term() {
     let mut node = member(1);
     node.on_election_timeout();
@@ -129,7 +129,7 @@ fn elections_step_down_on_higher_term() {
 }
 
 /// Section 1.3, hint 1.
-#[test]
+#[test_kit::test]
 fn elections_reject_old_term_request_vote() {
     let mut node = member(1);
     node.on_election_timeout();
@@ -151,7 +151,7 @@ fn elections_reject_old_term_request_vote() {
 }
 
 /// Section 1.9, hint 2.
-#[test]
+#[test_kit::test]
 fn replication_commits_on_a_majority() {
     let mut node = leader();
     assert_eq!(
@@ -193,7 +193,7 @@ fn replication_commits_on_a_majority() {
 }
 
 /// Section 1.7, hint 3.
-#[test]
+#[test_kit::test]
 fn replication_log_matching_rejection() {
     let mut node = member(2);
     let request = AppendEntriesRequest {

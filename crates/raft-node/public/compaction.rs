@@ -10,7 +10,7 @@ use super::cluster::TestCluster;
 use crate::RaftConfig;
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_short_log_still_holds_the_whole_catalogue() {
     let mut cluster = TestCluster::start(3, |_, config| config.snapshot_threshold = 7);
     let leader = cluster.wait_for_leader().await;
@@ -38,7 +38,7 @@ async fn a_short_log_still_holds_the_whole_catalogue() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_follower_that_is_far_behind_catches_up_in_time() {
     type Configure = fn(usize, &mut RaftConfig);
     let cases: [(Configure, usize, &str); 2] = [
@@ -73,7 +73,7 @@ async fn a_follower_that_is_far_behind_catches_up_in_time() {
 }
 
 /// Section 1.6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_large_snapshot_arrives_and_is_stored() {
     // Node 1 leads, and is the only one that takes a snapshot.
     let mut cluster = TestCluster::start(3, |node, config| {
@@ -115,7 +115,7 @@ async fn a_large_snapshot_arrives_and_is_stored() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
     for commit in 1..=8 {
         let mut cluster = TestCluster::start(3, |_, config| config.snapshot_threshold = 4);
@@ -147,7 +147,7 @@ async fn a_crash_during_a_snapshot_keeps_it_or_its_entries() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_received_snapshot_brings_the_keys() {
     // Node 1 leads first, and node 3 later, since node 2 has a long election timeout.
     let mut cluster = TestCluster::start(3, |node, config| {
@@ -198,7 +198,7 @@ impl Store for FailingSync {
 }
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_snapshot_that_a_failed_commit_has_stored_is_applied() {
     for failing in 1..=3 {
         let countdowns = [(); 3].map(|()| Arc::new(AtomicI64::new(0)));

@@ -5,7 +5,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 
 /// Section 1.8, hint 3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_forwarded_request_finds_the_next_leader() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -20,7 +20,7 @@ async fn a_forwarded_request_finds_the_next_leader() {
 }
 
 /// Section 1.8, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_write_in_doubt_is_not_reported_as_refused() {
     let mut cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -48,7 +48,7 @@ async fn a_write_in_doubt_is_not_reported_as_refused() {
 }
 
 /// Section 1.8, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_forwarded_write_stays_in_doubt() {
     #[derive(PartialEq)]
     enum Fault {
@@ -94,7 +94,7 @@ async fn a_forwarded_write_stays_in_doubt() {
 }
 
 /// Section 1.8, hint 4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_failed_commit_leaves_a_write_in_doubt() {
     // Node 1 leads, and is the first to stand for election again.
     let mut cluster = TestCluster::start(3, |node, config| {
@@ -123,7 +123,7 @@ async fn a_failed_commit_leaves_a_write_in_doubt() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_follower_catches_up_after_a_lost_request() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -142,7 +142,7 @@ async fn a_follower_catches_up_after_a_lost_request() {
 }
 
 /// Section 1.4, hint 9.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_longer_log_and_the_later_term_find_a_leader() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;
@@ -169,7 +169,7 @@ async fn the_longer_log_and_the_later_term_find_a_leader() {
 }
 
 /// Section 1.3, hint 8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn overwritten_entries_leave_the_store_too() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;

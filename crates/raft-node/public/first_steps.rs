@@ -10,7 +10,7 @@ use crate::RaftNode;
 
 /// Section 1.1.
 /// Your node runs on your own `raft-core`. If this test fails, finish that exercise first.
-#[test]
+#[test_kit::test]
 fn raft_core_is_finished() {
     let mut core = RaftCore::<u8>::new(RaftConfig {
         node_id: 1,
@@ -33,7 +33,7 @@ fn raft_core_is_finished() {
 }
 
 /// Section 1.4, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_node_that_hears_no_leader_asks_for_votes() {
     let config = crate::RaftConfig {
         cluster_nodes: (8080..8083)

@@ -5,7 +5,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 
 /// Section 1.9.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn concurrent_clients_share_a_write_to_disk() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;

@@ -6,7 +6,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn every_node_lists_what_was_created() {
     let cluster = TestCluster::new(3).await;
     let product = json!({ "name": "Test Product", "price": 19.99 });
@@ -30,7 +30,7 @@ async fn every_node_lists_what_was_created() {
 }
 
 /// Section 1.8, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_product_needs_a_name() {
     let cluster = TestCluster::new(3).await;
     let product = json!({ "name": "", "price": 19.99 });

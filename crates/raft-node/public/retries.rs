@@ -5,7 +5,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_next_leader_recognises_a_key() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;
@@ -25,7 +25,7 @@ async fn the_next_leader_recognises_a_key() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_request_keeps_its_key_when_it_is_forwarded() {
     let mut cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -52,7 +52,7 @@ async fn a_request_keeps_its_key_when_it_is_forwarded() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_key_outlasts_thousands_of_later_ones() {
     let mut cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;

@@ -13,7 +13,7 @@ async fn read_price(cluster: &TestCluster, node: usize, product: &str) -> Option
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_replaced_leader_does_not_answer_from_memory() {
     let cluster = TestCluster::new(5).await;
     let old = cluster.wait_for_leader().await;
@@ -38,7 +38,7 @@ async fn a_replaced_leader_does_not_answer_from_memory() {
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_lagging_follower_does_not_answer_from_memory() {
     let cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -60,7 +60,7 @@ async fn a_lagging_follower_does_not_answer_from_memory() {
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn replies_to_earlier_heartbeats_confirm_no_read() {
     for moment in [200, 210, 220, 230, 240] {
         let cluster = TestCluster::new(3).await;
@@ -89,7 +89,7 @@ async fn replies_to_earlier_heartbeats_confirm_no_read() {
 }
 
 /// Section 1.5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_new_leader_first_learns_what_is_committed() {
     let cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;

@@ -11,7 +11,7 @@ fn test_product() -> Value {
 }
 
 /// Section 1.4, hint 5.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_leader_election() -> Result<(), PeerError> {
     let mut cluster = TestCluster::new(3).await;
     cluster.stop_leader().await;
@@ -34,7 +34,7 @@ async fn test_leader_election() -> Result<(), PeerError> {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_split_brain_prevention() {
     let mut cluster = TestCluster::new(5).await;
     cluster.partition_network(&[0, 1], &[2, 3, 4]).await;

@@ -10,7 +10,7 @@ use super::cluster::TestCluster;
 use crate::{RaftConfig, RaftNode};
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_restarted_voter_elects_no_second_leader() {
     // Node 1 starts an election first, node 3 later, and node 2 only votes.
     let mut cluster = TestCluster::start(3, |node, config| {
@@ -37,7 +37,7 @@ async fn a_restarted_voter_elects_no_second_leader() {
 }
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_vote_waits_for_the_disk() {
     let cluster = TestCluster::start(3, |_, _| {});
     cluster.fill_disks(&[1, 2], true);
@@ -80,7 +80,7 @@ impl Store for FailingRead {
 }
 
 /// Section 1.3, hint 6.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_failed_read_is_not_an_empty_store() {
     let cluster = TestCluster::new(3).await;
     sleep(Duration::from_millis(500)).await;

@@ -6,7 +6,7 @@ use tokio::time::{Duration, sleep};
 use super::cluster::TestCluster;
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_created_product_survives_a_power_cut() {
     let mut cluster = TestCluster::new(3).await;
     cluster.add(cluster.wait_for_leader().await, "tea").await;
@@ -24,7 +24,7 @@ async fn a_created_product_survives_a_power_cut() {
 }
 
 /// Section 1.3.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn followers_with_full_disks_confirm_nothing() {
     let mut cluster = TestCluster::new(3).await;
     let leader = cluster.wait_for_leader().await;
@@ -55,7 +55,7 @@ async fn followers_with_full_disks_confirm_nothing() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn an_overwritten_entry_is_not_reported_as_created() {
     let cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;
@@ -88,7 +88,7 @@ async fn an_overwritten_entry_is_not_reported_as_created() {
 }
 
 /// Section 1.4, hint 7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_restart_applies_nothing_that_is_not_committed() {
     let mut cluster = TestCluster::new(3).await;
     let old = cluster.wait_for_leader().await;

@@ -3,17 +3,19 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use test_kit::Run;
+
 use super::basics::{answer, record};
 use super::cluster::{Cluster, Observers, Voters, Writes};
 use super::fencing::heartbeat;
 use super::logs::append;
 use super::network::{Fate, Kind, config};
-use super::seeded::{Run, for_seeds};
+use super::seeded::{for_seeds, wait};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 use crate::{MockReplicationClient, NodeId, NodeRole, ReplicationManager};
 
 /// Section 1.5, hint 1.
-#[test]
+#[test_kit::test]
 fn overlapping_writes_wait_for_the_required_replicas() {
     for_seeds(20, async |run| {
         let mode = run.pick(&[Synchronous, SemiSync, Asynchronous]);
@@ -37,7 +39,7 @@ async fn write_without(run: &Run, cluster: &Cluster, missing: Vec<u64>) {
     let is_complete = missing.is_empty();
     let failure = run.pick(&[Fate::Error, Fate::Lost]);
     let slow = Fate::AnswerAfter(Duration::from_millis(run.draw(0..=30)));
-    run.note(format!(
+    run.step(format!(
         "appends to the nodes {missing:?}: {failure:?}; to the others: {slow:?}"
     ));
     cluster.network.set_fates(move |kind, to| match kind {
@@ -69,12 +71,12 @@ async fn write_without(run: &Run, cluster: &Cluster, missing: Vec<u64>) {
 }
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
     for_seeds(8, async |run| {
         let mut config = config(1, &[100, 90, run.pick(&[90, 1])], Synchronous);
         config.nodes[2].id = NodeId(run.pick(&[0, u64::MAX]));
-        run.note(format!("{:?}", config.nodes));
+        run.step(format!("{:?}", config.nodes));
         let mock = Arc::new(MockReplicationClient::new());
         for node in &config.nodes[1..] {
             answer(&mock, node.id.0, NodeRole::Replica, 0);
@@ -86,7 +88,7 @@ fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
         primary.start().await.expect("`start` should succeed");
 
         let second = async {
-            run.wait(1).await;
+            wait(run, 1).await;
             primary.replicate(record(2)).await
         };
         let outcomes = tokio::join!(primary.replicate(record(1)), second);
@@ -98,7 +100,7 @@ fn overlapping_writes_wait_for_replicas_of_any_id_and_priority() {
 }
 
 /// Section 1.5, hint 2. `Cluster` checks each write that succeeds.
-#[test]
+#[test_kit::test]
 fn a_primary_that_is_elected_again_starts_counting_from_scratch() {
     for_seeds(12, async |run| {
         let cluster = Cluster::new(
@@ -113,25 +115,25 @@ fn a_primary_that_is_elected_again_starts_counting_from_scratch() {
 
         let late = Fate::AnswerAfter(Duration::from_millis(run.draw(100..=200)));
         let fate = run.pick(&[Fate::Prompt, late, Fate::Error]);
-        run.note(format!("appends to node 2: {fate:?}; to the others: Error"));
+        run.step(format!("appends to node 2: {fate:?}; to the others: Error"));
         cluster.network.set_fates(move |kind, to| match (kind, to) {
             (Kind::Append, 2) => fate,
             (Kind::Append, _) => Fate::Error,
             _ => Fate::Prompt,
         });
         cluster.begin_writes(1, 3, &mut writes).await;
-        run.wait(run.draw(100..=250)).await;
+        wait(run, run.draw(100..=250)).await;
 
-        run.note("all further appends fail, and so do all calls to node 2");
+        run.step("all further appends fail, and so do all calls to node 2");
         cluster.network.set_fates(|kind, to| match (kind, to) {
             (Kind::Append, _) | (_, 2) => Fate::Error,
             _ => Fate::Prompt,
         });
         interrupt_lead(run, &cluster).await;
         cluster.begin_writes(1, 2, &mut writes).await;
-        run.wait(250).await;
+        wait(run, 250).await;
 
-        run.note("all calls arrive again");
+        run.step("all calls arrive again");
         cluster.network.set_fates(|_, _| Fate::Prompt);
         writes.join_all().await;
     });
@@ -140,7 +142,7 @@ fn a_primary_that_is_elected_again_starts_counting_from_scratch() {
 /// Replaces node 1's records in the name of node 3, and lets node 1 stand for election again.
 async fn interrupt_lead(run: &Run, cluster: &Cluster) {
     let epoch = cluster.node(1).epoch().await.0 + 1;
-    run.note(format!(
+    run.step(format!(
         "node 3 leads epoch {epoch}, replaces LSN 1 on nodes 1, 4 and 5, and resigns"
     ));
     for id in [1, 4, 5] {
@@ -154,13 +156,13 @@ async fn interrupt_lead(run: &Run, cluster: &Cluster) {
         .on_heartbeat(heartbeat(1, NodeRole::Replica, epoch))
         .await;
     let outcome = cluster.node(1).start_election().await;
-    run.note(format!("start_election() on node 1 returns {outcome:?}"));
+    run.step(format!("start_election() on node 1 returns {outcome:?}"));
 
     // A node that has just stepped down may wait before it stands again.
     for _ in 0..10 {
         if cluster.node(1).is_confirmed().await {
             break;
         }
-        run.wait(200).await;
+        wait(run, 200).await;
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn record(lsn: u64) -> WalRecord {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_write_returns_when_a_replica_took_it() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 2, NodeRole::Replica, 0);
@@ -61,7 +61,7 @@ async fn a_write_returns_when_a_replica_took_it() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_write_that_nobody_takes_times_out() {
     let mock = Arc::new(MockReplicationClient::new());
     let primary = manager(1, &mock).await;
@@ -75,7 +75,7 @@ async fn a_write_that_nobody_takes_times_out() {
 }
 
 /// Section 1.7, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_candidate_wins_with_a_majority() {
     let mock = Arc::new(MockReplicationClient::new());
     let candidate = manager(2, &mock).await;
@@ -99,7 +99,7 @@ async fn a_candidate_wins_with_a_majority() {
 }
 
 /// Section 1.4.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_promotion_beside_a_primary_is_split_brain() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 1, NodeRole::Primary, 0);
@@ -113,7 +113,7 @@ async fn a_promotion_beside_a_primary_is_split_brain() {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_replica_applies_the_next_record_only() {
     let replica = manager(2, &Arc::new(MockReplicationClient::new())).await;
     replica
@@ -133,7 +133,7 @@ async fn a_replica_applies_the_next_record_only() {
 }
 
 /// Section 1.8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_replica_takes_over_when_the_primary_is_dead() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 3, NodeRole::Replica, 0);
@@ -147,7 +147,7 @@ async fn a_replica_takes_over_when_the_primary_is_dead() {
 }
 
 /// Section 1.12, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_heartbeat_tells_how_far_a_node_is() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 2, NodeRole::Replica, 7);

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use test_kit::Run;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::history::Lead;
 use super::network::{ELECTION_TIMEOUT, Fate, Kind, Network, SYNC_TIMEOUT};
-use super::seeded::Run;
 use crate::{Epoch, Lsn, ReplicationError, ReplicationManager, ReplicationMode, WalRecord};
 
 /// How often the tests look at the nodes, and how late a timeout may fire.
@@ -42,7 +42,7 @@ impl Cluster {
         Observers(observers): Observers,
         mode: ReplicationMode,
     ) -> Self {
-        run.note(format!(
+        run.step(format!(
             "voters: {voters}, observers: {observers}, mode: {mode:?}"
         ));
         let mut priorities: Vec<u32> = (1..=voters as u32).rev().collect();
@@ -62,7 +62,7 @@ impl Cluster {
 
     /// Starts the nodes 1 to `last`, and gives node 1 the time to be elected.
     pub(super) async fn start_up_to(&self, last: u64) {
-        self.run.note(format!("start() on the nodes up to {last}"));
+        self.run.step(format!("start() on the nodes up to {last}"));
         for id in 1..=last {
             self.node(id).start().await.expect("`start` should succeed");
         }
@@ -73,7 +73,7 @@ impl Cluster {
     /// Delays all calls, and lets some of them fail.
     pub(super) fn inject_faults(&self, Loss { heartbeats, others }: Loss) {
         let run = self.run.clone();
-        run.note(format!(
+        run.step(format!(
             "calls are slow, and {heartbeats}% of heartbeats and {others}% of the others fail"
         ));
         self.network.set_fates(move |kind, _| {
@@ -105,7 +105,7 @@ impl Cluster {
             self.check_primaries().await;
             for &id in majority {
                 if let Some(epoch) = self.led_epoch(id).await {
-                    run.note(format!("node {id} leads {epoch:?}"));
+                    run.step(format!("node {id} leads {epoch:?}"));
                     return id;
                 }
             }
@@ -172,10 +172,10 @@ impl Cluster {
         };
 
         let outcome = if self.mode == ReplicationMode::Asynchronous || run.chance(50) {
-            run.note(format!("replicate_sync({lsn:?}) on node {id}"));
+            run.step(format!("replicate_sync({lsn:?}) on node {id}"));
             timeout(SYNC_TIMEOUT + TICK, node.replicate_sync(record.clone())).await
         } else {
-            run.note(format!("replicate({lsn:?}) on node {id}"));
+            run.step(format!("replicate({lsn:?}) on node {id}"));
             timeout(SYNC_TIMEOUT + TICK, node.replicate(record.clone())).await
         };
         let Ok(outcome) = outcome else {

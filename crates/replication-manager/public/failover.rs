@@ -7,7 +7,7 @@ use super::network::{ELECTION_TIMEOUT, Network, in_time};
 use crate::{Lsn, ReplicationMode};
 
 /// Section 1.8, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_acknowledged_record_outranks_the_priority() {
     let network = Network::start(&[100, 90, 80], ReplicationMode::SemiSync).await;
     network.cut_off(&[2]);

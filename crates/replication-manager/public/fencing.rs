@@ -19,7 +19,7 @@ pub(super) fn heartbeat(from: u64, role: NodeRole, epoch: u64) -> HeartbeatReque
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn news_of_a_newer_epoch_deposes_the_primary() {
     let network = Network::start(&[100, 90, 80], ReplicationMode::SemiSync).await;
     let primary = network.node(1);
@@ -34,7 +34,7 @@ async fn news_of_a_newer_epoch_deposes_the_primary() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_old_primary_wins_no_replica_back() {
     let replica = manager(2, &Arc::new(MockReplicationClient::new())).await;
     replica
@@ -51,7 +51,7 @@ async fn the_old_primary_wins_no_replica_back() {
 }
 
 /// Section 1.9.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_primary_with_two_of_four_voters_steps_down() {
     let network = Network::start(&[100, 90, 80, 70], ReplicationMode::SemiSync).await;
     network.cut_off(&[1, 2]);
@@ -65,7 +65,7 @@ async fn a_primary_with_two_of_four_voters_steps_down() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_configuration_is_no_election() {
     let node = manager(1, &Arc::new(MockReplicationClient::new())).await;
     assert_eq!(

@@ -2,7 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::seeded::Run;
+use test_kit::Run;
+
 use crate::{Epoch, WalRecord};
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -3,13 +3,14 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use test_kit::Run;
 use tokio::task::JoinSet;
 
 use super::basics::record;
 use super::cluster::{Cluster, Loss, Observers, Voters, Writes};
 use super::fencing::heartbeat;
 use super::network::{Fate, Kind};
-use super::seeded::{Run, for_seeds};
+use super::seeded::{for_seeds, wait};
 use crate::ReplicationMode::{Asynchronous, SemiSync};
 use crate::{Lsn, NodeRole};
 
@@ -18,25 +19,25 @@ async fn disturb(run: Run, cluster: Cluster, id: u64) {
     let node = cluster.node(id);
     match run.draw(1..=8) {
         1..=3 => {
-            run.note(format!("start_election() on node {id}"));
+            run.step(format!("start_election() on node {id}"));
             let _ = node.start_election().await;
         }
         4 => {
-            run.note(format!("auto_failover() on node {id}"));
+            run.step(format!("auto_failover() on node {id}"));
             let _ = node.auto_failover().await;
         }
         5 => {
-            run.note(format!("promote() on node {id}"));
+            run.step(format!("promote() on node {id}"));
             let _ = node.promote().await;
         }
         6 => {
-            run.note(format!("demote() on node {id}"));
+            run.step(format!("demote() on node {id}"));
             let _ = node.demote().await;
         }
         _ => {
             let epoch = node.epoch().await.0 + 1;
             let sender = id % cluster.voters + 1;
-            run.note(format!(
+            run.step(format!(
                 "node {id} gets a replica's heartbeat of epoch {epoch}"
             ));
             node.on_heartbeat(heartbeat(sender, NodeRole::Replica, epoch))
@@ -47,7 +48,7 @@ async fn disturb(run: Run, cluster: Cluster, id: u64) {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn overlapping_elections_end_and_are_won_only_by_a_majority() {
     for_seeds(120, async |run| {
         let voters = run.pick(&[3, 3, 4, 5]);
@@ -66,7 +67,7 @@ fn overlapping_elections_end_and_are_won_only_by_a_majority() {
             }
             calls.spawn(disturb(run.clone(), cluster.clone(), id));
             tokio::task::yield_now().await;
-            run.wait(run.draw(1..=200)).await;
+            wait(run, run.draw(1..=200)).await;
             cluster.check_primaries().await;
         }
         calls.join_all().await;
@@ -74,12 +75,12 @@ fn overlapping_elections_end_and_are_won_only_by_a_majority() {
 }
 
 /// Section 1.9. `for_seeds` fails a run in which a call does not return.
-#[test]
+#[test_kit::test]
 fn a_failover_returns_whichever_call_is_never_answered() {
     for_seeds(1, async |run| {
         for lost in [Kind::Heartbeat, Kind::Ballot, Kind::Nomination] {
             let cluster = Cluster::new(run, Voters(3), Observers(0), SemiSync).await;
-            run.note(format!("node 1 is cut off, and {lost:?} calls never end"));
+            run.step(format!("node 1 is cut off, and {lost:?} calls never end"));
             cluster.network.cut_off(&[1]);
             cluster.network.set_fates(move |kind, _| {
                 if kind == lost {
@@ -89,16 +90,16 @@ fn a_failover_returns_whichever_call_is_never_answered() {
                 }
             });
 
-            run.note("auto_failover() on node 3, which should nominate node 2");
+            run.step("auto_failover() on node 3, which should nominate node 2");
             let _ = cluster.node(3).auto_failover().await;
-            run.note("auto_failover() on node 2");
+            run.step("auto_failover() on node 2");
             let _ = cluster.node(2).auto_failover().await;
         }
     });
 }
 
 /// Section 1.9, hint 1.
-#[test]
+#[test_kit::test]
 fn no_call_elects_an_isolated_observer() {
     for_seeds(16, async |run| {
         let cluster = Cluster::new(run, Voters(1), Observers(1), SemiSync).await;
@@ -112,7 +113,7 @@ fn no_call_elects_an_isolated_observer() {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn each_majority_finds_a_primary_with_the_acknowledged_records() {
     const ROUNDS: u64 = 3;
     for_seeds(16, async |run| {
@@ -130,7 +131,7 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
                     others: 30,
                 });
                 cluster.begin_writes(primary, 2, &mut writes).await;
-                run.wait(run.draw(100..=800)).await;
+                wait(run, run.draw(100..=800)).await;
             }
 
             // Cut off one voter. In the middle round it is always the primary.
@@ -140,7 +141,7 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
             } else {
                 run.draw(1..=voters)
             };
-            run.note(format!(
+            run.step(format!(
                 "node {isolated} is cut off, and all other links work"
             ));
             cluster.network.cut_off(&[isolated]);
@@ -152,11 +153,11 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
             let majority: Vec<u64> = (1..=voters).filter(|&id| id != isolated).collect();
             primary = cluster.await_primary(&majority).await;
             cluster.begin_writes(primary, 1, &mut writes).await;
-            run.wait(600).await;
+            wait(run, 600).await;
 
             // Give the isolated node a long log of its own, which must not win the next round.
             if round + 1 < ROUNDS && run.chance(60) {
-                run.note(format!("promote() on node {isolated}"));
+                run.step(format!("promote() on node {isolated}"));
                 let _ = cluster.node(isolated).promote().await;
                 cluster
                     .begin_writes(isolated, run.draw(2..=5), &mut writes)
@@ -169,7 +170,7 @@ fn each_majority_finds_a_primary_with_the_acknowledged_records() {
 }
 
 /// Section 1.4, hint 1.
-#[test]
+#[test_kit::test]
 fn a_newer_epoch_in_an_answer_deposes_the_primary() {
     for_seeds(8, async |run| {
         let cluster = Cluster::new(run, Voters(4), Observers(1), Asynchronous).await;
@@ -182,7 +183,7 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
             _ => run.draw(3..=4),
         };
         let newer = cluster.node(1).epoch().await.0 + run.draw(1..=2);
-        run.note(format!(
+        run.step(format!(
             "node {witness} is in epoch {newer}, and answers only {channel:?} calls"
         ));
         let has_answered = Arc::new(AtomicBool::new(false));
@@ -200,9 +201,9 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
         let news = heartbeat(2, NodeRole::Replica, newer);
         cluster.node(witness).on_heartbeat(news).await;
 
-        run.note("replicate(Lsn(1)) on node 1");
+        run.step("replicate(Lsn(1)) on node 1");
         let _ = cluster.node(1).replicate(record(1)).await;
-        run.wait(1000).await;
+        wait(run, 1000).await;
         // A primary may hold back its other calls to a node while one kind of call fails.
         if !has_answered.load(Ordering::Relaxed) {
             return;
@@ -216,21 +217,21 @@ fn a_newer_epoch_in_an_answer_deposes_the_primary() {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn early_writes_wait_for_the_election_and_join_its_epoch() {
     for_seeds(4, async |run| {
         let cluster = Cluster::new(run, Voters(run.draw(4..=5)), Observers(0), SemiSync).await;
         let node = cluster.node(1);
-        run.note("start() on node 1, which reaches only node 2");
+        run.step("start() on node 1, which reaches only node 2");
         cluster.network.cut_off(&[1, 2]);
         node.start().await.expect("`start` should succeed");
         let count = run.draw(1..=3);
         let mut writes = Writes::new();
         cluster.begin_writes(1, count, &mut writes).await;
-        run.wait(run.draw(50..=400)).await;
+        wait(run, run.draw(50..=400)).await;
         cluster.check_primaries().await;
 
-        run.note("all links work again");
+        run.step("all links work again");
         cluster.network.cut_off(&[]);
         cluster.await_primary(&[1]).await;
         let reply = node.on_heartbeat(heartbeat(2, NodeRole::Replica, 0)).await;

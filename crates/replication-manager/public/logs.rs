@@ -45,7 +45,7 @@ async fn letters(node: &ReplicationManager) -> String {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_new_primary_replaces_the_conflicting_tail() {
     let replica = replica().await;
     replica.on_append(append(2, (1, 1), "x")).await;
@@ -57,7 +57,7 @@ async fn a_new_primary_replaces_the_conflicting_tail() {
 }
 
 /// Section 1.6, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_long_enough_log_may_still_not_match() {
     for entries in ["z", ""] {
         let reply = replica().await.on_append(append(2, (2, 3), entries)).await;
@@ -70,7 +70,7 @@ async fn a_long_enough_log_may_still_not_match() {
 }
 
 /// Section 1.4, hint 2.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_late_duplicate_deletes_nothing() {
     let replica = replica().await;
     let reply = replica.on_append(append(1, (0, 0), "a")).await;
@@ -87,7 +87,7 @@ async fn a_late_duplicate_deletes_nothing() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_replaced_primary_cannot_append() {
     let replica = replica().await;
     replica.on_append(append(2, (1, 3), "x")).await;

@@ -1,8 +1,12 @@
-//! Managers that talk to each other in memory, for the other tests.
+//! Managers that talk to each other in memory. The course's fault campaign uses this network too,
+//! with its own [`Faults`].
 
 use std::collections::BTreeMap;
+use std::future::pending;
 use std::sync::{Arc, Mutex, MutexGuard, Weak};
 use std::time::Duration;
+
+use tokio::time::sleep;
 
 use super::history::{History, Lead, Vote};
 use crate::{
@@ -46,10 +50,23 @@ pub(super) enum Kind {
     Nomination,
 }
 
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Call {
+    pub(super) kind: Kind,
+    #[allow(dead_code, reason = "only the campaign needs the sender")]
+    pub(super) from: u64,
+    pub(super) to: u64,
+}
+
 /// What the network does with a call.
 #[derive(Debug, Clone, Copy, PartialEq)]
+#[allow(dead_code, reason = "no public test delays or duplicates a request")]
 pub(super) enum Fate {
     Prompt,
+    /// The request arrives late, even if its sender has stopped waiting.
+    Delayed(Duration),
+    /// The request arrives at once, and a copy arrives late.
+    Duplicated(Duration),
     AnswerAfter(Duration),
     /// The request arrives, but the call never returns.
     AnswerLost,
@@ -59,49 +76,98 @@ pub(super) enum Fate {
     Error,
 }
 
-type Fates = Box<dyn Fn(Kind, u64) -> Fate + Send>;
+/// Decides what goes wrong in a network.
+#[async_trait::async_trait]
+pub(super) trait Faults: Send + Sync {
+    fn fate(&self, call: Call) -> Fate;
 
-#[derive(Default)]
+    /// May change the fate of a call once its receiver has answered.
+    fn fate_of_answer(&self, _: Call, fate: Fate) -> Fate {
+        fate
+    }
+
+    /// Holds a message back.
+    async fn hold(&self, delay: Duration) {
+        sleep(delay).await;
+    }
+}
+
+impl<F: Fn(Kind, u64) -> Fate + Send + Sync> Faults for F {
+    fn fate(&self, call: Call) -> Fate {
+        self(call.kind, call.to)
+    }
+}
+
+pub(super) type Node = Arc<ReplicationManager>;
+
 pub(super) struct Network {
-    configs: Vec<ReplicationConfig>,
-    nodes: Mutex<BTreeMap<u64, Arc<ReplicationManager>>>,
+    /// The configuration that all nodes share, apart from `node_id`.
+    pub(super) config: ReplicationConfig,
+    nodes: Mutex<BTreeMap<u64, Node>>,
+    /// How often each node has crashed.
+    crashes: Mutex<BTreeMap<u64, u32>>,
     /// The nodes on one side of the partition. All others are on the other side.
     cut_off: Mutex<Vec<u64>>,
-    fates: Mutex<Option<Fates>>,
+    faults: Mutex<Arc<dyn Faults>>,
     history: Mutex<History>,
 }
 
 impl Network {
+    pub(super) fn without_nodes(config: ReplicationConfig) -> Arc<Self> {
+        Arc::new(Self {
+            config,
+            nodes: Mutex::default(),
+            crashes: Mutex::default(),
+            cut_off: Mutex::default(),
+            faults: Mutex::new(Arc::new(|_, _| Fate::Prompt)),
+            history: Mutex::default(),
+        })
+    }
+
     /// Creates the nodes without starting them.
     pub(super) async fn new(priorities: &[u32], mode: ReplicationMode) -> Arc<Self> {
-        let ids = 1..=priorities.len() as u64;
-        let network = Arc::new(Self {
-            configs: ids.clone().map(|id| config(id, priorities, mode)).collect(),
-            ..Self::default()
-        });
-        for id in ids {
+        let network = Self::without_nodes(config(1, priorities, mode));
+        for id in 1..=priorities.len() as u64 {
             network.create(id).await;
         }
         network
     }
 
-    async fn create(self: &Arc<Self>, id: u64) {
+    /// Creates node `id` with an empty log and no vote.
+    pub(super) async fn create(self: &Arc<Self>, id: u64) -> Node {
         let client = Arc::new(Client {
             id,
+            incarnation: self.incarnation(id),
             network: Arc::downgrade(self),
         });
-        let config = self.configs[id as usize - 1].clone();
+        let config = ReplicationConfig {
+            node_id: NodeId(id),
+            ..self.config.clone()
+        };
         let node = ReplicationManager::with_client(config, client).await;
         let node = Arc::new(node.expect("the configuration is valid"));
-        self.nodes.lock().unwrap().insert(id, node);
+        self.nodes.lock().unwrap().insert(id, node.clone());
+        node
+    }
+
+    /// Takes node `id` off the network, if it is there, so that it neither sends nor answers.
+    pub(super) fn crash(&self, id: u64) -> Option<Node> {
+        let node = self.nodes.lock().unwrap().remove(&id)?;
+        *self.crashes.lock().unwrap().entry(id).or_default() += 1;
+        Some(node)
+    }
+
+    /// Returns how often node `id` has crashed, which tells its successive processes apart.
+    pub(super) fn incarnation(&self, id: u64) -> u32 {
+        self.crashes.lock().unwrap().get(&id).copied().unwrap_or(0)
     }
 
     /// Replaces node `id` with one that has an empty log and remembers no vote.
     pub(super) async fn restart(self: &Arc<Self>, id: u64) {
-        let old = self.node(id);
+        let old = self.crash(id).expect("the node exists");
         old.shutdown().await.expect("`shutdown` should succeed");
-        self.create(id).await;
-        self.node(id).start().await.expect("`start` should succeed");
+        let new = self.create(id).await;
+        new.start().await.expect("`start` should succeed");
     }
 
     /// Starts all nodes, and gives node 1 the time to be elected.
@@ -111,7 +177,7 @@ impl Network {
             let node = network.node(id);
             in_time(node.start()).await.expect("`start` should succeed");
         }
-        tokio::time::sleep(2 * ELECTION_TIMEOUT).await;
+        sleep(2 * ELECTION_TIMEOUT).await;
         assert!(
             network.node(1).is_confirmed().await,
             "node 1 should be elected: it has the highest priority, and all nodes answer"
@@ -119,8 +185,12 @@ impl Network {
         network
     }
 
-    pub(super) fn node(&self, id: u64) -> Arc<ReplicationManager> {
-        Arc::clone(&self.nodes.lock().unwrap()[&id])
+    pub(super) fn node(&self, id: u64) -> Node {
+        self.nodes()[&id].clone()
+    }
+
+    pub(super) fn nodes(&self) -> BTreeMap<u64, Node> {
+        self.nodes.lock().unwrap().clone()
     }
 
     /// Separates these nodes from the others, and heals any earlier partition.
@@ -129,56 +199,92 @@ impl Network {
     }
 
     /// Lets `fates` decide about each further call, given its kind and its receiver.
-    pub(super) fn set_fates(&self, fates: impl Fn(Kind, u64) -> Fate + Send + 'static) {
-        *self.fates.lock().unwrap() = Some(Box::new(fates));
+    pub(super) fn set_fates(&self, fates: impl Fn(Kind, u64) -> Fate + Send + Sync + 'static) {
+        self.set_faults(Arc::new(fates));
+    }
+
+    pub(super) fn set_faults(&self, faults: Arc<dyn Faults>) {
+        *self.faults.lock().unwrap() = faults;
     }
 
     pub(super) fn history(&self) -> MutexGuard<'_, History> {
         self.history.lock().unwrap()
     }
+
+    /// Hands a request to whichever process runs as node `to` now. There is no answer if that node
+    /// is down, or crashes meanwhile.
+    async fn deliver<T, F: Future<Output = T>>(
+        self: Arc<Self>,
+        to: u64,
+        handle: impl FnOnce(Arc<Self>, Node) -> F,
+    ) -> Option<T> {
+        let node = self.nodes().remove(&to)?;
+        let incarnation = self.incarnation(to);
+        let answer = handle(self.clone(), node).await;
+        (self.incarnation(to) == incarnation).then_some(answer)
+    }
 }
 
+/// The client of one process of node `id`.
 struct Client {
     id: u64,
+    incarnation: u32,
     network: Weak<Network>,
 }
 
 impl Client {
     /// A message takes a millisecond. Across a partition it gets no answer, not even an error.
-    async fn reach(&self, node: NodeId) -> Arc<Network> {
-        tokio::time::sleep(Duration::from_millis(1)).await;
+    async fn reach(&self, to: u64) -> Arc<Network> {
+        sleep(Duration::from_millis(1)).await;
         if let Some(network) = self.network.upgrade() {
             let cut_off = network.cut_off.lock().unwrap().clone();
-            if cut_off.contains(&self.id) == cut_off.contains(&node.0) {
+            let has_crashed = network.incarnation(self.id) != self.incarnation;
+            if !has_crashed && cut_off.contains(&self.id) == cut_off.contains(&to) {
                 return network;
             }
         }
-        std::future::pending().await
+        pending().await
     }
 
-    /// Makes a call, in which `deliver` hands the request to its receiver.
-    async fn call<T, F>(
+    /// Makes a call, in which `handle` hands the request to its receiver.
+    async fn call<T: Send + 'static, F: Future<Output = T> + Send + 'static>(
         &self,
         kind: Kind,
-        to: NodeId,
-        deliver: impl FnOnce(Arc<Network>) -> F,
-    ) -> Reply<T>
-    where
-        F: Future<Output = T>,
-    {
+        NodeId(to): NodeId,
+        handle: impl FnOnce(Arc<Network>, Node) -> F + Clone + Send + 'static,
+    ) -> Reply<T> {
+        let from = self.id;
+        let call = Call { kind, from, to };
         let network = self.reach(to).await;
-        let fate = match &*network.fates.lock().unwrap() {
-            Some(fates) => fates(kind, to.0),
-            None => Fate::Prompt,
+        let faults = network.faults.lock().unwrap().clone();
+        let delivery = network.clone().deliver(to, handle.clone());
+        let fate = faults.fate(call);
+
+        // A late request travels in its own task, so it outlives its call and its sender. So does a
+        // nomination, whose election goes on if the caller stops waiting.
+        let mut task = None;
+        if let Fate::Delayed(delay) | Fate::Duplicated(delay) = fate {
+            let faults = faults.clone();
+            task = Some(tokio::spawn(async move {
+                faults.hold(delay).await;
+                network.deliver(to, handle).await
+            }));
+        }
+        let answer = match (fate, task) {
+            (Fate::Error, _) => return Err(ReplicationError::NodeUnreachable(NodeId(to))),
+            (Fate::Lost, _) => pending().await,
+            (Fate::Delayed(_), Some(task)) => task.await,
+            _ if kind == Kind::Nomination => tokio::spawn(delivery).await,
+            _ => Ok(delivery.await),
         };
-        let answer = match fate {
-            Fate::Error => return Err(ReplicationError::NodeUnreachable(to)),
-            Fate::Lost => std::future::pending().await,
-            _ => deliver(network).await,
+        let Some(answer) = answer.expect("a node should not panic while it handles a request")
+        else {
+            return pending().await;
         };
-        match fate {
-            Fate::AnswerAfter(delay) => tokio::time::sleep(delay).await,
-            Fate::AnswerLost => std::future::pending().await,
+
+        match faults.fate_of_answer(call, fate) {
+            Fate::AnswerAfter(delay) => faults.hold(delay).await,
+            Fate::AnswerLost => pending().await,
             _ => {}
         }
         Ok(answer)
@@ -206,22 +312,21 @@ impl ReplicationClient for Client {
             epoch: request.epoch,
             node: self.id,
         };
-        let deliver = |network: Arc<Network>| async move {
+        let handle = move |network: Arc<Network>, node: Node| async move {
             network.history().leads.insert(lead);
-            let reply = network.node(to.0).on_append(request).await;
-            for record in network.node(to.0).records_from(Lsn(1)).await {
+            let reply = node.on_append(request).await;
+            for record in node.records_from(Lsn(1)).await {
                 let mut history = network.history();
                 history.holders.entry(record.data).or_default().insert(to.0);
             }
             reply
         };
-        self.call(Kind::Append, to, deliver).await
+        self.call(Kind::Append, to, handle).await
     }
 
     async fn heartbeat(&self, to: NodeId, request: HeartbeatRequest) -> Reply<HeartbeatReply> {
-        let deliver =
-            |network: Arc<Network>| async move { network.node(to.0).on_heartbeat(request).await };
-        self.call(Kind::Heartbeat, to, deliver).await
+        let handle = |_, node: Node| async move { node.on_heartbeat(request).await };
+        self.call(Kind::Heartbeat, to, handle).await
     }
 
     async fn ballot(&self, to: NodeId, request: BallotRequest) -> Reply<BallotReply> {
@@ -230,23 +335,19 @@ impl ReplicationClient for Client {
             voter: self.id,
             candidate: self.id,
         };
-        let deliver = |network: Arc<Network>| async move {
+        let handle = move |network: Arc<Network>, node: Node| async move {
             network.history().votes.insert(own);
-            let reply = network.node(to.0).on_ballot(request).await;
+            let reply = node.on_ballot(request).await;
             if reply.granted {
                 network.history().votes.insert(Vote { voter: to.0, ..own });
             }
             reply
         };
-        self.call(Kind::Ballot, to, deliver).await
+        self.call(Kind::Ballot, to, handle).await
     }
 
     async fn nominate(&self, to: NodeId) -> Reply<Option<NodeId>> {
-        // The election runs in its own task, so that it goes on if the caller stops waiting.
-        let deliver = |network: Arc<Network>| {
-            tokio::spawn(async move { network.node(to.0).on_nominate().await })
-        };
-        let outcome = self.call(Kind::Nomination, to, deliver).await?;
-        outcome.map_err(|_| ReplicationError::NodeUnreachable(to))
+        let handle = |_, node: Node| async move { node.on_nominate().await };
+        self.call(Kind::Nomination, to, handle).await
     }
 }

@@ -37,7 +37,7 @@ impl ReplicationClient for PlainClient {
 }
 
 /// Section 1.12, hint 5.
-#[test]
+#[test_kit::test]
 fn the_default_append_acknowledges_what_the_replica_has_applied() {
     for_seeds(30, async |run| {
         let replica = manager(2, &Arc::new(MockReplicationClient::new())).await;
@@ -46,7 +46,7 @@ fn the_default_append_acknowledges_what_the_replica_has_applied() {
             let before = client.replica.current_lsn().await.0;
             let prev = run.draw(0..=before + 1);
             let count = run.draw(0..=3);
-            run.note(format!(
+            run.step(format!(
                 "append of {count} entries after LSN {prev}, to a log of {before}"
             ));
             let prev_epoch = if prev == 0 { 0 } else { 1 };

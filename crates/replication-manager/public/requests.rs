@@ -6,9 +6,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use test_kit::Run;
+
 use super::fencing::heartbeat;
 use super::network::config;
-use super::seeded::{Run, for_seeds};
+use super::seeded::{for_seeds, wait};
 use crate::{
     AppendRequest, BallotRequest, Epoch, LogEntry, Lsn, MockReplicationClient, NodeId, NodeRole,
     ReplicationManager, ReplicationMode, WalRecord,
@@ -109,7 +111,7 @@ impl Voter {
             entries.remove(entries.len() - 2);
         }
         let lsns: Vec<u64> = entries.iter().map(|entry| entry.record.lsn.0).collect();
-        run.note(format!(
+        run.step(format!(
             "append of epoch {epoch}: LSNs {lsns:?} after {prev}, from {log:?}"
         ));
         AppendRequest {
@@ -189,7 +191,7 @@ impl Voter {
             // `vote` carries no epochs, and implies these two (1.7).
             epoch = own_epoch + 1;
             last_epoch = own_last_epoch;
-            run.note(format!("vote({candidate:?}, {last_lsn:?})"));
+            run.step(format!("vote({candidate:?}, {last_lsn:?})"));
             self.node.vote(candidate, last_lsn).await
         } else {
             let request = BallotRequest {
@@ -198,12 +200,12 @@ impl Voter {
                 last_epoch: Epoch(last_epoch),
                 last_lsn,
             };
-            run.note(format!("{request:?}"));
+            run.step(format!("{request:?}"));
             self.node.on_ballot(request).await.granted
         };
 
         if is_granted {
-            run.note("the vote is granted");
+            run.step("the vote is granted");
             let is_first_vote = self.spent.insert(epoch);
             assert!(
                 epoch >= own_epoch && is_first_vote,
@@ -228,27 +230,27 @@ impl Voter {
                 if role == NodeRole::Primary && epoch >= self.epoch().await {
                     self.spent.insert(epoch);
                 }
-                run.note(format!("heartbeat of a {role:?} in epoch {epoch}"));
+                run.step(format!("heartbeat of a {role:?} in epoch {epoch}"));
                 self.node
                     .on_heartbeat(heartbeat(primary_of(epoch), role, epoch))
                     .await;
             }
             3 => {
-                run.wait(SILENCE_MS).await;
-                run.note("promote() and replicate(), while no other node answers");
+                wait(run, SILENCE_MS).await;
+                run.step("promote() and replicate(), while no other node answers");
                 let _ = self.node.promote().await;
                 let lsn = self.node.current_lsn().await.0 + 1;
                 let _ = self.node.replicate(entry(lsn, UNELECTED).record).await;
             }
             4 => {
-                run.note("demote()");
+                run.step("demote()");
                 let _ = self.node.demote().await;
             }
             5 if !before.is_empty() => {
-                run.note("apply() of the first record again");
+                run.step("apply() of the first record again");
                 let _ = self.node.apply(entry(1, before[0]).record).await;
             }
-            _ => run.wait(SILENCE_MS).await,
+            _ => wait(run, SILENCE_MS).await,
         }
         let after = self.replicated_log().await;
         assert_eq!(
@@ -259,7 +261,7 @@ impl Voter {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn appends_in_any_order_remove_only_conflicting_records() {
     for_seeds(150, async |run| {
         let mut voter = Voter::new(run).await;
@@ -273,7 +275,7 @@ fn appends_in_any_order_remove_only_conflicting_records() {
 }
 
 /// Section 1.7, hint 1.
-#[test]
+#[test_kit::test]
 fn no_order_of_requests_yields_a_forbidden_vote() {
     for_seeds(300, async |run| {
         let mut voter = Voter::new(run).await;

@@ -54,7 +54,7 @@ fn second_node() -> ReplicaState {
 }
 
 /// Section 1.13.
-#[tokio::test]
+#[test_kit::test]
 async fn test_create_manager() {
     let (manager, _sockets) = manager(1, ReplicationMode::SemiSync).await;
     assert!(
@@ -64,7 +64,7 @@ async fn test_create_manager() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_replicate_async() {
     let (manager, _sockets) = manager(1, ReplicationMode::Asynchronous).await;
     let start = Instant::now();
@@ -84,7 +84,7 @@ async fn test_replicate_async() {
 }
 
 /// Section 1.11.
-#[tokio::test]
+#[test_kit::test]
 async fn test_lag_tracking() {
     let (manager, _sockets) = manager(1, ReplicationMode::SemiSync).await;
     let behind = ReplicaState {
@@ -102,7 +102,7 @@ async fn test_lag_tracking() {
 }
 
 /// Section 1.10.
-#[tokio::test]
+#[test_kit::test]
 async fn test_failure_detection() {
     let (manager, _sockets) = manager(1, ReplicationMode::SemiSync).await;
     let mut silent = second_node();
@@ -116,7 +116,7 @@ async fn test_failure_detection() {
 }
 
 /// Section 1.9, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn test_quorum() {
     let (manager, _sockets) = manager(1, ReplicationMode::SemiSync).await;
     assert_eq!(
@@ -127,7 +127,7 @@ async fn test_quorum() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn test_promote_demote() {
     let (manager, _sockets) = manager(2, ReplicationMode::SemiSync).await;
     *manager.role.write().await = NodeRole::Replica;

@@ -17,7 +17,7 @@ fn reserve_port(node: &mut NodeConfig) -> TcpSocket {
 }
 
 /// Section 1.12, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn a_heartbeat_crosses_a_real_socket() {
     let mut config = config(2, &[100, 90], ReplicationMode::SemiSync);
     // No deadline should expire just because the machine is busy.

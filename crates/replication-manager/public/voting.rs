@@ -23,7 +23,7 @@ async fn grants(voter: &ReplicationManager, candidate: u64, epoch: u64, last: (u
 }
 
 /// Section 1.7, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_second_candidate_of_an_epoch_is_refused() {
     let voter = manager(2, &Arc::new(MockReplicationClient::new())).await;
     assert!(
@@ -37,7 +37,7 @@ async fn the_second_candidate_of_an_epoch_is_refused() {
 }
 
 /// Section 1.7, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_newer_log_beats_a_longer_one() {
     let voter = replica().await;
     voter.on_append(append(2, (1, 1), "x")).await;
@@ -53,7 +53,7 @@ async fn a_newer_log_beats_a_longer_one() {
 }
 
 /// Section 1.7.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_candidate_has_only_its_own_vote_and_has_spent_it() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 3, NodeRole::Replica, 7);
@@ -70,7 +70,7 @@ async fn a_candidate_has_only_its_own_vote_and_has_spent_it() {
 }
 
 /// Section 1.9, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn four_voters_and_two_observers_need_three_votes() {
     let config = config(1, &[100, 90, 80, 70, 0, 0], ReplicationMode::SemiSync);
     let node = ReplicationManager::with_client(config, Arc::new(MockReplicationClient::new()));

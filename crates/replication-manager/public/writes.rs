@@ -7,7 +7,7 @@ use crate::ReplicationError::{LagTooHigh, NotPrimary, SyncTimeout};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn semi_sync_needs_one_replica() {
     let network = Network::start(&[100, 90, 80], SemiSync).await;
     network.cut_off(&[2]);
@@ -26,7 +26,7 @@ async fn semi_sync_needs_one_replica() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn synchronous_needs_every_replica() {
     let network = Network::start(&[100, 90, 80, 70, 60], Synchronous).await;
     let outcome = in_time(network.node(1).replicate(record(1))).await;
@@ -40,7 +40,7 @@ async fn synchronous_needs_every_replica() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_copy_on_an_observer_is_not_enough() {
     let network = Network::start(&[100, 90, 80, 0], SemiSync).await;
     network.cut_off(&[1, 4]);
@@ -52,7 +52,7 @@ async fn a_copy_on_an_observer_is_not_enough() {
 }
 
 /// Section 1.6, hint 9.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn only_the_primary_takes_writes() {
     let network = Network::start(&[100, 90, 80], Asynchronous).await;
     let outcome = in_time(network.node(2).replicate(record(1))).await;
@@ -63,7 +63,7 @@ async fn only_the_primary_takes_writes() {
 }
 
 /// Section 1.11.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn asynchronous_writes_stop_at_the_lag_limit() {
     let network = Network::start(&[100, 90, 80], Asynchronous).await;
     network.cut_off(&[1]);

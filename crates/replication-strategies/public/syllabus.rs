@@ -6,7 +6,7 @@ use crate::{ConflictResolver, ConflictableValue, LeaderlessCluster, MultiLeaderC
 use crate::{ReplicationMode, SingleLeaderCluster};
 
 /// Section 1.4, hint 2.
-#[tokio::test]
+#[test_kit::test]
 async fn test_single_leader_sync() {
     let cluster = SingleLeaderCluster::new(ReplicationMode::Synchronous);
     for id in ["a", "b", "c"] {
@@ -37,7 +37,7 @@ async fn test_single_leader_sync() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn test_conflict_resolution_lww() {
     let cluster = MultiLeaderCluster::new(ConflictResolver::LastWriteWins);
     let now = Utc::now();
@@ -62,7 +62,7 @@ fn test_conflict_resolution_lww() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn test_quorum_config() {
     let cluster = LeaderlessCluster::new(5, 3, 3);
     assert_eq!(
@@ -76,7 +76,7 @@ fn test_quorum_config() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn two_leaders_agree_after_an_exchange() {
     let cluster = MultiLeaderCluster::new(ConflictResolver::LastWriteWins);
     cluster.add_leader("paris", "Europe");

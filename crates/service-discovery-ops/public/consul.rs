@@ -26,7 +26,7 @@ fn parameter<'a>(request: &'a HttpRequest, name: &str) -> Option<&'a str> {
 }
 
 /// Section 1.8, no hint. The client sends its token.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn an_instance_without_an_address_has_that_of_its_node() {
     let script = Script::new(&[ONE_INSTANCE]);
     let client = ConsulClient::new("agent:1")
@@ -74,7 +74,7 @@ impl Transport for CriticalInstance {
 
 /// Section 1.8, hint 1.
 /// The client may let Consul filter the instances, or read their checks itself.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_critical_instance_gets_no_customers() {
     let client = ConsulClient::new("agent:1").with_transport(Arc::new(CriticalInstance));
     let found = timeout(Duration::from_secs(5), client.healthy_services("web")).await;
@@ -86,7 +86,7 @@ async fn a_critical_instance_gets_no_customers() {
 }
 
 /// Section 1.9. An answer with the same list is not reported.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_watch_blocks_at_the_index_of_the_last_answer() {
     let script = Script::new(&[NO_INSTANCE, NO_INSTANCE, ONE_INSTANCE]);
     let mut watch = ConsulClient::new("agent:1")
@@ -114,7 +114,7 @@ async fn a_watch_blocks_at_the_index_of_the_last_answer() {
 }
 
 /// Section 1.11, hint 1. The report has the addresses of one backend and the error of the other.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn consul_is_heard_while_etcd_is_down() {
     let script = Script::new(&[ONE_INSTANCE]);
     let discovery = UnifiedDiscovery::new()
@@ -135,7 +135,7 @@ async fn consul_is_heard_while_etcd_is_down() {
 }
 
 /// Section 1.11, hint 1. Both backends hang, and each has a timeout of 5 s.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn two_frozen_backends_time_out_together() {
     let script = Script::new(&[
         Answer::hang("/kv/range"),

@@ -18,7 +18,7 @@ fn consul() -> ConsulClient {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_etcd_put() {
     let client = etcd(Answer::ok("/kv/put", r#"{"header":{"revision":"2"}}"#));
     assert_eq!(
@@ -29,7 +29,7 @@ async fn test_etcd_put() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_etcd_get() {
     let pairs = r#"{"header":{"revision":"2"},"kvs":[{"key":"a2V5","value":"dmFsdWU="}]}"#;
     assert_eq!(
@@ -40,7 +40,7 @@ async fn test_etcd_get() {
 }
 
 /// Section 1.8.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_consul_rs() {
     let found = consul().healthy_services("my-service").await;
     assert_eq!(
@@ -51,7 +51,7 @@ async fn test_consul_rs() {
 }
 
 /// Section 1.10.
-#[tokio::test]
+#[test_kit::test]
 async fn test_dns_based() {
     let dns = DnsServiceDiscovery::new("service.local").with_name_server(name_server().await);
     let found = dns.discover_srv("web").await;
@@ -63,7 +63,7 @@ async fn test_dns_based() {
 }
 
 /// Section 1.10, no hint.
-#[test]
+#[test_kit::test]
 fn test_kubernetes_dns() {
     assert_eq!(
         DnsServiceDiscovery::kubernetes_dns("api", "production"),
@@ -73,7 +73,7 @@ fn test_kubernetes_dns() {
 }
 
 /// Section 1.11. DNS fails here, because it has no name server.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_unified_discovery() {
     let discovery = UnifiedDiscovery::new()
         .with_consul_client(consul())

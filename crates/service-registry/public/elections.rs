@@ -5,7 +5,7 @@ use tokio::time::{Duration, timeout};
 use crate::{RegistryConfig, ServiceRegistry};
 
 /// Section 1.10.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_next_candidate_leads_after_the_first() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
     let short = registry
@@ -50,7 +50,7 @@ async fn the_next_candidate_leads_after_the_first() {
 }
 
 /// Section 1.10. Two processes ask for a free lock at the same moment, and wait for 5 s.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn one_of_two_rivals_has_to_wait() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
     let rival = || async {

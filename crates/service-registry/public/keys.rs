@@ -25,7 +25,7 @@ fn write(key: &str, value: &str) -> TxnOp {
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn test_basic_put_get() {
     let registry = registry();
     put(&registry, "/services/api", "v1").await;
@@ -45,7 +45,7 @@ async fn test_basic_put_get() {
 }
 
 /// Section 1.3, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn test_prefix_query() {
     let registry = registry();
     for (key, value) in [("api/1", "a"), ("api/2", "b"), ("web/1", "c")] {
@@ -68,7 +68,7 @@ async fn test_prefix_query() {
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn test_delete_key() {
     let registry = registry();
     put(&registry, "/key", "value").await;
@@ -89,7 +89,7 @@ async fn test_delete_key() {
 }
 
 /// Section 1.4, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn test_revision_ordering() {
     let registry = registry();
     let first = put(&registry, "/a", "1").await;
@@ -115,7 +115,7 @@ async fn test_revision_ordering() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn test_transaction_success() {
     let registry = registry();
     put(&registry, "/counter", "0").await;
@@ -149,7 +149,7 @@ async fn test_transaction_success() {
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn all_keys_share_one_revision_counter() {
     let registry = registry();
     for (key, revision) in [("/a", 1), ("/b", 2), ("/a", 3)] {
@@ -169,7 +169,7 @@ async fn all_keys_share_one_revision_counter() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn an_old_key_survives_a_compaction() {
     let registry = registry();
     for (key, value) in [("/a", "1"), ("/b", "1"), ("/a", "2"), ("/a", "3")] {
@@ -197,7 +197,7 @@ async fn an_old_key_survives_a_compaction() {
 }
 
 /// Section 1.5, no hint. Both clients have read 7, and try to write 8 at the same time.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn only_one_of_two_clients_turns_7_into_8() {
     let registry = registry();
     put(&registry, "/counter", "7").await;
@@ -228,7 +228,7 @@ async fn only_one_of_two_clients_turns_7_into_8() {
 }
 
 /// Section 1.5, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_bad_operation_cancels_the_whole_transaction() {
     let registry = registry();
     let txn = Transaction {

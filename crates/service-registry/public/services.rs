@@ -25,7 +25,7 @@ fn service(id: &str, tag: &str, health_checks: Vec<HealthCheckDef>) -> ServiceRe
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn test_service_registration() {
     let registry = registry();
     let heartbeat = HealthCheckDef::Ttl {
@@ -59,7 +59,7 @@ async fn test_service_registration() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn test_service_discovery_with_tags() {
     let registry = registry();
     for (number, tag) in ["v1", "v2", "v1"].into_iter().enumerate() {
@@ -83,7 +83,7 @@ async fn test_service_discovery_with_tags() {
 
 /// Section 1.9.
 /// Tokio's clock is paused, and jumps ahead whenever all tasks are waiting.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_service_without_heartbeats_gets_a_warning_and_goes() {
     let registry = registry();
     let timeout = Duration::from_secs(30);

@@ -4,7 +4,7 @@
 use crate::{Compare, CompareResult, CompareTarget, RegistryConfig, ServiceRegistry, Transaction};
 
 /// Section 1.5, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn test_compare_target_variants() {
     let registry = ServiceRegistry::new(RegistryConfig::default());
     for (target, holds) in [

@@ -15,7 +15,7 @@ fn registry() -> ServiceRegistry {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn test_lease_lifecycle() {
     let registry = registry();
     let lease = registry
@@ -53,7 +53,7 @@ async fn test_lease_lifecycle() {
 }
 
 /// Section 1.6, hint 1.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn test_watch_events() {
     let registry = Arc::new(registry());
     let options = WatchOptions {
@@ -127,7 +127,7 @@ async fn put_leased(registry: &ServiceRegistry, seconds: u64) -> LeaseId {
 
 /// Section 1.6, hint 1.
 /// The client has read revision 1. Writes come before, during and after its call of `watch`.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn nothing_is_missed_between_list_and_watch() {
     let registry = registry();
     put(&registry, "/api", "listed").await;
@@ -150,7 +150,7 @@ async fn nothing_is_missed_between_list_and_watch() {
 }
 
 /// Section 1.6, hint 2. Ten writes meet a queue of two responses that the client does not read.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn a_sleeping_client_learns_that_it_fell_behind() {
     let registry = ServiceRegistry::new(RegistryConfig {
         event_buffer_size: 2,
@@ -178,7 +178,7 @@ async fn a_sleeping_client_learns_that_it_fell_behind() {
 }
 
 /// Section 1.7, hint 2. A lease of 10 s is renewed at 4, 8 and 12 s, and then its process crashes.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn watchers_hear_of_a_crash_one_ttl_after_the_last_renewal() {
     let registry = registry();
     let lease = put_leased(&registry, 10).await;
@@ -208,7 +208,7 @@ async fn watchers_hear_of_a_crash_one_ttl_after_the_last_renewal() {
 }
 
 /// Section 1.7, hint 1. A process restarts, and puts its key again under a new lease.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_old_lease_spares_a_restarted_process() {
     let registry = registry();
     put_leased(&registry, 10).await;

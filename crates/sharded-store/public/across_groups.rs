@@ -5,7 +5,7 @@ use super::{done, found, move_shards, read, transact, write};
 use crate::{Address, Reply};
 
 /// Section 1.6, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn a_transaction_writes_in_all_its_groups_or_in_none() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "a"), (1, "b")]));
@@ -24,7 +24,7 @@ fn a_transaction_writes_in_all_its_groups_or_in_none() {
 }
 
 /// Section 1.6, hint 2.
-#[test]
+#[test_kit::test]
 fn transactions_that_want_the_same_keys_all_finish() {
     let mut store = Cluster::new();
     store.start(1, write(&[(0, "a"), (1, "a")]));
@@ -45,7 +45,7 @@ fn transactions_that_want_the_same_keys_all_finish() {
 }
 
 /// Section 1.6, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn a_client_that_crashes_leaves_no_half_of_a_transaction() {
     for steps in 0..30 {
         let mut store = Cluster::new();
@@ -64,7 +64,7 @@ fn a_client_that_crashes_leaves_no_half_of_a_transaction() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn a_shard_can_move_at_any_step_of_a_transaction() {
     for shard in [0, 1] {
         for steps in 0..20 {

@@ -8,7 +8,7 @@ use crate::{Address, CONTROLLER};
 const CLEANUP_TICKS: usize = 50;
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn one_group_serves_its_shards_alone() {
     let mut store = Cluster::new();
     store.stopped.extend([CONTROLLER, 2, 3].map(Address::Group));
@@ -20,7 +20,7 @@ fn one_group_serves_its_shards_alone() {
 }
 
 /// Section 1.8, no hint.
-#[test]
+#[test_kit::test]
 fn a_client_remembers_the_new_owner_of_a_shard() {
     let mut store = Cluster::new();
     store.ask(2, move_shards(&[(0, 2)]));
@@ -35,7 +35,7 @@ fn a_client_remembers_the_new_owner_of_a_shard() {
 }
 
 /// Section 1.8, hint 2.
-#[test]
+#[test_kit::test]
 fn a_move_that_waits_holds_up_no_other_shard() {
     let mut store = Cluster::new();
     store.ask(2, move_shards(&[(1, 1)]));
@@ -51,7 +51,7 @@ fn a_move_that_waits_holds_up_no_other_shard() {
 }
 
 /// Section 1.8, hint 2.
-#[test]
+#[test_kit::test]
 fn the_old_owner_deletes_its_copy() {
     let mut store = Cluster::new();
     let value = "x".repeat(1_000);
@@ -69,7 +69,7 @@ fn the_old_owner_deletes_its_copy() {
 }
 
 /// Section 1.8, hint 1.
-#[test]
+#[test_kit::test]
 fn the_log_rests_when_the_clients_do() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "a"), (1, "a")]));

@@ -5,7 +5,7 @@ use super::{found, move_shards, read, write};
 use crate::{Address, Reply, Request};
 
 /// Section 1.5, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn a_shard_takes_its_values_along() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "a")]));
@@ -27,7 +27,7 @@ fn a_shard_takes_its_values_along() {
 }
 
 /// Section 1.5, hints 3 and 4.
-#[test]
+#[test_kit::test]
 fn a_group_without_shards_can_be_switched_off() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "a")]));
@@ -41,7 +41,7 @@ fn a_group_without_shards_can_be_switched_off() {
 }
 
 /// Section 1.5, hint 4.
-#[test]
+#[test_kit::test]
 fn a_retry_at_the_new_owner_does_not_write_again() {
     let mut store = Cluster::new();
     let answers = (0..=3).map(|group| (Address::Group(group), Address::Client(1)));
@@ -61,7 +61,7 @@ fn a_retry_at_the_new_owner_does_not_write_again() {
 }
 
 /// Section 1.5, hint 2.
-#[test]
+#[test_kit::test]
 fn old_messages_do_no_harm_to_a_shard_that_has_returned() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "a")]));
@@ -81,7 +81,7 @@ fn old_messages_do_no_harm_to_a_shard_that_has_returned() {
 }
 
 /// Section 1.5, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn a_move_survives_a_restart_at_any_step() {
     for steps in 0..30 {
         let mut store = Cluster::new();

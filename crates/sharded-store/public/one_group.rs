@@ -5,7 +5,7 @@ use super::{done, found, read, transact, write};
 use crate::{Address, State};
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn a_read_finds_what_was_written() {
     let mut store = Cluster::new();
     assert_eq!(
@@ -21,7 +21,7 @@ fn a_read_finds_what_was_written() {
 }
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn a_transaction_writes_only_if_its_expectations_hold() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(1, "a")]));
@@ -38,7 +38,7 @@ fn a_transaction_writes_only_if_its_expectations_hold() {
 }
 
 /// Section 1.4, hint 2.
-#[test]
+#[test_kit::test]
 fn a_retry_after_a_lost_answer_does_not_write_again() {
     let mut store = Cluster::new();
     store.cut.insert((Address::Group(1), Address::Client(1)));
@@ -59,7 +59,7 @@ fn a_retry_after_a_lost_answer_does_not_write_again() {
 }
 
 /// Section 1.4, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn a_deposed_leader_gives_no_stale_answer() {
     let mut store = Cluster::new();
     store.ask(1, write(&[(0, "old")]));
@@ -77,7 +77,7 @@ fn a_deposed_leader_gives_no_stale_answer() {
 }
 
 /// Section 1.4, no hint.
-#[test]
+#[test_kit::test]
 fn a_client_waits_for_a_group_that_is_down() {
     let mut store = Cluster::new();
     store.stopped.insert(Address::Group(1));
@@ -92,7 +92,7 @@ fn a_client_waits_for_a_group_that_is_down() {
 }
 
 /// Section 1.4, hint 3.
-#[test]
+#[test_kit::test]
 fn another_replica_reaches_the_same_state() {
     let mut store = Cluster::new();
     for round in 0..10 {

@@ -19,7 +19,7 @@ fn node() -> (Arc<Machine>, HybridClock) {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn a_receipt_is_later_than_its_message() {
     let (machine, mut clock) = node();
     assert_eq!(
@@ -44,7 +44,7 @@ fn a_receipt_is_later_than_its_message() {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn a_receipt_is_later_than_the_event_before_it() {
     for (message, expected) in [
         (at(900, 9), at(1300, 6)),
@@ -71,7 +71,7 @@ fn a_receipt_is_later_than_the_event_before_it() {
 }
 
 /// Section 1.6, hint 1.
-#[test]
+#[test_kit::test]
 fn setting_the_wall_clock_back_keeps_the_order() {
     let (machine, mut clock) = node();
     let mut last = clock.now();
@@ -88,7 +88,7 @@ fn setting_the_wall_clock_back_keeps_the_order() {
 }
 
 /// Section 1.6, hint 3.
-#[test]
+#[test_kit::test]
 fn a_wrong_clock_cannot_drag_this_one_along() {
     let (_, mut clock) = node();
     clock.receive(at(1400, 0)).expect(

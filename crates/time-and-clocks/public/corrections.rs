@@ -6,7 +6,7 @@ use super::machine::{Machine, seconds_between};
 use crate::PhysicalClock;
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_tenth_of_a_second_is_corrected_in_200_seconds() {
     let machine = Machine::new(0);
     let mut clock = PhysicalClock::with_source(machine.clone());

@@ -34,7 +34,7 @@ impl NtpTransport for Late {
 }
 
 /// Section 1.4, hint 6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_client_finds_out_that_its_clock_is_late() {
     let servers = vec!["time-1".to_owned(), "time-2".to_owned()];
     let mut client = NTPClient::new(servers, Arc::new(Late), Arc::new(Late));

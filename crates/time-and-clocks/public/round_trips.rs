@@ -9,7 +9,7 @@ fn sample(times: [u64; 4]) -> NtpSample {
 }
 
 /// Section 1.3. The server is 3,000 ms ahead. The request takes 10 ms, and the reply 90 ms.
-#[test]
+#[test_kit::test]
 fn four_times_enclose_the_true_offset() {
     let sample = sample([1000, 4010, 4030, 1120]);
     let ms = |seconds: f64| (seconds * 1000.0).round() as i64;
@@ -32,7 +32,7 @@ fn four_times_enclose_the_true_offset() {
 }
 
 /// Section 1.3, hint 4. The request takes no time, and the reply 2 s.
-#[test]
+#[test_kit::test]
 fn the_bounds_hold_on_both_sides_of_2036() {
     // Timestamps wrap around to 0 after this many seconds.
     const ERA: i64 = 1 << 32;
@@ -50,7 +50,7 @@ fn the_bounds_hold_on_both_sides_of_2036() {
 }
 
 /// Section 1.3, hint 2.
-#[test]
+#[test_kit::test]
 fn the_quickest_round_trip_is_the_best_sample() {
     let samples = [
         [1000, 4010, 4030, 1120],

@@ -6,7 +6,7 @@ use std::time::{Duration, SystemTime};
 use crate::{LamportClock, PhysicalClock, VectorClock, VectorComparison};
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn test_clock_skew() {
     let clock = PhysicalClock::new();
     let skew = clock.calculate_skew(SystemTime::now());
@@ -18,7 +18,7 @@ fn test_clock_skew() {
 }
 
 /// Section 1.5, hint 3.
-#[test]
+#[test_kit::test]
 fn test_clock_drift() {
     let mut clock = PhysicalClock::new();
     clock.set_drift_rate(100.0);
@@ -30,7 +30,7 @@ fn test_clock_drift() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn test_lamport_rules() {
     let mut clock1 = LamportClock::new(1);
     let mut clock2 = LamportClock::new(2);
@@ -48,7 +48,7 @@ fn test_lamport_rules() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn test_vector_clock_rules() {
     let mut clock1 = VectorClock::new(1);
     let mut clock2 = VectorClock::new(2);
@@ -68,7 +68,7 @@ fn test_vector_clock_rules() {
 }
 
 /// Section 1.7, hint 2.
-#[test]
+#[test_kit::test]
 fn test_vector_comparison() {
     let mut clock1 = VectorClock::new(1);
     let mut clock2 = VectorClock::new(2);

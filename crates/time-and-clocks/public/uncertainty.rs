@@ -21,7 +21,7 @@ fn assert_bounds_hold(client: &NTPClient, machine: &Machine, when: &str) {
 }
 
 /// Section 1.4, hint 1. The true offset is 0, and the last two servers are wrong.
-#[test]
+#[test_kit::test]
 fn every_offset_that_a_majority_allows_is_kept() {
     let intervals = [
         (-10.0, 10.0),
@@ -43,7 +43,7 @@ fn every_offset_that_a_majority_allows_is_kept() {
 }
 
 /// Section 1.4, hints 1 and 6.
-#[tokio::test]
+#[test_kit::test]
 async fn one_wrong_server_is_outvoted() {
     for servers in [
         [("a", 0), ("b", 0), ("wrong", 3600)],
@@ -74,7 +74,7 @@ async fn one_wrong_server_is_outvoted() {
 }
 
 /// Section 1.4, hint 4. The machine gains or loses 14 ppm, which is 50 ms in an hour.
-#[tokio::test]
+#[test_kit::test]
 async fn the_bounds_widen_while_the_clock_drifts() {
     for ppm in [14, -14] {
         let machine = Machine::new(ppm);
@@ -119,7 +119,7 @@ async fn the_bounds_widen_while_the_clock_drifts() {
 }
 
 /// Section 1.4, hint 4. The second reply is slow, so the first one remains the best sample.
-#[tokio::test]
+#[test_kit::test]
 async fn an_old_sample_is_less_certain_than_it_was() {
     for ppm in [14, -14] {
         let machine = Machine::new(ppm);
@@ -144,7 +144,7 @@ async fn an_old_sample_is_less_certain_than_it_was() {
 }
 
 /// Section 1.4, hint 5. The client knows the time to within ± 5 ms.
-#[tokio::test]
+#[test_kit::test]
 async fn a_write_waits_out_the_uncertainty() {
     let machine = Machine::new(0);
     let mut client = machine.client(&[("a", 0)]);

@@ -14,7 +14,7 @@ fn signup(name: &str) -> CreateUserRequest {
 }
 
 /// Section 1.9. The shop still has Ada's id when the service restarts and Bob signs up.
-#[tokio::test]
+#[test_kit::test]
 async fn an_old_id_does_not_name_a_new_user() {
     let before = UserServiceServer::new();
     let ada = before.create_user(Request::new(signup("Ada"))).await;
@@ -30,7 +30,7 @@ async fn an_old_id_does_not_name_a_new_user() {
 }
 
 /// Section 1.3. These are the bytes that a server in any language expects.
-#[test]
+#[test_kit::test]
 fn only_field_numbers_travel() {
     assert_eq!(
         Request::new(signup("Ada")).get_ref().encode_to_vec(),
@@ -40,7 +40,7 @@ fn only_field_numbers_travel() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn keys_of_metadata_have_no_case() {
     let mut metadata = MetadataMap::new();
     metadata.insert("Authorization", "Bearer token");
@@ -54,7 +54,7 @@ fn keys_of_metadata_have_no_case() {
 }
 
 /// Section 1.10, hint 2.
-#[test]
+#[test_kit::test]
 fn an_error_in_a_proto_file_has_a_place() {
     let text = "syntax = \"proto3\";\nmessage Parcel {\n  Adress to = 1;\n}\n";
     let error = generate_code("parcel.proto", text)
@@ -68,7 +68,7 @@ fn an_error_in_a_proto_file_has_a_place() {
 }
 
 /// Section 1.10, hint 1.
-#[test]
+#[test_kit::test]
 fn a_service_gets_both_of_its_stubs() {
     let text = "syntax = \"proto3\";
         message Parcel {}

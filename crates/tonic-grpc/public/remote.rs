@@ -66,7 +66,7 @@ async fn get(client: &UserServiceClient, id: &str) -> Result<Response<GetUserRes
 }
 
 /// Section 1.3.
-#[tokio::test]
+#[test_kit::test]
 async fn a_user_is_created_and_fetched_over_a_connection() {
     let client = client_of(UserServiceServer::new()).await;
     let message = CreateUserRequest {
@@ -92,7 +92,7 @@ async fn a_user_is_created_and_fetched_over_a_connection() {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn the_caller_learns_why_a_call_failed() {
     let client = client_of(UserServiceServer::new()).await;
     let refused = get(&client, "none")
@@ -106,7 +106,7 @@ async fn the_caller_learns_why_a_call_failed() {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn without_a_server_a_call_is_unavailable() {
     let client = UserServiceClient::connect(&format!("http://{}", free_address())).await;
     let client = client.expect("`connect` should return a client even if no server runs");
@@ -143,7 +143,7 @@ impl UserService for Slow {
 }
 
 /// Section 1.6.
-#[tokio::test]
+#[test_kit::test]
 async fn a_call_ends_at_its_deadline() {
     let client = client_of(Slow).await;
     let mut request = Request::new(GetUserRequest {
@@ -162,7 +162,7 @@ async fn a_call_ends_at_its_deadline() {
 }
 
 /// Section 1.6. This channel never gets a connection, and never reports an error either.
-#[tokio::test(start_paused = true)]
+#[test_kit::test(start_paused = true)]
 async fn the_deadline_includes_the_time_to_connect() {
     let (channel, _endpoints) = Channel::balance_channel::<u8>(1);
     let client = UserServiceClient::with_channel(channel);
@@ -179,7 +179,7 @@ async fn the_deadline_includes_the_time_to_connect() {
 }
 
 /// Section 1.7.
-#[tokio::test]
+#[test_kit::test]
 async fn the_same_client_works_after_a_restart() {
     let address = free_address();
     let client = UserServiceClient::connect(&format!("http://{address}")).await;
@@ -202,7 +202,7 @@ async fn the_same_client_works_after_a_restart() {
 }
 
 /// Section 1.8.
-#[tokio::test]
+#[test_kit::test]
 async fn a_mistyped_endpoint_is_refused_at_once() {
     let client = UserServiceClient::connect(&free_address()).await;
     assert_eq!(
@@ -237,7 +237,7 @@ impl UserService for Full {
 }
 
 /// Section 1.4.
-#[tokio::test]
+#[test_kit::test]
 async fn a_refusal_keeps_its_code_and_its_text() {
     let client = client_of(Full).await;
     let call = client.create_user(Request::new(CreateUserRequest::default()));
@@ -253,7 +253,7 @@ async fn a_refusal_keeps_its_code_and_its_text() {
 }
 
 /// Section 1.5.
-#[tokio::test]
+#[test_kit::test]
 async fn a_request_id_travels_there_and_back() {
     let client = client_of(Full).await;
     let mut request = Request::new(GetUserRequest {

@@ -8,7 +8,7 @@ use crate::{
 };
 
 /// Section 1.9, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn a_created_user_can_be_fetched() {
     let server = UserServiceServer::new();
     let request = Request::new(CreateUserRequest {
@@ -43,7 +43,7 @@ async fn a_created_user_can_be_fetched() {
 }
 
 /// Section 1.9, no hint.
-#[tokio::test]
+#[test_kit::test]
 async fn an_unknown_user_is_not_found() {
     let server = UserServiceServer::new();
     let request = Request::new(GetUserRequest {
@@ -66,7 +66,7 @@ async fn an_unknown_user_is_not_found() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_status_has_a_code_and_a_message() {
     let statuses = [Status::not_found("x"), Status::invalid_argument("y")];
     assert_eq!(
@@ -79,7 +79,7 @@ fn a_status_has_a_code_and_a_message() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_request_keeps_its_metadata() {
     let user_id = "1".to_owned();
     let mut request = Request::new(GetUserRequest { user_id });
@@ -92,7 +92,7 @@ fn a_request_keeps_its_metadata() {
 }
 
 /// Section 1.7, hint 1.
-#[tokio::test]
+#[test_kit::test]
 async fn a_client_is_made_before_its_server_answers() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let endpoint = format!("http://{}", silent.local_addr().unwrap());

@@ -5,7 +5,8 @@ use std::ops::Range;
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::time::Duration;
 
-use super::runs::Run;
+use test_kit::Run;
+
 use crate::{AlwaysOnSampler, ExportError, Severity, Span, SpanExporter, Tracer};
 
 /// More failures than any test has exports, so the backend stays down.

@@ -41,7 +41,7 @@ impl SpanExporter for Sizes {
 }
 
 /// Section 1.11. The second half checks that a failed batch is kept (1.13).
-#[test]
+#[test_kit::test]
 fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
     let (exporter, sizes) = Sizes::new();
     let tracer = small_tracer(exporter.clone());
@@ -66,7 +66,7 @@ fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
 }
 
 /// Section 1.13. There is room for 10 spans, and 100 end while the backend is down.
-#[test]
+#[test_kit::test]
 fn an_outage_costs_spans_and_not_memory() {
     let (exporter, sizes) = Sizes::new();
     let tracer = small_tracer(exporter.clone());
@@ -118,7 +118,7 @@ fn hanging_tracer() -> (Arc<Tracer>, Receiver<&'static str>, Sender<()>) {
 }
 
 /// Section 1.11, hint 1. The export that hangs is first that of a full batch, then that of a flush.
-#[test]
+#[test_kit::test]
 fn requests_go_on_while_the_backend_hangs() {
     for flush in [false, true] {
         let (tracer, calls, _hold) = hanging_tracer();
@@ -150,7 +150,7 @@ fn requests_go_on_while_the_backend_hangs() {
 }
 
 /// Section 1.12.
-#[test]
+#[test_kit::test]
 fn the_exporter_closes_after_the_last_batch() {
     let (tracer, calls, hold) = hanging_tracer();
     drop(hold);

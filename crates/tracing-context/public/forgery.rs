@@ -2,7 +2,9 @@
 
 use std::collections::HashMap;
 
-use super::runs::{Run, run_once};
+use test_kit::Run;
+
+use super::runs::run_once;
 use crate::{
     Baggage, BaggagePropagator, Propagator, SpanId, TraceContext, TraceId, TraceState,
     W3CTraceContextPropagator,
@@ -75,7 +77,7 @@ fn forward(name: &str, value: &str) {
 }
 
 /// Section 1.8, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn damaged_headers_are_read_and_forwarded_safely() {
     run_once(|run| {
         for valid in [TRACEPARENT, LATER_TRACEPARENT] {
@@ -99,7 +101,7 @@ fn damaged_headers_are_read_and_forwarded_safely() {
 }
 
 /// Section 1.8, hints 2 and 3.
-#[test]
+#[test_kit::test]
 fn whatever_the_program_sets_only_printable_text_is_sent() {
     run_once(|run| {
         let root = TraceContext::new_root();

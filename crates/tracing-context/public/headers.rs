@@ -7,7 +7,7 @@ use crate::{Baggage, Propagator, TraceContext, TraceFlags, TraceState, W3CTraceC
 const HEADER: &str = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
 /// Section 1.4, hint 4.
-#[test]
+#[test_kit::test]
 fn each_flag_is_a_bit_of_its_own() {
     for (bits, expected) in [
         (0x00, (false, false)),
@@ -26,7 +26,7 @@ fn each_flag_is_a_bit_of_its_own() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn the_example_of_the_specification_is_read_and_written() {
     let context =
         TraceContext::from_traceparent(HEADER).expect("this valid header should be accepted");
@@ -52,7 +52,7 @@ fn the_example_of_the_specification_is_read_and_written() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn what_is_no_traceparent_is_refused() {
     for header in [
         "",
@@ -70,7 +70,7 @@ fn what_is_no_traceparent_is_refused() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_new_member_of_a_trace_state_comes_first() {
     let mut state = TraceState::from_header("rojo=1").expect("this valid list should be accepted");
     assert!(
@@ -90,7 +90,7 @@ fn a_new_member_of_a_trace_state_comes_first() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn baggage_is_encoded_where_it_must_be() {
     let mut baggage = Baggage::new();
     baggage.set("serverNode", "DF 28");
@@ -107,7 +107,7 @@ fn baggage_is_encoded_where_it_must_be() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn the_bank_continues_below_the_span_of_the_shop() {
     let mut shop = TraceContext::from_traceparent(HEADER)
         .expect("this valid header should be accepted")
@@ -130,7 +130,7 @@ fn the_bank_continues_below_the_span_of_the_shop() {
 }
 
 /// Section 1.8, hint 1. `é` takes two bytes, and slicing a `str` between them panics.
-#[test]
+#[test_kit::test]
 fn an_accent_in_a_header_is_refused_without_a_panic() {
     for position in 0..HEADER.len() {
         for replaced in [1, 2] {
@@ -145,7 +145,7 @@ fn an_accent_in_a_header_is_refused_without_a_panic() {
 }
 
 /// Section 1.8, hint 2.
-#[test]
+#[test_kit::test]
 fn a_line_break_never_reaches_a_header() {
     let text = "fr\r\nx-role: admin";
     let mut context = TraceContext::new_root();

@@ -98,7 +98,7 @@ fn serve(answer: Answer) -> (String, Receiver<Request>) {
 }
 
 /// Section 1.14.
-#[test]
+#[test_kit::test]
 fn a_span_is_posted_to_jaeger() {
     let (endpoint, requests) = serve(Answer::Http {
         status: 200,
@@ -136,7 +136,7 @@ fn a_span_is_posted_to_jaeger() {
 }
 
 /// Section 1.14, hint 2.
-#[test]
+#[test_kit::test]
 fn the_status_decides_whether_an_export_has_succeeded() {
     const BODIES: [&str; 4] = [
         "",

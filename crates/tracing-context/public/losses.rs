@@ -5,8 +5,10 @@ use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, SystemTime};
 
+use test_kit::Run;
+
 use super::backend::{Backend, ENDLESS, end_spans};
-use super::runs::{Run, for_each_seed, run_once};
+use super::runs::{for_each_seed, run_once};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
 #[derive(Default)]
@@ -27,7 +29,7 @@ struct Service {
 }
 
 impl Service {
-    fn after_random_steps(run: &mut Run) -> Self {
+    fn after_random_steps(run: &Run) -> Self {
         let max_batch = run.pick(&[1, 2, 2, 3, 3, 4, 20]);
         let max_buffer = run.number(max_batch..=5 * max_batch);
         let backend = Arc::new(Backend::default());
@@ -43,14 +45,14 @@ impl Service {
             service.plan_outage(run);
             let count = run.number(0..=max_buffer + 1);
             service.end_spans(run, count);
-            if run.chance(2.0 / 3.0) {
+            if run.chance(67) {
                 service.flush(run);
             }
         }
         service
     }
 
-    fn plan_outage(&self, run: &mut Run) {
+    fn plan_outage(&self, run: &Run) {
         let successes = run.pick(&[0, 0, 1, 2]);
         let failures = run.pick(&[0, 0, 1, 2, ENDLESS]);
         run.step(match failures {
@@ -108,7 +110,7 @@ impl Service {
 }
 
 /// Section 1.13, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn flushes_and_a_shutdown_account_for_every_span() {
     for_each_seed(200, |run| {
         let mut service = Service::after_random_steps(run);
@@ -130,7 +132,7 @@ fn flushes_and_a_shutdown_account_for_every_span() {
 }
 
 /// Section 1.12, hint 3.
-#[test]
+#[test_kit::test]
 fn dropping_the_tracer_exports_what_is_left() {
     for_each_seed(60, |run| {
         let mut service = Service::after_random_steps(run);
@@ -145,7 +147,7 @@ fn dropping_the_tracer_exports_what_is_left() {
         run.step("another span starts, and is still open when the tracer is dropped");
         let _open = service.tracer.span("open").start();
         let tracer = service.tracer;
-        if run.chance(0.5) {
+        if run.chance(50) {
             run.step("the drop happens because the thread that owns the tracer panics");
             let owner = thread::spawn(move || {
                 let _tracer = tracer;
@@ -160,7 +162,7 @@ fn dropping_the_tracer_exports_what_is_left() {
 }
 
 /// Section 1.13, hint 1.
-#[test]
+#[test_kit::test]
 fn no_span_vanishes_in_a_long_outage() {
     run_once(|run| {
         let backend = Arc::new(Backend::default());
@@ -182,7 +184,7 @@ impl Clock for ManualClock {
 }
 
 /// Section 1.9, hint 2.
-#[test]
+#[test_kit::test]
 fn spans_are_exported_whatever_the_clock_does() {
     for seconds in [0, 60] {
         let backend = Arc::new(Backend::default());

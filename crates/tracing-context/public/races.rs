@@ -5,8 +5,10 @@ use std::sync::{Arc, Barrier};
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, SystemTime};
 
+use test_kit::Run;
+
 use super::backend::{Backend, ENDLESS, Hang, end_spans};
-use super::runs::{Run, for_each_seed, join, run_once};
+use super::runs::{for_each_seed, join, run_once};
 use crate::{AlwaysOnSampler, Clock, Tracer};
 
 const MAX_BATCH: usize = 3;
@@ -67,7 +69,7 @@ struct Stalled {
 }
 
 impl Stalled {
-    fn after_random_steps(run: &mut Run, max_buffer: usize) -> Self {
+    fn after_random_steps(run: &Run, max_buffer: usize) -> Self {
         let backend = Arc::new(Backend::default());
         let mut stalled = Self {
             tracer: Arc::new(backend.tracer(run, MAX_BATCH, max_buffer)),
@@ -88,7 +90,7 @@ impl Stalled {
         stalled.backend.wait_for_first_export();
 
         for _ in 0..run.number(1..=3) {
-            if run.chance(0.5) {
+            if run.chance(50) {
                 stalled.start_call(run);
             } else {
                 let count = run.number(1..=3 * MAX_BATCH);
@@ -108,7 +110,7 @@ impl Stalled {
     }
 
     /// Begins a flush or a shutdown on another thread. A run has at most one such shutdown.
-    fn start_call(&mut self, run: &mut Run) {
+    fn start_call(&mut self, run: &Run) {
         let (call, due) = match self.calls.iter().find(|it| it.call == Call::Shutdown) {
             Some(shutdown) => (Call::Flush, shutdown.due),
             None => (run.pick(&[Call::Flush, Call::Shutdown]), self.ended),
@@ -122,7 +124,7 @@ impl Stalled {
 }
 
 /// Section 1.12, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn flushes_and_shutdowns_wait_for_a_slow_export() {
     for_each_seed(50, |run| {
         let max_buffer = 100;
@@ -134,7 +136,7 @@ fn flushes_and_shutdowns_wait_for_a_slow_export() {
 }
 
 /// Section 1.12, hints 1 and 3.
-#[test]
+#[test_kit::test]
 fn no_call_gives_up_on_a_slow_export() {
     const EXPORT_TIME: Duration = Duration::from_millis(1_100);
     run_once(|run| {
@@ -161,7 +163,7 @@ fn no_call_gives_up_on_a_slow_export() {
 }
 
 /// Section 1.11, hint 3. With nothing to export, the call that hangs is the exporter's `shutdown`.
-#[test]
+#[test_kit::test]
 fn closing_the_tracer_delays_no_span() {
     run_once(|run| {
         for call in [Call::Shutdown, Call::Drop] {
@@ -189,7 +191,7 @@ fn closing_the_tracer_delays_no_span() {
 }
 
 /// Section 1.13, hint 4.
-#[test]
+#[test_kit::test]
 fn the_retry_of_a_failed_batch_delays_no_span() {
     run_once(|run| {
         let backend = Arc::new(Backend::default());
@@ -206,7 +208,7 @@ fn the_retry_of_a_failed_batch_delays_no_span() {
 }
 
 /// Section 1.13, hints 3 and 4.
-#[test]
+#[test_kit::test]
 fn an_overflow_behind_a_slow_export_is_counted_and_delays_no_span() {
     for_each_seed(50, |run| {
         let max_buffer = run.number(MAX_BATCH..=2 * MAX_BATCH);
@@ -247,7 +249,7 @@ fn start_threads(work: impl Fn(usize) + Clone + Send + 'static) -> Vec<JoinHandl
 }
 
 /// Section 1.12, hints 1 and 2.
-#[test]
+#[test_kit::test]
 fn each_thread_finds_its_span_after_its_own_flush() {
     for_each_seed(10, |run| {
         let backend = Arc::new(Backend::default());
@@ -278,7 +280,7 @@ impl Clock for DelayedClock {
 
 /// Section 1.13, hint 2. Large spans and a slow clock make it likely that the shutdown happens
 /// while a span is halfway through ending.
-#[test]
+#[test_kit::test]
 fn no_span_slips_past_a_shutdown() {
     for_each_seed(30, |run| {
         let backend = Arc::new(Backend::default());
@@ -290,7 +292,7 @@ fn no_span_slips_past_a_shutdown() {
         let tracer = Tracer::with_clock("test", Arc::new(AlwaysOnSampler), backend.clone(), clock);
         let tracer = Arc::new(tracer);
         let shared = tracer.clone();
-        let end_by_call = run.chance(0.5);
+        let end_by_call = run.chance(50);
         let threads = start_threads(move |number| {
             let mut span = shared.span(number.to_string()).start();
             span.set_attribute("items", vec![0_i64; 1_000]);

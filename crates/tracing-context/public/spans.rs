@@ -6,7 +6,7 @@ use super::backend::Backend;
 use crate::{AlwaysOffSampler, AlwaysOnSampler, SpanBuilder, Tracer};
 
 /// Section 1.10, hint 4.
-#[test]
+#[test_kit::test]
 fn a_span_that_is_not_sampled_is_not_exported() {
     let backend = Arc::new(Backend::default());
     let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), backend.clone());
@@ -26,7 +26,7 @@ fn a_span_that_is_not_sampled_is_not_exported() {
 }
 
 /// Section 1.12.
-#[test]
+#[test_kit::test]
 fn a_shutdown_exports_what_has_ended() {
     let backend = Arc::new(Backend::default());
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), backend.clone());
@@ -42,7 +42,7 @@ fn a_shutdown_exports_what_has_ended() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn end_returns_what_was_recorded() {
     let mut span = SpanBuilder::new("GET /")
         .with_attribute("status", 404)
@@ -64,7 +64,7 @@ fn end_returns_what_was_recorded() {
 }
 
 /// Section 1.10, hint 1. The two services have samplers that disagree.
-#[test]
+#[test_kit::test]
 fn the_root_decides_for_the_whole_trace() {
     let backend = Arc::new(Backend::default());
     let on = Tracer::new("on", Arc::new(AlwaysOnSampler), backend.clone());
@@ -81,7 +81,7 @@ fn the_root_decides_for_the_whole_trace() {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_grandchild_is_below_the_child_and_not_below_the_root() {
     let tracer = Tracer::new(
         "test",
@@ -106,7 +106,7 @@ fn a_grandchild_is_below_the_child_and_not_below_the_root() {
 }
 
 /// Section 1.9. `end` consumes the span, so `Drop` runs after it.
-#[test]
+#[test_kit::test]
 fn ended_and_dropped_spans_arrive_once_each() {
     let backend = Arc::new(Backend::default());
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), backend.clone());

@@ -46,14 +46,14 @@ impl Carrier for HashMap<String, String> {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_new_root_has_no_parent() {
     let parent = TraceContext::new_root().parent_span_id;
     assert_eq!(parent, None, "a root should have no parent span");
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_child_is_of_the_same_trace() {
     let root = TraceContext::new_root();
     let child = root.child();
@@ -69,7 +69,7 @@ fn a_child_is_of_the_same_trace() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_traceparent_comes_back() {
     let fields = |context: &TraceContext| {
         (
@@ -89,7 +89,7 @@ fn a_traceparent_comes_back() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_traceparent_has_four_fields() {
     let header = TraceContext::new_root().to_traceparent();
     assert!(
@@ -105,7 +105,7 @@ fn a_traceparent_has_four_fields() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_span_ends_with_its_scope() {
     let spans = exported_after(|tracer| {
         let builder = tracer.span("test-operation").with_kind(SpanKind::Internal);
@@ -124,7 +124,7 @@ fn a_span_ends_with_its_scope() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn a_child_span_knows_its_parent() {
     let spans = exported_after(|tracer| {
         let parent = tracer.span("parent").start();
@@ -145,7 +145,7 @@ fn a_child_span_knows_its_parent() {
 }
 
 /// Section 1.10, hint 3.
-#[test]
+#[test_kit::test]
 fn ratios_of_0_and_1_are_never_and_always() {
     let root = TraceContext::new_root();
     for (ratio, expected) in [(0.0, 0), (1.0, 100)] {
@@ -160,7 +160,7 @@ fn ratios_of_0_and_1_are_never_and_always() {
 }
 
 /// Section 1.6.
-#[test]
+#[test_kit::test]
 fn a_context_travels_in_headers() {
     let sent = TraceContext::new_root();
     let mut headers = HashMap::new();
@@ -178,7 +178,7 @@ fn a_context_travels_in_headers() {
 }
 
 /// Section 1.9.
-#[test]
+#[test_kit::test]
 fn events_are_exported_with_their_span() {
     let attribute = ("key".to_owned(), AttributeValue::String("value".to_owned()));
     let spans = exported_after(|tracer| {
@@ -195,7 +195,7 @@ fn events_are_exported_with_their_span() {
 }
 
 /// Section 1.7, hint 6.
-#[test]
+#[test_kit::test]
 fn baggage_is_set_read_and_removed() {
     const KEYS: [&str; 3] = ["user_id", "tenant", "nonexistent"];
     let mut baggage = Baggage::new();

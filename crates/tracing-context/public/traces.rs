@@ -3,8 +3,10 @@
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use test_kit::Run;
+
 use super::backend::Backend;
-use super::runs::{Run, for_each_seed};
+use super::runs::for_each_seed;
 use crate::{
     ActiveSpan, AlwaysOffSampler, AlwaysOnSampler, Carrier, CompositePropagator, Propagator,
     Sampler, SpanBuilder, SpanId, SpanKind, TraceContext, TraceFlags, TraceId, Tracer,
@@ -31,7 +33,7 @@ fn trace_of(context: &TraceContext) -> Trace {
 }
 
 /// A valid context with up to 32 members in its state. Its ids often begin or end with zeros.
-fn random_context(run: &mut Run) -> TraceContext {
+fn random_context(run: &Run) -> TraceContext {
     let members: Vec<String> = (0..run.pick(&[0, 1, 2, 3, 32]))
         .map(|index| {
             let key = run.pick(&["z", "shop@eu", "b_-*/"]);
@@ -60,7 +62,7 @@ impl Propagator for OtherFormat {
 }
 
 /// Section 1.6, hint 3. The carrier is used twice, as it is when a request is retried.
-#[test]
+#[test_kit::test]
 fn any_context_reaches_the_next_service_unchanged() {
     for_each_seed(80, |run| {
         let w3c: Arc<dyn Propagator> = Arc::new(W3CTraceContextPropagator);
@@ -94,8 +96,8 @@ fn any_context_reaches_the_next_service_unchanged() {
     });
 }
 
-fn start_child(run: &mut Run, tracer: &Tracer, name: &str, parent: &TraceContext) -> ActiveSpan {
-    let (method, builder) = if run.chance(0.5) {
+fn start_child(run: &Run, tracer: &Tracer, name: &str, parent: &TraceContext) -> ActiveSpan {
+    let (method, builder) = if run.chance(50) {
         ("span_with_parent", tracer.span_with_parent(name, parent))
     } else {
         ("with_parent", tracer.span(name).with_parent(parent))
@@ -118,7 +120,7 @@ fn start_child(run: &mut Run, tracer: &Tracer, name: &str, parent: &TraceContext
 }
 
 /// Section 1.10, hint 1. Each span's parent is a caller's span, or any earlier span below it.
-#[test]
+#[test_kit::test]
 fn every_span_of_a_tree_follows_its_own_parent() {
     for_each_seed(40, |run| {
         let backend = Arc::new(Backend::default());
@@ -162,7 +164,7 @@ fn every_span_of_a_tree_follows_its_own_parent() {
 }
 
 /// Section 1.4, hint 5.
-#[test]
+#[test_kit::test]
 fn a_span_without_a_tracer_follows_its_parent() {
     for_each_seed(20, |run| {
         let parent = random_context(run);

@@ -26,7 +26,7 @@ fn assert_refused(bytes: &[u8]) {
 }
 
 /// Section 1.8.
-#[test]
+#[test_kit::test]
 fn a_zero_says_the_same_as_no_entry() {
     let clock = VectorClock::from_bytes(br#"{"a":1,"b":0}"#)
         .expect("from_bytes should accept this valid clock");
@@ -38,7 +38,7 @@ fn a_zero_says_the_same_as_no_entry() {
 }
 
 /// Section 1.9, hint 4.
-#[test]
+#[test_kit::test]
 fn garbage_is_refused() {
     for text in ["not a clock", "null", "[]", "{a:1}", r#"{"a":1,}"#] {
         assert_refused(text.as_bytes());
@@ -47,7 +47,7 @@ fn garbage_is_refused() {
 }
 
 /// Section 1.3, hint 5.
-#[test]
+#[test_kit::test]
 fn threads_can_share_a_clock() {
     // If this does not compile, something inside `VectorClock` is not `Send` or not `Sync`.
     fn check<T: Send + Sync>(_: &T) {}
@@ -64,7 +64,7 @@ fn threads_can_share_a_clock() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_receive_keeps_the_greater_of_each_count() {
     for (receiver, message, expected) in [
         ("aab", "a", [2, 2, 0]),   // The message is late.
@@ -84,7 +84,7 @@ fn a_receive_keeps_the_greater_of_each_count() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_receive_learns_of_any_number_of_nodes() {
     let mut message = VectorClock::new();
     for number in 0..4_200 {
@@ -101,7 +101,7 @@ fn a_receive_learns_of_any_number_of_nodes() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn all_comparisons_follow_the_table() {
     for (left, right, order, ordering) in [
         ("", "", Equal, Some(Ordering::Equal)),
@@ -134,7 +134,7 @@ fn all_comparisons_follow_the_table() {
 }
 
 /// Section 1.7, hint 3.
-#[test]
+#[test_kit::test]
 fn names_and_counts_arrive_as_they_were_sent() {
     let mut sent = VectorClock::new();
     for node in ["Oslo", "Lima", "São Paulo ", "", "\"a\":1,\\\n"] {
@@ -162,7 +162,7 @@ fn names_and_counts_arrive_as_they_were_sent() {
 }
 
 /// Section 1.9, hint 4.
-#[test]
+#[test_kit::test]
 fn half_a_clock_and_two_clocks_are_refused() {
     let whole = br#"{"Lima":2,"Oslo":1}"#;
     for end in 0..whole.len() {

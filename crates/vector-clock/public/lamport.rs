@@ -3,7 +3,7 @@
 use crate::{LamportClock, LamportTimestamp};
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn a_message_is_sent_before_it_is_received() {
     let mut a = LamportClock::new("a".to_string());
     let mut b = LamportClock::new("b".to_string());
@@ -20,7 +20,7 @@ fn a_message_is_sent_before_it_is_received() {
 }
 
 /// Section 1.10.
-#[test]
+#[test_kit::test]
 fn every_message_moves_the_time_forward() {
     // A message from Lima itself was sent before a restart.
     for node in ["Pune", "Lima"] {
@@ -50,7 +50,7 @@ fn every_message_moves_the_time_forward() {
 }
 
 /// Section 1.10, hint 3.
-#[test]
+#[test_kit::test]
 fn the_name_decides_between_equal_times() {
     let lima = LamportClock::new("Lima".to_string()).tick();
     let oslo = LamportClock::new("Oslo".to_string()).tick();

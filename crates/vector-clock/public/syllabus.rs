@@ -4,7 +4,7 @@ use super::id;
 use crate::{CausalOrder, VectorClock};
 
 /// Section 1.3.
-#[test]
+#[test_kit::test]
 fn a_tick_counts_one_event() {
     let mut clock = VectorClock::new();
     for ticks in 1..=2 {
@@ -23,7 +23,7 @@ fn a_tick_counts_one_event() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn a_clock_is_before_the_one_that_grew_from_it() {
     let mut parent = VectorClock::new();
     parent.tick(&id("A"));
@@ -40,7 +40,7 @@ fn a_clock_is_before_the_one_that_grew_from_it() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn events_that_never_heard_of_each_other_are_concurrent() {
     let mut left = VectorClock::new();
     left.tick(&id("A"));
@@ -57,7 +57,7 @@ fn events_that_never_heard_of_each_other_are_concurrent() {
 }
 
 /// Section 1.4.
-#[test]
+#[test_kit::test]
 fn a_receive_takes_the_maximum_and_counts_itself() {
     let mut receiver = VectorClock::new();
     receiver.tick(&id("A"));
@@ -78,7 +78,7 @@ fn a_receive_takes_the_maximum_and_counts_itself() {
 }
 
 /// Section 1.7.
-#[test]
+#[test_kit::test]
 fn a_clock_survives_the_wire() {
     let mut clock = VectorClock::new();
     clock.tick(&id("node1"));
@@ -100,7 +100,7 @@ fn a_clock_survives_the_wire() {
 }
 
 /// Section 1.5.
-#[test]
+#[test_kit::test]
 fn cause_runs_along_a_chain_of_messages() {
     let mut first = VectorClock::new();
     first.tick(&id("A"));

@@ -1,15 +1,21 @@
 //! Runs the reference under all faults that the handout allows, in virtual time. Clients write to
 //! every primary, and an operator moves the lead.
 
+mod faults;
+#[path = "../../public/history.rs"]
+#[allow(dead_code, reason = "the public tests use more of it")]
+mod history;
+#[path = "../../public/network.rs"]
+#[allow(dead_code, reason = "the public tests use more of it")]
 mod network;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
+use faults::RandomFaults;
+use history::Lead;
 use network::{Network, Node};
-use replication_manager::{
-    Epoch, Lsn, NodeConfig, NodeId, NodeRole, ReplicationConfig, ReplicationMode, WalRecord,
-};
+use replication_manager::*;
 use testbed::campaign::{Campaign, Injector};
 use testbed::{Random, lock, ms, paused_runtime};
 use tokio::time::{Instant, sleep};
@@ -49,6 +55,7 @@ const WRITE_CALLS: [WriteCall; 3] = [
 
 struct Cluster {
     network: Arc<Network>,
+    faults: Arc<RandomFaults>,
     acknowledged: Mutex<Vec<Acknowledged>>,
 }
 
@@ -89,20 +96,24 @@ fn draw_config(random: &mut Random) -> ReplicationConfig {
 }
 
 /// The elected primary with the newest epoch.
-fn elected(views: &BTreeMap<NodeId, View>) -> Option<(&NodeId, &View)> {
+fn elected(views: &BTreeMap<u64, View>) -> Option<(&u64, &View)> {
     let elected = views.iter().filter(|(_, view)| view.is_elected);
     elected.max_by_key(|(_, view)| view.epoch)
 }
 
 impl Cluster {
-    fn running(&self) -> BTreeMap<NodeId, Node> {
-        self.network.state().running.clone()
+    /// Starts a node with an empty log.
+    async fn start(&self, id: u64) {
+        self.faults.note(format_args!("node {id} starts"));
+        let node = self.network.create(id).await;
+        node.start().await.expect("a node without a socket starts");
+        self.faults.state().down.remove(&id);
     }
 
     /// Checks the safety rules, and returns a snapshot of each running node.
-    async fn check_safety(&self) -> Result<BTreeMap<NodeId, View>, String> {
+    async fn check_safety(&self) -> Result<BTreeMap<u64, View>, String> {
         let mut views = BTreeMap::new();
-        for (id, node) in self.running() {
+        for (id, node) in self.network.nodes() {
             let records = node.records_from(Lsn(1)).await.into_iter();
             let view = View {
                 role: node.role().await,
@@ -115,23 +126,25 @@ impl Cluster {
             views.insert(id, view);
         }
 
-        let mut state = self.network.state();
-        for (id, view) in views.iter().filter(|(_, view)| view.is_elected) {
-            state.primaries.entry(view.epoch).or_default().insert(*id);
+        let leads = &mut self.network.history().leads;
+        for (&node, view) in views.iter().filter(|(_, view)| view.is_elected) {
+            let epoch = view.epoch;
+            leads.insert(Lead { epoch, node });
             let is_lost = |record: &&Acknowledged| {
                 record.epoch <= view.epoch && view.log.get(record.lsn - 1) != Some(&record.text)
             };
             if let Some(lost) = lock(&self.acknowledged).iter().find(is_lost) {
                 return Err(format!(
-                    "node {} is {view:?}, expected its log to have {lost:?} (1.5)",
-                    id.0
+                    "node {node} is {view:?}, expected its log to have {lost:?} (1.5)"
                 ));
             }
         }
 
-        match state.primaries.iter().find(|(_, nodes)| nodes.len() > 1) {
-            Some((epoch, nodes)) => Err(format!(
-                "{epoch:?} has the primaries {nodes:?}, expected one at most (1.4)"
+        let mut pairs = leads.iter().zip(leads.iter().skip(1));
+        match pairs.find(|(one, other)| one.epoch == other.epoch) {
+            Some((one, other)) => Err(format!(
+                "{:?} has the primaries {} and {}, expected one at most (1.4)",
+                one.epoch, one.node, other.node
             )),
             None => Ok(views),
         }
@@ -141,10 +154,10 @@ impl Cluster {
     /// none is down.
     async fn restart_due(
         &self,
-        views: &BTreeMap<NodeId, View>,
+        views: &BTreeMap<u64, View>,
         is_due: impl Fn(Instant) -> bool,
     ) -> bool {
-        let voters = self.network.voters();
+        let voters = &self.faults.voters;
         let has_caught_up = |view: &View| {
             elected(views).is_some_and(|(_, primary)| {
                 view.epoch == primary.epoch
@@ -153,7 +166,7 @@ impl Cluster {
             })
         };
         let down = {
-            let mut state = self.network.state();
+            let mut state = self.faults.state();
             state
                 .failed
                 .retain(|id| !views.get(id).is_some_and(has_caught_up));
@@ -166,15 +179,15 @@ impl Cluster {
             .all(has_caught_up);
         for (id, earliest) in down {
             if is_due(earliest) && (is_settled || !voters.contains(&id)) {
-                self.network.start(id).await;
+                self.start(id).await;
             }
         }
-        self.network.state().down.is_empty()
+        self.faults.state().down.is_empty()
     }
 
     /// Writes the next record, and remembers it if the handout promises that it survives failovers.
     /// Returns whether the write succeeded.
-    async fn write(self: Arc<Self>, id: NodeId, node: Node, text: String, call: WriteCall) -> bool {
+    async fn write(self: Arc<Self>, id: u64, node: Node, text: String, call: WriteCall) -> bool {
         let incarnation = self.network.incarnation(id);
         let lsn = Lsn(node.current_lsn().await.0 + 1);
         let record = WalRecord {
@@ -190,17 +203,16 @@ impl Cluster {
 
         // One replica's acknowledgement is enough only with up to three voters (1.5).
         let has_waited = call == WriteCall::ReplicateSync || mode != ReplicationMode::Asynchronous;
-        let mut is_durable = has_waited
-            && (mode == ReplicationMode::Synchronous || self.network.voters().len() <= 3);
+        let mut is_durable =
+            has_waited && (mode == ReplicationMode::Synchronous || self.faults.voters.len() <= 3);
         if call == WriteCall::ReplicateAndWait && result.is_ok() && !is_durable {
             result = node.wait_for_sync(lsn).await;
             is_durable = true;
         }
 
         let epoch = node.epoch().await;
-        self.network.note(format_args!(
-            "node {} in {epoch:?} writes {text:?} at {lsn:?}: {result:?}",
-            id.0
+        self.faults.note(format_args!(
+            "node {id} in {epoch:?} writes {text:?} at {lsn:?}: {result:?}"
         ));
         if is_durable && result.is_ok() && self.network.incarnation(id) == incarnation {
             let lsn = lsn.0 as usize;
@@ -213,8 +225,8 @@ impl Cluster {
     async fn wait_until(
         &self,
         expected: &str,
-        condition: impl AsyncFn(&BTreeMap<NodeId, View>) -> bool,
-    ) -> Result<BTreeMap<NodeId, View>, String> {
+        condition: impl AsyncFn(&BTreeMap<u64, View>) -> bool,
+    ) -> Result<BTreeMap<u64, View>, String> {
         let limit = self.network.config.election_timeout * 10;
         let end = Instant::now() + limit;
         loop {
@@ -232,33 +244,31 @@ impl Cluster {
     }
 }
 
-async fn run(faults: &Injector) -> Result<(), String> {
-    let mut random = Random::from_seed(faults.seed());
-    let network = Network::new(draw_config(&mut random), faults);
+async fn run(injector: &Injector) -> Result<(), String> {
+    let mut random = Random::from_seed(injector.seed());
+    let network = Network::without_nodes(draw_config(&mut random));
     let cluster = Arc::new(Cluster {
-        network: network.clone(),
+        faults: RandomFaults::install(&network, injector),
+        network,
         acknowledged: Mutex::default(),
     });
-    network.note(format_args!("{:?}", network.config));
-    let ids: Vec<_> = network.config.nodes.iter().map(|node| node.id).collect();
-    for &id in &ids {
-        network.start(id).await;
+    cluster
+        .faults
+        .note(format_args!("{:?}", cluster.network.config));
+    for &id in &cluster.faults.ids {
+        cluster.start(id).await;
     }
 
-    run_workload(&cluster, &ids, &mut random).await?;
-    check_recovery(&cluster, &ids).await
+    run_workload(&cluster, &mut random).await?;
+    check_recovery(&cluster).await
 }
 
 /// Makes random writes and operator's calls while faults are injected.
-async fn run_workload(
-    cluster: &Arc<Cluster>,
-    ids: &[NodeId],
-    random: &mut Random,
-) -> Result<(), String> {
-    let network = &cluster.network;
+async fn run_workload(cluster: &Arc<Cluster>, random: &mut Random) -> Result<(), String> {
+    let ids = &cluster.faults.ids;
     let steps_per_write = pick(&[1, 3, 10], random);
     for step in 0..STEPS {
-        network.disturb("time passes", ids);
+        cluster.faults.disturb("time passes", ids);
         let views = cluster.check_safety().await?;
         cluster
             .restart_due(&views, |earliest| earliest <= Instant::now())
@@ -269,10 +279,10 @@ async fn run_workload(
         // Each of the operator's three commands comes up once in 25 steps.
         let command = random.below(25);
         let target = pick(ids, random);
-        for (id, node) in cluster.running() {
+        for (id, node) in cluster.network.nodes() {
             let is_primary = node.is_primary().await;
             if is_primary && writes {
-                let text = format!("{step} at {}", id.0);
+                let text = format!("{step} at {id}");
                 tokio::spawn(cluster.clone().write(id, node.clone(), text, call));
             }
             match command {
@@ -288,30 +298,30 @@ async fn run_workload(
 }
 
 /// Ends the faults, and checks that the cluster elects a primary, converges and accepts a write.
-async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), String> {
+async fn check_recovery(cluster: &Arc<Cluster>) -> Result<(), String> {
     let network = &cluster.network;
-    network.end_faults();
+    cluster.faults.end_faults();
 
     // Force one more failover, if a majority remains without the primary.
-    let absent = elected(&cluster.check_safety().await?).map_or(ids[0], |(&id, _)| id);
-    let is_cut_off = network.cut_off(absent);
-    let has_primary = async |views: &BTreeMap<NodeId, View>| {
+    let absent = elected(&cluster.check_safety().await?).map_or(1, |(&id, _)| id);
+    let is_cut_off = cluster.faults.cut_off(absent);
+    let has_primary = async |views: &BTreeMap<u64, View>| {
         elected(views).is_some_and(|(&id, _)| !is_cut_off || id != absent)
     };
     cluster
         .wait_until("a primary in the majority (1.8)", has_primary)
         .await?;
 
-    network.end_faults();
+    cluster.faults.end_faults();
     let all_run = async |views: &BTreeMap<_, _>| cluster.restart_due(views, |_| true).await;
     cluster
         .wait_until("the primary's log on each voter (1.6)", all_run)
         .await?;
 
-    network.deliver_late_messages();
+    cluster.faults.deliver_late_messages();
     // A primary that has just lost its majority has stepped down by then (1.9).
     sleep(network.config.election_timeout + network.config.heartbeat_interval * 2).await;
-    let agree = async |views: &BTreeMap<NodeId, View>| {
+    let agree = async |views: &BTreeMap<u64, View>| {
         elected(views).is_some_and(|(_, primary)| {
             views
                 .values()
@@ -325,7 +335,7 @@ async fn check_recovery(cluster: &Arc<Cluster>, ids: &[NodeId]) -> Result<(), St
     let (&id, _) = elected(&views).expect("the nodes agree with a primary");
     let write = cluster.clone().write(
         id,
-        cluster.running()[&id].clone(),
+        network.node(id),
         "last".into(),
         WriteCall::ReplicateSync,
     );

@@ -237,6 +237,8 @@ pub(super) fn for_exercise(
             .iter()
             .any(|allowed| allowed == name)
             || public.values().any(|test| test.contains(&prefix))
+            // `#[test_kit::test]` runs an async test with tokio.
+            || name == "tokio" && public.values().any(|test| test.contains("\nasync fn "))
     })
 }
 
@@ -249,7 +251,7 @@ pub(super) fn for_support_package(
     for_students(read_in_folder(folder)?, root, exported, |_| true)
 }
 
-/// The manifest of a library in `tools/` that simulations use. It comes without its tests.
+/// The manifest of a library that simulations or public tests use. It comes without its tests.
 pub(super) fn for_simulator(
     folder: &Path,
     root: &DocumentMut,

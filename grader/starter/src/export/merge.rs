@@ -1,4 +1,4 @@
-//! Merges the course's changes into a workspace's `Cargo.toml`, which the student may have edited.
+//! Merges the course's changes into a `Cargo.toml` that the student may have edited.
 //!
 //! As in git, there are three versions: the *base* that was exported, the student's *own*, and the
 //! course's *new* one. We edit the student's version, so its comments and layout stay.
@@ -60,14 +60,37 @@ pub(super) fn manifest(workspace: &Path, earlier: &Earlier, files: &Files) -> Me
 
     let text = projects::with_test_profiles(workspace, &document, files);
     if text.trim_end() != own_text.trim_end() {
-        let has_crlf = bytes.contains(&b'\r');
-        merged.text = Some(if has_crlf {
-            text.replace('\n', "\r\n")
-        } else {
-            text
-        });
+        merged.text = Some(with_line_endings_of(&bytes, text));
     }
     merged
+}
+
+/// Merges the course's changes to the package's manifest at `path` into the student's edited
+/// version. Returns `None` if that is not possible without losing an edit.
+pub(super) fn package_manifest(
+    workspace: &Path,
+    earlier: &Earlier,
+    path: &str,
+    new: &str,
+) -> Option<String> {
+    let package = path.strip_prefix("crates/")?.strip_suffix("/Cargo.toml")?;
+    let base = earlier.given.packages.get(package)?.files.get(MANIFEST)?;
+    let base: DocumentMut = base.parse().ok()?;
+    let new: DocumentMut = new.parse().ok()?;
+    let bytes = read_bytes(&workspace.join(path)).ok()?;
+    let mut own: DocumentMut = decode(&bytes).ok()?.parse().ok()?;
+
+    let mut merged = Merged::default();
+    merged.merge_table(&[], own.as_item_mut(), Some(base.as_item()), new.as_item());
+    (!merged.loses_edits).then(|| with_line_endings_of(&bytes, own.to_string()))
+}
+
+fn with_line_endings_of(original: &[u8], text: String) -> String {
+    if original.contains(&b'\r') {
+        text.replace('\n', "\r\n")
+    } else {
+        text
+    }
 }
 
 /// Returns `None` unless the text is TOML with a list of members.

@@ -40,6 +40,8 @@ pub(super) struct Plan {
     pub(super) held_back: Vec<String>,
     /// The workspace's manifest, which is merged instead of replaced.
     pub(super) manifest: Merged,
+    /// The merged texts of the packages' manifests that both the student and the course changed.
+    pub(super) package_manifests: Files,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -114,7 +116,16 @@ impl Plan {
         // Plan the lock file last, because it must be rewritten if any manifest is.
         unplanned.sort_by_key(|file| file.path == LOCK);
         for file in &unplanned {
-            plan.add_given(file);
+            if file.state == State::Edited
+                && file.is_changed_by_course
+                && let Some(new) = file.new
+                && let Some(text) = merge::package_manifest(workspace, earlier, file.path, new)
+            {
+                plan.package_manifests.insert(file.path.to_owned(), text);
+                plan.renew(file);
+            } else {
+                plan.add_given(file);
+            }
         }
         Ok(plan)
     }

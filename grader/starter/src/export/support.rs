@@ -11,6 +11,8 @@ use super::exercise::read_below;
 
 /// The test library is not a support package. Students get it in `tools/`, for simulations.
 const WITHHELD: &str = "testbed";
+/// The library that public tests use, and its macro. Students get them without their own tests.
+const TEST_KIT: [&str; 2] = ["test-kit", "test-kit-macros"];
 /// Tests of data that the references have stored, which a student's solution need not read.
 const STORED_DATA: &str = "tests/stored";
 
@@ -22,6 +24,12 @@ pub(super) fn packages(
     let mut folders = Vec::new();
     for exercise in exercises {
         folders.extend(course.built_with(&exercise.folder, false)?);
+        let public = exercise.public_files()?;
+        if public.values().any(|text| text.contains("test_kit::")) {
+            for name in TEST_KIT {
+                folders.extend(course.find_package(name)?);
+            }
+        }
         for program in &exercise.spec.programs {
             let folder = course.folder_of_package(program)?;
             folders.extend(course.built_with(&folder, false)?);
@@ -44,8 +52,15 @@ pub(super) fn packages(
 /// Reads a support package's files, and replaces its `Cargo.toml` with `manifest`.
 pub(super) fn files(folder: &Path, manifest: String) -> Result<Files, ExportError> {
     let mut files = files_below(folder)?;
+    if is_test_kit(folder) {
+        files.retain(|path, _| path.starts_with("src/"));
+    }
     files.insert("Cargo.toml".to_owned(), manifest);
     Ok(files)
+}
+
+pub(super) fn is_test_kit(folder: &Path) -> bool {
+    TEST_KIT.iter().any(|name| folder.ends_with(name))
 }
 
 pub(super) fn files_below(folder: &Path) -> Result<Files, ExportError> {

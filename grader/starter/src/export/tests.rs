@@ -254,7 +254,7 @@ fn a_test_dependency_that_the_spec_lists_stays() {
 fn a_test_dependency_that_public_tests_use_stays() {
     let tokio = "[dev-dependencies]\ntokio = { workspace = true, features = [\"rt\"] }";
     let manifest = MANIFEST.replace("[dev-dependencies]", tokio);
-    let public = "#[tokio::test]\nasync fn it_votes() {}\n";
+    let public = "#[test_kit::test]\nasync fn it_votes() {}\n";
     let files = exported_with(&[
         ("crates/quorum/Cargo.toml", &manifest),
         ("crates/quorum/public/votes.rs", public),

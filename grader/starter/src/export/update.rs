@@ -92,7 +92,7 @@ pub(super) fn apply(
         let merged = match path.as_str() {
             MANIFEST => plan.manifest.text.take(),
             LOCK => merged_lock(workspace, earlier, files),
-            _ => None,
+            _ => plan.package_manifests.remove(path),
         };
         let text = merged.as_ref().unwrap_or(&files[path]);
         replace(&workspace.join(path), text).map_err(update_error(workspace, path))?;

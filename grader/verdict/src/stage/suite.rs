@@ -251,7 +251,8 @@ impl Reader<'_> {
     fn read_function(&mut self, function: &syn::ItemFn) {
         let mut runtime = None;
         for attribute in &function.attrs {
-            let found = if attribute.path().is_ident("test") {
+            let is_plain = is_kit_test(attribute) && function.sig.asyncness.is_none();
+            let found = if attribute.path().is_ident("test") || is_plain {
                 Some(Ok(Runtime::Plain))
             } else {
                 tokio_runtime(attribute, "test")
@@ -382,6 +383,13 @@ fn is_test_attribute(attribute: &syn::Attribute) -> bool {
     attribute.path().is_ident("test") || tokio_runtime(attribute, "test").is_some()
 }
 
+/// Whether this is `#[test_kit::test]`, which stands for `#[tokio::test]` on an async function, and
+/// otherwise for `#[test]`. Its time limit is dropped, because the grader has its own.
+fn is_kit_test(attribute: &syn::Attribute) -> bool {
+    let segments = attribute.path().segments.iter();
+    segments.map(|it| &it.ident).eq(["test_kit", "test"])
+}
+
 fn has_return_type(function: &syn::ItemFn) -> bool {
     !matches!(function.sig.output, syn::ReturnType::Default)
 }
@@ -411,7 +419,7 @@ fn tokio_runtime(
     let [krate, macro_name] = segments.as_slice() else {
         return None;
     };
-    if krate.ident != "tokio" || macro_name.ident != wanted_macro {
+    if (krate.ident != "tokio" && !is_kit_test(attribute)) || macro_name.ident != wanted_macro {
         return None;
     }
     let mut start_paused = false;

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use rules::catalogue::{Exercise, PublicTest};
-use rules::rerun::{IsObsolete, Line, Program, Transcript};
+use rules::rerun::{IsObsolete, Line, Program, STEP_SECONDS_VARIABLE, Transcript};
 
 use super::cause::Cause;
 use super::outcome::FailedTest;
@@ -39,7 +39,8 @@ pub struct TestBinary {
 
 impl TestBinary {
     pub fn program_of(&self, test: &PublicTest) -> Program {
-        let mut program = self.program.clone();
+        // The program's own limit decides, so that of `test-kit` must not end the test earlier.
+        let mut program = self.program.with(STEP_SECONDS_VARIABLE, u32::MAX);
         let name = format!("{}::{}", self.module, test.name);
         let arguments = [
             "--exact",

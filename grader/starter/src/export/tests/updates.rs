@@ -397,6 +397,24 @@ fn a_first_export_that_was_interrupted_is_finished_by_the_next() {
 }
 
 #[test]
+fn an_edited_manifest_gets_the_test_kit_and_keeps_its_edits() {
+    const OWN: &str = "\n[dev-dependencies]\nitoa = '1'\n";
+    let manifest = "crates/quorum/Cargo.toml";
+    let fixture = Fixture::new();
+    fixture.edit(manifest, &(fixture.read(manifest) + OWN));
+
+    let kit = "[dev-dependencies]\ntest-kit = { path = '../test-kit' }";
+    fixture.edit_course(manifest, &MANIFEST.replace("[dev-dependencies]", kit));
+    fixture.edit_course(PUBLIC, "#[test_kit::test]\nfn it_votes() {}\n");
+    fixture.edit_course("crates/test-kit/Cargo.toml", "[package]\nname = 'test-kit'");
+    fixture.edit_course("crates/test-kit/src/lib.rs", "");
+    assert_eq!(fixture.update().copies, []);
+    let merged = fixture.read(manifest);
+    assert!(merged.contains(&format!("{OWN}test-kit = ")), "{merged}");
+    assert!(fixture.path("crates/test-kit/src/lib.rs").exists());
+}
+
+#[test]
 fn a_record_cannot_name_a_file_outside_of_the_workspace() {
     let fixture = Fixture::new();
     let mut record: Record = serde_json::from_str(&fixture.read(Record::PATH)).unwrap();
