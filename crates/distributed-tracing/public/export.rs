@@ -56,9 +56,7 @@ fn end_spans(provider: &TracerProvider, count: usize) {
 
 /// Runs something that should return at once, and fails with `expected` if it does not.
 fn soon<T: Send + 'static>(expected: &str, action: impl FnOnce() -> T + Send + 'static) -> T {
-    let (sender, result) = mpsc::channel();
-    std::thread::spawn(move || sender.send(action()));
-    result.recv_timeout(LONG).expect(expected)
+    test_kit::watch_steps(LONG, || format!("\n{expected}"), action)
 }
 
 /// Section 1.6. A full batch leaves by itself, and a flush exports the rest.

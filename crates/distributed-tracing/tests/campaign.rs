@@ -6,7 +6,6 @@
 mod collector;
 
 use std::panic::resume_unwind;
-use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Condvar, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
@@ -38,13 +37,7 @@ fn the_providers_survive_their_faults() {
 /// Runs a scenario on a thread of its own, so that a call which waits for an exporter is reported.
 fn watched(faults: &Injector, scenario: fn(&Injector) -> Result<(), String>) -> Result<(), String> {
     let faults = faults.clone();
-    let (sender, result) = mpsc::channel();
-    thread::spawn(move || sender.send(scenario(&faults)));
-    match result.recv_timeout(2 * LONG) {
-        Ok(result) => result,
-        Err(RecvTimeoutError::Timeout) => Err("a call still runs after 60 s (1.7, 1.8)".into()),
-        Err(RecvTimeoutError::Disconnected) => Err("a call has panicked".into()),
-    }
+    test_kit::watch_steps(2 * LONG, String::new, move || scenario(&faults))
 }
 
 fn wait_until(expected: &str, holds: impl Fn() -> bool) -> Result<(), String> {

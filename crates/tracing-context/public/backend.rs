@@ -20,14 +20,14 @@ pub struct Backend {
 
 #[derive(Default)]
 struct State {
-    stored: Vec<Span>,
+    stored: Vec<Vec<Span>>,
     exports: usize,
     /// The numbers of the exports that fail.
     outage: Range<usize>,
     failures: usize,
     is_hanging: bool,
     has_begun_export: bool,
-    is_shut_down: bool,
+    shutdowns: usize,
 }
 
 /// Calls of `export` and `shutdown` hang until this guard is dropped.
@@ -75,7 +75,7 @@ impl Backend {
 
     /// Waits until `export` or `shutdown` has been called.
     pub fn wait_for_first_call(&self) {
-        drop(self.wait_while(|state| !state.has_begun_export && !state.is_shut_down));
+        drop(self.wait_while(|state| !state.has_begun_export && state.shutdowns == 0));
     }
 
     pub fn failures(&self) -> usize {
@@ -83,7 +83,15 @@ impl Backend {
     }
 
     pub fn spans(&self) -> Vec<Span> {
-        self.state().stored.clone()
+        self.state().stored.concat()
+    }
+
+    pub fn batch_sizes(&self) -> Vec<usize> {
+        self.state().stored.iter().map(Vec::len).collect()
+    }
+
+    pub fn shutdowns(&self) -> usize {
+        self.state().shutdowns
     }
 
     /// Returns the names of the exported spans, and checks that none was exported twice.
@@ -124,7 +132,7 @@ impl SpanExporter for Backend {
         self.changed.notify_all();
         let mut state = self.wait_while(|state| state.is_hanging);
 
-        if state.is_shut_down {
+        if state.shutdowns > 0 {
             return Err(ExportError::Failed("the exporter is shut down".into()));
         }
         let is_down = state.outage.contains(&state.exports);
@@ -133,12 +141,12 @@ impl SpanExporter for Backend {
             state.failures += 1;
             return Err(ExportError::Failed("the backend is down".into()));
         }
-        state.stored.extend(spans);
+        state.stored.push(spans);
         Ok(())
     }
 
     fn shutdown(&self) {
-        self.state().is_shut_down = true;
+        self.state().shutdowns += 1;
         self.changed.notify_all();
         drop(self.wait_while(|state| state.is_hanging));
     }

@@ -7,7 +7,6 @@ mod receiver;
 mod jaeger;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::mpsc::{self, RecvTimeoutError};
 use std::sync::{Arc, Mutex, OnceLock, Weak};
 use std::thread;
 use std::time::{Duration, SystemTime};
@@ -31,13 +30,9 @@ fn a_tracer_survives_its_faults() {
 /// Runs a scenario on a thread of its own, so that a deadlock is reported.
 fn watched(faults: &Injector, scenario: fn(&Injector) -> Result<(), String>) -> Result<(), String> {
     let faults = faults.clone();
-    let (sender, result) = mpsc::channel();
-    thread::spawn(move || sender.send(scenario(&faults)));
-    match result.recv_timeout(Duration::from_secs(60)) {
-        Ok(result) => result,
-        Err(RecvTimeoutError::Timeout) => Err("a call still runs after 60 s".into()),
-        Err(RecvTimeoutError::Disconnected) => Err("a call has panicked".into()),
-    }
+    test_kit::watch_steps(Duration::from_secs(60), String::new, move || {
+        scenario(&faults)
+    })
 }
 
 #[derive(Debug, Default)]
