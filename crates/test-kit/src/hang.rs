@@ -145,6 +145,16 @@ pub fn watch_steps<T: Send + 'static>(
     let mut stalled = Duration::ZERO;
     while finished.recv_timeout(TICK) == Err(RecvTimeoutError::Timeout) {
         let previous = std::mem::replace(&mut last_steps, steps());
+        if previous != last_steps {
+            // This function's own limit is in charge while the scenario makes steps.
+            let mut tests = RUNNING.lock().unwrap();
+            let own = tests
+                .iter_mut()
+                .find(|it| it.thread == thread::current().id());
+            if let Some(test) = own {
+                test.stalled = Duration::ZERO;
+            }
+        }
         stalled = match stopwatch.get_or_insert_with(Stopwatch::start).lap() {
             Some(lap) if is_limited && previous == last_steps => stalled + lap,
             _ => Duration::ZERO,

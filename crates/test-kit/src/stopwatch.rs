@@ -8,7 +8,7 @@ pub(crate) const TICK: Duration = Duration::from_millis(200);
 /// After a longer gap between two readings, we assume that Ctrl-Z or a breakpoint came in between.
 const MAX_GAP: Duration = Duration::from_secs(2);
 /// Time counts in full if the threads get at least this share of the processor time that they want.
-const FAIR_SHARE: f64 = 0.25;
+const FAIR_SHARE: f64 = 0.15;
 
 pub(crate) struct Stopwatch {
     last_reading: Instant,
