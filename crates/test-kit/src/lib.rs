@@ -1,7 +1,7 @@
 //! What the public tests of all exercises share. You can use it in your own tests too.
 //!
-//! A test that is declared with [`#[test_kit::test]`](macro@test) has a time limit. Once it has made
-//! no progress for 30 seconds, `cargo test` names it and stops. The environment variable
+//! A test with the attribute [`test_kit::test`](macro@test) has a time limit. Once it has made no
+//! progress for 30 seconds, `cargo test` names it and stops. The environment variable
 //! `SPLITBRAIN_STEP_SECONDS` changes that limit, and 0 turns off all limits.
 
 mod hang;
