@@ -52,6 +52,14 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
         report.breach(Law::PublicTests, "the public tests", message);
     }
 
+    let is_unlimited = |line: &str| line == "#[test]" || line.starts_with("#[tokio::test");
+    for (path, text) in &files {
+        if text.lines().any(is_unlimited) {
+            let message = "has a test without a time limit; declare it with `#[test_kit::test]`";
+            report.breach(Law::PublicTests, &format!("public/{path}"), message);
+        }
+    }
+
     let place = course.outline().placement(name);
     if place.is_some_and(|place| place.core) && is_default_member(course, name) == Some(false) {
         let message = format!(
