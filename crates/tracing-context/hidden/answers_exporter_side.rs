@@ -2,12 +2,15 @@
 
 use testbed::{Side, View};
 
-use super::super::receiver::receiver;
+use super::super::receiver::{StopGuard, guarded_receiver};
 use super::Answer;
 use api::{JaegerExporter, SpanBuilder, SpanExporter};
 
 /// An exporter whose receiver gives the generated answers in turn.
-pub struct Exporter(JaegerExporter);
+pub struct Exporter {
+    jaeger: JaegerExporter,
+    _server: StopGuard,
+}
 
 impl Exporter {
     pub fn new(answers: &[Answer]) -> Self {
@@ -15,14 +18,18 @@ impl Exporter {
             .iter()
             .map(|answer| (answer.status, answer.body))
             .collect();
-        let (endpoint, _) = receiver(&answers);
-        Self(JaegerExporter::new(endpoint))
+        let (endpoint, _, server) = guarded_receiver(&answers);
+        Self {
+            jaeger: JaegerExporter::new(endpoint),
+            _server: server,
+        }
     }
 }
 
 impl Side<Answer> for Exporter {
     fn apply(&mut self, _: &Answer, view: &mut View) {
-        let outcome = self.0.export(vec![SpanBuilder::new("x").start().end()]);
+        let span = SpanBuilder::new("x").start().end();
+        let outcome = self.jaeger.export(vec![span]);
         let rule = match outcome {
             Ok(()) => {
                 "`export` must return `Ok` if the receiver answers with a 2xx status, \
@@ -41,6 +48,6 @@ impl Side<Answer> for Exporter {
 
         let rule = "`rejected()` must return the sum of the `rejectedSpans` fields in all of the \
             receiver's `partialSuccess` answers so far. (1.14)";
-        view.equal("rejected()", self.0.rejected(), rule);
+        view.equal("rejected()", self.jaeger.rejected(), rule);
     }
 }

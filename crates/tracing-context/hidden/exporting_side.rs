@@ -1,8 +1,8 @@
 // This file is compiled twice, with `api` as the reference and as the submission.
 
 use std::collections::HashSet;
-use std::mem;
 use std::sync::Arc;
+use std::thread;
 
 use testbed::{Side, View};
 
@@ -49,9 +49,13 @@ impl Default for Service {
 
 impl Drop for Service {
     fn drop(&mut self) {
-        // Leak the tracer, because dropping it might wait out the pause after a failure.
+        // Dropping the tracer might wait out the pause after a failure, and leaking it would leak
+        // its thread, so another thread drops it. That one has our name, because a panic on any
+        // other thread would be reported as the cause of a failure.
         if self.has_failed {
-            mem::forget(self.tracer.take());
+            let tracer = self.tracer.take();
+            let name = thread::current().name().unwrap_or_default().to_owned();
+            let _ = thread::Builder::new().name(name).spawn(|| drop(tracer));
         }
     }
 }

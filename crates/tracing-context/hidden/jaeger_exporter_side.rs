@@ -7,7 +7,7 @@ use std::time::{Duration, SystemTime};
 use testbed::{Side, View};
 
 use super::super::otlp_json::observe_request;
-use super::super::receiver::{OK, Request, receiver};
+use super::super::receiver::{OK, Request, StopGuard, guarded_receiver};
 use super::{Attribute, Attributes, Ids, SpanData, Status};
 use api::{
     AttributeValue, JaegerExporter, Severity, Span, SpanEvent, SpanExporter, SpanId, SpanKind,
@@ -17,16 +17,21 @@ use api::{
 pub struct Exporter {
     jaeger: JaegerExporter,
     arrivals: Receiver<Request>,
+    _server: StopGuard,
 }
 
 impl Exporter {
     pub fn new(requests: usize) -> Self {
-        let (endpoint, arrivals) = receiver(&vec![OK; requests]);
+        let (endpoint, arrivals, server) = guarded_receiver(&vec![OK; requests]);
         let jaeger = JaegerExporter::new(endpoint)
             .with_service_name("replaced")
             .with_service_name("shop \"é\"")
             .with_timeout(Duration::from_secs(60));
-        Self { jaeger, arrivals }
+        Self {
+            jaeger,
+            arrivals,
+            _server: server,
+        }
     }
 }
 
