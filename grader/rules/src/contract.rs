@@ -19,6 +19,7 @@ mod check;
 mod differences;
 mod instance;
 mod model;
+mod modules;
 mod parse;
 mod probe;
 mod resolve;

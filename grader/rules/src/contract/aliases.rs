@@ -19,6 +19,8 @@ pub(super) struct Alias {
 pub(super) struct Aliases {
     aliases: BTreeMap<String, Alias>,
     renames: BTreeMap<String, String>,
+    /// The names of structs and enums.
+    defined: BTreeSet<String>,
     ambiguous: BTreeSet<String>,
 }
 
@@ -34,6 +36,11 @@ impl Aliases {
         {
             self.ambiguous.insert(name);
         }
+    }
+
+    /// Records a struct or an enum.
+    pub(super) fn define(&mut self, name: &str) {
+        self.defined.insert(name.to_owned());
     }
 
     /// Records `use path::original as name`.
@@ -57,7 +64,11 @@ impl Aliases {
 
     /// Whether `name` refers to different things in different modules.
     pub(super) fn is_ambiguous(&self, name: &str) -> bool {
-        self.ambiguous.contains(name)
-            || self.aliases.contains_key(name) && self.renames.contains_key(name)
+        let meanings = [
+            self.aliases.contains_key(name),
+            self.renames.contains_key(name),
+            self.defined.contains(name),
+        ];
+        self.ambiguous.contains(name) || meanings.iter().filter(|is_one| **is_one).count() > 1
     }
 }

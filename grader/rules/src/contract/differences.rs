@@ -8,6 +8,7 @@ use super::model::{
     Contract, Data, Function, Implementation, Item, Methods, derives, field_name, has_default,
     text, type_name,
 };
+use super::resolve::imported_names;
 
 /// The parts of an item that are compared.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,6 +54,13 @@ impl Contract {
     pub fn names(&self, path: &str) -> bool {
         list_items(self).keys().any(|(listed, _)| listed == path)
     }
+}
+
+/// Returns the paths of the contract's items and their members, and the names that it imports.
+pub(super) fn required_paths(contract: &Contract) -> BTreeSet<String> {
+    let imports = contract.imports.iter().flat_map(imported_names);
+    let items = list_items(contract).into_keys().map(|(path, _)| path);
+    items.chain(imports.map(|(name, _)| name)).collect()
 }
 
 /// An item's path and kind. The kind is needed because a field and a method can have the same path.

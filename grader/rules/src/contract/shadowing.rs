@@ -79,7 +79,7 @@ fn shadowing_methods<'a>(survey: &'a Survey, contract: &Contract) -> Vec<&'a Fou
         .filter(|item| matches!(item, Item::Data(_)));
     for owner in types.filter_map(exported_name) {
         let trait_method_names = trait_methods(survey, contract, &owner);
-        for method in survey.methods_of(&owner) {
+        for method in survey.possible_methods_of(&owner) {
             let name = method.ast.function.sig.ident.to_string();
             if trait_method_names.contains(&name)
                 && !lists_method(contract, &owner, &name)
@@ -101,14 +101,16 @@ fn lists_method(contract: &Contract, owner: &str, name: &str) -> bool {
 
 /// The names of the methods of all traits that the submission derives or implements for `owner`.
 fn trait_methods(survey: &Survey, contract: &Contract, owner: &str) -> BTreeSet<String> {
-    let target = survey.defined_as(owner);
-    let definitions = survey.types.get(&target).into_iter().flatten();
+    let may_be_the_owner = survey.may_mean(owner);
+    let types = survey.types.iter();
+    let definitions = types.filter(|(name, _)| may_be_the_owner(name));
     let mut traits: Vec<syn::Path> = definitions
+        .flat_map(|(_, found)| found)
         .flat_map(|found| derives(&found.ast.attrs))
         .collect();
     let mut names = BTreeSet::new();
     for block in survey.implementations.iter().map(|found| &found.ast) {
-        if type_name(&block.self_ty).is_some_and(|name| survey.defined_as(&name) == target) {
+        if type_name(&block.self_ty).is_some_and(|name| may_be_the_owner(&name)) {
             traits.extend(block.trait_.iter().map(|(path, _)| path.clone()));
             names.extend(block.items.iter().filter_map(|item| match item {
                 syn::ImplItem::Fn(function) => Some(function.sig.ident.to_string()),

@@ -197,13 +197,15 @@ impl Scope<'_> {
         let Some(arguments) = self.argument_shapes(&last.arguments, alias_arguments, depth) else {
             return Shape::Unknown;
         };
-        let is_external =
-            !is_single_segment && !matches!(first.to_string().as_str(), "crate" | "self" | "super");
-        if !is_external
+        let root = first.to_string();
+        let is_standard = !is_single_segment && matches!(&*root, "std" | "core" | "alloc");
+        if !is_standard
             && !self.reported.contains(&name)
             && let Some(shape) = self.expand_alias(&name, &arguments, depth)
         {
-            return shape;
+            // Any other path may start with a crate as well as with one of the submission's modules.
+            let is_own = is_single_segment || matches!(&*root, "crate" | "self" | "super");
+            return if is_own { shape } else { Shape::Unknown };
         }
         // A `Result` with one argument, such as `io::Result<T>`, is a library's alias that we
         // cannot expand.

@@ -2,12 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use syn::spanned::Spanned;
-
 use crate::source::{SourceFile, SourceTree, imports};
 
 use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
 use super::model::{is_called, type_name};
+use super::modules::{Definition, ModuleId, Modules, Namespace, ROOT, declaration, name_of};
 use super::resolve;
 
 /// A line in one of the submission's files.
@@ -32,8 +31,20 @@ impl Place {
 pub(super) struct Found<T> {
     pub(super) ast: T,
     pub(super) place: Place,
-    /// Whether the definition is in the crate's root module.
-    pub(super) in_root: bool,
+    pub(super) module: ModuleId,
+    /// Whether the definition is `pub`, so that the crate could export it.
+    is_public: bool,
+}
+
+impl Found<()> {
+    fn with<T>(&self, ast: T, line: usize) -> Found<T> {
+        Found {
+            ast,
+            place: self.place.at_line(line),
+            module: self.module,
+            is_public: self.is_public,
+        }
+    }
 }
 
 /// A method, with the type and generic parameters of its `impl` block.
@@ -42,6 +53,8 @@ pub(super) struct Method {
     pub(super) generics: syn::Generics,
     pub(super) self_ty: syn::Type,
     pub(super) function: syn::ImplItemFn,
+    /// The definition of `self_ty`, if it is certain.
+    owner: Option<Definition>,
 }
 
 /// An index of the items that a submission defines.
@@ -51,10 +64,12 @@ pub(super) struct Survey {
     pub(super) traits: BTreeMap<String, Vec<Found<syn::ItemTrait>>>,
     pub(super) functions: BTreeMap<String, Vec<Found<syn::ItemFn>>>,
     pub(super) consts: BTreeMap<String, Vec<Found<syn::ItemConst>>>,
-    /// Inherent methods by the type's name.
-    pub(super) methods: BTreeMap<String, Vec<Found<Method>>>,
+    pub(super) type_aliases: BTreeMap<String, Vec<Found<syn::ItemType>>>,
+    /// The inherent methods.
+    methods: Vec<Found<Method>>,
     pub(super) implementations: Vec<Found<syn::ItemImpl>>,
     pub(super) aliases: Aliases,
+    pub(super) modules: Modules,
     /// The names that the root module defines or imports.
     pub(super) root_names: BTreeSet<String>,
     /// Whether the root has a glob import, and so may export more names than we know of.
@@ -67,13 +82,20 @@ impl Survey {
     pub(super) fn new(tree: &SourceTree) -> Self {
         let mut survey = Self::default();
         for file in tree.files() {
-            survey.add_items(&file.ast.items, file, file.module.is_empty());
+            let names = file.module.iter();
+            let module = names.fold(ROOT, |parent, name| survey.modules.child(parent, name));
+            survey.add_items(&file.ast.items, file, module);
+        }
+        for method in &mut survey.methods {
+            let modules = &survey.modules;
+            method.ast.owner = modules.definition_of(method.module, &method.ast.self_ty);
         }
         survey
     }
 
-    /// Follows aliases and renamed imports from `name` to the name of the definition.
-    pub(super) fn defined_as(&self, name: &str) -> String {
+    /// Follows aliases and renamed imports from `name` to the name of the definition. This ignores
+    /// modules, so it is only a guess.
+    fn defined_as(&self, name: &str) -> String {
         let mut name = name.to_owned();
         for _ in 0..MAX_ALIAS_DEPTH {
             if self.types.contains_key(&name) || self.traits.contains_key(&name) {
@@ -94,40 +116,80 @@ impl Survey {
         &self,
         map: &'a BTreeMap<String, Vec<Found<T>>>,
         name: &str,
+        namespace: Namespace,
     ) -> Option<&'a Found<T>> {
-        let found = map.get(&self.defined_as(name))?;
-        match found.as_slice() {
-            [only] => Some(only),
-            several => several.iter().find(|found| found.in_root),
-        }
-    }
-
-    fn add_items(&mut self, items: &[syn::Item], file: &SourceFile, in_root: bool) {
-        for item in items {
-            self.add_item(item, file, in_root);
-        }
-    }
-
-    fn add_item(&mut self, item: &syn::Item, file: &SourceFile, in_root: bool) {
-        let place = Place {
-            file: file.path.clone(),
-            line: item_line(item),
+        let exported = match namespace {
+            Namespace::Types => self.exported_type(name),
+            Namespace::Values => self.modules.exported(name, namespace),
         };
-        if in_root {
-            self.root_names.extend(defined_name(item));
+        if let Some(definition) = exported {
+            return found_at(map, &definition);
+        }
+        // Only this check can require a derive, so a macro or a `cfg` must not turn it off.
+        let found = map.get(&self.defined_as(name))?;
+        let public: Vec<_> = found.iter().filter(|found| found.is_public).collect();
+        match public[..] {
+            [only] => Some(only),
+            _ => public.into_iter().find(|found| found.module == ROOT),
+        }
+    }
+
+    fn exported_type(&self, name: &str) -> Option<Definition> {
+        let exported = self.modules.exported(name, Namespace::Types)?;
+        self.modules.follow_aliases(exported)
+    }
+
+    /// Returns a test for whether a type or trait that is written as `written` in some module may be
+    /// the one that the root exports as `name`.
+    pub(super) fn may_mean(&self, name: &str) -> impl Fn(&str) -> bool {
+        let guessed = self.defined_as(name);
+        let certain = self.exported_type(name).map(|(_, name)| name);
+        move |written| {
+            let defined = self.defined_as(written);
+            defined == guessed || Some(defined) == certain || self.aliases.is_ambiguous(written)
+        }
+    }
+
+    fn add_items(&mut self, items: &[syn::Item], file: &SourceFile, module: ModuleId) {
+        for item in items {
+            self.add_item(item, file, module);
+        }
+    }
+
+    fn add_item(&mut self, item: &syn::Item, file: &SourceFile, module: ModuleId) {
+        self.modules.add(module, item);
+        let declared = declaration(item);
+        let site = Found {
+            ast: (),
+            place: Place {
+                file: file.path.clone(),
+                line: 0,
+            },
+            module,
+            is_public: matches!(declared, Some((syn::Visibility::Public(_), ..))),
+        };
+        if let Some((_, ident, _)) = declared
+            && module == ROOT
+            && !matches!(item, syn::Item::Mod(_))
+        {
+            self.root_names.insert(name_of(ident));
         }
         match item {
-            syn::Item::Struct(item) => self.add_data(item.clone().into(), place, in_root),
-            syn::Item::Enum(item) => self.add_data(item.clone().into(), place, in_root),
-            syn::Item::Type(item) => self.aliases.add(item),
-            syn::Item::Trait(item) => add(&mut self.traits, &item.ident, item, place, in_root),
-            syn::Item::Fn(item) => add(&mut self.functions, &item.sig.ident, item, place, in_root),
-            syn::Item::Const(item) => add(&mut self.consts, &item.ident, item, place, in_root),
-            syn::Item::Use(item) => self.add_import(item, in_root),
-            syn::Item::Impl(item) => self.add_impl(item, file, place, in_root),
+            syn::Item::Struct(item) => self.add_data(item.clone().into(), &site),
+            syn::Item::Enum(item) => self.add_data(item.clone().into(), &site),
+            syn::Item::Type(item) => {
+                self.aliases.add(item);
+                add(&mut self.type_aliases, &item.ident, item, &site);
+            }
+            syn::Item::Trait(item) => add(&mut self.traits, &item.ident, item, &site),
+            syn::Item::Fn(item) => add(&mut self.functions, &item.sig.ident, item, &site),
+            syn::Item::Const(item) => add(&mut self.consts, &item.ident, item, &site),
+            syn::Item::Use(item) => self.add_import(item, module == ROOT),
+            syn::Item::Impl(item) => self.add_impl(item, &site),
             syn::Item::Mod(item) => {
                 if let Some((_, items)) = &item.content {
-                    self.add_items(items, file, false);
+                    let inner = self.modules.child(module, &name_of(&item.ident));
+                    self.add_items(items, file, inner);
                 }
             }
             syn::Item::Macro(item) => {
@@ -138,9 +200,9 @@ impl Survey {
         }
     }
 
-    fn add_data(&mut self, ast: syn::DeriveInput, place: Place, in_root: bool) {
-        let ident = ast.ident.clone();
-        add(&mut self.types, &ident, &ast, place, in_root);
+    fn add_data(&mut self, ast: syn::DeriveInput, site: &Found<()>) {
+        self.aliases.define(&ast.ident.to_string());
+        add(&mut self.types, &ast.ident, &ast, site);
     }
 
     fn add_import(&mut self, item: &syn::ItemUse, in_root: bool) {
@@ -158,53 +220,49 @@ impl Survey {
                 .any(|import| import.name.is_none());
     }
 
-    fn add_impl(&mut self, item: &syn::ItemImpl, file: &SourceFile, place: Place, in_root: bool) {
+    fn add_impl(&mut self, item: &syn::ItemImpl, site: &Found<()>) {
         self.has_macros |= item
             .items
             .iter()
             .any(|item| matches!(item, syn::ImplItem::Macro(_)));
         if item.trait_.is_some() {
-            let found = Found {
-                ast: item.clone(),
-                place,
-                in_root,
-            };
-            self.implementations.push(found);
+            let line = item.impl_token.span.start().line;
+            self.implementations.push(site.with(item.clone(), line));
             return;
         }
-        let Some(owner) = type_name(&item.self_ty) else {
-            return;
-        };
-        let methods = self.methods.entry(owner).or_default();
         for inner in &item.items {
             if let syn::ImplItem::Fn(function) = inner {
                 let method = Method {
                     generics: item.generics.clone(),
                     self_ty: (*item.self_ty).clone(),
                     function: function.clone(),
+                    owner: None,
                 };
                 let line = function.sig.ident.span().start().line;
-                let place = Place {
-                    file: file.path.clone(),
-                    line,
-                };
-                methods.push(Found {
-                    ast: method,
-                    place,
-                    in_root,
-                });
+                self.methods.push(site.with(method, line));
             }
         }
     }
 
-    /// Lists the inherent methods of the type that the root exports as `name`.
+    /// Lists the inherent methods that may belong to the type that the root exports as `name`.
+    pub(super) fn possible_methods_of(&self, name: &str) -> Vec<&Found<Method>> {
+        let target = self.exported_type(name);
+        let may_mean = self.may_mean(name);
+        let may_belong = |found: &&Found<Method>| {
+            target.is_some() && found.ast.owner == target
+                || type_name(&found.ast.self_ty).is_some_and(|owner| may_mean(&owner))
+        };
+        self.methods.iter().filter(may_belong).collect()
+    }
+
+    /// Like [`Self::possible_methods_of`], but without the methods that certainly belong to another
+    /// type of the same name.
     pub(super) fn methods_of(&self, name: &str) -> Vec<&Found<Method>> {
-        let target = self.defined_as(name);
-        self.methods
-            .iter()
-            .filter(|(owner, _)| **owner == target || self.defined_as(owner) == target)
-            .flat_map(|(_, methods)| methods)
-            .collect()
+        let mut methods = self.possible_methods_of(name);
+        if let Some(target) = self.exported_type(name) {
+            methods.retain(|found| found.ast.owner.as_ref().is_none_or(|it| *it == target));
+        }
+        methods
     }
 
     /// Lists the blocks that may implement `trait_name` for the type that the root exports as
@@ -214,8 +272,8 @@ impl Survey {
         trait_name: &str,
         name: &str,
     ) -> Vec<&Found<syn::ItemImpl>> {
-        let wanted = self.defined_as(trait_name);
-        let target = self.defined_as(name);
+        let may_be_the_trait = self.may_mean(trait_name);
+        let may_be_the_type = self.may_mean(name);
         let fits = |found: &&Found<syn::ItemImpl>| {
             let Some((path, _)) = &found.ast.trait_ else {
                 return false;
@@ -231,9 +289,9 @@ impl Survey {
                     .generics
                     .type_params()
                     .any(|param| param.ident == owner)
-                    || self.defined_as(&owner) == target
+                    || may_be_the_type(&owner)
             });
-            self.defined_as(&last.ident.to_string()) == wanted && may_apply
+            may_be_the_trait(&last.ident.to_string()) && may_apply
         };
         self.implementations.iter().filter(fits).collect()
     }
@@ -243,33 +301,16 @@ fn add<T: Clone>(
     map: &mut BTreeMap<String, Vec<Found<T>>>,
     ident: &syn::Ident,
     ast: &T,
-    place: Place,
-    in_root: bool,
+    site: &Found<()>,
 ) {
-    let place = place.at_line(ident.span().start().line);
-    let found = Found {
-        ast: ast.clone(),
-        place,
-        in_root,
-    };
-    map.entry(ident.to_string()).or_default().push(found);
+    let found = site.with(ast.clone(), ident.span().start().line);
+    map.entry(name_of(ident)).or_default().push(found);
 }
 
-fn item_line(item: &syn::Item) -> usize {
-    match item {
-        syn::Item::Impl(item) => item.impl_token.span().start().line,
-        item => item.span().start().line,
-    }
-}
-
-fn defined_name(item: &syn::Item) -> Option<String> {
-    Some(match item {
-        syn::Item::Struct(item) => item.ident.to_string(),
-        syn::Item::Enum(item) => item.ident.to_string(),
-        syn::Item::Type(item) => item.ident.to_string(),
-        syn::Item::Trait(item) => item.ident.to_string(),
-        syn::Item::Fn(item) => item.sig.ident.to_string(),
-        syn::Item::Const(item) => item.ident.to_string(),
-        _ => return None,
-    })
+/// Returns the entry of `map` for a definition, if it is of that map's kind.
+pub(super) fn found_at<'a, T>(
+    map: &'a BTreeMap<String, Vec<Found<T>>>,
+    (module, name): &Definition,
+) -> Option<&'a Found<T>> {
+    map.get(name)?.iter().find(|found| found.module == *module)
 }

@@ -4,11 +4,11 @@ use syn::spanned::Spanned;
 use syn::{Fields, Visibility};
 
 use super::super::model::{DERIVED_ONLY, Data, derives, field_name, is_called, text};
+use super::super::modules::{Namespace, ROOT};
 use super::super::shape::differ;
 use super::super::survey::Place;
 use super::checker::Checker;
 use super::functions::{VisibilityProblem, visibility_problem};
-use crate::text::nearest;
 
 const AS_DECLARED: &str = "declare it as the contract does";
 
@@ -23,13 +23,20 @@ fn field_names(fields: &Fields) -> Vec<String> {
 impl Checker {
     pub(super) fn check_data(&mut self, item: &Data) {
         let name = item.ast.ident.to_string();
-        let Some(found) = self.survey.definition(&self.survey.types, &name) else {
+        let Some(found) = self
+            .survey
+            .definition(&self.survey.types, &name, Namespace::Types)
+        else {
             return;
         };
         let submitted = found.ast.clone();
         let place = found.place.clone();
-        let in_root = found.in_root;
+        let in_root = found.module == ROOT;
         let parameter_count = |ast: &syn::DeriveInput| ast.generics.type_params().count();
+        // An alias may supply the arguments of a generic type, which only the compiler can follow.
+        if submitted.ident != name && parameter_count(&submitted) > 0 {
+            return self.check_derives(item, &submitted, &place);
+        }
         match (&item.ast.data, &submitted.data) {
             (syn::Data::Struct(wanted), syn::Data::Struct(found)) => {
                 self.check_fields(
@@ -127,7 +134,7 @@ impl Checker {
             let says = format!("{} {field_name}: {}", text(&field.vis), text(&field.ty));
             let says = says.trim();
             let Some(at) = names.iter().position(|name| *name == field_name) else {
-                let near = nearest(&field_name, names.iter().map(String::as_str));
+                let near = self.misspelling_of(&path, &names);
                 let remedy = match near {
                     Some(near) => format!("did you mean your `{near}`? The contract says `{says}`"),
                     None => format!("add `{says}`"),
@@ -200,8 +207,6 @@ impl Checker {
         let name = item.ast.ident.to_string();
         let names: Vec<String> = found.variants.iter().map(|v| v.ident.to_string()).collect();
         let wanted = item.variants();
-        let is_extra = |name: &&str| wanted.iter().all(|v| v.ident != name);
-        let extras = || names.iter().map(String::as_str).filter(is_extra);
         for variant in &wanted {
             let path = format!("{name}::{}", variant.ident);
             let Some(found) = found
@@ -210,7 +215,7 @@ impl Checker {
                 .find(|found| found.ident == variant.ident)
             else {
                 let wanted_name = variant.ident.to_string();
-                let near = nearest(&wanted_name, extras());
+                let near = self.misspelling_of(&path, &names);
                 let remedy = match near {
                     Some(near) => format!("did you mean your `{near}`? Rename it"),
                     None => format!("add `{}`", variant_text(variant)),
@@ -225,7 +230,8 @@ impl Checker {
         if item.may_have_more_variants() {
             return;
         }
-        for extra in extras() {
+        let is_extra = |name: &&String| wanted.iter().all(|v| v.ident != name);
+        for extra in names.iter().filter(is_extra) {
             let message = format!("`{name}` has a variant `{extra}`, which is not in the contract");
             let remedy = "remove the variant, because the tests match on exactly the contract's \
                           variants";

@@ -3,14 +3,17 @@
 use syn::{FnArg, ReceiverKind, ReturnType, Signature, Type, Visibility};
 
 use super::super::model::{Function, Methods, text, type_name};
+use super::super::modules::{Namespace, ROOT};
 use super::super::shape::{Scope, Shape, differ};
 use super::checker::Checker;
-use crate::text::nearest;
 
 impl Checker {
     pub(super) fn check_free_function(&mut self, item: &Function) {
         let name = item.sig.ident.to_string();
-        let Some(found) = self.survey.definition(&self.survey.functions, &name) else {
+        let Some(found) = self
+            .survey
+            .definition(&self.survey.functions, &name, Namespace::Values)
+        else {
             return;
         };
         let place = found.place.clone();
@@ -57,13 +60,14 @@ impl Checker {
                     .iter()
                     .map(|found| found.ast.function.sig.ident.to_string())
                     .collect();
-                let near = nearest(&name, names.iter().map(String::as_str)).map(str::to_owned);
+                let near = self.misspelling_of(&path, &names);
                 self.report_missing_method(&path, item, near);
             }
             return;
         };
         let place = found.place.clone();
-        let too_private = visibility_problem(&item.vis, &found.ast.function.vis, found.in_root);
+        let too_private =
+            visibility_problem(&item.vis, &found.ast.function.vis, found.module == ROOT);
         let block_scope = self.contract_scope(&[&block.generics], None);
         let self_ty = Some(block_scope.shape(&block.self_ty));
         let contract = self.contract_scope(&[&block.generics, &item.sig.generics], self_ty);
@@ -86,7 +90,7 @@ impl Checker {
         self.report(&path, Some(&place), format!("`{path}` {message}"), remedy);
     }
 
-    fn report_missing_method(&mut self, path: &str, item: &Function, near: Option<String>) {
+    fn report_missing_method(&mut self, path: &str, item: &Function, near: Option<&str>) {
         let message = format!("`{path}` is missing");
         let remedy = match near {
             Some(near) => format!(
@@ -100,10 +104,9 @@ impl Checker {
 
     /// Whether a trait implementation for `owner` defines a method with this name.
     fn comes_from_a_trait(&self, owner: &str, method: &str) -> bool {
-        let target = self.survey.defined_as(owner);
+        let may_be_the_owner = self.survey.may_mean(owner);
         self.survey.implementations.iter().any(|found| {
-            type_name(&found.ast.self_ty)
-                .is_some_and(|name| self.survey.defined_as(&name) == target)
+            type_name(&found.ast.self_ty).is_some_and(|name| may_be_the_owner(&name))
                 && found
                     .ast
                     .items

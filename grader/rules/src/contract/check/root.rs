@@ -1,10 +1,10 @@
 //! Checks the items that the crate's root must export.
 
 use super::super::model::{Item, text};
+use super::super::modules::Namespace;
 use super::super::shape::differ;
-use super::super::survey::{Found, Place};
+use super::super::survey::{Found, Place, found_at};
 use super::checker::Checker;
-use crate::text::nearest;
 
 impl Checker {
     /// Reports a difference and returns false if the root certainly does not export `name`.
@@ -20,7 +20,7 @@ impl Checker {
             self.report(name, Some(&place), message, remedy);
             return false;
         }
-        let near = nearest(name, survey.root_names.iter().map(String::as_str)).map(str::to_owned);
+        let near = self.misspelling_of(name, &survey.root_names);
         let message = format!("the contract's {} `{name}` is missing", describe_kind(item));
         let remedy = match near {
             Some(near) => format!("did you mean your `{near}`? Rename it"),
@@ -38,6 +38,7 @@ impl Checker {
             Some(found?.first()?.place.clone())
         }
         first(self.survey.types.get(name))
+            .or_else(|| first(self.survey.type_aliases.get(name)))
             .or_else(|| first(self.survey.traits.get(name)))
             .or_else(|| first(self.survey.functions.get(name)))
             .or_else(|| first(self.survey.consts.get(name)))
@@ -46,18 +47,26 @@ impl Checker {
     /// Checks that an alias refers to the same type as in the contract.
     pub(super) fn check_alias(&mut self, item: &syn::ItemType) {
         let name = item.ident.to_string();
-        let submitted = self.survey.definition(&self.survey.types, &name);
+        let Some(exported) = self.survey.modules.exported(&name, Namespace::Types) else {
+            return;
+        };
         let says = format!("the contract says `type {name} = {}`", text(&item.ty));
-        if let Some(place) = submitted.map(|found| found.place.clone()) {
+        // A type that is exported under another name may be the very one that the alias stands for.
+        if exported.1 == name
+            && let Some(found) = found_at(&self.survey.types, &exported)
+        {
+            let place = found.place.clone();
             let message = format!("`{name}` is a new type, not an alias; {says}");
             self.reported.insert(name.clone());
             let remedy = format!("make `{name}` an alias");
             self.report(name, Some(&place), message, remedy);
             return;
         }
-        let Some(alias) = self.survey.aliases.alias(&name) else {
+        let Some(found) = found_at(&self.survey.type_aliases, &exported) else {
             return;
         };
+        let alias = &found.ast;
+        let place = found.place.clone();
         let submitted_text = text(&alias.ty);
         let contract = self.contract_scope(&[&item.generics], None).shape(&item.ty);
         let submitted = self
@@ -66,14 +75,17 @@ impl Checker {
         if differ(&contract, &submitted) {
             let message = format!("`{name}` is an alias for `{submitted_text}`; {says}");
             self.reported.insert(name.clone());
-            self.report(name, None, message, "change the alias to match");
+            self.report(name, Some(&place), message, "change the alias to match");
         }
     }
 
     /// Checks a constant's type. Its value is left to the conformance probes.
     pub(super) fn check_constant(&mut self, item: &syn::ItemConst) {
         let name = item.ident.to_string();
-        let Some(found) = self.survey.definition(&self.survey.consts, &name) else {
+        let Some(found) = self
+            .survey
+            .definition(&self.survey.consts, &name, Namespace::Values)
+        else {
             return;
         };
         let ty = found.ast.ty.clone();

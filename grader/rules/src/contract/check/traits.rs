@@ -3,10 +3,10 @@
 use syn::TraitItem;
 
 use super::super::model::{Implementation, derives, has_default, is_called, text, type_name};
+use super::super::modules::Namespace;
 use super::super::survey::Place;
 use super::checker::Checker;
 use super::functions;
-use crate::text::nearest;
 
 /// The auto traits, which need no `impl` block.
 const AUTO_TRAITS: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "UnwindSafe"];
@@ -14,7 +14,10 @@ const AUTO_TRAITS: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "Unwin
 impl Checker {
     pub(super) fn check_trait(&mut self, item: &syn::ItemTrait) {
         let name = item.ident.to_string();
-        let Some(found) = self.survey.definition(&self.survey.traits, &name) else {
+        let Some(found) = self
+            .survey
+            .definition(&self.survey.traits, &name, Namespace::Types)
+        else {
             return;
         };
         let submitted = found.ast.clone();
@@ -60,8 +63,7 @@ impl Checker {
             let names: Vec<String> = methods(submitted)
                 .map(|found| found.sig.ident.to_string())
                 .collect();
-            let wanted = method.sig.ident.to_string();
-            let remedy = match nearest(&wanted, names.iter().map(String::as_str)) {
+            let remedy = match self.misspelling_of(&path, &names) {
                 Some(near) => format!("did you mean your `{near}`? The contract says `{says}`"),
                 None => format!("add `{says}`"),
             };
@@ -133,7 +135,9 @@ impl Checker {
             return;
         }
         let is_the_trait = |path: &syn::Path| is_called(path, &trait_name);
-        if let Some(found) = self.survey.definition(&self.survey.types, &owner)
+        if let Some(found) = self
+            .survey
+            .definition(&self.survey.types, &owner, Namespace::Types)
             && !derives(&found.ast.attrs).iter().any(is_the_trait)
         {
             let place = found.place.clone();

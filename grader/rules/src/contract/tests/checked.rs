@@ -177,6 +177,20 @@ fn a_missing_item_is_told_with_the_nearest_name() {
 }
 
 #[test]
+fn no_advice_renames_what_the_contract_requires() {
+    let required = "pub struct Span { pub start: u8, pub started: u8 } pub struct SpanId;
+        pub enum E { Send, Sent } pub trait T { fn read(); fn reads(); }
+        impl Span { pub fn on_beat(); } impl Span { pub fn on_beats(); }";
+    let submitted =
+        "pub struct Span { pub start: u8 } pub enum E { Send } pub trait T { fn read(); }
+        impl Span { pub fn on_beat() {} }";
+    let found = check(&tree(&[("src/lib.rs", submitted)]), &contract(required));
+    assert_eq!(found.len(), 5, "{found:#?}");
+    let suggests_a_name = found.iter().any(|it| it.remedy.contains("did you mean"));
+    assert!(!suggests_a_name, "{found:#?}");
+}
+
+#[test]
 fn a_type_of_another_shape_is_told() {
     says(
         "pub struct Ring<const N: usize> {",

@@ -40,8 +40,39 @@ fn a_module_s_alias_does_not_change_a_name_outside_the_module() {
         "type Option<T> = Vec<T>;",
         "type String = Vec<u8>; type Hash = [u8; 32];",
         "use std::collections::HashSet as Option;",
+        "struct NodeId(usize);",
+        "pub type NodeId = usize; pub type Clock = u8;",
+        "use super::Term as Clock; impl Clock { fn pairs() {} }",
     ] {
         silent(import, &format!("{import}\nmod inner {{ {inner} }}"));
+    }
+}
+
+#[test]
+fn only_the_exported_item_of_a_name_is_checked() {
+    let others = "struct Order; trait Select { fn more(); } const LIMIT: u8 = 0; fn digest() {} \
+        struct Ring; impl Ring { fn slots() {} }";
+    let inner = HONEST
+        .replace("    role: RwLock", "    pub(crate) role: RwLock")
+        .replace("    fn has_quorum", "    pub(crate) fn has_quorum")
+        .replace("local: &NodeId", "local: &inner::NodeId");
+    let root = format!("mod a {{ {others} }} mod inner; pub use a::*; pub use self::inner::*;");
+    let (_, said) = breaches(&[("src/lib.rs", &root), ("src/inner.rs", &inner)]);
+    assert!(said.is_empty(), "{said}");
+
+    // Another `Order` with the derives does not excuse the exported one.
+    let by_hand = inner.replace("Default, PartialEq, Eq", "Default, Eq");
+    let decoy = "mod b { #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)] \
+        pub enum Decoy { Before, After, Same } }";
+    for root in [
+        format!("{root} {}", decoy.replace("Decoy", "Order")),
+        format!("{root} {decoy} #[cfg(any())] pub use b::Decoy as Order;"),
+        format!(
+            "mod inner; m!(); pub use c::*; {decoy} mod c {{ pub use crate::b::Decoy as Order; }}"
+        ),
+    ] {
+        let (items, said) = breaches(&[("src/lib.rs", &root), ("src/inner.rs", &by_hand)]);
+        assert_eq!(items, ["Order"], "{root}\n{said}");
     }
 }
 
