@@ -15,6 +15,7 @@ use crate::source::SourceTree;
 mod attributes;
 mod calls;
 mod finding;
+mod forwarding;
 mod imports;
 mod keywords;
 mod lints;
@@ -34,6 +35,7 @@ pub use lints::neutralise;
 pub use permitted::{Rules, may_use};
 pub use rule::{ALL as RULES, Rule};
 
+use finding::{Doubt, Finding};
 use imports::Imports;
 use paths::Path;
 use plain_types::PlainTypes;
@@ -92,6 +94,25 @@ pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
 /// Like [`inspect`], but also applies the rules that the spec's `tags` turn on.
 #[must_use]
 pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
+    refusals(tree, rules, tags, Blame::Cause)
+}
+
+/// Like [`inspect`], but if other code casts doubt on a type, the refusal has the position of the
+/// type. This suits a caller that removes the refused code and keeps the rest.
+#[doc(hidden)]
+#[must_use]
+pub fn inspect_for_removal(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
+    refusals(tree, rules, &[], Blame::Type)
+}
+
+/// What a refusal points to if a type is refused only because of other code.
+#[derive(Clone, Copy)]
+enum Blame {
+    Cause,
+    Type,
+}
+
+fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> Vec<Refusal> {
     let scanned_files: Vec<(TokenList, Vec<Path>)> = tree
         .files()
         .map(|file| {
@@ -107,21 +128,23 @@ pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> V
         .clone()
         .filter(|path| reach::rule_against(path, rules).is_none());
     let mut imports = Imports::new(accepted);
-    imports.add(reach::brought_by_globs(imported.clone(), &imports));
-    let types = PlainTypes::new(tree, imported, &imports, rules);
-    let own_macros = macros::defined_in(&scanned_files);
+    imports.add(reach::brought_by_globs(imported, &imports));
+    let types = PlainTypes::new(tree, &scanned_files, &imports, rules);
+    let builders = macros::builders_in(&scanned_files);
 
     let mut refusals = Vec::new();
     for (file, (tokens, paths)) in tree.files().zip(&scanned_files) {
         let mut findings = reach::inspect(tokens, paths, &imports, rules);
         let exemptions = signatures::exemptions(&file.ast, &types);
         for finding in keywords::inspect(tokens, rules) {
-            if !exemptions.contains(&(finding.place, finding.rule.id)) {
-                findings.push(finding);
+            match exemptions.get(&(finding.place, finding.rule.id)) {
+                Some(Some(doubt)) => refusals.push(doubted(&file.path, &finding, doubt, blame)),
+                Some(None) => {}
+                None => findings.push(finding),
             }
         }
-        findings.extend(macros::inspect(tokens, &own_macros, rules));
-        findings.extend(attributes::inspect(tokens, &imports, rules));
+        findings.extend(macros::inspect(tokens, &builders, rules));
+        findings.extend(attributes::inspect(tokens, &imports, &types, rules));
         findings.extend(names::inspect(file, tokens, paths, rules));
         findings.extend(modules::inspect(file, tree));
         if tags.iter().any(|tag| tag == SHARED_NOTHING) {
@@ -146,6 +169,41 @@ pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> V
         (&a.path, a.line, a.column, a.rule) == (&b.path, b.line, b.column, b.rule)
     });
     refusals
+}
+
+/// Refuses the `finding` in the file at `path`, and explains the `doubt` that is the reason.
+fn doubted(path: &str, finding: &Finding, doubt: &Doubt, blame: Blame) -> Refusal {
+    let refused = format!("`{}` at {path}:{}", finding.found, finding.place.line);
+    let cause = format!("`{}` at {}:{}", doubt.found, doubt.path, doubt.place.line);
+    let (path, place, found, why) = match blame {
+        Blame::Cause => (
+            &*doubt.path,
+            doubt.place,
+            &doubt.found,
+            doubt.why.to_owned(),
+        ),
+        Blame::Type => (
+            path,
+            finding.place,
+            &finding.found,
+            format!("see {cause}: {}", doubt.why),
+        ),
+    };
+    Refusal {
+        path: path.to_owned(),
+        line: place.line,
+        column: place.column,
+        rule: finding.rule.id,
+        found: found.clone(),
+        reason: format!(
+            "{why}, so the grader cannot tell whether {refused} exploits a known bug in the \
+             compiler (rust-lang/rust#25860)"
+        ),
+        instead: format!(
+            "change one of the two; in place of {refused}, {}",
+            finding.rule.instead
+        ),
+    }
 }
 
 #[cfg(test)]

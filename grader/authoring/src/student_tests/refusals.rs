@@ -77,7 +77,10 @@ pub(super) fn inspect(
                 Place::new(&refusal.path, refusal.line, refusal.column),
             ))
     };
-    for refusal in policy::inspect(&tree, rules).into_iter().filter(counts) {
+    for refusal in policy::inspect_for_removal(&tree, rules)
+        .into_iter()
+        .filter(counts)
+    {
         let why = format!(
             "`{}` is refused ({}): {}; {}",
             refusal.found, refusal.rule, refusal.reason, refusal.instead

@@ -8,9 +8,10 @@ use proc_macro2::Delimiter;
 use super::finding::Finding;
 use super::imports::Imports;
 use super::permitted::Rules;
+use super::plain_types::PlainTypes;
 use super::rule::{self, Rule};
 use super::tokens::{Place, Token, TokenList};
-use super::{calls, keywords, lints, paths, reach};
+use super::{calls, keywords, lints, paths, reach, signatures};
 
 /// Attributes that affect the linker or the runtime.
 const SYMBOLS: [&str; 22] = [
@@ -71,7 +72,9 @@ const UNMISTAKABLE: [&str; 11] = [
 ];
 
 /// Attributes that are allowed in a `cfg_attr`, because they affect only their own item.
-const CONDITIONAL: [&str; 6] = ["allow", "derive", "doc", "inline", "must_use", "serde"];
+const CONDITIONAL: [&str; 7] = [
+    "allow", "derive", "doc", "expect", "inline", "must_use", "serde",
+];
 
 /// Attributes whose strings are prose, not code.
 const TEXT_ATTRIBUTES: [&str; 6] = [
@@ -107,12 +110,17 @@ pub(super) fn rule_against_macro_argument(name: &str) -> Option<&'static Rule> {
 }
 
 /// Finds the refused attributes in a file, and any use of `cfg!(test)`.
-pub(super) fn inspect(tokens: &TokenList, imports: &Imports, rules: &Rules) -> Vec<Finding> {
+pub(super) fn inspect(
+    tokens: &TokenList,
+    imports: &Imports,
+    types: &PlainTypes<'_>,
+    rules: &Rules,
+) -> Vec<Finding> {
     let mut findings = Vec::new();
     for index in 0..tokens.len() {
         if let Some(attribute) = Attribute::parse_at(tokens, index) {
             findings.extend(attribute.inspect(tokens));
-            findings.extend(attribute.inspect_strings(tokens, imports, rules));
+            findings.extend(attribute.inspect_strings(tokens, imports, types, rules));
         } else if tokens.word(index) == Some("cfg")
             && tokens.is_punct(index + 1, '!')
             && let Some(close) = tokens.closing_index(index + 2)
@@ -196,6 +204,7 @@ impl Attribute {
         &self,
         tokens: &TokenList,
         imports: &Imports,
+        types: &PlainTypes<'_>,
         rules: &Rules,
     ) -> Vec<Finding> {
         let name = self.name.as_str();
@@ -232,7 +241,13 @@ impl Attribute {
                     imports,
                     rules,
                 ));
-                findings.extend(keywords::inspect(&code, rules));
+                let mut keywords = keywords::inspect(&code, rules);
+                if types.doubt_about_deserialize().is_none()
+                    && signatures::binds_only_for_deserialize(&code)
+                {
+                    keywords.retain(|finding| finding.rule != rule::FOR_LIFETIMES);
+                }
+                findings.extend(keywords);
                 findings.extend(calls::inspect(&code));
             }
         }

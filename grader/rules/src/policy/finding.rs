@@ -1,4 +1,4 @@
-//! The result type that the policy's checks share.
+//! The result types that the policy's checks share.
 
 use super::rule::Rule;
 use super::tokens::Place;
@@ -17,6 +17,31 @@ impl Finding {
             place,
             rule,
             found: found.into(),
+        }
+    }
+}
+
+/// Code that is allowed in itself, but keeps the policy from accepting other code.
+#[derive(Debug, Clone)]
+pub(super) struct Doubt {
+    pub(super) path: String,
+    pub(super) place: Place,
+    pub(super) found: String,
+    pub(super) why: &'static str,
+}
+
+impl Doubt {
+    pub(super) fn new(
+        path: &str,
+        place: Place,
+        found: impl Into<String>,
+        why: &'static str,
+    ) -> Self {
+        Self {
+            path: path.to_owned(),
+            place,
+            found: found.into(),
+            why,
         }
     }
 }

@@ -9,7 +9,7 @@ use super::finding::Finding;
 use super::paths::Path;
 use super::permitted::Rules;
 use super::tokens::{Token, TokenList};
-use super::{attributes, calls, reach, rule};
+use super::{attributes, calls, forwarding, reach, rule};
 
 /// The standard macros that are in scope in every module.
 const STANDARD_MACROS: [&str; 38] = [
@@ -53,14 +53,17 @@ const STANDARD_MACROS: [&str; 38] = [
     "try",
 ];
 
+/// The maximum length of a chain of macros that pass their arguments on to each other.
+const MAX_FORWARDING_DEPTH: usize = 4;
+
 /// Whether `name` is a standard macro that is in scope in every module.
 pub(super) fn is_standard(name: &str) -> bool {
     STANDARD_MACROS.contains(&name)
 }
 
-/// Collects the names of the submission's own macros, including names given to them with
-/// `use … as`.
-pub(super) fn defined_in(files: &[(TokenList, Vec<Path>)]) -> BTreeSet<String> {
+/// Collects the names of the submission's own macros that could build a path or an attribute from
+/// their arguments, including names given to them with `use … as`.
+pub(super) fn builders_in(files: &[(TokenList, Vec<Path>)]) -> BTreeSet<String> {
     let mut own_macros: BTreeSet<String> = files
         .iter()
         .flat_map(|(tokens, _)| definitions(tokens).map(|(_, name)| name.to_owned()))
@@ -76,8 +79,36 @@ pub(super) fn defined_in(files: &[(TokenList, Vec<Path>)]) -> BTreeSet<String> {
             new_names.push(rename.name.clone());
         }
     }
-    own_macros.extend(new_names);
-    own_macros
+    own_macros.extend(new_names.iter().cloned());
+
+    // Suspect every macro at first, and then clear those that hand all to unsuspected ones.
+    let mut callees_by_definition = Vec::new();
+    for (tokens, _) in files {
+        for (index, name) in definitions(tokens) {
+            let body = tokens
+                .closing_index(index + 1)
+                .map(|close| index + 2..close);
+            let callees =
+                body.and_then(|body| forwarding::callees(tokens, body, forwarding::OPAQUE));
+            callees_by_definition.push((name, callees));
+        }
+    }
+    let mut builders = own_macros.clone();
+    for _ in 0..MAX_FORWARDING_DEPTH {
+        let is_harmless = |callee: &&str| {
+            (is_standard(callee) || own_macros.contains(*callee)) && !builders.contains(*callee)
+        };
+        let remaining = callees_by_definition
+            .iter()
+            .filter(|(_, callees)| {
+                !callees
+                    .as_ref()
+                    .is_some_and(|it| it.iter().all(is_harmless))
+            })
+            .map(|(name, _)| (*name).to_owned());
+        builders = remaining.chain(new_names.iter().cloned()).collect();
+    }
+    builders
 }
 
 /// Lists the names that `macro_rules!` defines, each with the index of its token.
@@ -90,10 +121,11 @@ fn definitions(tokens: &TokenList) -> impl Iterator<Item = (usize, &str)> {
     })
 }
 
-/// Finds the refused macro definitions and macro calls in a file.
+/// Finds the refused macro definitions and macro calls in a file. `builders` is the result of
+/// [`builders_in`].
 pub(super) fn inspect(
     tokens: &TokenList,
-    own_macros: &BTreeSet<String>,
+    builders: &BTreeSet<String>,
     rules: &Rules,
 ) -> Vec<Finding> {
     let mut findings: Vec<Finding> = definitions(tokens)
@@ -111,7 +143,7 @@ pub(super) fn inspect(
         findings.extend(inspect_variable_call(tokens, index));
         if tokens
             .word(index)
-            .is_some_and(|name| own_macros.contains(name))
+            .is_some_and(|name| builders.contains(name))
             && tokens.is_punct(index + 1, '!')
             && let Some(close) = tokens.closing_index(index + 2)
         {

@@ -180,9 +180,18 @@ fn rule_below_root(path: &Path, start: usize, rules: &Rules) -> Option<&'static 
         {
             Some(rule::GLOB)
         }
-        End::Variable => Some(rule::MACRO_INDIRECTION),
+        End::Variable if may_lead_to_a_refused_item(root, below) => Some(rule::MACRO_INDIRECTION),
         _ => None,
     }
+}
+
+/// Whether a macro could complete this path to a refused one. After `std::ops`, it cannot.
+fn may_lead_to_a_refused_item(root: &str, below: &[&str]) -> bool {
+    let mut items = REFUSED.iter().map(|(_, item, _)| *item);
+    // Only the standard library is sure to have no internal items that stable Rust can use.
+    !matches!(root, "std" | "core" | "alloc")
+        || below == ["thread"]
+        || items.any(|item| item.split("::").collect::<Vec<_>>().starts_with(below))
 }
 
 /// Whether an import of a crate itself is refused, as `use std as s` and `pub use std` are. A plain

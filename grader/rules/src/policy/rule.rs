@@ -56,8 +56,8 @@ rules! {
     CRATE_ATTRIBUTE = "crate-attribute": "settings for the whole crate would also apply to the \
         tests"
         => "remove the attribute; `#![…]` is accepted only for documentation and lints";
-    CFG_ATTR = "cfg-attr": "only `derive`, `allow`, `doc`, `inline`, `must_use` and `serde` may \
-        depend on build settings"
+    CFG_ATTR = "cfg-attr": "only `derive`, `allow`, `expect`, `doc`, `inline`, `must_use` and \
+        `serde` may depend on build settings"
         => "write the attribute itself, without a condition";
     CFG_TEST = "cfg-test": "the grader compiles with `cfg(test)` and leaves out your own tests, so \
         code that depends on `cfg(test)` would behave differently"
@@ -75,14 +75,12 @@ rules! {
         => "take a name as an argument";
     FN_POINTERS = "fn-pointer": "a function pointer type that might hide a lifetime could exploit \
          a known bug in the compiler's checks (rust-lang/rust#25860). A simple pointer such as \
-         `fn(&Key, &[u8]) -> bool` is accepted if it has no lifetimes, type parameters or types \
-         from other crates. Even that is refused if your code has a macro that declares types, a \
-         glob import from a library, or `<T as Trait>::Type`, because the grader then cannot tell \
-         what the names mean"
+         `fn(&Key, &[u8]) -> bool` is accepted outside macros, if it has no lifetimes, type \
+         parameters, generic types of your own or types from other crates"
         => "take `impl Fn(…)` or a type parameter, or keep a `Box<dyn Fn(…)>`";
     FOR_LIFETIMES = "for-lifetimes": "a `for<…>` binder could exploit a known bug in the \
          compiler's lifetime checks (rust-lang/rust#25860), so only the forms `for<'a> Fn(&'a T)` \
-         and `for<'de> Deserialize<'de>` are accepted"
+         and `for<'de> Deserialize<'de>` are accepted, and only outside macros"
         => "leave the lifetime out, as in `Fn(&T)` or `DeserializeOwned`, or declare it on the \
             function or type";
     PROTECTED_NAME = "protected-name": "the grader's checks rely on the usual meaning of this \

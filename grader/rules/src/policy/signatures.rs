@@ -7,26 +7,26 @@
 //! refuses every pointer type and binder, and this module exempts those that cannot contain such a
 //! lifetime.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use quote::ToTokens;
 use syn::visit::{self, Visit};
 use syn::{PathArguments, ReturnType, Type};
 
+use super::finding::Doubt;
 use super::plain_types::{PlainTypes, TypeContext};
 use super::rule;
 use super::tokens::{Place, Token, TokenList};
 
-/// Returns the position of each `fn` or `for` keyword in `file` that starts a harmless type or
-/// bound, with the ID of the rule that it is exempt from.
-pub(super) fn exemptions(
-    file: &syn::File,
-    types: &PlainTypes<'_>,
-) -> BTreeSet<(Place, &'static str)> {
+/// The `fn` and `for` keywords that start a type or bound of a harmless form, by their position and
+/// the ID of their rule. One that has a doubt is refused after all, because of that other code.
+pub(super) type Exemptions<'a> = BTreeMap<(Place, &'static str), Option<&'a Doubt>>;
+
+pub(super) fn exemptions<'a>(file: &syn::File, types: &'a PlainTypes<'a>) -> Exemptions<'a> {
     let mut finder = ExemptionFinder {
         types,
         plain_names: Vec::new(),
-        exemptions: BTreeSet::new(),
+        exemptions: BTreeMap::new(),
     };
     finder.visit_file(file);
     finder.exemptions
@@ -36,11 +36,11 @@ struct ExemptionFinder<'a> {
     types: &'a PlainTypes<'a>,
     /// Contains `Self` inside an `impl` block for a plain type, and is empty otherwise.
     plain_names: Vec<String>,
-    exemptions: BTreeSet<(Place, &'static str)>,
+    exemptions: Exemptions<'a>,
 }
 
 impl ExemptionFinder<'_> {
-    fn is_harmless_pointer(&self, pointer: &syn::TypeFnPtr) -> bool {
+    fn has_plain_types(&self, pointer: &syn::TypeFnPtr) -> bool {
         let is_plain = |ty, may_borrow| {
             let plain_names = &self.plain_names;
             self.types.is_plain(
@@ -55,20 +55,34 @@ impl ExemptionFinder<'_> {
             ReturnType::Default => true,
             ReturnType::Type(_, ty) => is_plain(ty, false),
         };
-        // A function without parameters has no lifetime that a conversion could change.
-        pointer.inputs.is_empty()
-            || has_plain_result && pointer.inputs.iter().all(|input| is_plain(&input.ty, true))
+        has_plain_result && pointer.inputs.iter().all(|input| is_plain(&input.ty, true))
     }
 
-    /// Whether `for<'a> bound` could also be written without a binder.
-    fn is_harmless_bound(&self, bound: &syn::Path) -> bool {
-        let Some(last) = bound.segments.last() else {
-            return false;
-        };
-        match &last.arguments {
-            PathArguments::Parenthesized(signature) => can_be_elided(signature),
-            // `for<'de> Deserialize<'de>` is the same as `DeserializeOwned`.
-            _ => last.ident == "Deserialize" && self.types.is_from_library("Deserialize"),
+    /// Exempts the `binder` if each of the `bounds` after it could also be written without it.
+    fn exempt_binder<'b>(
+        &mut self,
+        binder: &syn::BoundLifetimes,
+        bounds: impl IntoIterator<Item = &'b syn::Path>,
+    ) {
+        let mut doubt = None;
+        for bound in bounds {
+            let Some(last) = bound.segments.last() else {
+                return;
+            };
+            match &last.arguments {
+                _ if count(bound, Token::Lifetime) == 0 && last.arguments.is_none() => {}
+                PathArguments::Parenthesized(signature) if can_be_elided(signature) => {}
+                // `for<'de> Deserialize<'de>` is the same as `DeserializeOwned`.
+                PathArguments::AngleBracketed(_) if last.ident == "Deserialize" => {
+                    doubt = self.types.doubt_about_deserialize();
+                }
+                _ => return,
+            }
+        }
+        if binder.lifetimes.len() == 1 {
+            let place = Place::start_of(binder.for_token.span);
+            let key = (place, rule::FOR_LIFETIMES.id);
+            self.exemptions.insert(key, doubt);
         }
     }
 }
@@ -88,39 +102,79 @@ impl<'ast> Visit<'ast> for ExemptionFinder<'_> {
     }
 
     fn visit_type_fn_ptr(&mut self, pointer: &'ast syn::TypeFnPtr) {
-        if self.is_harmless_pointer(pointer) {
-            self.exemptions
-                .insert((Place::start_of(pointer.fn_token.span), rule::FN_POINTERS.id));
+        let types = self.types;
+        let key = (Place::start_of(pointer.fn_token.span), rule::FN_POINTERS.id);
+        if pointer.inputs.is_empty() {
+            // A function without parameters has no lifetime that a conversion could change.
+            self.exemptions.insert(key, None);
+        } else if self.has_plain_types(pointer) {
+            self.exemptions.insert(key, types.doubt_about_all_types());
+        } else {
+            let tokens = TokenList::from_stream(pointer.to_token_stream());
+            let mut names = (0..tokens.len()).filter_map(|index| tokens.word(index));
+            if let Some(doubt) = names.find_map(|name| types.doubt_about_type(name)) {
+                self.exemptions.insert(key, Some(doubt));
+            }
         }
         visit::visit_type_fn_ptr(self, pointer);
     }
 
     fn visit_trait_bound(&mut self, bound: &'ast syn::TraitBound) {
-        if let Some(binder) = &bound.lifetimes
-            && binder.lifetimes.len() == 1
-            && self.is_harmless_bound(&bound.path)
-        {
-            self.exemptions.insert((
-                Place::start_of(binder.for_token.span),
-                rule::FOR_LIFETIMES.id,
-            ));
+        if let Some(binder) = &bound.lifetimes {
+            self.exempt_binder(binder, [&bound.path]);
         }
         visit::visit_trait_bound(self, bound);
     }
+
+    // `for<'a> T: Bound<'a>` is the same as `T: for<'a> Bound<'a>`, if `T` is just a name.
+    fn visit_predicate_type(&mut self, predicate: &'ast syn::PredicateType) {
+        let traits = predicate.bounds.iter().map(|bound| match bound {
+            syn::TypeParamBound::Trait(bound) => Some(&bound.path),
+            _ => None,
+        });
+        if let Some(binder) = &predicate.lifetimes
+            && let Some(traits) = traits.collect::<Option<Vec<_>>>()
+            && matches!(&predicate.bounded_ty, Type::Path(ty)
+                if ty.qself.is_none() && ty.path.get_ident().is_some())
+        {
+            self.exempt_binder(binder, traits);
+        }
+        visit::visit_predicate_type(self, predicate);
+    }
+}
+
+/// Whether each `for` in the code of an attribute's string starts `for<'de> Deserialize<'de>`.
+pub(super) fn binds_only_for_deserialize(code: &TokenList) -> bool {
+    let mut binders = (0..code.len()).filter(|index| code.is_keyword(*index, "for"));
+    binders.all(|index| {
+        let is_qualified =
+            code.word(index + 4) == Some("serde") && code.is_path_separator(index + 5);
+        let name = index + if is_qualified { 7 } else { 4 };
+        code.is_punct(index + 3, '>')
+            && code.word(name) == Some("Deserialize")
+            && code.is_punct(name + 1, '<')
+            && code.is_punct(name + 3, '>')
+            && !code.is_punct(name + 4, ':')
+    })
+}
+
+fn count(syntax: &dyn ToTokens, token: Token) -> usize {
+    let tokens = TokenList::from_stream(syntax.to_token_stream());
+    (0..tokens.len())
+        .filter(|index| tokens.get(*index) == Some(&token))
+        .count()
 }
 
 /// Whether the lifetime could be elided, as `Fn(&'a T) -> R<'a>` can be written `Fn(&T) -> R<'_>`.
 fn can_be_elided(signature: &syn::ParenthesizedGenericArguments) -> bool {
-    let count = |syntax: &dyn ToTokens, token: Token| {
-        let tokens = TokenList::from_stream(syntax.to_token_stream());
-        (0..tokens.len())
-            .filter(|index| tokens.get(*index) == Some(&token))
-            .count()
-    };
     let inputs = &signature.inputs;
     let output = &signature.output;
     let is_named = |ty: &Type| matches!(ty, Type::Reference(ty) if ty.lifetime.is_some());
-    inputs.iter().any(|input| is_named(&input.ty))
-        && count(inputs, Token::Lifetime) == 1
-        && (count(inputs, Token::Punct('&')) == 1 || count(output, Token::Lifetime) == 0)
+    let is_the_only_reference =
+        inputs.iter().any(|input| is_named(&input.ty)) && count(inputs, Token::Punct('&')) == 1;
+    // A macro could use the lifetime more than once.
+    let has_macro = count(inputs, Token::Punct('!')) > 0;
+    count(inputs, Token::Lifetime) == 1
+        && !has_macro
+        && (is_the_only_reference || count(output, Token::Lifetime) == 0)
 }

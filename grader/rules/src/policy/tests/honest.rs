@@ -108,6 +108,10 @@ fn macros_of_one_s_own_are_free() {
          { if !$c { return Err($e); } if $c != $e {} } }",
         "macro_rules! square { ($x:expr) => { $crate::math::times($x, $x) } } \
          pub(crate) use square;",
+        "macro_rules! operator { ($t:ident) => { impl std::ops::$t for S {} } }",
+        "macro_rules! log { ($($a:tt)*) => { eprintln!(\"{}\", format!($($a)*)) } } \
+         macro_rules! info { ($f:literal $(, $($a:tt)+)?) => { log!($f $(, $($a)+)?) } } \
+         fn f(core: u8) { info!(\"{} {path}\", core, path = \"a\") }",
         "#[macro_export] macro_rules! mine { () => {} }",
         "#[macro_use] mod m { macro_rules! inner { () => {} } }",
         "thread_local! { static X: u8 = const { 0 }; }",
@@ -141,7 +145,7 @@ fn derives_and_their_attributes_are_free() {
          #![forbid(unsafe_code)]",
         "#[cfg(target_os = \"linux\")] fn f() {} #[cfg(feature = \"x\")] mod x;",
         "#[cfg(debug_assertions)] fn f() {}",
-        "#[cfg_attr(test, derive(Debug, Clone))] #[cfg_attr(any(a, b), allow(unused), inline,)] \
+        "#[cfg_attr(test, derive(Debug, Clone))] #[cfg_attr(any(a, b), expect(unused), inline,)] \
          fn f() {}",
         "#![cfg_attr(not(test), allow(dead_code))]",
     ]);

@@ -159,6 +159,13 @@ fn names_that_would_hide_a_way_out_are_refused() {
              fn f() { p!(core type_name) }",
             "macro_rules! p { ($a:ident $b:ident) => { $a::$b::Layout::new::<u8>() } } \
              fn f() { p!(alloc alloc) }",
+            "macro_rules! m { ($a:ident) => { std::io::$a() } }",
+            "macro_rules! m { ($a:ident) => { std::thread::$a().name() } }",
+            "macro_rules! m { ($($a:tt)*) => { use std::{ops::$($a)+}; } }",
+            "macro_rules! p { ($($a:tt)*) => { use {$($a)*}; } } p!(std as s);",
+            "macro_rules! p { ($a:ident) => { print!(\"{}\", $a::env::args()) } } p!(std);",
+            "macro_rules! p { ($a:ident) => { $a::env::args() } } use p as write; \
+             macro_rules! q { ($($a:tt)*) => { write!($($a)*) } } q!(std);",
             "macro_rules! p { ($a:path) => { $a } } fn f() { p!(::core); }",
             "macro_rules! k { ($a:tt) => { type F = fn $a -> u8; } } k!((u8));",
         ],

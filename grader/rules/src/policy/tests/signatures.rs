@@ -1,6 +1,6 @@
 //! Function pointer types and `for<…>`: the ordinary forms, and those that can extend a lifetime.
 
-use super::check;
+use super::{check, refusals, rules};
 
 fn check_each(texts: &[&str], expected_rules: &[&str]) {
     for text in texts {
@@ -21,6 +21,9 @@ fn pointers_that_hide_no_lifetime_are_accepted() {
         "struct Node; impl Node { fn on(&mut self, step: fn(&mut Self, u64) -> &'static str) {} }",
         "type F = fn(&str) -> Box<dyn std::error::Error + Send>;",
         "macro_rules! m { ($n:ident) => { $n + 1 } } type F = fn(u64, u64) -> bool;",
+        "macro_rules! m { ($($a:tt)*) => { eprintln!($($a)*) } } type F = fn(&[u8]) -> Vec<u8>; \
+         fn f(e: E) { m!(\"{}\", e.r#type as u8) }",
+        "use std::collections::*; type F = fn(u8); fn f() { vec![Vec::<u8>::new()]; }",
     ];
     check_each(&texts, &[]);
 }
@@ -59,6 +62,13 @@ fn pointers_whose_names_may_hide_a_lifetime_are_refused() {
         "struct Key; fn g<'b>(_: <&'static &'b () as Trait>::Out, _: &'b [u8]) {}",
         "struct Key; trait Trait { type Out<T: 'static>; }",
         "use serde_json::Key;",
+        "macro_rules! m { ($($a:tt)*) => { print!($($a)*) } } m!({ type Key = &'static (); });",
+        // Each of these assembles `<A as B>::Out`.
+        "struct Key; macro_rules! m { ($($a:tt)*) => { n!($($a)* ::Out) } } m!(<A as B>);",
+        "struct Key; macro_rules! m { ($($a:tt)*) => { n!(<A as B> $($a)*) } } m!(::Out);",
+        "struct Key; macro_rules! m { ($($a:tt),*) => { n!($($a)*) } } m!(<, A, as, B, >, ::, Out);",
+        "struct Key; macro_rules! m { ($([$($a:tt)*])*) => { n!($($($a)*)*) } } m!([<A as B>] [::Out]);",
+        "struct Key; macro_rules! m { ($($a:tt)*) => { n!(x $(, $($a)*)? ::Out) } } m!(<A as B>);",
     ];
     for declaration in declarations {
         let text = format!("{declaration} type F = fn(&Key, &[u8]) -> bool;");
@@ -75,20 +85,44 @@ fn pointers_whose_names_may_hide_a_lifetime_are_refused() {
 }
 
 #[test]
+fn a_refusal_points_to_the_line_that_casts_doubt_on_a_harmless_type() {
+    for cause in [
+        "macro_rules! id { ($n:ident) => { struct $n(u64); } }",
+        "mod m { use std::fmt::*; }",
+        "fn f<Key>() {}",
+        "fn f(_: <A as B>::Out) {}",
+    ] {
+        let text = format!("struct Key;\n{cause}\ntype F = fn(&Key);\ntype G = fn(Key);");
+        let found = refusals(&text, &rules());
+        let lines: Vec<usize> = found.iter().map(|refusal| refusal.line).collect();
+        assert_eq!(lines, [2], "{found:#?}");
+        assert!(found[0].reason.contains("src/lib.rs:3"), "{found:#?}");
+    }
+}
+
+#[test]
 fn a_binder_is_accepted_only_if_the_bound_can_be_written_without_it() {
     let accepted = [
         "fn f(g: Box<dyn for<'a> Fn(&'a u8)>) {}",
         "fn f<G: for<'a> FnMut(&'a mut Node, u8) -> BoxFuture<'a, u8>>(g: G) {}",
+        "fn f<G: for<'a> FnOnce(Key<'a>) -> u8>(g: G) {}",
         "use serde::Deserialize; fn f<T: for<'de> Deserialize<'de>>() {}",
+        "use serde::*; m!(struct S;); fn f<T>() where for<'de> T: Clone + Deserialize<'de> {}",
+        "#[serde(bound = \"T: for<'a> serde::Deserialize<'a>\")] struct S<T>(T);",
     ];
     check_each(&accepted, &[]);
     let refused = [
         "fn f(g: &dyn for<'a, 'b> Fn(&'a &'b (), &'b u8) -> &'a u8) {}",
         "fn f(g: &dyn for<'b> Fn(&'static &'b (), &'b u8)) {}",
         "fn f(g: &dyn for<'a> Fn(&'a Witness, &u8) -> &'a u8) {}",
+        "fn f(g: &dyn for<'a> Fn(Key<'a>, &u8) -> &'a u8) {}",
+        "fn f(g: &dyn for<'a> Fn(twice!('a))) {}",
         "fn f<T: for<'a> Subtrait<'a, 'static>>() {}",
         "trait Deserialize<'a> {} fn f<T: for<'de> Deserialize<'de>>() {}",
-        "fn f<G>(g: G) where for<'a> G: Fn(&'a u8) {}",
+        "m!(trait); fn f<T: for<'de> Deserialize<'de>>() {}",
+        "m!(trait); #[serde(bound = \"T: for<'a> Deserialize<'a>\")] struct S<T>(T);",
+        "fn f<G>(g: G) where for<'a> &'a G: Fn(&'a u8) {}",
+        "fn f<T>() where for<'a> T: Deserialize<'a> + Subtrait<'a, 'static> {}",
     ];
     check_each(&refused, &["for-lifetimes"]);
 }
