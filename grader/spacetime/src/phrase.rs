@@ -33,6 +33,19 @@ pub fn seed_line(seed: impl std::fmt::Display) -> String {
     format!("seed {seed} {AFTER_SEED}")
 }
 
+/// Whether `message` quotes the panic with which the standard library, Tokio or the testbed reports
+/// that the system refused to start a thread.
+#[doc(hidden)]
+#[must_use]
+pub fn is_about_a_refused_thread(message: &str) -> bool {
+    let phrases = [
+        "failed to spawn thread",
+        "OS can't spawn worker thread",
+        "cannot start a thread",
+    ];
+    phrases.iter().any(|phrase| message.contains(phrase))
+}
+
 /// Whether a failure's `message` contains a [`seed_line`].
 #[doc(hidden)]
 #[must_use]

@@ -5,12 +5,15 @@
 
 use std::cell::{Cell, RefCell};
 use std::fmt::{self, Debug};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
 use proptest::strategy::{NewTree, Strategy, ValueTree};
 use proptest::test_runner::{
     Config, Reason, RngAlgorithm, TestCaseError, TestError, TestRng, TestRunner,
 };
+use spacetime::phrase::is_about_a_refused_thread;
 
+use crate::panics::panic_message;
 use crate::random::seed::Seed;
 use crate::rerun;
 use crate::search::shrink;
@@ -65,6 +68,8 @@ pub(crate) fn run<V: Debug>(
     strategy: &dyn Draw<V>,
     check: &dyn Fn(V) -> Result<(), String>,
 ) -> Result<(), TestError<V>> {
+    let threads = ThreadLimit::default();
+    let check = &|value| threads.check(check, value);
     let search = |level, check: &dyn Fn(V) -> Result<(), String>| {
         let outcomes = Outcomes::new(level);
         let result = plainness::at_level(level, &|| {
@@ -107,6 +112,34 @@ pub(crate) fn run<V: Debug>(
     });
     // A failure that depends on the order of a `HashMap` may not recur.
     shrunk.and(first)
+}
+
+/// Stops shrinking when the process runs out of threads, as it does if each run leaves one behind.
+/// From then on every value would fail, and that failure would replace the real one.
+#[derive(Default)]
+struct ThreadLimit {
+    has_failed: Cell<bool>,
+    is_reached: Cell<bool>,
+}
+
+impl ThreadLimit {
+    fn check<V>(&self, check: &dyn Fn(V) -> Result<(), String>, value: V) -> Result<(), String> {
+        if self.is_reached.get() {
+            return Ok(());
+        }
+        let outcome = catch_unwind(AssertUnwindSafe(|| check(value)));
+        let message = match &outcome {
+            Ok(Ok(())) => return Ok(()),
+            Ok(Err(message)) => message,
+            Err(panic) => panic_message(&**panic),
+        };
+        // The first failure always counts, so that the test still fails.
+        if self.has_failed.replace(true) && is_about_a_refused_thread(message) {
+            self.is_reached.set(true);
+            return Ok(());
+        }
+        outcome.unwrap_or_else(|panic| resume_unwind(panic))
+    }
 }
 
 /// Returns a hint if the latest failure of [`run`] occurs only with unusual values.
@@ -192,4 +225,31 @@ fn draw_and_shrink<V: Debug>(
     let cases = config.cases / RUNS_PER_SWARM_RUN;
     let mut runner = TestRunner::new_with_rng(Config { cases, ..config }, runner.new_rng());
     runner.run(&Drawn(&Swarm(Drawn(strategy))), check)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::cell::Cell;
+
+    use super::{Config, Seed, TestError, run};
+
+    #[test]
+    fn running_out_of_threads_does_not_replace_an_earlier_failure() {
+        for (threads, expected) in [(3, "a wrong value"), (0, "failed to spawn thread")] {
+            let threads_left = Cell::new(threads);
+            let check = |_: u64| {
+                assert!(threads_left.get() > 0, "failed to spawn thread");
+                threads_left.set(threads_left.get() - 1);
+                Err("a wrong value".to_owned())
+            };
+            let config = Config {
+                failure_persistence: None,
+                ..Config::default()
+            };
+            match run(config, Seed([0; 32]), &(0..u64::MAX), &check) {
+                Err(TestError::Fail(why, _)) => assert_eq!(why.message(), expected),
+                other => panic!("expected the failure {expected:?}, but got {other:?}"),
+            }
+        }
+    }
 }

@@ -111,7 +111,7 @@ fn watch(comparison: Comparison, sequences: u32, seed: Seed) -> Option<String> {
     thread::Builder::new()
         .name(THREAD_NAME.to_owned())
         .spawn(worker)
-        .expect("the system starts a thread");
+        .expect("cannot start a thread");
 
     // Wait for the result, and check regularly that the worker is advancing.
     let mut last_position = Position::default();

@@ -321,6 +321,26 @@ pub(super) mod tests {
     }
 
     #[test]
+    fn a_thread_that_cannot_start_is_not_called_a_panic_of_the_submission() {
+        let refused = PanicReport {
+            file: "/rustc/library/std/src/thread/mod.rs".to_owned(),
+            ..panic(false, "failed to spawn thread: Os { code: 11 }")
+        };
+        let quoting = panic(true, &format!("the submission panics: {}", refused.message));
+        for panics in [vec![refused.clone()], vec![refused, quoting]] {
+            let found = result(&panicked(Ending::Exited(101), &panics));
+            assert_eq!(found.failure_kind(), Some(FailureKind::Other));
+            let message = found.message.unwrap();
+            assert!(!message.contains("panic"), "{message}");
+        }
+        let imitated = panicked(
+            Ending::Exited(101),
+            &[panic(false, "failed to spawn thread")],
+        );
+        assert_eq!(result(&imitated).failure_kind(), Some(FailureKind::Panic));
+    }
+
+    #[test]
     fn a_panic_followed_by_a_clean_exit_is_an_early_exit() {
         let observation = panicked(Ending::Exited(0), &[panic(true, "wrong")]);
         check(&observation, Status::LeftEarly, "status 0");

@@ -8,12 +8,17 @@ use rules::source::Place;
 use sandbox::{Observation, PanicReport};
 use spacetime::Run;
 use spacetime::failure::{Kind, Record};
-use spacetime::phrase::PANICS_TOO_OFTEN;
+use spacetime::phrase::{PANICS_TOO_OFTEN, is_about_a_refused_thread};
 
 use super::deadlines::Deadline;
 use super::explain;
 use super::status::{Status, cause};
 use crate::stage::{IN_THE_BACKGROUND, Staged};
+
+/// A panic about a thread is located in a library, so it does not show who asked for the thread.
+const NO_THREAD: &str = "the test ended because the system refused to start another thread. The \
+    test and your code share one limit on threads. If your code starts threads, check that they \
+    end. If it starts none, the fault is the test's or the machine's, so please report it.";
 
 /// Everything that a test's messages say about its failure.
 pub(super) struct Failure {
@@ -60,6 +65,14 @@ impl Failure {
 
         // A panic in the submission is the real cause, even if the test saw only its effects.
         let panic = submissions_panic(status, observation);
+        if panic.is_some_and(|it| place(it).is_none() && is_about_a_refused_thread(&it.message)) {
+            return Self {
+                message: NO_THREAD.to_owned(),
+                record: Record::new(Kind::Other, NO_THREAD),
+                picture: None,
+                place: None,
+            };
+        }
         if let Some(panic) = panic
             && status != Status::Panicked
             && !message.contains(&panic_mark)
