@@ -233,12 +233,7 @@ fn comment(entry: &Entry) -> String {
         });
     }
 
-    lines.extend(
-        verdict
-            .broken_rules
-            .iter()
-            .map(|broken| broken.rule.clone()),
-    );
+    lines.extend(grader::report::essential_rule_lines(verdict));
     if is_from_tests {
         lines.extend(reasons::all(entry));
     }

@@ -3,9 +3,10 @@
 
 use std::collections::BTreeMap;
 
+pub(crate) mod essential;
 pub(crate) mod failure_group;
 mod finding_kind;
-mod finding_text;
+pub(crate) mod finding_text;
 mod known_mistake;
 mod points;
 mod verdict;

@@ -12,7 +12,10 @@ const MAX_CALLS: usize = 10;
 /// The calls before a hang have not been shrunk, so most of them are irrelevant and fewer are
 /// shown.
 const MAX_CALLS_BEFORE_HANG: usize = 3;
-const MAX_LINES: usize = 8;
+/// A longer text loses its middle. The beginning says what was checked, and a list of events ends
+/// with those that led to the failure.
+const MAX_FIRST_LINES: usize = 4;
+const MAX_LAST_LINES: usize = 12;
 const MAX_LINE_CHARS: usize = 700;
 const MAX_VALUE_CHARS: usize = 160;
 
@@ -53,16 +56,17 @@ fn details(group: &FailureGroup<'_>) -> String {
         let remark = format!("… {earlier} earlier calls");
         record.calls.splice(..earlier, [remark]);
     }
-    record.shorten_values(MAX_VALUE_CHARS);
+    sanitize::shorten_values(&mut record, MAX_VALUE_CHARS);
     for text in [&mut record.what, &mut record.note] {
-        if let Some((end, _)) = text.match_indices('\n').nth(MAX_LINES) {
-            text.replace_range(end.., "\n  …");
-        }
-        let lines = text.split('\n');
-        *text = lines
+        let mut lines: Vec<String> = text
+            .split('\n')
             .map(|line| sanitize::bounded(line, MAX_LINE_CHARS))
-            .collect::<Vec<_>>()
-            .join("\n");
+            .collect();
+        if let Some(cut @ 2..) = lines.len().checked_sub(MAX_FIRST_LINES + MAX_LAST_LINES) {
+            let middle = MAX_FIRST_LINES..MAX_FIRST_LINES + cut;
+            lines.splice(middle, [format!("  … {cut} more lines")]);
+        }
+        *text = lines.join("\n");
     }
     let mut message = record.to_string();
     let printed = sanitize::last_lines(group.example.printed());
@@ -77,9 +81,9 @@ mod tests {
     use rules::spec::{EssentialRule, Spec};
     use spacetime::failure::{Kind, Record};
 
-    use super::super::{Options, advice, verdict::verdict};
+    use super::super::{Options, advice, scored_anew, verdict::verdict};
     use super::{Files, Status, Verdict, findings};
-    use crate::report::{Format, Style, render, render_brief};
+    use crate::report::{Format, Style, essential_rule_lines, render, render_brief};
     use crate::score::{Place, Points, TestResult};
 
     const ESSENTIAL: &str = "decisions::a_majority_decides";
@@ -239,6 +243,73 @@ mod tests {
         }
     }
 
+    #[test]
+    fn every_report_starts_with_the_rule_that_could_not_be_shown_to_hold() {
+        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+        spec.essential_rules.clear();
+        for (kind, ending) in [
+            (Kind::Stall, "stalled"),
+            (Kind::Hang, "ended in a call"),
+            (Kind::Panic, "ended in a panic"),
+            (Kind::Unreached, "never reached"),
+        ] {
+            let passed = TestResult {
+                status: Status::Passed,
+                ..TestResult::not_run(OTHER)
+            };
+            let essential = recorded(ESSENTIAL, kind, &["a", "b"], "once");
+            let (mut verdict, _) = graded(vec![essential, passed]);
+            let simpler = recorded("simpler", Kind::Panic, &["a"], "");
+            verdict.criteria[0].tests.push(simpler);
+            verdict.findings = findings(&verdict, &Files::new());
+            assert!(verdict.findings[0].has_example("a majority decides"));
+
+            for format in Format::ALL.into_iter().filter(|it| *it != Format::Json) {
+                let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+                let parts = ["could not be shown to hold", "A majority decides.", ending];
+                let positions = parts.map(|part| report.find(part).expect(&report));
+                assert!(
+                    positions.is_sorted() && !report.contains("is broken"),
+                    "{report}"
+                );
+            }
+            let json = render(
+                std::slice::from_ref(&verdict),
+                Format::Json,
+                &Style::default(),
+            );
+            assert!(
+                json.contains("unproven_rules") && !json.contains("broken_rules"),
+                "{json}"
+            );
+            assert!(scored_anew(&spec, &verdict).unmet_rules().is_empty());
+            verdict.drop_details();
+            let comment = essential_rule_lines(&verdict).concat();
+            assert!(
+                comment.contains(&format!("decides\" {ending}")),
+                "{comment}"
+            );
+        }
+    }
+
+    #[test]
+    fn a_finding_keeps_the_last_events_and_whole_advice() {
+        let events: String = (1..=90).map(|at| format!("\n  event {at};")).collect();
+        let advice = format!("an error. {}Discard it. (1.5)", "It is stale. ".repeat(20));
+        let record = Record::mismatch(&format!("the state{events}"), "0".into(), advice, "");
+        let test = failed(OTHER, Status::Failed, &record.to_string(), None);
+        let mut json = serde_json::to_value(test).unwrap();
+        json["failure"] = serde_json::to_value(record).unwrap();
+        let (verdict, verbose) = graded(vec![serde_json::from_value(json).unwrap()]);
+
+        let finding = &verdict.findings[0].message;
+        for part in ["the state", "event 90;", "Discard it. (1.5)"] {
+            assert!(finding.contains(part), "expected {part} in {finding}");
+        }
+        assert!(!finding.contains("event 50;"), "{finding}");
+        assert!(verbose.contains("event 50;"), "{verbose}");
+    }
+
     /// A failed test with the record that `testbed` would send. Its message says nothing.
     fn recorded(name: &str, kind: Kind, calls: &[&str], rule: &str) -> TestResult {
         let mut record = Record::mismatch("the time", "0".into(), "1".into(), rule);
@@ -250,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn the_steps_of_the_simplest_stall_are_shown_and_those_of_other_stalls_are_left_out() {
+    fn the_steps_of_the_simplest_stall_are_shown_and_those_of_other_stalls_only_on_request() {
         let stall = |name: &str, calls: &[&str]| TestResult {
             message: Some(format!("{}end", format!("a step of {name}\n").repeat(20))),
             ..recorded(name, Kind::Stall, calls, "Requests finish.")
@@ -258,9 +329,15 @@ mod tests {
         let (mut verdict, _) = graded(Vec::new());
         verdict.criteria[0].tests = vec![stall("long", &["a", "b"]), stall("short", &["a"])];
         verdict.findings = findings(&verdict, &Files::new());
-        let report = render(&[verdict], Format::Terminal, &Style::default());
-        assert_eq!(report.matches("a step of short").count(), 20, "{report}");
-        assert_eq!(report.matches("a step of long").count(), 0, "{report}");
+        for (format, long_steps) in [(Format::Markdown, 0), (Format::Terminal, 20)] {
+            let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+            assert_eq!(report.matches("a step of short").count(), 20, "{report}");
+            assert_eq!(
+                report.matches("a step of long").count(),
+                long_steps,
+                "{report}"
+            );
+        }
     }
 
     /// The names of the tests in the findings of a verdict with these failures, of which none is

@@ -118,6 +118,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
         student_tests,
         ..verdict
     }
+    .with_unproven_rules(&score::broken_rules(spec, &results), is_capped)
 }
 
 /// Returns a verdict that has an outcome, but no exercise, points or findings yet.

@@ -199,7 +199,8 @@ fn failed_alike(one: &TestResult, other: &TestResult) -> bool {
     one.status == other.status
         && one.message == other.message
         && one.place == other.place
-        && one.output == other.output
+        && one.printed() == other.printed()
+        && one.failure() == other.failure()
 }
 
 /// Returns a sentence about the tests of `row` that did not run, if there are any.

@@ -100,11 +100,7 @@ fn annotate_verdict(verdict: &Verdict) -> Vec<Annotation> {
     };
     let headline = format!("{}: {}", words::verdict(verdict), words::score(verdict));
     // The findings have annotations of their own.
-    let without_findings = Verdict {
-        findings: Vec::new(),
-        ..verdict.clone()
-    };
-    let reasons = reasons::of_verdict(&without_findings);
+    let reasons = reasons::without_findings(verdict).join("\n\n");
     let mut annotations = vec![Annotation {
         subject: Subject::Verdict,
         level,
@@ -120,10 +116,19 @@ fn annotate_verdict(verdict: &Verdict) -> Vec<Annotation> {
     for finding in &findings {
         annotations.push(annotate_finding(verdict, finding, level_of_loss));
     }
+    let mut groups = Vec::new();
     for row in words::rows_to_show(verdict) {
-        for group in failures::groups(row) {
-            annotations.push(annotate_tests(verdict, row, &group, level_of_loss));
-        }
+        groups.extend(failures::groups(row).into_iter().map(|group| (row, group)));
+    }
+    // GitHub shows only the first few annotations, so those about essential rules come first.
+    let rules = verdict.unmet_rules();
+    groups.sort_by_key(|(_, group)| {
+        let mut tests = rules.iter().flat_map(|rule| &rule.tests);
+        let index = tests.position(|name| group.iter().any(|test| test.name == *name));
+        index.unwrap_or(usize::MAX)
+    });
+    for (row, group) in groups {
+        annotations.push(annotate_tests(verdict, row, &group, level_of_loss));
     }
     annotations
 }

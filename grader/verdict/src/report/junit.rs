@@ -158,7 +158,7 @@ fn test_case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> 
 fn headline(test: &TestResult) -> String {
     let one_line = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
     let mut record = test.failure().unwrap_or_default();
-    record.shorten_values(MAX_VALUE_CHARS);
+    sanitize::shorten_values(&mut record, MAX_VALUE_CHARS);
     let mut text = match record.what.as_str() {
         "" => words::remark(test).unwrap_or_default().to_owned(),
         what => sanitize::line(&one_line(what)),

@@ -3,6 +3,7 @@
 //! Text that a submission can influence goes into code blocks and code spans, where it cannot
 //! become markup, a link or a mention. All other text is escaped.
 
+use super::essential;
 use super::failures::{self, Reason, ShownFailures};
 use super::markup::code_span;
 use super::sanitize::{self, Limit};
@@ -84,16 +85,13 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
     let summary = prose(&words::summary(verdict));
     let line = format!("**{word}**: {}. {summary}", words::score(verdict));
     blocks.push(line.trim_end().to_owned());
-    let broken = words::broken_rules(verdict);
-    if !broken.is_empty() {
-        let rules = broken
-            .iter()
-            .map(|rule| format!("- ✗ **{}**", prose_with_code(rule)));
-        let rules: Vec<String> = rules.collect();
-        blocks.push(format!(
-            "An essential rule is broken:\n\n{}",
-            rules.join("\n")
-        ));
+    for section in essential::sections(verdict) {
+        let mut text = format!("{}\n", section.heading);
+        for entry in &section.entries {
+            let rule = prose_with_code(&entry.rule);
+            text += &format!("\n- ✗ **{rule}** {}", prose_with_code(&entry.evidence));
+        }
+        blocks.push(text);
     }
     blocks.extend(words::cap_explanation(verdict));
     if !verdict.findings.is_empty() {

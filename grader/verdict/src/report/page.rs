@@ -82,13 +82,25 @@ impl Page {
     /// Sanitizes `text`, wraps it and adds it. The first line is prefixed with `first`, and the
     /// others with `rest`. The prefixes are used as they are, and may contain colour.
     pub(super) fn paragraph(&mut self, first: &str, rest: &str, tone: Tone, text: &str) {
+        let lines = sanitize::lines_keeping_rule(text, Limit::MESSAGE);
+        self.sanitized_lines(first, rest, tone, &lines);
+    }
+
+    /// Works like [`Self::paragraph`], for lines that are already sanitized and limited.
+    pub(super) fn sanitized_lines(
+        &mut self,
+        first: &str,
+        rest: &str,
+        tone: Tone,
+        lines: &[String],
+    ) {
         let room = self
             .width
             .saturating_sub(width(first).max(width(rest)))
             .max(MIN_WIDTH / 2);
         let mut prefix = first;
-        for raw in sanitize::lines_keeping_rule(text, Limit::MESSAGE) {
-            for line in wrap(&raw, room) {
+        for raw in lines {
+            for line in wrap(raw, room) {
                 let line = self.paint(tone, &sanitize::guard(&line));
                 self.line(&format!("{prefix}{line}"));
                 prefix = rest;

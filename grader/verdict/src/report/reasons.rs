@@ -1,31 +1,39 @@
 //! Explains lost points in plain text, for reports that other programs display.
 
+use super::essential;
 use super::failures;
 use super::sanitize::{self, Limit};
 use super::terminal;
 use super::words;
 use crate::score::{TestResult, Verdict};
 
-/// Returns the broken rules, the summary and the findings of `verdict`, with the most important
+/// Returns the essential rules, the summary and the findings of `verdict`, with the most important
 /// first.
 pub(super) fn of_verdict(verdict: &Verdict) -> String {
+    let mut paragraphs = without_findings(verdict);
+    if !verdict.findings.is_empty() {
+        paragraphs.push(terminal::listing(&verdict.shown_findings()));
+    }
+    paragraphs.join("\n\n")
+}
+
+/// Returns the paragraphs of [`of_verdict`] that come before the findings.
+pub(super) fn without_findings(verdict: &Verdict) -> Vec<String> {
     let mut paragraphs = Vec::new();
-    let rules = words::broken_rules(verdict);
-    if !rules.is_empty() {
-        let lines = rules
-            .iter()
-            .map(|rule| format!("\n✗ {}", sanitize::long_line(rule)));
-        paragraphs.push("An essential rule is broken:".to_owned() + &lines.collect::<String>());
+    for section in essential::sections(verdict) {
+        let mut text = section.heading.to_owned();
+        for entry in &section.entries {
+            text += &format!("\n✗ {}", sanitize::long_line(&entry.rule));
+            text += &format!("\n  {}", sanitize::long_line(&entry.evidence));
+        }
+        paragraphs.push(text);
     }
     paragraphs.extend(words::cap_explanation(verdict));
     let summary = sanitize::line(&words::summary(verdict));
     if !summary.is_empty() {
         paragraphs.push(summary);
     }
-    if !verdict.findings.is_empty() {
-        paragraphs.push(terminal::listing(&verdict.shown_findings()));
-    }
-    paragraphs.join("\n\n")
+    paragraphs
 }
 
 /// Returns the lines that explain why `test` failed, without its name.

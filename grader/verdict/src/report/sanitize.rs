@@ -6,6 +6,8 @@
 
 use std::fmt::Write;
 
+use spacetime::failure::Record;
+
 /// The maximum number of characters in a [`long_line`].
 const MAX_LONG_LINE_CHARS: usize = 600;
 
@@ -23,6 +25,11 @@ impl Limit {
     pub const MESSAGE: Self = Self {
         lines: 70,
         chars: 5_000,
+    };
+    /// The limit for a message in a verbose report. No test can send a longer one.
+    pub(super) const WHOLE: Self = Self {
+        lines: 1_000,
+        chars: 17_000,
     };
     /// The limit for each further failure of a criterion, after the first has been shown in full.
     pub const FURTHER: Self = Self {
@@ -82,10 +89,10 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
 /// cut would reach that line, the text before and after it is shortened instead.
 pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
     let shown = lines(raw, limit);
-    let Some((before, rule, after)) = spacetime::failure::Record::split_at_rule(raw) else {
+    let Some((before, rule, after)) = Record::split_at_rule(raw) else {
         return shown;
     };
-    let rule = long_line(rule.trim_end());
+    let rule = line_within(rule.trim_end(), Limit::MESSAGE.chars / 2);
     if shown.iter().any(|line| line.trim_end() == rule) {
         return shown;
     }
@@ -94,6 +101,19 @@ pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
         chars: limit.chars.div_ceil(parts),
     };
     [lines(before, share(2)), vec![rule], lines(after, share(4))].concat()
+}
+
+/// Shortens the actual and the expected value to `max_chars`. Some checks explain what they expect
+/// in sentences, which are kept whole.
+pub(crate) fn shorten_values(record: &mut Record, max_chars: usize) {
+    let expected = record.expected.clone();
+    record.shorten_values(max_chars);
+    let is_prose = |text: &String| {
+        text.starts_with(char::is_lowercase) || text.contains(". ") || text.ends_with('.')
+    };
+    if expected.as_ref().is_some_and(is_prose) {
+        record.expected = expected;
+    }
 }
 
 /// Returns the end of a test's output as sanitized lines. The last lines are the ones that led to
@@ -152,7 +172,20 @@ fn start_of_tail(text: &str, limit: Limit) -> usize {
     let by_lines = text.rmatch_indices('\n').nth(limit.lines - 1);
     let by_chars = text.char_indices().nth_back(limit.chars - 1);
     let by_lines = by_lines.map_or(0, |(at, _)| at);
-    by_lines.max(by_chars.map_or(0, |(at, _)| at))
+    match by_chars {
+        Some((at, _)) if at > by_lines => {
+            let mut breaks = sentence_breaks(text).skip_while(|end| *end < at);
+            breaks.next().unwrap_or(at)
+        }
+        _ => by_lines,
+    }
+}
+
+/// Returns the byte offsets at which one sentence or line of `text` ends and another follows.
+fn sentence_breaks(text: &str) -> impl Iterator<Item = usize> {
+    let spaces = text.match_indices([' ', '\n']);
+    let breaks = spaces.filter(|(at, space)| *space == "\n" || text[..*at].ends_with('.'));
+    breaks.map(|(at, _)| at)
 }
 
 /// Limits `raw` to `chars` characters, replacing the excess with a note. Nothing is escaped.
@@ -216,12 +249,15 @@ pub fn is_treacherous(character: char) -> bool {
             | '\u{e0000}'..='\u{e0fff}' | '\u{f0000}'..='\u{10ffff}')
 }
 
-/// Returns the first `chars` characters, and the number of characters that were left out.
+/// Returns at most the first `chars` characters, and the number of characters that were left out.
+/// The cut is at the end of a sentence or a line, unless that would leave very little.
 fn cut(raw: &str, chars: usize) -> (&str, usize) {
-    match raw.char_indices().nth(chars) {
-        Some((at, _)) => (&raw[..at], raw[at..].chars().count()),
-        None => (raw, 0),
-    }
+    let Some((limit, _)) = raw.char_indices().nth(chars) else {
+        return (raw, 0);
+    };
+    let last_break = sentence_breaks(raw).take_while(|end| *end <= limit).last();
+    let at = last_break.filter(|end| *end > limit / 4).unwrap_or(limit);
+    (&raw[..at], raw[at..].chars().count())
 }
 
 #[cfg(test)]
@@ -330,6 +366,8 @@ mod tests {
         assert!(once.ends_with("(cut: 460 more characters)"), "{once}");
         assert!(once.chars().count() <= 100);
         assert_eq!(bounded(&once, 100), once);
+        let advice = bounded(&"Read this first. ".repeat(20), 100);
+        assert!(advice.contains("first.\n…"), "{advice}");
         assert_eq!(bounded("\x1bshort", 100), "\x1bshort");
     }
 }

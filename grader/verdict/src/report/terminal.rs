@@ -1,5 +1,6 @@
 //! The terminal report.
 
+use super::essential;
 use super::failures::{self, ShownFailures};
 use super::format::Style;
 use super::page::{Page, Tone};
@@ -19,6 +20,8 @@ const BAR_WIDTH: usize = 50;
 /// A brief report includes a related failure only if it then has at most this many lines. A
 /// workspace prints up to seven more.
 const MAX_BRIEF_LINES: usize = 60;
+/// The maximum number of essential rules that a brief report lists.
+const MAX_BRIEF_RULES: usize = 3;
 
 /// Which of a verdict's failures are shown in full.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -65,7 +68,7 @@ fn render_brief(verdict: &Verdict, style: &Style) -> String {
 fn render_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
     let mut page = Page::new(style);
     add_heading(&mut page, verdict);
-    add_broken_rules(&mut page, verdict);
+    add_essential_rules(&mut page, verdict, shown);
     if shown == Shown::All {
         add_all_failures(&mut page, verdict);
     } else {
@@ -156,18 +159,43 @@ fn add_heading(page: &mut Page, verdict: &Verdict) {
     page.blank();
 }
 
-/// Lists the broken essential rules. They come first because they matter most.
-fn add_broken_rules(page: &mut Page, verdict: &Verdict) {
-    let rules = words::broken_rules(verdict);
-    if rules.is_empty() {
-        return;
+/// Lists the essential rules that are not met. They come first because they matter most.
+fn add_essential_rules(page: &mut Page, verdict: &Verdict, shown: Shown) {
+    let sections = essential::sections(verdict);
+    let count: usize = sections.iter().map(|it| it.entries.len()).sum();
+    let listed = if shown == Shown::All {
+        count
+    } else {
+        count.min(MAX_BRIEF_RULES)
+    };
+    let mut room = listed;
+    for section in sections {
+        if room > 0 {
+            page.line(&page.paint(Tone::Bad, &format!("  {}", section.heading)));
+        }
+        for entry in section.entries.iter().take(room) {
+            let sign = page.paint(Tone::Bad, "  ✗ ");
+            page.paragraph(
+                &sign,
+                "    ",
+                Tone::Strong,
+                &sanitize::long_line(&entry.rule),
+            );
+            page.paragraph(
+                "    ",
+                "    ",
+                Tone::Plain,
+                &sanitize::long_line(&entry.evidence),
+            );
+            room -= 1;
+        }
     }
-    page.line(&page.paint(Tone::Bad, "  An essential rule is broken:"));
-    for rule in rules {
-        let sign = page.paint(Tone::Bad, "  ✗ ");
-        page.paragraph(&sign, "    ", Tone::Strong, &sanitize::long_line(&rule));
+    if count > listed {
+        page.line(&format!("  `--verbose` lists {} more.", count - listed));
     }
-    page.blank();
+    if count > 0 {
+        page.blank();
+    }
 }
 
 fn add_conclusion(page: &mut Page, verdict: &Verdict) {

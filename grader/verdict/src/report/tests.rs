@@ -119,7 +119,10 @@ fn a_broken_essential_rule_is_said_first_and_keeps_the_points_below_passing() {
     let first: Vec<&str> = report.lines().take(8).collect();
     check(
         &first.join("\n"),
-        &["An essential rule is broken: ✗ After a receive the clock is after"],
+        &[
+            "An essential rule is broken: ✗ After a receive the clock is after",
+            "The test \"a receive dominates the message\" saw this.",
+        ],
     );
     check(
         &report,
@@ -227,7 +230,7 @@ fn the_rule_is_shown_in_full_even_if_the_rest_of_the_message_is_cut() {
         test.status = Status::Failed;
         test.message = Some(format!("{filler}  why:      {rule} ({index})\n{filler}"));
     }
-    for format in [Format::Terminal, Format::Markdown, Format::Html] {
+    for format in [Format::Gradescope, Format::Markdown, Format::Html] {
         check(
             &shown_as(format, &verdict),
             &["… (cut: ", &format!("{rule} (0)"), &format!("{rule} (1)")],
@@ -287,7 +290,9 @@ fn a_criterion_shows_its_shortest_picture_alone() {
             "{report}"
         );
         let pictures = report.matches("steps led there").count();
-        assert_eq!(pictures, 1, "{format}:\n{report}");
+        // The full terminal report is the verbose one, which leaves nothing out.
+        let expected = if format == Format::Terminal { 2 } else { 1 };
+        assert_eq!(pictures, expected, "{format}:\n{report}");
         assert!(
             report.contains("2 of 20 steps") && report.contains("seed 5"),
             "{report}"

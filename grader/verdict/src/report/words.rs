@@ -5,13 +5,7 @@ use rules::spec::Credit;
 use super::sanitize;
 use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};
 
-/// Turns a test's name into a readable sentence.
-///
-/// For example, `merge::a_receive_dominates_the_message` becomes "a receive dominates the message".
-#[must_use]
-pub fn sentence(test: &str) -> String {
-    test.rsplit("::").next().unwrap_or(test).replace('_', " ")
-}
+pub use crate::score::finding_text::sentence;
 
 /// Returns a failed test's [`sentence`], followed by "(failed)". The name states a rule, so without
 /// that word only a symbol would show that the rule does not hold.
@@ -116,26 +110,6 @@ pub fn score(verdict: &Verdict) -> String {
         Some(points) => format!("{points} of 100 points, {} to pass", verdict.passing_score),
         None => "no points awarded or deducted".to_owned(),
     }
-}
-
-/// Returns the first few essential rules that are broken. The list is empty for a submission with
-/// no points, since the student has probably only just started.
-#[must_use]
-pub fn broken_rules(verdict: &Verdict) -> Vec<String> {
-    const MAX_LISTED: usize = 3;
-    if verdict.broken_rules.is_empty() || verdict.points == Some(Points::ZERO) {
-        return Vec::new();
-    }
-    let mut rules: Vec<String> = verdict
-        .broken_rules
-        .iter()
-        .take(MAX_LISTED)
-        .map(|broken| broken.rule.clone())
-        .collect();
-    if let Some(more @ 1..) = verdict.broken_rules.len().checked_sub(MAX_LISTED) {
-        rules.push(format!("And {more} more."));
-    }
-    rules
 }
 
 /// Explains why the points are lower than the sum of the criteria, if they are.

@@ -25,7 +25,7 @@ pub struct TestResult {
     /// The location of the failure, if it happened in the submission's code.
     pub place: Option<Place>,
     // Other programs construct this struct, so adding a field would break them. This field
-    // therefore holds two JSON fields, `output` and `failure`.
+    // therefore holds the JSON fields `output`, `failure` and `unproven_rules`.
     /// The output and the failure record of a test that did not pass. Read them with `printed` and
     /// `failure`.
     #[serde(flatten, with = "stored")]
@@ -71,8 +71,22 @@ impl TestResult {
     }
 
     pub(crate) fn map_printed(&mut self, map: impl FnOnce(String) -> String) {
-        let parts = stored::split(&self.output);
-        self.output = stored::join(parts.output.map(map), parts.failure);
+        let mut parts = stored::split(&self.output);
+        parts.output = parts.output.map(map);
+        self.output = stored::join(parts);
+    }
+
+    /// Returns the essential rules that this test ended too early to check.
+    pub(crate) fn unproven_rules(&self) -> Vec<String> {
+        stored::split(&self.output).unproven_rules
+    }
+
+    pub(crate) fn set_unproven_rules(&mut self, rules: Vec<String>) {
+        let mut parts = stored::split(&self.output);
+        if parts.unproven_rules != rules {
+            parts.unproven_rules = rules;
+            self.output = stored::join(parts);
+        }
     }
 
     /// Returns the message without the text diagram of its picture.
@@ -116,7 +130,11 @@ impl TestResult {
         result.message = Some(failure.message);
         result.picture = failure.picture;
         result.place = failure.place;
-        result.output = stored::join(join_streams([&stdout, &stderr]), Some(failure.record));
+        result.output = stored::join(stored::Parts {
+            output: join_streams([&stdout, &stderr]),
+            failure: Some(failure.record),
+            ..stored::Parts::default()
+        });
         if observation.ending == Ending::TimedOut {
             result.shortened = deadline.in_place_of.map(|(_, why)| why);
         }

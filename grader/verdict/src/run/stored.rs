@@ -1,13 +1,13 @@
-//! Packs a test's output and its failure record into the single field `TestResult::output`. In
-//! JSON, they are separate fields.
+//! Packs a test's output, its failure record and its unproven rules into the single field
+//! `TestResult::output`. In JSON, they are separate fields.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use spacetime::failure::Record;
 
-/// Separates the output from the record. It is escaped wherever it occurs in the output.
+/// Separates the parts. It is escaped wherever it occurs in the output.
 const SEPARATOR: char = '\u{1e}';
 
-#[derive(Serialize, Deserialize)]
+#[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 pub(super) struct Parts {
     /// The end of the test's output. Only tests that did not pass have it.
@@ -15,12 +15,21 @@ pub(super) struct Parts {
     /// The failure as structured data. The message has the same information as text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) failure: Option<Record>,
+    /// The essential rules that could not be shown to hold, because this test did not finish its
+    /// checks. A rule in the verdict's `broken_rules` is not listed. For a test that ended at a
+    /// `todo!()`, or a submission without points, rules are listed only if the cap lowers the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) unproven_rules: Vec<String>,
 }
 
-pub(super) fn join(printed: Option<String>, record: Option<Record>) -> Option<String> {
-    let mut joined = printed.map(|text| text.replace(SEPARATOR, "\\u{1e}"));
-    if let Some(record) = record {
-        let json = serde_json::to_string(&record).expect("a record is JSON");
+pub(super) fn join(parts: Parts) -> Option<String> {
+    let mut joined = parts.output.map(|text| text.replace(SEPARATOR, "\\u{1e}"));
+    if parts.failure.is_some() || !parts.unproven_rules.is_empty() {
+        let json = serde_json::to_string(&parts.failure).expect("a record is JSON");
+        *joined.get_or_insert_default() += &format!("{SEPARATOR}{json}");
+    }
+    if !parts.unproven_rules.is_empty() {
+        let json = serde_json::to_string(&parts.unproven_rules).expect("texts are JSON");
         *joined.get_or_insert_default() += &format!("{SEPARATOR}{json}");
     }
     joined
@@ -30,12 +39,14 @@ pub(super) fn split(joined: &Option<String>) -> Parts {
     let Some((printed, json)) = joined.as_ref().and_then(|text| text.split_once(SEPARATOR)) else {
         return Parts {
             output: joined.clone(),
-            failure: None,
+            ..Parts::default()
         };
     };
+    let (failure, rules) = json.split_once(SEPARATOR).unwrap_or((json, "[]"));
     Parts {
         output: (!printed.is_empty()).then(|| printed.to_owned()),
-        failure: serde_json::from_str(json).ok(),
+        failure: serde_json::from_str(failure).ok(),
+        unproven_rules: serde_json::from_str(rules).unwrap_or_default(),
     }
 }
 
@@ -44,7 +55,7 @@ pub(super) fn serialize<S: Serializer>(joined: &Option<String>, to: S) -> Result
 }
 
 pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Option<String>, D::Error> {
-    Parts::deserialize(from).map(|parts| join(parts.output, parts.failure))
+    Parts::deserialize(from).map(join)
 }
 
 pub(super) fn printed(joined: &Option<String>) -> &str {

@@ -8,7 +8,7 @@ use super::verdict::{Outcome, Row, Verdict};
 use crate::run::{ShortenedBecause, TestResult};
 
 /// The maximum number of groups of one kind. Further groups appear only in the table of criteria,
-/// unless they break an essential rule or name another `todo!()`.
+/// unless they concern an essential rule or name another `todo!()`.
 const MAX_GROUPS_PER_KIND: usize = 3;
 /// When failures are ranked by simplicity, one that is described in words counts as this many
 /// calls.
@@ -33,12 +33,14 @@ pub(crate) struct FailureGroup<'a> {
     criterion: &'a str,
     /// The essential rule that the tests saw broken.
     essential_rule: Option<&'a str>,
+    /// Whether the example leaves an essential rule unproven.
+    is_unproven: bool,
 }
 
 impl Verdict {
-    /// Groups the failed tests, and sorts the groups by urgency: broken essential rules, panics,
-    /// hangs, and then other failures. A `todo!()` is not a mistake, so it comes last. Among
-    /// equally urgent groups, the simplest comes first.
+    /// Groups the failed tests, and sorts the groups by urgency: broken essential rules, unproven
+    /// ones, panics, hangs, and then other failures. A `todo!()` is not a mistake, so it comes last.
+    /// Among equally urgent groups, the simplest comes first.
     pub(crate) fn failure_groups(&self) -> Vec<FailureGroup<'_>> {
         if self.outcome != Outcome::Graded {
             return Vec::new();
@@ -53,7 +55,11 @@ impl Verdict {
         }
         let reached_its_check = |failure: &FailureGroup<'_>| failure.record.kind != Kind::Unreached;
         if failures.iter().any(reached_its_check) {
-            failures.retain(reached_its_check);
+            // Such a test explains little, so it stays only if nothing else explains the cap.
+            let explains_the_cap = failures
+                .iter()
+                .any(|it| reached_its_check(it) && it.urgency() <= Urgency::UnprovenRule);
+            failures.retain(|it| reached_its_check(it) || it.is_unproven && !explains_the_cap);
         }
         // A tie keeps the order of the spec, where basic tests come first.
         failures.sort_by_cached_key(|failure| (failure.urgency(), failure.complexity()));
@@ -93,6 +99,7 @@ impl Verdict {
             count: 1,
             criterion: &row.name,
             essential_rule: broken.map(|broken| broken.rule.as_str()),
+            is_unproven: !test.unproven_rules().is_empty(),
         })
     }
 }
@@ -118,6 +125,7 @@ fn panic_message(record: &Record) -> &str {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Urgency {
     EssentialRule,
+    UnprovenRule,
     Panic,
     Hang,
     Other,
@@ -128,6 +136,7 @@ impl FailureGroup<'_> {
     fn urgency(&self) -> Urgency {
         match self.kind {
             _ if self.essential_rule.is_some() => Urgency::EssentialRule,
+            _ if self.is_unproven => Urgency::UnprovenRule,
             FindingKind::Panic => Urgency::Panic,
             FindingKind::Hang => Urgency::Hang,
             FindingKind::Todo => Urgency::Todo,
@@ -200,7 +209,7 @@ impl FailureGroup<'_> {
 
     fn has_room_among(&self, groups: &[Self]) -> bool {
         let of_its_kind = groups.iter().filter(|group| group.kind == self.kind);
-        self.essential_rule.is_some()
+        self.urgency() <= Urgency::UnprovenRule
             || self.kind == FindingKind::Todo
             || of_its_kind.count() < MAX_GROUPS_PER_KIND
     }

@@ -8,6 +8,14 @@ use rules::rerun::replay_command;
 use super::finding_kind::FindingKind;
 use super::verdict::Finding;
 
+/// Turns a test's name into a readable sentence.
+///
+/// For example, `merge::a_receive_dominates_the_message` becomes "a receive dominates the message".
+#[must_use]
+pub fn sentence(test: &str) -> String {
+    test.rsplit("::").next().unwrap_or(test).replace('_', " ")
+}
+
 impl Finding {
     /// The text that introduces the command for a story in the remedy of a known mistake. It is
     /// followed by the command and a closing backtick.

@@ -52,6 +52,8 @@ pub struct TestResult {
     pub name: String,
     pub status: String,
     pub message: Option<String>,
+    #[serde(default)]
+    unproven_rules: Vec<String>,
 }
 
 #[derive(Deserialize)]
@@ -112,6 +114,13 @@ impl LastGrade {
             .iter()
             .find(|broken| broken.tests.contains(&test))?;
         Some(&broken.rule)
+    }
+
+    /// Returns an essential rule that the first finding's test ended too early to check.
+    pub fn unproven_rule(&self) -> Option<&str> {
+        let test = self.test()?;
+        let result = self.test_results().find(|result| result.name == test)?;
+        result.unproven_rules.first().map(String::as_str)
     }
 }
 

@@ -117,10 +117,14 @@ pub fn versions(grade: &LastGrade, retest: &Retest) -> Vec<String> {
     };
 
     let title = format!("{BAD}✗ {}{BAD:#}\n", wrap(&title, "  ").trim());
-    let rule = grade
-        .broken_rule()
-        .map(|rule| wrap(&format!("Essential rule: {rule}"), "  "))
-        .unwrap_or_default();
+    let rule = match (grade.broken_rule(), grade.unproven_rule()) {
+        (Some(rule), _) => wrap(&format!("Essential rule: {rule}"), "  "),
+        (_, Some(rule)) => wrap(
+            &format!("An essential rule could not be shown to hold: {rule}"),
+            "  ",
+        ),
+        _ => String::new(),
+    };
     let mut versions = Vec::new();
     for count in (1..=printed.len().min(MAX_PRINTED_LINES)).rev() {
         let (lines, _) = excerpt::last_lines(printed, count);

@@ -168,6 +168,22 @@ fn a_finding_stays_until_its_hidden_test_passes() {
 }
 
 #[test]
+fn a_stall_names_its_essential_rule_without_calling_it_broken() {
+    let workspace = three_exercises();
+    workspace.start("/bin/sh".as_ref());
+    workspace.solve("nodes / 2 + 1");
+    set_grade(&workspace, 60);
+    workspace.edit_course("grade-own", |script| {
+        let unproven = r#""failed","unproven_rules":["A majority decides."]"#;
+        let script = script.replace("broken_rules", "unused");
+        script.replace(r#""failed""#, unproven)
+    });
+    workspace.run("grade").expect(1, &[]);
+    let mut terminal = Terminal::open(&workspace.command("watch"), "xterm");
+    terminal.expect(&["could not be shown to hold: A majority decides."]);
+}
+
+#[test]
 fn the_public_tests_result_is_shown_while_the_simulator_builds() {
     let workspace = with_a_story();
     workspace.solve("nodes / 2 + 1");

@@ -3,6 +3,7 @@
 use super::findings;
 use super::message::{add_message, prose};
 use super::picture::picture;
+use crate::report::essential;
 use crate::report::failures::{self, Reason, ShownFailures};
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
@@ -25,11 +26,19 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
         text(words::origin(verdict)),
         text(&provenance)
     );
-    let broken = words::broken_rules(verdict);
-    if !broken.is_empty() {
-        html.push_str("<div class=\"rules\"><p>An essential rule is broken:</p>\n<ul>\n");
-        for rule in broken {
-            add!(html, "<li><strong>{}</strong></li>", prose(&rule));
+    for section in essential::sections(verdict) {
+        add!(
+            html,
+            "<div class=\"rules\"><p>{}</p>\n<ul>",
+            section.heading
+        );
+        for entry in &section.entries {
+            let rule = prose(&entry.rule);
+            add!(
+                html,
+                "<li><strong>{rule}</strong> {}</li>",
+                prose(&entry.evidence)
+            );
         }
         html.push_str("</ul></div>\n");
     }

@@ -115,7 +115,7 @@ fn add_loss<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailure
         }
         match reason {
             Reason::Remark(remark) => page.paragraph(&edge, &edge, Tone::Plain, &remark),
-            Reason::Failed(group, limit) => add_failure(page, &edge, &group, limit),
+            Reason::Failed(group, _) => add_failure(page, &edge, &group),
         }
     }
     if let Some(remark) = failures::not_run(row) {
@@ -128,8 +128,8 @@ fn add_loss<'a>(page: &mut Page, row: &'a Row, shown_failures: &mut ShownFailure
     page.paragraph(&corner, "      ", Tone::Plain, &words::passage(row));
 }
 
-/// Adds the names of tests that failed in the same way, followed by their failure.
-fn add_failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit) {
+/// Adds the names of tests that failed in the same way, followed by their whole message.
+fn add_failure(page: &mut Page, edge: &str, group: &[&TestResult]) {
     let inner = format!("{edge}  ");
     let first = group[0];
     for test in group {
@@ -144,8 +144,8 @@ fn add_failure(page: &mut Page, edge: &str, group: &[&TestResult], limit: Limit)
     if let Some(remark) = words::remark(first) {
         page.paragraph(&inner, &inner, Tone::Bad, remark);
     }
-    let message = failures::message(first, limit).join("\n");
-    page.paragraph(&inner, &inner, Tone::Plain, &message);
+    let message = failures::message(first, Limit::WHOLE);
+    page.sanitized_lines(&inner, &inner, Tone::Plain, &message);
     if let Some(place) = &first.place {
         let place = sanitize::line(&place.to_string());
         page.paragraph(&format!("{inner}at "), &inner, Tone::Place, &place);
