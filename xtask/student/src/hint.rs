@@ -157,13 +157,15 @@ pub fn why_none(outcome: &Outcome) -> &'static str {
 fn reveal_for_test(
     workspace: &Workspace,
     exercise: &Exercise,
-    FailedTest { test, cause, .. }: &FailedTest,
+    failed: &FailedTest,
 ) -> Result<Option<String>, Failure> {
+    let FailedTest { test, cause, .. } = failed;
+    let section = failed.section(exercise);
     let package = &exercise.spec.package;
     let lesson = Lesson::read(workspace, exercise);
     let step = lesson.step_of(test);
-    let reading = what_to_read(package, test, step);
-    let heading = match (cause.kind, &test.section) {
+    let reading = what_to_read(package, test, section, step);
+    let heading = match (cause.kind, section) {
         (Kind::Todo, _) if step.is_some() => {
             let place = cause.place.as_deref().unwrap_or("src/");
             return Ok(Some(format!(
@@ -176,7 +178,10 @@ fn reveal_for_test(
 
     let mut hints = section_hints(&exercise.spec, heading);
     let given = workspace.given(exercise)?;
-    if let Some(numbers) = selection::hint_numbers(&given.packages[package].files, &test.name) {
+    // A test selects only among the hints of its own section.
+    if section == test.section.as_deref()
+        && let Some(numbers) = selection::hint_numbers(&given.packages[package].files, &test.name)
+    {
         hints.retain(|hint| numbers.contains(&hint.number));
     }
     if hints.is_empty() {
@@ -188,14 +193,19 @@ fn reveal_for_test(
 }
 
 /// Names the lesson's step and the handout's section that a test belongs to.
-fn what_to_read(package: &str, test: &PublicTest, step: Option<&Step>) -> String {
+fn what_to_read(
+    package: &str,
+    test: &PublicTest,
+    section: Option<&str>,
+    step: Option<&Step>,
+) -> String {
     let mut text = String::new();
     if let Some(step) = step
         && step.runs(test)
     {
         text += &format!("  Lesson   {step}\n           {}\n", step.place);
     }
-    if let Some(heading) = &test.section {
+    if let Some(heading) = section {
         text += &format!("  Handout  {heading}\n           crates/{package}/README.md\n");
     }
     text

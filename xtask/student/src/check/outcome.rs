@@ -1,8 +1,9 @@
 //! The result of a check.
 
-use rules::catalogue::{Exercise, PublicTest};
+use rules::catalogue::{Exercise, PublicTest, section_number};
 
-use super::cause::Cause;
+use super::cause::{Cause, Kind};
+use crate::report_text;
 use crate::state::Score;
 
 pub struct Checked {
@@ -53,6 +54,27 @@ pub struct FailedTest {
     pub test: PublicTest,
     pub cause: Cause,
     pub printed: Vec<String>,
+}
+
+impl FailedTest {
+    /// Returns the heading of the handout's section that the failure is about. A test may check
+    /// several rules, so its own label counts only if the message cites that section or none.
+    pub fn section<'a>(&'a self, exercise: &'a Exercise) -> Option<&'a str> {
+        let label = self.test.section.as_deref();
+        let cited = report_text::cited_sections(&self.cause.message);
+        if self.cause.kind != Kind::Assertion
+            || cited.is_empty()
+            || label.is_some_and(|label| cited.contains(&section_number(label)))
+        {
+            return label;
+        }
+        // Prefer a section that has hints, which is one with a criterion.
+        let passages = exercise.spec.criteria.iter().map(|it| &it.passage);
+        let labels = exercise.public_tests.iter().flat_map(|it| &it.section);
+        let mut headings = passages.chain(labels).map(String::as_str);
+        let heading = headings.find(|heading| cited.contains(&section_number(heading)));
+        Some(heading.unwrap_or(cited[0]))
+    }
 }
 
 impl Outcome {

@@ -52,7 +52,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
     let package = &exercise.spec.package;
     let outcome = &checked.outcome;
     let mut text = format!("{}\n", summary(exercise, outcome));
-    let problems = problems(package, outcome, MAX_PRINTED_LINES);
+    let problems = problems(exercise, outcome, MAX_PRINTED_LINES);
     let limit = |max: usize| if all { usize::MAX } else { max };
     let shown = problems.len().min(limit(1));
     text += &problems[..shown].concat();
@@ -79,7 +79,7 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
 pub fn first_finding(exercise: &Exercise, outcome: &Outcome) -> Vec<String> {
     let summary = summary(exercise, outcome);
     let version = |printed_lines| {
-        let problems = problems(&exercise.spec.package, outcome, printed_lines);
+        let problems = problems(exercise, outcome, printed_lines);
         format!("{summary}\n{}", problems.first().map_or("", String::as_str))
     };
     (0..=MAX_PRINTED_LINES).rev().map(version).collect()
@@ -105,7 +105,7 @@ pub fn notes(exercise: &Exercise, checked: &Checked) -> Vec<String> {
     notes
 }
 
-fn problems(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
+fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
     match outcome {
         Outcome::Unreadable(problems)
         | Outcome::Refused(problems)
@@ -129,7 +129,7 @@ fn problems(package: &str, outcome: &Outcome, printed_lines: usize) -> Vec<Strin
             failed
                 .iter()
                 .filter(is_new)
-                .map(|test| failed_test(package, test, printed_lines))
+                .map(|test| failed_test(exercise, test, printed_lines))
                 .collect()
         }
     }
@@ -168,11 +168,12 @@ pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
     format!("{BOLD}{}{BOLD:#}: {stages}", exercise.spec.package)
 }
 
-fn failed_test(package: &str, failed: &FailedTest, printed_lines: usize) -> String {
+fn failed_test(exercise: &Exercise, failed: &FailedTest, printed_lines: usize) -> String {
+    let package = &exercise.spec.package;
     let FailedTest { test, cause, .. } = failed;
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
-    if let Some(section) = &test.section
+    if let Some(section) = failed.section(exercise)
         && cause.kind != Kind::PanicOrHang
     {
         text += &format!("  (handout {section})");

@@ -1,13 +1,15 @@
 //! Chooses the hints for the first finding of a grade.
 //!
 //! An exercise's `hints.json` lists the hints that fit each hidden test. One test may catch many
-//! mistakes, so the results of the other tests decide which of its hints comes first.
+//! mistakes, so the section that the failure cites decides which hint comes first, and after that
+//! the results of the other tests.
 
-use rules::catalogue::{self, HintsByTest, section_number};
+use rules::catalogue::{self, HintsByTest};
 use rules::spec::Spec;
 
 use super::list::{Hint, all_hints};
 use crate::course::LastGrade;
+use crate::report_text::cited_sections;
 
 /// Returns the hints for the failed hidden `test`, starting with the most promising. If `table` has
 /// none for the test, they are those of its criterion.
@@ -28,12 +30,14 @@ pub fn hints<'a>(
         .filter_map(|id| all_hints(spec).find(|hint| hint.id() == *id))
         .collect();
     if hints.is_empty() {
-        return all_hints(spec)
-            .filter(|hint| hint.criterion.name == criterion.name)
-            .collect();
+        hints.extend(all_hints(spec).filter(|hint| hint.criterion.name == criterion.name));
     }
 
-    let message = failure.message.as_deref().unwrap_or_default();
+    let cited = cited_sections(failure.message.as_deref().unwrap_or_default());
+    let is_cited = |hint: &Hint<'_>| cited.contains(&hint.section());
+    if !hints.iter().any(is_cited) {
+        hints.extend(all_hints(spec).filter(is_cited));
+    }
     hints.sort_by_cached_key(|hint| {
         let related: Vec<_> = grade
             .test_results()
@@ -41,16 +45,8 @@ pub fn hints<'a>(
             .collect();
         // A test that passes speaks against the mistakes that its hints are about.
         let passed = related.iter().filter(|it| it.status == "passed").count();
-        let percent_passed = 100 * passed / related.len();
-        (percent_passed, !cites(message, &hint.criterion.passage))
+        let percent_passed = 100 * passed / related.len().max(1);
+        (!is_cited(hint), percent_passed)
     });
     hints
-}
-
-/// Whether a failure's message quotes a rule from the handout's section with this heading.
-fn cites(message: &str, heading: &str) -> bool {
-    // A rule ends with its sections, as in `(1.4)` or `(1.4, 1.6)`.
-    message
-        .split(['(', ',', ')'])
-        .any(|part| part.trim() == section_number(heading))
 }

@@ -63,7 +63,25 @@ fn after_a_grade_the_hint_belongs_to_the_first_finding() {
     hint_after("wrong_value", "failed", "").expect(0, &["hint 1 of 2", "1. Add one."]);
     // A hint moves back if another of its tests passes, or if the failure cites another section.
     hint_after("wrong_value", "passed", "").expect(0, &["2. Add one."]);
-    hint_after("wrong_value", "failed", "(1.1, 1.3)").expect(0, &["2. Add one."]);
+    hint_after("wrong_value", "failed", "Vote. (1.1, 1.3)").expect(0, &["2. Add one."]);
+    hint_after("wrong_value", "passed", "Count. (1.2)").expect(0, &["1. Add one."]);
+}
+
+#[test]
+fn a_hint_follows_the_section_that_the_failure_cites() {
+    let workspace = Workspace::with(|it| {
+        it.edit_course(FIRST_STEPS, |text| {
+            let cites = "() {\n    assert!(1 > 2, \"A majority decides. (1.3)\");\n";
+            text.replacen("() {\n", cites, 1)
+        });
+    });
+    workspace.solve("nodes / 2 + 1");
+    workspace
+        .run("check")
+        .expect(1, &["(handout 1.3 Decisions)"]);
+    workspace
+        .run("hint")
+        .expect(0, &["1.3 Decisions, hint 1 of 1"]);
 }
 
 #[test]
