@@ -130,6 +130,7 @@ fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> 
     let mut imports = Imports::new(accepted);
     imports.add(reach::brought_by_globs(imported, &imports));
     let types = PlainTypes::new(tree, &scanned_files, &imports, rules);
+    let trusts_deserialize = types.doubt_about_deserialize().is_none();
     let builders = macros::builders_in(&scanned_files);
 
     let mut refusals = Vec::new();
@@ -144,7 +145,12 @@ fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> 
             }
         }
         findings.extend(macros::inspect(tokens, &builders, rules));
-        findings.extend(attributes::inspect(tokens, &imports, &types, rules));
+        findings.extend(attributes::inspect(
+            tokens,
+            &imports,
+            trusts_deserialize,
+            rules,
+        ));
         findings.extend(names::inspect(file, tokens, paths, rules));
         findings.extend(modules::inspect(file, tree));
         if tags.iter().any(|tag| tag == SHARED_NOTHING) {

@@ -8,10 +8,9 @@ use proc_macro2::Delimiter;
 use super::finding::Finding;
 use super::imports::Imports;
 use super::permitted::Rules;
-use super::plain_types::PlainTypes;
 use super::rule::{self, Rule};
 use super::tokens::{Place, Token, TokenList};
-use super::{calls, keywords, lints, paths, reach, signatures};
+use super::{calls, keywords, lints, paths, reach};
 
 /// Attributes that affect the linker or the runtime.
 const SYMBOLS: [&str; 22] = [
@@ -110,17 +109,18 @@ pub(super) fn rule_against_macro_argument(name: &str) -> Option<&'static Rule> {
 }
 
 /// Finds the refused attributes in a file, and any use of `cfg!(test)`.
+/// `trusts_deserialize` says that `Deserialize` certainly names the trait of serde.
 pub(super) fn inspect(
     tokens: &TokenList,
     imports: &Imports,
-    types: &PlainTypes<'_>,
+    trusts_deserialize: bool,
     rules: &Rules,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     for index in 0..tokens.len() {
         if let Some(attribute) = Attribute::parse_at(tokens, index) {
             findings.extend(attribute.inspect(tokens));
-            findings.extend(attribute.inspect_strings(tokens, imports, types, rules));
+            findings.extend(attribute.inspect_strings(tokens, imports, trusts_deserialize, rules));
         } else if tokens.word(index) == Some("cfg")
             && tokens.is_punct(index + 1, '!')
             && let Some(close) = tokens.closing_index(index + 2)
@@ -204,7 +204,7 @@ impl Attribute {
         &self,
         tokens: &TokenList,
         imports: &Imports,
-        types: &PlainTypes<'_>,
+        trusts_deserialize: bool,
         rules: &Rules,
     ) -> Vec<Finding> {
         let name = self.name.as_str();
@@ -241,13 +241,11 @@ impl Attribute {
                     imports,
                     rules,
                 ));
-                let mut keywords = keywords::inspect(&code, rules);
-                if types.doubt_about_deserialize().is_none()
-                    && signatures::binds_only_for_deserialize(&code)
-                {
-                    keywords.retain(|finding| finding.rule != rule::FOR_LIFETIMES);
+                let mut refused = keywords::inspect(&code, rules);
+                if trusts_deserialize && keywords::binds_only_for_deserialize(&code) {
+                    refused.retain(|finding| finding.rule != rule::FOR_LIFETIMES);
                 }
-                findings.extend(keywords);
+                findings.extend(refused);
                 findings.extend(calls::inspect(&code));
             }
         }

@@ -143,21 +143,6 @@ impl<'ast> Visit<'ast> for ExemptionFinder<'_> {
     }
 }
 
-/// Whether each `for` in the code of an attribute's string starts `for<'de> Deserialize<'de>`.
-pub(super) fn binds_only_for_deserialize(code: &TokenList) -> bool {
-    let mut binders = (0..code.len()).filter(|index| code.is_keyword(*index, "for"));
-    binders.all(|index| {
-        let is_qualified =
-            code.word(index + 4) == Some("serde") && code.is_path_separator(index + 5);
-        let name = index + if is_qualified { 7 } else { 4 };
-        code.is_punct(index + 3, '>')
-            && code.word(name) == Some("Deserialize")
-            && code.is_punct(name + 1, '<')
-            && code.is_punct(name + 3, '>')
-            && !code.is_punct(name + 4, ':')
-    })
-}
-
 fn count(syntax: &dyn ToTokens, token: Token) -> usize {
     let tokens = TokenList::from_stream(syntax.to_token_stream());
     (0..tokens.len())
