@@ -73,6 +73,13 @@ fn details(group: &FailureGroup<'_>) -> String {
     if !printed.is_empty() {
         message += &format!("\nit printed:\n  {}", printed.join("\n  "));
     }
+    if let Some(other) = &group.with_calls {
+        let name = sentence(&other.example.name);
+        message += &format!(
+            "\nThe test \"{name}\" ends in the same panic {}",
+            details(other)
+        );
+    }
     message
 }
 

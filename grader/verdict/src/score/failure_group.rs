@@ -35,6 +35,9 @@ pub(crate) struct FailureGroup<'a> {
     essential_rule: Option<&'a str>,
     /// Whether the example leaves an essential rule unproven.
     is_unproven: bool,
+    /// Another test that has the calls which lead to the same panic, if the example has none. This
+    /// happens when the example was chosen for its essential rule.
+    pub(crate) with_calls: Option<Box<Self>>,
 }
 
 impl Verdict {
@@ -68,6 +71,13 @@ impl Verdict {
             let mut of_its_kind = groups.iter_mut().filter(|group| group.kind == failure.kind);
             if let Some(group) = of_its_kind.find(|group| group.reason() == failure.reason()) {
                 group.count += 1;
+                let lacks_calls = group.is_unproven && group.record.calls.is_empty();
+                if lacks_calls
+                    && group.kind == FindingKind::Panic
+                    && !failure.record.calls.is_empty()
+                {
+                    group.with_calls.get_or_insert(Box::new(failure));
+                }
             } else if failure.has_room_among(&groups) {
                 groups.push(failure);
             }
@@ -100,6 +110,7 @@ impl Verdict {
             criterion: &row.name,
             essential_rule: broken.map(|broken| broken.rule.as_str()),
             is_unproven: !test.unproven_rules().is_empty(),
+            with_calls: None,
         })
     }
 }
