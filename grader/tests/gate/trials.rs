@@ -66,6 +66,7 @@ fn a_complete_exercise_needs_more() {
         "mutants/costs.json: is missing",
         "mutants/generated.json: is missing",
         "the public tests: name no section",
+        "has a test without a time limit",
         "hints.json: `decisions::a_majority_decides` has the hints []",
     ] {
         assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
