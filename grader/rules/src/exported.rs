@@ -31,6 +31,7 @@ pub struct Record {
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub specs: BTreeMap<String, String>,
     /// The path of the instructor's `class.toml`, relative to the workspace.
+    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules: Option<String>,
     /// Present only in a learner's workspace. The link is empty, unless an earlier release stored

@@ -27,6 +27,7 @@ impl Spec {
 
     /// Returns the most points that a submission can get if it breaks an essential rule. This is
     /// the [`essential_cap`](Self::essential_cap), or else one point below the passing score.
+    #[doc(hidden)]
     #[must_use]
     pub fn max_points_with_broken_rule(&self) -> u32 {
         let highest = self.passing_score.saturating_sub(1);
