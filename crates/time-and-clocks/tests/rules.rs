@@ -1,38 +1,27 @@
 //! Rules that the hidden tests check by comparing a solution with the reference. Such a comparison
 //! cannot find a bug in the reference itself, so these tests state the expected values.
 
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex};
-use std::time::{Duration, SystemTime, UNIX_EPOCH};
+#[path = "../public/machine.rs"]
+#[allow(dead_code, reason = "the public tests use more of it")]
+mod machine;
 
+use std::collections::HashMap;
+use std::sync::Arc;
+use std::time::UNIX_EPOCH;
+
+use machine::Machine;
 use testbed::ms;
-use time_and_clocks::{
-    HybridClock, HybridTimestamp, NtpSample, NtpTimestamp, PhysicalClock, TimeSource, VectorClock,
-    best_sample,
-};
+use time_and_clocks::*;
 
 /// A source that starts one second after the epoch, and moves only when the test advances it.
-#[derive(Default)]
-struct Source(Mutex<Duration>);
-
-impl Source {
-    fn advance(&self, time: Duration) {
-        *self.0.lock().unwrap() += time;
-    }
+fn source() -> Arc<Machine> {
+    let machine = Machine::new(0);
+    machine.set_wall_ms(1_000);
+    machine
 }
 
-impl TimeSource for Source {
-    fn wall(&self) -> SystemTime {
-        UNIX_EPOCH + ms(1_000) + self.monotonic()
-    }
-
-    fn monotonic(&self) -> Duration {
-        *self.0.lock().unwrap()
-    }
-}
-
-fn physical_clock() -> (PhysicalClock, Arc<Source>) {
-    let source = Arc::new(Source::default());
+fn physical_clock() -> (PhysicalClock, Arc<Machine>) {
+    let source = source();
     (PhysicalClock::with_source(source.clone()), source)
 }
 
@@ -87,13 +76,13 @@ fn a_step_or_a_correction_by_zero_ends_a_gradual_correction() {
 
 #[test]
 fn a_receipt_catches_up_with_the_wall_clock() {
-    let mut clock = HybridClock::new(Arc::new(Source::default()), ms(500));
+    let mut clock = HybridClock::new(source(), ms(500));
     assert_eq!(clock.receive(hybrid(400, 7)).unwrap(), hybrid(1_000, 0));
 }
 
 #[test]
 fn a_refused_message_leaves_the_hybrid_clock_unchanged() {
-    let mut clock = HybridClock::new(Arc::new(Source::default()), ms(500));
+    let mut clock = HybridClock::new(source(), ms(500));
     clock.receive(hybrid(9_000, 0)).unwrap_err();
     assert_eq!(clock.now(), hybrid(1_000, 0));
 }
