@@ -5,6 +5,5 @@
 #![doc(hidden)]
 
 pub mod browser;
-#[cfg(unix)]
 pub mod files;
 pub mod manual;

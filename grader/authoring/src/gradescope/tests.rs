@@ -10,23 +10,12 @@ use std::io::Cursor;
 use std::path::Path;
 use std::process::Command;
 
+use test_support::files::copy_texts;
 use verdict::course::Course;
 use zip::{CompressionMethod, ZipArchive};
 
 use super::{Archive, Packed, Settings, autograder};
 use crate::fixtures::{real_course, run, write};
-
-fn copy_folder(from: &Path, to: &Path) {
-    for entry in walkdir::WalkDir::new(from) {
-        let entry = entry.unwrap();
-        let to = to.join(entry.path().strip_prefix(from).unwrap());
-        if entry.file_type().is_dir() {
-            fs::create_dir_all(to).unwrap();
-        } else {
-            fs::copy(entry.path(), to).unwrap();
-        }
-    }
-}
 
 /// Writes a library whose manifest ends with `tables`.
 fn write_package(root: &Path, folder: &str, tables: &str) {
@@ -40,7 +29,7 @@ fn write_package(root: &Path, folder: &str, tables: &str) {
 /// only its manifest.
 fn tiny_course(root: &Path) -> Course {
     let tiny = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/gate/course");
-    copy_folder(&tiny, root);
+    copy_texts(&tiny, root, &str::to_owned);
     let file = root.join("spec/course.json");
     let mut data: serde_json::Value = serde_json::from_slice(&fs::read(&file).unwrap()).unwrap();
     let other = serde_json::json!({ "id": "EX99", "crate": "other", "title": "Another" });

@@ -10,8 +10,7 @@ use grader::compile::Recipe;
 use grader::course::Course;
 use grader::grade::Options;
 use grader::sandbox::Profile;
-
-use crate::two_exercises::copy;
+use test_support::files::copy_texts;
 
 /// The exercise of the tiny course.
 pub const EXERCISE: &str = "quorum";
@@ -126,11 +125,12 @@ pub fn copy_course(folder: &Path) {
         course
     });
     let recipes = |course: &Course| course.work_folder().join("recipes");
-    copy(&recipes(&FIRST), &recipes(&course_in(folder)), &|text| text);
+    let to = recipes(&course_in(folder));
+    copy_texts(&recipes(&FIRST), &to, &str::to_owned);
 }
 
 fn course_in(folder: &Path) -> Course {
     let root = folder.join("course");
-    copy(Path::new(TINY), &root, &|text| text);
+    copy_texts(Path::new(TINY), &root, &str::to_owned);
     Course::find(&root).expect("it is a course")
 }

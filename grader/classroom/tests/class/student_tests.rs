@@ -18,11 +18,7 @@ pub fn share_or_score() {
     let folder = tempfile::tempdir().expect("there is room");
     let root = folder.path();
     copy_course(root);
-    let write = |path: &str, text: &str| {
-        let path = root.join(path);
-        std::fs::create_dir_all(path.parent().expect("it has a folder")).expect("there is room");
-        std::fs::write(path, text).expect("there is room");
-    };
+    let write = |path: &str, text: &str| test_support::files::write(&root.join(path), text);
     write("class/ada/src/lib.rs", SOLUTION);
     write("class/ada/tests/votes.rs", TESTS);
     write("class/bob/src/lib.rs", SOLUTION);

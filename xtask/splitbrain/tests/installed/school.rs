@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use grader::course::Course;
+use test_support::files::{copy_texts, write};
 
 use crate::checkout;
 
@@ -35,7 +36,7 @@ impl School {
     pub fn with_exercises(others: &[&str]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let from = checkout().join("grader/tests/gate/course");
-        copy(&from, folder.path(), &str::to_owned);
+        copy_texts(&from, folder.path(), &str::to_owned);
         let lock = fs::read_to_string(from.join("Cargo.lock")).unwrap();
         let (head, package) = lock.split_at(lock.find("[[package]]").unwrap());
         let mut packages = vec![package.to_owned()];
@@ -47,7 +48,7 @@ impl School {
                     let name = entry.unwrap().file_name().into_string().unwrap();
                     if name.starts_with("quorum") {
                         let to = folder.path().join(part).join(rename(&name));
-                        copy(&from.join(part).join(name), &to, &rename);
+                        copy_texts(&from.join(part).join(name), &to, &rename);
                     }
                 }
             }
@@ -80,9 +81,7 @@ impl School {
     }
 
     pub fn write(&self, inner: &str, text: &str) {
-        let path = self.path(inner);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, text).unwrap();
+        write(&self.path(inner), text);
     }
 
     /// Prepares to run `program` in the course's folder, with `splitbrain` and `bin/` on its
@@ -131,18 +130,5 @@ impl School {
         let rows = table.rows();
         rows.map(|row| format!("{} {}", &row[0], &row[points]))
             .collect()
-    }
-}
-
-fn copy(from: &Path, to: &Path, change: &dyn Fn(&str) -> String) {
-    if from.is_file() {
-        return fs::write(to, change(&fs::read_to_string(from).unwrap())).unwrap();
-    }
-    fs::create_dir_all(to).unwrap();
-    for entry in fs::read_dir(from).unwrap() {
-        let name = entry.unwrap().file_name();
-        if name != "target" {
-            copy(&from.join(&name), &to.join(&name), change);
-        }
     }
 }

@@ -8,11 +8,12 @@ use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
+use test_support::files::copy;
 use verdict::course::Course;
 use verdict::report::gradescope::Visibility;
 
 use super::scripts::write_program;
-use super::{copy_folder, real_course, unpack, write};
+use super::{real_course, unpack, write};
 use crate::gradescope::Settings;
 
 /// Runs a program where namespaces are refused, as in Docker. The limit holds only in the namespace
@@ -49,7 +50,8 @@ impl Image {
         let folder = tempfile::tempdir().unwrap();
         let home = folder.path().join("home/.cargo");
         let real = tool_home("CARGO_HOME", ".cargo");
-        copy_folder(&real.join("registry/index"), &home.join("registry/index"));
+        let index = "registry/index";
+        copy(&real.join(index), &home.join(index), |_| true);
         // Without a network, cargo only reads the archives.
         std::os::unix::fs::symlink(real.join("registry/cache"), home.join("registry/cache"))
             .unwrap();
@@ -110,7 +112,8 @@ impl Image {
     fn submit(&self, course: &Course, exercise: &str) -> PathBuf {
         let _ = fs::remove_dir_all(self.path("submission"));
         let folder = self.path("submission").join(exercise);
-        copy_folder(&course.folder_of(exercise).join("src"), &folder.join("src"));
+        let reference = course.folder_of(exercise).join("src");
+        copy(&reference, &folder.join("src"), |_| true);
         folder
     }
 
@@ -235,7 +238,8 @@ fn with_defaults(course: &Course, image: &Image) {
     assert_loses_points(&image.grade("vector-clock-wrong", &[]).0);
 
     let second = image.path("submission/second/vector-clock/src");
-    copy_folder(&course.folder_of("vector-clock").join("src"), &second);
+    let reference = course.folder_of("vector-clock").join("src");
+    copy(&reference, &second, |_| true);
     let (results, _) = image.grade("vector-clock-twice", &[]);
     assert_eq!(results["score"], 0);
     assert!(results["output"].as_str().unwrap().contains("second"));
