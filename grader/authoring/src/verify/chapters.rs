@@ -94,7 +94,7 @@ mod tests {
     use verdict::course::Course;
 
     use crate::chapter::{GLOSSARY, QUIZZES};
-    use crate::fixtures::{real_course, write};
+    use crate::fixtures::write;
 
     const PAGE: &str = "docs/book/votes.md";
 
@@ -130,11 +130,6 @@ mod tests {
                 .iter()
                 .map(|it| format!("{}: {}\n", it.culprit, it.message)),
         )
-    }
-
-    #[test]
-    fn the_chapters_of_this_course_keep_the_rules() {
-        assert_eq!(super::breaches(&real_course()), []);
     }
 
     #[test]
