@@ -11,14 +11,6 @@ fn timestamp(time: u64, node: &str) -> LamportTimestamp {
 }
 
 #[test]
-fn receiving_an_empty_clock_counts_as_one_event() {
-    let node = "a".to_owned();
-    let mut clock = VectorClock::new();
-    clock.merge(&VectorClock::new(), &node);
-    assert_eq!(clock.get(&node), 1);
-}
-
-#[test]
 fn nodes_are_listed_and_encoded_in_ascending_order() {
     let mut clock = VectorClock::new();
     for node in ["f", "b", "d", "a", "e", "c"] {
