@@ -44,8 +44,8 @@ fn the_reference_gets_100_points() {
 
     // Scripts may start the program without cargo, once it is built.
     let program = Path::new(env!("CARGO_TARGET_TMPDIR")).with_file_name("xtask/xtask");
-    let version = Command::new(program).arg("--version").output();
-    check(&version.unwrap(), 0, &[env!("CARGO_PKG_VERSION")]);
+    let help = Command::new(program).arg("--help").output();
+    check(&help.unwrap(), 0, &["For learners:"]);
 }
 
 #[test]
