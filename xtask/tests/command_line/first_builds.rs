@@ -92,7 +92,7 @@ fn macros_and_programs_share_one_build_of_each_library() {
 #[test]
 fn cargo_test_reuses_the_libraries_of_the_first_grade() {
     let first = trees(&PROGRAMS);
-    let tested = trees(&["--edges=dev"]);
+    let tested = trees(&["--edges=dev", "--manifest-path=../Cargo.toml"]);
     let mut again = rebuilt(&first, &tested);
     again.retain(|package| tested.lines().any(|line| name(line) == *package));
     // These two get the feature `rules/sandbox`.
