@@ -27,6 +27,11 @@ const MIN_EXTENSION: Duration = Duration::from_secs(60);
 const MAX_EXTENSION: Duration = Duration::from_secs(600);
 /// A shorter wait cannot explain a failure, because tests allow at least a second for an effect.
 const MIN_STARVATION: Duration = Duration::from_millis(500);
+/// A failure is doubted if the process was slowed down by more than this factor.
+const MIN_SLOWDOWN: u32 = 2;
+/// The same for a mutant. `verify` runs three tests on each processor and expects most to fail, so
+/// with the usual factor it would repeat nearly all of them.
+const MIN_SLOWDOWN_OF_MUTANT: u32 = 10;
 /// A test that fails again and again can be excused only by a wait this long. Tests allow a
 /// computation several seconds, and their shorter deadlines only wait for a thread to wake up.
 const MIN_LONG_STARVATION: Duration = Duration::from_secs(3);
@@ -58,6 +63,8 @@ pub enum End {
     Passed,
     /// The process failed, perhaps because a deadline inside the test had passed.
     Failed,
+    /// Like `Failed`, but for code that is meant to fail, such as a mutant.
+    FailedAsExpected,
     /// The result does not depend on the clock, so another run would not change it.
     Final,
 }
@@ -89,7 +96,7 @@ pub fn run<T, E>(
                     return Ok(Ok(result));
                 }
             }
-            End::Failed if timer.waited() > timer.counted().max(MIN_STARVATION) => {
+            End::Failed | End::FailedAsExpected if timer.may_explain(end) => {
                 failures += 1;
                 may_be_the_load &= timer.waited() > MIN_LONG_STARVATION
                     && timer.elapsed > timer.counted() * MAX_SLOWDOWN;
@@ -98,7 +105,7 @@ pub fn run<T, E>(
                     return Ok(if is_unclear { Err(TooBusy) } else { Ok(result) });
                 }
             }
-            End::Failed | End::Final => return Ok(Ok(result)),
+            End::Failed | End::FailedAsExpected | End::Final => return Ok(Ok(result)),
         }
     }
 }
@@ -164,6 +171,15 @@ impl Timer {
         self.elapsed - self.counted()
     }
 
+    /// Whether the process has waited so long that this may be why it failed.
+    fn may_explain(&self, failure: End) -> bool {
+        let slowdown = match failure {
+            End::FailedAsExpected => MIN_SLOWDOWN_OF_MUTANT,
+            _ => MIN_SLOWDOWN,
+        };
+        self.waited() > MIN_STARVATION && self.elapsed > self.counted() * slowdown
+    }
+
     fn counted(&self) -> Duration {
         let own = self.asleep + self.processor_time.unwrap_or_default();
         own.min(self.elapsed)
@@ -226,8 +242,10 @@ mod tests {
 
     #[test]
     fn only_a_starved_failure_is_repeated() {
-        use End::{Failed, Final, Passed};
-        let cases: [(&[End], u64, u32, _); 8] = [
+        use End::{Failed, FailedAsExpected, Final, Passed};
+        let cases: [(&[End], u64, u32, _); 10] = [
+            (&[FailedAsExpected], 5, 20, Ok(FailedAsExpected)),
+            (&[FailedAsExpected, Passed, Passed], 5, 5, Ok(Passed)),
             (&[Failed], 5, 60, Ok(Failed)),
             (&[Final], 5, 1, Ok(Final)),
             (&[Passed], 5, 1, Ok(Passed)),
