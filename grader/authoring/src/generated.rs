@@ -164,9 +164,12 @@ fn schemas() -> Vec<Generated> {
 fn exercise_files(course: &Course, exercise: &Exercise) -> Result<Vec<Generated>, CourseError> {
     let contract = optional_file::read(&exercise.contract_path())?.unwrap_or_default();
     let place = course.outline().placement(&exercise.name);
+    let features = exercise.features()?;
     let part = |kind: &str| match kind {
         "prototype" => Some(format!("```rust,ignore\n{}\n```", contract.trim_end())),
-        _ => starter::handout::generated::part(kind, &exercise.spec, place),
+        _ => {
+            starter::handout::generated::part_with_features(kind, &exercise.spec, place, &features)
+        }
     };
     let mut files = Vec::new();
     files.extend(fill_file(course, &exercise.handout_path(), part));

@@ -39,7 +39,7 @@ pub use fit::{fit, fit_all, fit_folder, splice};
 pub use fold::fold;
 pub(crate) use fold::number_at_line;
 pub use folder::load_folder;
-pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by};
+pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by, leave_unwritten};
 pub use generated::{GeneratedMutant, generate};
 pub use header::{Cost, DiesBy};
 pub use misfit::Misfit;

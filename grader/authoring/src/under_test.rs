@@ -97,6 +97,8 @@ pub(crate) struct PreparedMutant {
     pub(crate) dies_by: DiesBy,
     /// The `Costs:` line of its header, if there is one.
     pub(crate) costs: Option<Cost>,
+    /// The `Breaks:` line of its header, if there is one.
+    pub(crate) breaks: Option<String>,
     /// The mutated sources.
     pub(crate) files: Files,
     /// What it changes in [`ExerciseUnderTest::sources`].
@@ -463,6 +465,7 @@ fn prepare_mutants(
             killed_by: mutant.kills_by().to_vec(),
             dies_by: mutant.dies_by,
             costs: mutant.costs,
+            breaks: mutant.breaks().map(str::to_owned),
             files: mutant::splice(tree, &fit),
             number: if fit.is_body_only() {
                 numbers.next()

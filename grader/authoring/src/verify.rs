@@ -16,6 +16,7 @@ mod course_files;
 mod deprecation;
 mod digest;
 mod essential;
+mod features;
 mod generated;
 mod lost_points;
 mod matrix;
@@ -47,10 +48,11 @@ pub use crate::report::{Breach, Counts, ExerciseReport, Law, Report};
 pub use crate::under_test::Options;
 pub use at_home::{AtHome, at_home};
 pub use deprecation::deprecation_note;
+pub use features::update_features;
 pub use generated::{Generated, try_generated, try_generated_keeping_survivors, write_record};
 pub use matrix::{matrix, matrix_for_headers, matrix_of};
 pub use messages::{Messages, messages};
-pub use proposal::write_proposals;
+pub use proposal::{undecided_failures, write_proposals};
 pub use render::{render, render_matrix};
 pub use rows::{Matrix, MatrixRow};
 pub use update::update;
@@ -129,6 +131,7 @@ fn run(
         essential::check(exercise, observed, report);
         costs::check(exercise, report);
         measured_costs::check(exercise, report);
+        features::check(&exercise.kit.exercise, report);
         generated::record::check(exercise, report);
     }
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use rules::source::{Files, SourceTree, names_of_tests};
 use rules::spec::Spec;
 
-use super::{CourseError, overlay, rust_files, spec_files};
+use super::{CourseError, Features, overlay, read, rust_files, spec_files};
 
 /// An exercise whose spec has been loaded and checked.
 #[derive(Debug, Clone)]
@@ -113,11 +113,60 @@ impl Exercise {
         Ok(spec.with_tests(&names_of_tests(&hidden)))
     }
 
-    /// Returns a note for the instructor if their spec moves the pass mark, and thereby the points
-    /// of the submissions that break an essential rule.
+    /// Returns the path of the optional file that says which criteria can be left out.
     #[doc(hidden)]
     #[must_use]
-    pub fn note_on_cap(&self) -> Option<String> {
+    pub fn features_path(&self) -> PathBuf {
+        self.spec_folder.join(&self.name).join("features.json")
+    }
+
+    /// Reads which criteria can be left out.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the file exists, but is invalid or cannot be read.
+    #[doc(hidden)]
+    pub fn features(&self) -> Result<Features, CourseError> {
+        let path = self.features_path();
+        if !path.exists() {
+            return Ok(Features::default());
+        }
+        rules::json::from_str(&read(&path)?).map_err(|error| CourseError::Unreadable {
+            path,
+            fault: format!("is not valid: {error}"),
+        })
+    }
+
+    /// Returns notes for the instructor on the effects of their spec that they may not expect.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn notes_on_spec(&self) -> Vec<String> {
+        let mut notes: Vec<String> = self.note_on_cap().into_iter().collect();
+        let features = self.features().unwrap_or_default();
+        let criteria = self.spec.criteria.iter();
+        for dropped in criteria.filter(|it| it.points == 0 && self.overlay.is_some()) {
+            let effect = match features.graded_users(&self.spec, dropped) {
+                Some(users) if users.is_empty() => continue,
+                Some(users) => format!(
+                    "a solution without that feature still loses points in `{}`. Give those \
+                     criteria 0 points too, or tell your students that they still need it",
+                    users.join("`, `")
+                ),
+                None => "other criteria may need that feature. Grade a solution without it \
+                         before you tell your students to skip it"
+                    .to_owned(),
+            };
+            notes.push(format!(
+                "Your spec for `{}` gives `{}` 0 points, but {effect}.",
+                self.name, dropped.name
+            ));
+        }
+        notes
+    }
+
+    /// Returns a note if the spec moves the pass mark, and thereby the points of the submissions
+    /// that break an essential rule.
+    fn note_on_cap(&self) -> Option<String> {
         let spec = &self.spec;
         let has_essential_rules = spec.essential_rules.iter().any(|rule| !spec.waives(rule));
         if self.overlay.is_none() || spec.essential_cap().is_some() || !has_essential_rules {

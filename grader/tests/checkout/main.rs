@@ -1,6 +1,7 @@
 //! Checks the conventions that this repository's own files must follow.
 
 mod export;
+mod fatal_mutants;
 mod links;
 mod modules;
 mod oldest_compiler;

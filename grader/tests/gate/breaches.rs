@@ -633,6 +633,25 @@ pub const BREACHES: &[Planted] = &[
         Expected::Law(9, "spec/quorum.json"),
         &["breaks the essential rule \"Two of three decide.\"; add such a mutant"],
     ),
+    planted(
+        "a_mutant_whose_report_would_name_another_rule",
+        &[
+            (
+                SPEC,
+                "  \"criteria\": [",
+                "  \"essential_rules\": [{ \"rule\": \"Half is not enough.\", \"tests\": \
+                 [\"majorities\"] }],\n  \"criteria\": [",
+            ),
+            (HALF_IS_A_MAJORITY, "half\n\n", "half\nCosts: fails\n\n"),
+            (
+                WAITS_FOR_ALL,
+                "decides\n",
+                "decides\nBreaks: half is not\nCosts: fails\n",
+            ),
+        ],
+        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        &["\"Half is not enough.\", but names none of its tests"],
+    ),
     // Law 10: the handout stays within its word limit.
     planted(
         "a_handout_that_exceeds_its_word_limit",

@@ -20,6 +20,7 @@ pub fn run() -> ! {
         an_unknown_exercise_gets_a_suggestion,
         the_result_of_generated_mutants_is_kept,
         measured_costs_are_written_and_kept_exact,
+        only_an_independent_feature_is_optional,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_of_the_released_form_is_still_tried,
@@ -152,14 +153,43 @@ fn measured_costs_are_written_and_kept_exact() {
     let matrices = verify::matrix_for_headers(&course, &[], &tiny.options()).unwrap();
     verify::write_proposals(&course, &matrices[0]).unwrap();
 
-    // One mutant understates its cost, and an instructor adds another that was never measured.
+    // The author decides that one mutant deserves to fail, but not the other. An instructor adds a
+    // third that was never measured.
     let marked = "(nodes) // MUTANT: more than a majority\n";
     let unmeasured = RELEASED_WITHOUT_MARKER.replace("(nodes)\n", marked);
     tiny.change(&[
-        (HALF_IS_A_MAJORITY, "Costs: fails", "Costs: serious"),
+        (WAITS_FOR_ALL, "Costs: serious", "Costs: fails"),
         (RELEASED, "", &unmeasured),
     ]);
     assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
+}
+
+/// A decision needs a majority, but a majority needs no decision.
+fn only_an_independent_feature_is_optional() {
+    let features = r#"{"criteria": {
+        "majorities": {"optional": true, "mutants": ["half-is-a-majority"]},
+        "decisions": {"optional": true, "functions": ["is_decided"]}}}"#;
+    let tiny = Tiny::with(&[("spec/quorum/features.json", "", features)]);
+    let course = tiny.course();
+    let exercise = course.exercise("quorum").unwrap();
+    let problems = verify::update_features(&course, &exercise, &tiny.options()).unwrap();
+    assert_eq!(problems, [""; 0]);
+    let text = verify::render(&tiny.verify(1));
+    let expected = "calls `majorities` optional, but a solution without it also loses points";
+    assert!(text.contains(expected), "{text}");
+    assert!(!text.contains("calls `decisions`"), "{text}");
+
+    // An instructor is warned about dropping the first criterion, but not the second.
+    let notes = |points: &str| {
+        let overlay = tempfile::tempdir().unwrap();
+        let spec = format!(r#"{{"criteria": {points}}}"#);
+        std::fs::write(overlay.path().join("quorum.json"), spec).unwrap();
+        let course = tiny.course().with_overlay(overlay.path()).unwrap();
+        course.exercise("quorum").unwrap().notes_on_spec().concat()
+    };
+    let note = notes(r#"{"majorities": 0, "decisions": 100}"#);
+    assert!(note.contains("still loses points in `decisions`"), "{note}");
+    assert_eq!(notes(r#"{"majorities": 100, "decisions": 0}"#), "");
 }
 
 /// Plants a mistake, and checks that `verify` reports it and nothing else.

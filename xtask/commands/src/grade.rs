@@ -18,7 +18,7 @@ use crate::guesses;
 use crate::host::{Feature, Host};
 use crate::output;
 use crate::sandboxing;
-use crate::session::{Session, note_moved_caps};
+use crate::session::{Session, print_notes_on_specs};
 
 pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     if arguments.whole_class.class.is_some() || arguments.whole_class.final_marks.is_some() {
@@ -122,7 +122,7 @@ fn grade_solutions(
     }
     edited_reference::warn(session.course(), &verdicts);
     let graded: Vec<String> = verdicts.iter().map(|it| it.exercise.clone()).collect();
-    note_moved_caps(session.course(), &graded);
+    print_notes_on_specs(session.course(), &graded);
 
     let reference_fails = submission.is_none() && verdicts.iter().any(|verdict| !verdict.is_full());
     // A reference solution that loses any point is a bug in the course, even if it passes.

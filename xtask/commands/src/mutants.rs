@@ -105,6 +105,7 @@ fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Fail
     let matrices = with_options(session, arguments, |options| {
         verify::matrix_for_headers(course, &arguments.exercises, options)
     })?;
+    let mut are_features_sound = true;
     for matrix in &matrices {
         for trouble in &matrix.troubles {
             output::print(&format!("{trouble}\n"))?;
@@ -123,8 +124,32 @@ fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Fail
         }
         reanchor_patches(session, &matrix.exercise)?;
         write_headers(course, matrix)?;
+        are_features_sound &= update_features(session, arguments, &matrix.exercise)?;
     }
-    Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
+    Ok(exit_code(
+        are_features_sound && matrices.iter().all(Matrix::is_sound),
+    ))
+}
+
+/// Measures which criteria need which features, and returns whether that was possible.
+fn update_features(
+    session: &Session,
+    arguments: &MutantsArgs,
+    name: &str,
+) -> Result<bool, Failure> {
+    let exercise = session.exercise(name)?;
+    let problems = with_options(session, arguments, |options| {
+        Ok(verify::update_features(
+            session.course(),
+            &exercise,
+            options,
+        ))
+    })?
+    .map_err(Failure::setup)?;
+    for problem in &problems {
+        output::print(&format!("{name}: {problem}\n"))?;
+    }
+    Ok(problems.is_empty())
 }
 
 fn try_generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
@@ -173,6 +198,11 @@ fn write_headers(course: &Course, matrix: &Matrix) -> Result<(), Failure> {
         .map_err(|error| Failure::setup(format!("a mutant cannot be written: {error}")))?;
     for path in written {
         output::print(&format!("wrote {path}; check it before you commit it\n"))?;
+    }
+    if let Ok(exercise) = course.exercise(&matrix.exercise) {
+        for failure in verify::undecided_failures(matrix, &exercise.spec) {
+            output::print(&format!("{failure}\n"))?;
+        }
     }
     Ok(())
 }

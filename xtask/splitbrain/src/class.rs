@@ -138,8 +138,12 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         ineffective,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
-    let cap_notes = run.exercises.iter().filter_map(Exercise::note_on_cap);
-    for note in overlay_notes.into_iter().chain(cap_notes).chain(seed_notes) {
+    let spec_notes = run.exercises.iter().flat_map(Exercise::notes_on_spec);
+    for note in overlay_notes
+        .into_iter()
+        .chain(spec_notes)
+        .chain(seed_notes)
+    {
         output::print(&format!("\n{note}\n"))?;
     }
 

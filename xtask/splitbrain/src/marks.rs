@@ -68,7 +68,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     term.add_ineffective_settings(warnings);
     let mut message = term.summary();
     let exercises = graded.iter().flat_map(|name| course.exercise(name));
-    for note in exercises.filter_map(|exercise| exercise.note_on_cap()) {
+    for note in exercises.flat_map(|exercise| exercise.notes_on_spec()) {
         message += &format!("\n{note}\n");
     }
     let what = "the marks, each with its explanation";

@@ -12,6 +12,7 @@ pub(super) struct Header {
     pub(super) killed_by: Vec<String>,
     pub(super) dies_by: DiesBy,
     pub(super) costs: Option<Cost>,
+    pub(super) breaks: Option<String>,
     pub(super) removes: Vec<Removal>,
 }
 
@@ -78,7 +79,10 @@ pub(super) const KILLED_BY: &str = "Killed by";
 pub(super) const DIES_BY: &str = "Dies by";
 const REMOVES: &str = "Removes";
 pub(super) const COSTS: &str = "Costs";
-const KEYS: [&str; 7] = [WRONG, REASON, RIGHT, KILLED_BY, DIES_BY, COSTS, REMOVES];
+const BREAKS: &str = "Breaks";
+const KEYS: [&str; 8] = [
+    WRONG, REASON, RIGHT, KILLED_BY, DIES_BY, BREAKS, COSTS, REMOVES,
+];
 
 /// A key's value with the line where it starts. Continued lines are joined by a space.
 struct Field {
@@ -144,6 +148,7 @@ pub(super) fn read(text: &str) -> Result<Header, ParseError> {
         killed_by: optional(&fields, KILLED_BY)?.map_or(Ok(Vec::new()), killed_by)?,
         dies_by: optional(&fields, DIES_BY)?.map_or(Ok(DiesBy::Assertion), dies_by)?,
         costs: optional(&fields, COSTS)?.map(costs).transpose()?,
+        breaks: optional(&fields, BREAKS)?.map(|field| field.value.clone()),
         removes: removes(&fields)?,
     })
 }
@@ -187,7 +192,9 @@ fn misspelt_key(line: &str) -> Option<&'static str> {
         return None;
     }
     let close = get_close_matches(key, &KEYS, 1, 0.75).pop()?;
-    KEYS.into_iter().find(|known| *known == close)
+    // A wrapped sentence may well continue with "breaks:".
+    KEYS.into_iter()
+        .find(|known| *known == close && close != BREAKS)
 }
 
 fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, ParseError> {

@@ -101,6 +101,19 @@ pub(super) struct Outline {
     pub(super) nameless: Vec<Range<usize>>,
 }
 
+impl Key {
+    /// Returns `name` or `Type::name`, without modules, traits or generic parameters.
+    pub(super) fn short_name(&self) -> String {
+        match &self.scope {
+            Scope::Free => self.name.clone(),
+            Scope::Impl { of: owner, .. } | Scope::Trait(owner) => {
+                let owner = owner.split('<').next().unwrap_or_default();
+                format!("{}::{}", owner.trim(), self.name)
+            }
+        }
+    }
+}
+
 impl fmt::Display for Key {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for module in &self.module {

@@ -26,6 +26,8 @@ pub struct Mutant {
     pub dies_by: DiesBy,
     /// The cost that its header claims. `None` counts as `slight`.
     pub costs: Option<Cost>,
+    /// Words of the essential rule that it breaks, according to its header.
+    pub(super) breaks: Option<String>,
     /// Whether it is a correct variant from the folder `honest`.
     pub(super) is_right: bool,
     pub(super) mistake: Mistake,
@@ -112,6 +114,7 @@ impl Mutant {
             killed_by: header.killed_by,
             dies_by: header.dies_by,
             costs: header.costs,
+            breaks: header.breaks,
             is_right: header.is_right,
             mistake,
         })
@@ -129,6 +132,13 @@ impl Mutant {
     #[must_use]
     pub fn is_right(&self) -> bool {
         self.is_right
+    }
+
+    /// The header's `Breaks:` line, which quotes the essential rule that the mutant breaks.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn breaks(&self) -> Option<&str> {
+        self.breaks.as_deref()
     }
 
     /// The tests that must fail on this mutant, in the order of the header.

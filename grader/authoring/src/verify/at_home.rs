@@ -180,7 +180,7 @@ fn render(exercise: &ExerciseUnderTest, found: &Found, report: &ExerciseReport) 
     for rule in &exercise.kit.spec().essential_rules {
         text += &format!(
             "{} caught by public tests or stories: {}\n",
-            share(costs::mutants_of(exercise, &rule.tests).collect()),
+            share(costs::mutants_of(exercise, rule).collect()),
             rule.rule
         );
     }

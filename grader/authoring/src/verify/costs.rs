@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use rules::spec::Spec;
+use rules::spec::{EssentialRule, Spec};
 use verdict::score::{self, Points, Status, TestResult};
 
 use crate::mutant::Cost;
@@ -15,6 +15,7 @@ use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
 /// The minimum number of points that a `serious` mistake costs.
 const MIN_SERIOUS_COST: u32 = 10;
+const MIN_QUOTED_WORDS: usize = 3;
 
 /// Checks each mutant's cost, and that every essential rule is broken by some mutant.
 pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
@@ -27,15 +28,21 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     {
         let costs = mutant.costs.unwrap_or_default();
         let left = points_left(spec, &mutant.killed_by);
-        if !costs_enough(spec, costs, left) {
+        if let Some(Err(message)) = mutant
+            .breaks
+            .as_ref()
+            .map(|it| check_claim(spec, mutant, it))
+        {
+            report.breach(Law::Costs, &mutant.file, message);
+        } else if !costs_enough(spec, costs, left) {
             report.breach(Law::Costs, &mutant.file, too_cheap(&spec_file, costs, left));
         }
     }
     for rule in &spec.essential_rules {
-        if mutants_of(exercise, &rule.tests).next().is_none() {
+        if mutants_of(exercise, rule).next().is_none() {
             let message = format!(
                 "no mutant with `Costs: fails` breaks the essential rule \"{}\"; add such a \
-                 mutant, and name one of the rule's tests in its `Killed by:`",
+                 mutant, and quote the rule in its `Breaks:` line",
                 rule.rule
             );
             report.breach(Law::Costs, &spec_file, message);
@@ -43,16 +50,91 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     }
 }
 
-/// Returns the mutants with `Costs: fails` that name one of these `tests`.
+/// Checks that the report on a mutant names the rule which its `Breaks:` line quotes.
+fn check_claim(spec: &Spec, mutant: &PreparedMutant, quote: &str) -> Result<(), String> {
+    let rule = quoted_rule(spec, quote).ok_or(format!(
+        "says `Breaks: {quote}`; expected three or more words that occur in exactly one of the \
+         spec's essential rules"
+    ))?;
+    if !names_test_of(&mutant.killed_by, rule) {
+        return Err(format!(
+            "breaks the essential rule \"{}\", but names none of its tests, so a report would not \
+             name that rule; make one of them detect the mistake",
+            rule.rule
+        ));
+    }
+    if mutant.costs != Some(Cost::Fails) {
+        return Err("breaks an essential rule, so it must say `Costs: fails`".to_owned());
+    }
+    Ok(())
+}
+
+/// Returns the only essential rule that contains the words of `quote`.
+pub(super) fn quoted_rule<'a>(spec: &'a Spec, quote: &str) -> Option<&'a EssentialRule> {
+    let words = |text: &str| -> Vec<String> {
+        let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
+        words
+            .filter(|word| !word.is_empty())
+            .map(str::to_lowercase)
+            .collect()
+    };
+    let quote = words(quote);
+    if quote.len() < MIN_QUOTED_WORDS {
+        return None;
+    }
+    let has_quote =
+        |rule: &&EssentialRule| words(&rule.rule).windows(quote.len()).any(|it| it == quote);
+    let mut rules = spec.essential_rules.iter().filter(has_quote);
+    let rule = rules.next()?;
+    rules.next().is_none().then_some(rule)
+}
+
+pub(super) fn names_test_of(killed_by: &[String], rule: &EssentialRule) -> bool {
+    killed_by.iter().any(|test| rule.tests.contains(test))
+}
+
+/// Returns the spec under which a header has to prove its cost. If it quotes a rule, nothing but a
+/// test of that rule proves a failing grade.
+pub(super) fn spec_for_header(spec: &Spec, breaks: Option<&str>) -> Spec {
+    let mut narrowed = spec.clone();
+    if let Some(rule) = breaks.and_then(|quote| quoted_rule(spec, quote)) {
+        narrowed.essential_rules = vec![rule.clone()];
+        narrowed.passing_score = 1;
+    }
+    narrowed
+}
+
+/// Returns the mutants that break this `rule`. Without a `Breaks:` line, any fatal mutant that names
+/// one of its tests counts.
 pub(super) fn mutants_of<'a>(
     exercise: &'a ExerciseUnderTest,
-    tests: &'a [String],
+    rule: &'a EssentialRule,
 ) -> impl Iterator<Item = &'a PreparedMutant> {
-    let failing = exercise
+    exercise
         .mutants
         .iter()
-        .filter(|mutant| mutant.costs == Some(Cost::Fails));
-    failing.filter(|mutant| mutant.killed_by.iter().any(|test| tests.contains(test)))
+        .filter(move |mutant| match &mutant.breaks {
+            Some(quote) => quoted_rule(exercise.kit.spec(), quote) == Some(rule),
+            None => mutant.costs == Some(Cost::Fails) && names_test_of(&mutant.killed_by, rule),
+        })
+}
+
+/// Tells the author what to do about a mutant that fails the exercise without saying so.
+pub(super) fn fails_without_a_rule(spec: &Spec, killed_by: &[String]) -> String {
+    let rules = spec.essential_rules.iter();
+    let mut tests = rules.flat_map(|rule| rule.tests.iter().map(move |test| (rule, test)));
+    match tests.find(|(_, test)| killed_by.contains(test)) {
+        Some((rule, test)) => format!(
+            "fails the exercise, because `{test}` tests the essential rule \"{}\" If the mistake \
+             breaks that rule, quote a few of its words in a line `Breaks: …`. If not, change the \
+             test so that it needs only essential rules",
+            rule.rule
+        ),
+        None => "loses so many points that it fails the exercise. If the mistake breaks an \
+                 essential rule, quote a few of its words in a line `Breaks: …`. If not, keep it \
+                 from failing the tests of other criteria"
+            .to_owned(),
+    }
 }
 
 /// Whether a score of `left` is low enough for a mistake with these `costs`.

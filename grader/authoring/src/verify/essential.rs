@@ -50,7 +50,7 @@ pub(super) fn check(
         exercise.name()
     );
     for rule in &exercise.kit.spec().essential_rules {
-        if has_lesson && !mutants_of(exercise, &rule.tests).any(|it| caught.contains(&it.name)) {
+        if has_lesson && !mutants_of(exercise, rule).any(|it| caught.contains(&it.name)) {
             let message = format!(
                 "reject no mutant of the essential rule \"{}\"; add a public test or a story. \
                  {advice}",

@@ -5,6 +5,7 @@ use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};
 use verdict::stage::{Names, StagedTest};
 
+use super::costs::spec_for_header;
 use super::mutants::dies;
 use super::opening::{open, resolve_names};
 use super::proposal::{is_complete, needs_more_tests};
@@ -76,13 +77,29 @@ enum Selection<'a> {
     Mutant(&'a str),
     /// Only the tests needed to check the headers.
     Headers,
+    /// Every hidden test on every mutant.
+    Hidden,
+}
+
+/// Runs all hidden tests on the mutants of an `exercise` that is already open.
+pub(super) fn of_hidden_tests(exercise: ExerciseUnderTest) -> Matrix {
+    let report = ExerciseReport::new(exercise.name());
+    fill(Some(exercise), &report, &Selection::Hidden)
 }
 
 fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Options) -> Matrix {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
+    fill(exercise, &report, selection)
+}
+
+fn fill(
+    exercise: Option<ExerciseUnderTest>,
+    report: &ExerciseReport,
+    selection: &Selection<'_>,
+) -> Matrix {
     let mut matrix = Matrix {
-        exercise: name.to_owned(),
+        exercise: report.exercise.clone(),
         hidden: Vec::new(),
         rows: Vec::new(),
         troubles: report
@@ -99,8 +116,7 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
         // The correct variants have no row.
         exercise.folded = exercise.fold(exercise.mutants.iter());
         matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
-        let only_headers = matches!(selection, Selection::Headers);
-        add_rows(&exercise, only_headers, &mut matrix);
+        add_rows(&exercise, selection, &mut matrix);
         // Restore the mutants' order, since those in the shared binary ran first.
         let place = |row: &MatrixRow| {
             exercise
@@ -113,9 +129,9 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
     matrix
 }
 
-fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matrix) {
+fn add_rows(exercise: &ExerciseUnderTest, selection: &Selection<'_>, matrix: &mut Matrix) {
     let add = |binary: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
-        if only_headers {
+        if matches!(selection, Selection::Headers) {
             add_row_for_header(exercise, binary, mutant, matrix);
         } else {
             add_row(exercise, binary, mutant, &|_| true, matrix);
@@ -126,7 +142,7 @@ fn add_rows(exercise: &ExerciseUnderTest, only_headers: bool, matrix: &mut Matri
         .iter()
         .partition(|mutant| mutant.is_folded());
     let mut suites = exercise.suites().to_vec();
-    if only_headers {
+    if matches!(selection, Selection::Headers | Selection::Hidden) {
         suites.retain(|(name, _)| *name == HIDDEN);
     }
     let build = |files, names: &Names| {
@@ -159,7 +175,7 @@ fn add_row_for_header(
     mutant: &PreparedMutant,
     matrix: &mut Matrix,
 ) {
-    let spec = exercise.kit.spec();
+    let spec = &spec_for_header(exercise.kit.spec(), mutant.breaks.as_deref());
     let index = matrix.rows.len();
     if mutant.costs == Some(Cost::Fails) {
         let is_named = |test: &String| {
@@ -277,11 +293,15 @@ fn add_row(
         .filter(|result| result.status != Status::Passed)
         .count();
     let results = of_suite(HIDDEN).map(|result| (result.name.clone(), result.clone()));
+    let costs = match mutant.breaks {
+        Some(_) => Cost::Fails,
+        None => mutant.costs.unwrap_or_default(),
+    };
     matrix.rows.push(MatrixRow {
         points: score::points_of(exercise.kit.spec(), &results.collect()),
         dies_by: mutant.dies_by,
-        costs: mutant.costs.unwrap_or_default(),
-        says_cost: mutant.costs.is_some(),
+        costs,
+        says_cost: mutant.costs == Some(costs),
         ends: matrix.hidden.iter().map(ended).collect(),
         mutant: mutant.name.clone(),
         kills: matrix.hidden.iter().map(killed).collect(),

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use verdict::course::Exercise;
 use verdict::grade::digest_of;
 
-use super::costs::points_left;
+use super::costs::{fails_without_a_rule, names_test_of, points_left, quoted_rule};
 use super::digest::{current_digest, digest};
 use crate::mutant::{self, Cost, Mutant};
 use crate::report::{ExerciseReport, Law};
@@ -61,7 +61,11 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
             && mutant.costs.is_none_or(|stated| stated < measured)
         {
             let word = measured.word();
-            let message = format!("should say `Costs: {word}`, as was measured; {remedy}");
+            let message = if measured == Cost::Fails && mutant.breaks.is_none() {
+                fails_without_a_rule(exercise.kit.spec(), &mutant.killed_by)
+            } else {
+                format!("should say `Costs: {word}`, as was measured; {remedy}")
+            };
             report.breach(Law::Costs, &mutant.file, message);
         }
     }
@@ -108,7 +112,11 @@ pub(super) fn reason_to_skip(exercise: &Exercise, needs_record: bool) -> Option<
     };
     let is_measured = |mutant: &Mutant| {
         let measured = record.costs.get(&mutant.name);
-        measured.is_some() && measured <= mutant.costs.as_ref()
+        let rule = mutant
+            .breaks()
+            .and_then(|it| quoted_rule(&exercise.spec, it));
+        let proves_rule = rule.is_none_or(|rule| names_test_of(mutant.kills_by(), rule));
+        proves_rule && measured.is_some() && measured <= mutant.costs.as_ref()
     };
     let is_current = mutants.iter().all(is_measured)
         && record

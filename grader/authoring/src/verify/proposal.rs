@@ -6,10 +6,10 @@ use rules::spec::Spec;
 use verdict::course::Course;
 use verdict::score::Status;
 
-use super::costs::cost_of;
+use super::costs::{cost_of, fails_without_a_rule, spec_for_header};
 use super::measured_costs;
 use super::rows::{Matrix, MatrixRow};
-use crate::mutant::{Cost, DiesBy, with_fields};
+use crate::mutant::{Cost, DiesBy, Mutant, load_folder, with_fields};
 
 /// How many tests a header names, unless more are needed to prove its cost.
 const TESTS_TO_NAME: usize = 2;
@@ -25,14 +25,14 @@ struct Proposal {
 
 /// Proposes new fields for each mutant whose header is incomplete or wrong. Headers that agree with
 /// the matrix stay as their author wrote them.
-fn proposals(matrix: &Matrix, spec: &Spec) -> Vec<Proposal> {
+fn proposals(matrix: &Matrix, spec: &Spec, mutants: &[Mutant]) -> Vec<Proposal> {
     let mut wanted: BTreeMap<&str, Proposal> = BTreeMap::new();
-    for row in matrix
-        .rows
-        .iter()
-        .filter(|row| !is_complete(matrix, row, spec))
-    {
-        if let Some(proposal) = proposal(matrix, row, spec) {
+    for row in &matrix.rows {
+        let mutant = mutants.iter().find(|mutant| mutant.name == row.mutant);
+        let spec = &spec_for_header(spec, mutant.and_then(Mutant::breaks));
+        if !is_complete(matrix, row, spec)
+            && let Some(proposal) = proposal(matrix, row, spec)
+        {
             wanted.insert(&row.mutant, proposal);
         }
     }
@@ -74,7 +74,8 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
     let Ok(exercise) = course.exercise(&matrix.exercise) else {
         return Ok(written);
     };
-    for proposal in proposals(matrix, &exercise.spec) {
+    let (mutants, _) = load_folder(&exercise.folder.join("mutants"));
+    for proposal in proposals(matrix, &exercise.spec, &mutants) {
         let named = |ending| {
             let name = &proposal.mutant;
             format!("crates/{}/mutants/{name}.{ending}", matrix.exercise)
@@ -99,6 +100,26 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
         written.push(format!("crates/{}/{}", exercise.name, measured_costs::FILE));
     }
     Ok(written)
+}
+
+/// Lists the mutants that fail the exercise although their headers do not say so, each with what
+/// its author has to decide.
+#[doc(hidden)]
+#[must_use]
+pub fn undecided_failures(matrix: &Matrix, spec: &Spec) -> Vec<String> {
+    let rows = matrix.rows.iter().filter(|row| row.costs != Cost::Fails);
+    let failing = rows.filter(|row| measured_cost(matrix, row, spec) == Cost::Fails);
+    let describe = |row: &MatrixRow| {
+        let tests = matrix.hidden.iter().zip(&row.ends);
+        let failed = tests.filter(|(_, end)| **end != Status::Passed);
+        let failed: Vec<String> = failed.map(|(test, _)| test.clone()).collect();
+        format!(
+            "the mutant `{}` {}",
+            row.mutant,
+            fails_without_a_rule(spec, &failed)
+        )
+    };
+    failing.map(describe).collect()
 }
 
 /// Whether the header states the mutant's cost, and names tests that prove it.
@@ -160,8 +181,12 @@ fn current_header(matrix: &Matrix, row: &MatrixRow) -> Proposal {
 /// Proposes a header for one mutant, or returns `None` if it survives every test.
 fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
     let measured = measured_cost(matrix, row, spec);
-    // A cost is never lowered, since it is then the tests that are too lenient.
-    let costs = row.costs.max(measured);
+    // A cost is never lowered, since it is then the tests that are too lenient. And only the author
+    // can decide that a mistake deserves a failing grade.
+    let costs = match measured {
+        Cost::Fails if row.says_cost => row.costs,
+        _ => row.costs.max(measured.min(Cost::Serious)),
+    };
     let proves_cost = |columns: &[usize]| {
         !columns.is_empty() && cost_of(spec, &test_names(matrix, columns)) == measured
     };
@@ -189,7 +214,7 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
             .iter()
             .any(|rule| rule.tests.contains(test));
         let kills = matrix.rows.iter().filter(|row| row.kills[*column]).count();
-        (costs != Cost::Fails || !is_essential, kills)
+        (measured != Cost::Fails || !is_essential, kills)
     });
     for column in others {
         if chosen.len() >= min_tests && proves_cost(&chosen) {
@@ -252,13 +277,14 @@ mod tests {
         silent.costs = Cost::Slight;
         silent.says_cost = false;
         let good = row("a-good", [Failed, Failed], [true, true]);
-        let found = proposals(&matrix(vec![good, silent]), &quorum_spec());
+        let found = proposals(&matrix(vec![good, silent]), &quorum_spec(), &[]);
         assert_eq!(found.len(), 1, "{found:?}");
         assert_eq!(found[0].mutant, "b-panics");
         assert_eq!(found[0].killed_by, ["decisions::a_majority_decides"]);
         assert_eq!(
             (found[0].dies_by, found[0].costs),
-            (DiesBy::Panic, Cost::Fails)
+            (DiesBy::Panic, Cost::Serious),
+            "only an author writes `fails`"
         );
     }
 
@@ -266,9 +292,9 @@ mod tests {
     fn a_test_that_nobody_names_goes_to_a_mutant_that_it_kills() {
         use Status::Failed;
         let alone = row("a-good", [Failed, Failed], [true, false]);
-        assert!(proposals(&matrix(vec![alone.clone()]), &quorum_spec()).is_empty());
+        assert!(proposals(&matrix(vec![alone.clone()]), &quorum_spec(), &[]).is_empty());
         let other = row("b-good", [Failed, Status::Passed], [true, false]);
-        let found = proposals(&matrix(vec![alone, other]), &quorum_spec());
+        let found = proposals(&matrix(vec![alone, other]), &quorum_spec(), &[]);
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
@@ -276,13 +302,13 @@ mod tests {
     fn a_test_that_is_gone_leaves_the_header() {
         let mut row = row("a-good", [Status::Failed; 2], [true, false]);
         row.names_missing_test = true;
-        let found = proposals(&matrix(vec![row]), &quorum_spec());
+        let found = proposals(&matrix(vec![row]), &quorum_spec(), &[]);
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
     #[test]
     fn nothing_is_proposed_for_a_mutant_that_survives() {
         let alive = row("a-alive", [Status::Passed; 2], [false, false]);
-        assert!(proposals(&matrix(vec![alive]), &quorum_spec()).is_empty());
+        assert!(proposals(&matrix(vec![alive]), &quorum_spec(), &[]).is_empty());
     }
 }

@@ -15,7 +15,9 @@ use verdict::cache::Cache;
 use verdict::course::{Course, CourseError, Exercise, SIMULATION};
 
 use super::opening::resolve_names;
-use super::{course_files, generated, matrix, measured_costs, proposal, render, static_checks};
+use super::{
+    course_files, features, generated, matrix, measured_costs, proposal, render, static_checks,
+};
 use crate::mutant;
 use crate::report::ExerciseReport;
 use crate::under_test::Options;
@@ -132,7 +134,11 @@ impl Update<'_> {
         let exercise = load()?;
         let is_required = self.course.outline().is_complete(self.name);
         let skip = measured_costs::reason_to_skip(&exercise, is_required);
-        self.step("mutants' costs", skip, || self.measure_costs(is_required))?;
+        self.step("mutants' costs", skip, || {
+            self.measure_costs(&exercise, is_required)
+        })?;
+        let skip = features::reason_to_skip(&exercise);
+        self.step("features", skip, || self.measure_features(&exercise))?;
         let skip = generated::record::reason_to_skip(&exercise, is_required);
         self.step("generated mutants", skip, || self.try_generated())?;
 
@@ -214,7 +220,7 @@ impl Update<'_> {
         run(self.cargo("fmt").arg("--").args(sources))
     }
 
-    fn measure_costs(&self, needs_record: bool) -> StepResult {
+    fn measure_costs(&self, exercise: &Exercise, needs_record: bool) -> StepResult {
         let record = self.course.folder_of(self.name).join(measured_costs::FILE);
         if needs_record && !record.exists() {
             std::fs::write(record, "")?;
@@ -222,8 +228,22 @@ impl Update<'_> {
         let names = [self.name.to_owned()];
         let matrix = matrix::matrix_for_headers(self.course, &names, self.options)?.remove(0);
         proposal::write_proposals(self.course, &matrix)?;
+        let undecided = proposal::undecided_failures(&matrix, &exercise.spec);
+        if !undecided.is_empty() {
+            return Err(Failure::finding(undecided.join("\n")));
+        }
         // `verify` reports whatever kept a mutant from running.
         Ok(format!("measured {} mutants", matrix.rows.len()))
+    }
+
+    fn measure_features(&self, exercise: &Exercise) -> StepResult {
+        let problems = features::update_features(self.course, exercise, self.options)?;
+        if !problems.is_empty() {
+            return Err(Failure::finding(problems.join("\n")));
+        }
+        // The handout's table of points depends on the result.
+        crate::generated::write(self.course).map_err(Failure::finding)?;
+        Ok(String::new())
     }
 
     fn try_generated(&self) -> StepResult {

@@ -59,7 +59,8 @@ pub(super) fn files(
 /// Reads the handout, and fills in the points and the other facts from the spec that is in use.
 fn handout(course: &Course, exercise: &Exercise) -> Result<String, ExportError> {
     let place = course.outline().placement(&exercise.name);
-    let part = |kind: &str| generated::part(kind, &exercise.spec, place);
+    let features = exercise.features()?;
+    let part = |kind: &str| generated::part_with_features(kind, &exercise.spec, place, &features);
     Ok(marked::fill(&read(&exercise.handout_path())?, part))
 }
 

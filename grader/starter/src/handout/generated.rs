@@ -1,8 +1,9 @@
 //! Generates the parts of a handout that follow from the spec.
 
+use course::Features;
 use rules::catalogue::section_number;
 use rules::outline::{Placement, working_time};
-use rules::spec::{Credit, EssentialRule, Spec};
+use rules::spec::{Credit, Criterion, EssentialRule, Spec};
 use rules::text::fill;
 
 /// The width at which text is wrapped, so that the Markdown source stays readable.
@@ -10,12 +11,26 @@ const WIDTH: usize = 110;
 
 /// Returns the text for a generated region, or `None` if its `kind` is unknown.
 pub fn part(kind: &str, spec: &Spec, place: Option<&Placement>) -> Option<String> {
+    part_with_features(kind, spec, place, &Features::default())
+}
+
+/// Like [`part`], but also says which sections a student can skip.
+#[doc(hidden)]
+pub fn part_with_features(
+    kind: &str,
+    spec: &Spec,
+    place: Option<&Placement>,
+    features: &Features,
+) -> Option<String> {
     match kind {
-        "facts" => Some(match place {
-            Some(place) if place.part.is_some() => facts_in_a_part(spec, place) + &left_out(spec),
-            _ => facts(spec) + &left_out(spec),
-        }),
-        "points" => Some(points(spec)),
+        "facts" => {
+            let table = match place {
+                Some(place) if place.part.is_some() => facts_in_a_part(spec, place),
+                _ => facts(spec),
+            };
+            Some(table + &left_out(spec, features))
+        }
+        "points" => Some(points(spec, features)),
         "quiz" => Some(quiz(spec)),
         "recap" => Some(recap(spec)),
         _ => None,
@@ -23,20 +38,30 @@ pub fn part(kind: &str, spec: &Spec, place: Option<&Placement>) -> Option<String
 }
 
 /// Returns a paragraph that names the criteria with 0 points, or nothing if there are none.
-fn left_out(spec: &Spec) -> String {
+fn left_out(spec: &Spec, features: &Features) -> String {
     let criteria = spec.criteria.iter().filter(|row| row.points == 0);
     let names: Vec<String> = criteria
+        .clone()
         .map(|row| format!("{} (section {})", row.name, section_number(&row.passage)))
         .collect();
     if names.is_empty() {
         return String::new();
     }
-    let text = format!(
+    let mut text = format!(
         "**Not graded in your class: {}.** Those tests do not count, even where this handout calls \
          a rule essential. The lesson and the public tests still cover the whole exercise, and \
          your code must keep the whole API.",
         names.join(", ")
     );
+    for row in criteria {
+        let users = match features.graded_users(spec, row) {
+            Some(users) if users.is_empty() => continue,
+            Some(users) => format!("these criteria still need it: {}", users.join(", ")),
+            None => "other criteria may still need it".to_owned(),
+        };
+        let section = section_number(&row.passage);
+        text += &format!(" Do not skip section {section}, because {users}.");
+    }
     format!("\n\n{}", item("", &text))
 }
 
@@ -101,21 +126,41 @@ fn table_of_facts(rows: impl Iterator<Item = (&'static str, String)>) -> String 
 }
 
 /// Describes what each criterion is worth, and lists the essential rules.
-fn points(spec: &Spec) -> String {
+fn points(spec: &Spec, features: &Features) -> String {
+    let can_skip = |row: &Criterion| features.can_skip(spec, row);
+    let has_column = spec.criteria.iter().any(can_skip);
     let rows = spec.criteria.iter().map(|row| {
         let whole = match row.credit {
             _ if row.points == 0 => " (not graded)",
             Credit::Proportional => "",
             Credit::AllOrNothing => ", all or nothing",
         };
-        format!("| {} | {} | {}{whole} |", row.name, row.passage, row.points)
+        let skip = match (has_column, can_skip(row)) {
+            (false, _) => "",
+            (true, true) => " yes |",
+            (true, false) => " no |",
+        };
+        format!(
+            "| {} | {} | {}{whole} |{skip}",
+            row.name, row.passage, row.points
+        )
     });
     let rows: Vec<String> = rows.collect();
-    let mut text = format!(
-        "| Criterion | Rules | Points |\n|---|---|---|\n{}\n\nYou pass with {} of 100 points",
-        rows.join("\n"),
-        spec.passing_score
-    );
+    let rows = rows.join("\n");
+    let mut text = if has_column {
+        format!(
+            "| Criterion | Rules | Points | Can be skipped |\n|---|---|---|---|\n{rows}\n\n\
+             Where the last column says yes, skipping the feature costs only that row's points."
+        )
+    } else if features.criteria.is_empty() {
+        format!("| Criterion | Rules | Points |\n|---|---|---|\n{rows}")
+    } else {
+        format!(
+            "| Criterion | Rules | Points |\n|---|---|---|\n{rows}\n\n\
+             Do not skip any of these features, because each can cost more than its own points."
+        )
+    };
+    text += &format!("\n\nYou pass with {} of 100 points", spec.passing_score);
 
     let rules = spec.essential_rules.iter();
     let (waived, essential): (Vec<_>, Vec<_>) = rules.partition(|rule| spec.waives(rule));

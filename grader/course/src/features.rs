@@ -1,0 +1,63 @@
+//! Reads `spec/<exercise>/features.json`, which says what a solution without each criterion's
+//! feature looks like, and which other criteria such a solution loses points in.
+
+use std::collections::BTreeMap;
+
+use rules::spec::{Criterion, Spec};
+use serde::{Deserialize, Serialize};
+
+/// The contents of `features.json`. An exercise without that file has no entries.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Features {
+    /// A digest of everything on which `needed_by` was measured.
+    pub made_from: String,
+    /// The feature of each criterion, by the criterion's name.
+    pub criteria: BTreeMap<String, Feature>,
+}
+
+/// What one criterion grades.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Feature {
+    /// The author's claim that no other criterion needs the feature.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub optional: bool,
+    /// The functions that a solution without the feature leaves as `todo!()`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub functions: Vec<String>,
+    /// The mutants that are further solutions without the feature.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub mutants: Vec<String>,
+    /// The other criteria in which those solutions were measured to lose points.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub needed_by: Vec<String>,
+}
+
+impl Features {
+    /// Returns the criteria that have points in `spec` and need the feature of `criterion`, or
+    /// `None` if that is not known.
+    #[must_use]
+    pub fn graded_users<'a>(&self, spec: &'a Spec, criterion: &Criterion) -> Option<Vec<&'a str>> {
+        let feature = self.criteria.get(&criterion.name)?;
+        if !feature.optional && feature.needed_by.is_empty() {
+            return None;
+        }
+        let users = spec.criteria.iter();
+        let users =
+            users.filter(|other| other.points > 0 && feature.needed_by.contains(&other.name));
+        Some(users.map(|other| other.name.as_str()).collect())
+    }
+
+    /// Whether a student who skips `criterion` loses only its points, and can still pass.
+    #[must_use]
+    pub fn can_skip(&self, spec: &Spec, criterion: &Criterion) -> bool {
+        let mut essential_tests = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
+        let is_essential =
+            criterion.points > 0 && essential_tests.any(|test| criterion.tests.contains(test));
+        let is_independent = self
+            .graded_users(spec, criterion)
+            .is_some_and(|users| users.is_empty());
+        is_independent && !is_essential && criterion.points + spec.passing_score <= 100
+    }
+}

@@ -1,0 +1,22 @@
+//! `verify` accepts a fatal mutant without a `Breaks:` line, because earlier releases had no such
+//! line. The course's own mutants must have one.
+
+use grader::course::Course;
+use grader::mutant::{Cost, load_folder};
+
+use crate::{is_selected, root};
+
+#[test]
+fn every_fatal_mutant_names_the_rule_that_it_breaks() {
+    let course = Course::find(root()).unwrap();
+    let exercises = course.written().into_iter().filter(|it| is_selected(it));
+    let unjustified: Vec<_> = exercises
+        .flat_map(|name| load_folder(&course.folder_of(name).join("mutants")).0)
+        .filter(|mutant| mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none())
+        .map(|mutant| mutant.path)
+        .collect();
+    assert!(
+        unjustified.is_empty(),
+        "expected a line `Breaks: WORDS OF AN ESSENTIAL RULE` in {unjustified:#?}"
+    );
+}
