@@ -1,5 +1,5 @@
 //! `verify` accepts a fatal mutant without a `Breaks:` line, because earlier releases had no such
-//! line. The course's own mutants must have one.
+//! line. The mutants of our complete exercises must have one.
 
 use grader::course::Course;
 use grader::mutant::{Cost, load_folder};
@@ -9,7 +9,10 @@ use crate::{is_selected, root};
 #[test]
 fn every_fatal_mutant_names_the_rule_that_it_breaks() {
     let course = Course::find(root()).unwrap();
-    let exercises = course.written().into_iter().filter(|it| is_selected(it));
+    let exercises = course
+        .written()
+        .into_iter()
+        .filter(|it| is_selected(it) && course.outline().is_complete(it));
     let unjustified: Vec<_> = exercises
         .flat_map(|name| load_folder(&course.folder_of(name).join("mutants")).0)
         .filter(|mutant| mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none())

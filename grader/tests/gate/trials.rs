@@ -167,8 +167,8 @@ fn measured_costs_are_written_and_kept_exact() {
 /// A decision needs a majority, but a majority needs no decision.
 fn only_an_independent_feature_is_optional() {
     let features = r#"{"criteria": {
-        "majorities": {"optional": true, "mutants": ["half-is-a-majority"]},
-        "decisions": {"optional": true, "functions": ["is_decided"]}}}"#;
+        "majorities": {"optional": true, "functions": ["majority"]},
+        "decisions": {"optional": true, "mutants": ["decision-waits-for-all-nodes"]}}}"#;
     let tiny = Tiny::with(&[("spec/quorum/features.json", "", features)]);
     let course = tiny.course();
     let exercise = course.exercise("quorum").unwrap();
