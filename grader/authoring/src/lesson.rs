@@ -15,6 +15,7 @@ use crate::derive::{self, Kept, PublicTests};
 use crate::handout::{self, Handout, HandoutBreach, Passage};
 
 pub(crate) mod links;
+pub(crate) mod minutes;
 pub(crate) mod quiz;
 mod steps;
 pub(crate) mod stories;

@@ -81,8 +81,15 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         Ok(problems) => problems.iter().for_each(|problem| breach(problem)),
         Err(error) => breach(&format!("cannot be added to the book: {error}")),
     }
+    let text = rules::text::read(&path).unwrap_or_default();
+    if let Some(place) = course.outline().placement(&exercise.name)
+        && let Some(hours) = place.hours
+        && let Some(problem) = lesson::minutes::mismatch(&text, hours)
+    {
+        breach(&problem);
+    }
     let scope = exam::Scope::of_exercise(course.outline(), &exercise.name);
-    let questions = exam::open::read(&rules::text::read(&path).unwrap_or_default());
+    let questions = exam::open::read(&text);
     let has_stories = exercise.folder.join(spacetime::story::FOLDER).is_dir();
     if has_stories && !questions.iter().any(|question| scope.allows(question)) {
         breach(
