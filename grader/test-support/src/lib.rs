@@ -7,3 +7,8 @@
 pub mod browser;
 pub mod files;
 pub mod manual;
+
+// Runs the examples of the book's chapter on async Rust.
+#[cfg(doctest)]
+#[doc = include_str!("../../../docs/book/async-rust.md")]
+struct AsyncChapter;
