@@ -1,12 +1,15 @@
 //! Recorded stories, which `why`, the lessons and the book can show without running any code.
 
 mod finding_text;
+mod highlight;
 mod svg;
 mod text;
 mod trace;
 
 use serde::{Deserialize, Serialize};
 
+#[doc(hidden)]
+pub use highlight::{Fate, Highlight};
 pub use svg::{narrow_svg, svg};
 pub use text::{table, wrap};
 pub use trace::{Step, Trace, Variations};
@@ -59,6 +62,24 @@ pub struct Scene {
     /// The answer, for the run without the rule.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub answer: String,
+    /// What happens in this scene with the rule; empty in most scenes but the last.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub with_rule: String,
+    /// The selectors of the scene's `show:` lines.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shows: Vec<String>,
+}
+
+impl Narration {
+    /// Returns how the run with the rule ends, if the author has said so.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn ending(&self) -> Option<&str> {
+        let ending = self.scenes.last()?.with_rule.as_str();
+        (!ending.is_empty()).then_some(ending)
+    }
 }
 
 /// What happened in one scene or move, and the state afterwards.
@@ -72,6 +93,10 @@ pub struct Frame {
     /// What went wrong, in order.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub findings: Vec<Finding>,
+    /// What the scene's `show:` lines select. If there is any, a drawing leaves out the events.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub highlights: Vec<Highlight>,
 }
 
 /// One step of a run.

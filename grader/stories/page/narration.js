@@ -91,7 +91,7 @@ export const sceneParagraph = (scenes, index) =>
   paragraph("scene", `Scene ${index + 1} of ${scenes.length}:`, scenes[index].text);
 
 /**
- * The author's text for the scene that has just been played, its answer, and the question before the next scene.
+ * The author's text for the scene that has just been played, how it turns out, and the question before the next scene.
  * @param {Scene[]} scenes
  * @param {number} index It is -1 before the first scene.
  * @param {boolean} hasMistake Questions and answers are about the run without the rule.
@@ -102,6 +102,7 @@ export function sceneText(scenes, index, hasMistake) {
   return [
     scene ? sceneParagraph(scenes, index) : paragraph("note", "", "Press “Next” to play the first scene."),
     hasMistake && scene?.answer && paragraph("answer", "", `${scene.question} ${scene.answer}`),
+    !hasMistake && scene?.with_rule && paragraph("outcome", "With the rule:", scene.with_rule),
     hasMistake && next?.question && paragraph("question", "Before you go on:", `${next.text} ${next.question}`),
   ];
 }

@@ -45,7 +45,9 @@ function stillOfMoment({ view, chosen, hidesHarm }) {
     culprit: breach?.delivered?.[1] ?? breach?.local?.[0],
     hidesConflicts: hidesHarm,
     chosen,
-    waiting,
+    // A scene with highlights leaves out the messages that play no part in it.
+    waiting: view.highlights ? [] : waiting,
+    highlights: view.highlights,
   };
 }
 
@@ -68,8 +70,8 @@ export class BoardPicture {
     nodeLabel: (node) => `Show the moves of ${node.name}${node.is_down ? ", which is down" : ""}`,
   };
 
-  constructor({ isInteractive = true } = {}) {
-    this.#drawing = new Drawing(isInteractive ? this.#clicks : {});
+  constructor({ isInteractive = true, isStory = true } = {}) {
+    this.#drawing = new Drawing({ ...(isInteractive && this.#clicks), isStory });
     this.element = this.#drawing.element;
   }
 

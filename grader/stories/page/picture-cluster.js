@@ -1,13 +1,12 @@
 // The nodes, their links, and the messages that wait on the links.
 
-/** @import { DrawnNode, Picture, Sketch, SketchChild, Still } from "./picture-types.js" */
+/** @import { Area, DrawnNode, Picture, Sketch, SketchChild, Still } from "./picture-types.js" */
 /** @import { Layout } from "./picture-layout.js" */
-import { NODE_RADIUS, alongRoute, routeLength, routeOf } from "./picture-layout.js";
+import { highlightSketches, isHarm } from "./picture-highlights.js";
+import { NODE_RADIUS, SITE_GAP, alongRoute, routeLength, routeOf } from "./picture-layout.js";
 import { hasRival, linksOf } from "./picture-meaning.js";
 import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, pathOf, sketch } from "./picture-sketch.js";
 import { IS_ON_SLIDE, MIN_TEXT_SIZE, textAt, textWidth } from "./picture-sketch.js";
-
-/** @typedef {{x: number, y: number, halfWidth: number, halfHeight: number}} Area A rectangle around its centre. */
 
 /** The room that a waiting message needs around its centre. */
 const MESSAGE_RADIUS = 15;
@@ -96,11 +95,11 @@ function labelsOf({ picture: { role, votes, holds }, is_down: isDown }, { places
 }
 
 /** @type {(still: Still, layout: Layout, index: number, label: string) => Sketch} */
-function nodeSketch({ nodes, chosen, culprit }, layout, index, label) {
+function nodeSketch({ nodes, chosen, culprit, highlights }, layout, index, label) {
   const { places, scale } = layout;
   const node = nodes[index];
   const { shape, term, votes } = node.picture;
-  const isRival = hasRival(node, nodes);
+  const isRival = hasRival(node, nodes) || highlights?.some((it) => it.from === index && isHarm(it));
   const room = shape === "phone" || shape === "clock" ? 36 : 46;
   const size = Math.min(17, ...nodes.map((it) => (17 * room) / textWidth(it.name, 17)));
   const nameY = term ? -6 : { liar: 6, client: 5, store: 1, phone: -3 }[/** @type {string} */ (shape)];
@@ -129,14 +128,39 @@ function nodeSketch({ nodes, chosen, culprit }, layout, index, label) {
   );
 }
 
+/** @type {(still: Still, low: number, high: number) => boolean} */
+const isLinkCut = ({ cutLinks }, low, high) => cutLinks.some(([one, other]) => one === low && other === high);
+
+/** Whether there are two sites, and all links between them are cut. @param {Still} still */
+function areSitesCut(still) {
+  const sites = still.nodes.map((it) => it.picture.site);
+  const between = linksOf(still.nodes).filter(([low, high]) => sites[low] !== sites[high]);
+  return new Set(sites).size === 2 && between.every(([low, high]) => isLinkCut(still, low, high));
+}
+
+/** A crack from the top of the picture to its bottom, between two sites. @param {Layout} layout */
+function crackSketch({ width, height }) {
+  const teeth = `l${SITE_GAP / 2} ${height / 16}l${-SITE_GAP / 2} ${height / 16}`.repeat(8);
+  return pathOf("crack", `M${width / 2 - SITE_GAP / 4} 0${teeth}`);
+}
+
+/**
+ * The place of a cut link's sign. It is not in the middle of a long link, where others cross it.
+ * @type {(layout: Layout, low: number, high: number) => ReturnType<typeof alongRoute>}
+ */
+function placeOfBreak(layout, low, high) {
+  const route = routeOf(layout, low, high);
+  return alongRoute(route, routeLength(route) > 150 && layout.places.length > 3 ? 0.4 : 0.5);
+}
+
 /** @type {(still: Still, layout: Layout, low: number, high: number) => Sketch} */
-function linkSketch({ nodes, cutLinks }, layout, low, high) {
-  const isCut = cutLinks.some(([one, other]) => one === low && other === high);
+function linkSketch(still, layout, low, high) {
+  const { nodes } = still;
+  const isCut = isLinkCut(still, low, high);
   const route = routeOf(layout, low, high);
   const [start, control, end] = route.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
   const line = `M${start}Q${control} ${end}`;
-  // Not in the middle of a long link, where others cross it.
-  const { x, y, degrees } = alongRoute(route, routeLength(route) > 150 && nodes.length > 3 ? 0.4 : 0.5);
+  const { x, y, degrees } = placeOfBreak(layout, low, high);
   const [one, other] = [nodes[low].name, nodes[high].name];
   return shapeButton(
     `link ${one} ${other}`,
@@ -146,6 +170,7 @@ function linkSketch({ nodes, cutLinks }, layout, low, high) {
     pathOf("reach", line),
     pathOf("wire", line),
     isCut &&
+      !areSitesCut(still) &&
       sketch(
         "g",
         { transform: `translate(${x} ${y}) rotate(${degrees})` },
@@ -155,18 +180,40 @@ function linkSketch({ nodes, cutLinks }, layout, low, high) {
   );
 }
 
-/** The areas of the nodes and their labels. @type {(still: Still, layout: Layout) => Area[]} */
-const areasOfNodes = ({ nodes }, layout) =>
-  nodes.flatMap((node, index) => {
+/**
+ * The areas of each node and its labels. With `isWhole`, they include its outline and its crown or head.
+ * @type {(still: Still, layout: Layout, isWhole?: boolean) => Area[][]}
+ */
+const areasOfNodes = ({ nodes }, layout, isWhole) =>
+  nodes.map((node, index) => {
     const { places, scale } = layout;
-    const body = { x: 0, y: 0, halfWidth: 20, halfHeight: 20 };
-    return [body, ...labelsOf(node, layout, index).areas].map((it) => ({
+    const half = isWhole ? NODE_RADIUS : 20;
+    const body = [{ x: 0, y: 0, halfWidth: half, halfHeight: half }];
+    if (isWhole && !["server", "store"].includes(node.picture.shape))
+      body.push({ x: 0, y: -37, halfWidth: 15, halfHeight: 10 });
+    return [...body, ...labelsOf(node, layout, index).areas].map((it) => ({
       x: places[index].x + scale * it.x,
       y: places[index].y + scale * it.y,
       halfWidth: scale * it.halfWidth,
       halfHeight: scale * it.halfHeight,
     }));
   });
+
+/** The areas of the frames' names, and of the signs for cuts and for a broken guarantee. @type {(still: Still, layout: Layout) => Area[]} */
+function areasOfSigns(still, layout) {
+  const { width, height, places, scale, frames } = layout;
+  const names = frames.map(({ name, x, y }) => {
+    const halfWidth = textWidth(name, 12) / 2;
+    return { x: x + 9 + halfWidth, y: y + 12, halfWidth, halfHeight: 9 };
+  });
+  const cuts = areSitesCut(still)
+    ? [{ x: width / 2, y: height / 2, halfWidth: SITE_GAP / 3, halfHeight: height / 2 }]
+    : still.cutLinks.map((it) => ({ ...placeOfBreak(layout, ...it), halfWidth: 8, halfHeight: 8 }));
+  const alarms = places
+    .filter((_, node) => node === still.culprit)
+    .map(({ x, y }) => ({ x: x + 27 * scale, y: y - 21 * scale, halfWidth: 10, halfHeight: 10 }));
+  return [...names, ...cuts, ...alarms];
+}
 
 /**
  * Finds the place nearest to the sender at which a waiting message covers nothing, or else as little as possible.
@@ -239,15 +286,28 @@ const withoutAction = ({ attributes, children }) =>
  */
 export function clusterSketch(still, layout, { onNode, onLink, onMessages, nodeLabel = (node) => node.name }) {
   const frames = layout.frames.map(({ name, x, y, width, height }) =>
-    groupAt(x, y, "group", boxAt(0, 0, width, height, "", 12), textAt(9, 12, "start small", name)),
+    groupAt(x, y, "group", boxAt(0, 0, width, height, "", 12), textAt(9, 12, "start title", name)),
   );
+  if (areSitesCut(still)) frames.push(crackSketch(layout));
   const links = linksOf(still.nodes).map(([low, high]) => linkSketch(still, layout, low, high));
   const nodes = still.nodes.map((node, index) => nodeSketch(still, layout, index, nodeLabel(node)));
-  const arrows = still.nodes.flatMap((_, index) => accusations(still, layout, index));
-  const taken = still.waiting?.length ? areasOfNodes(still, layout) : [];
+  // Beside the arrows of a scene's messages, accusations would look like more messages.
+  const arrows = still.highlights ? [] : still.nodes.flatMap((_, index) => accusations(still, layout, index));
+  const [lines, labels] = still.highlights
+    ? highlightSketches(still.highlights, layout, areasOfNodes(still, layout, true), areasOfSigns(still, layout))
+    : [];
+  const taken = still.waiting?.length ? areasOfNodes(still, layout).flat() : [];
   const waiting = (still.waiting ?? []).map((it) => waitingSketch(still, layout, it, taken));
   return {
-    below: [...frames, ...(onLink ? links : links.map(withoutAction)), sketch("g", { class: "moving" }, ...arrows)],
-    above: [...(onNode ? nodes : nodes.map(withoutAction)), ...(onMessages ? waiting : waiting.map(withoutAction))],
+    below: [
+      ...frames,
+      ...(onLink ? links : links.map(withoutAction)),
+      sketch("g", { class: "moving" }, ...arrows, lines),
+    ],
+    above: [
+      ...(onNode ? nodes : nodes.map(withoutAction)),
+      ...(onMessages ? waiting : waiting.map(withoutAction)),
+      sketch("g", {}, labels),
+    ],
   };
 }

@@ -16,6 +16,8 @@ export const NODE_RADIUS = 28;
 const ABOVE_NODE = 54;
 const BELOW_NODE = 62;
 const TIER_DISTANCE = 138;
+const SITE_ROW = 176;
+export const SITE_GAP = 36;
 
 /** @type {(count: number, width: number, maxHeight: number) => Layout} */
 function circleLayout(count, width, maxHeight) {
@@ -66,11 +68,45 @@ function tierLayout(nodes, width) {
   return { ...layout, height: y + BELOW_NODE };
 }
 
+/** Each site is a frame with a column of nodes. @type {(nodes: DrawnNode[], width: number) => Layout} */
+function siteLayout(nodes, width) {
+  const sites = [...new Set(nodes.map((it) => it.picture.site ?? ""))];
+  const step = (width + SITE_GAP) / sites.length;
+  const places = nodes.map((node) => {
+    const members = nodes.filter((it) => it.picture.site === node.picture.site);
+    const middle = step * (sites.indexOf(node.picture.site ?? "") + 0.5) - SITE_GAP / 2;
+    // The nodes move towards the other site, which leaves room for notes on the outside.
+    return { x: middle + 0.4 * (width / 2 - middle), y: 22 + ABOVE_NODE + SITE_ROW * members.indexOf(node) };
+  });
+  const height = Math.max(...places.map((it) => it.y)) + BELOW_NODE;
+  const frames = sites.map((name, index) => ({ name, x: step * index, y: 0, width: step - SITE_GAP, height }));
+  return { width, height, places, scale: 1, frames };
+}
+
 /** @type {(nodes: DrawnNode[], width: number, maxHeight: number) => Layout} */
-export const layoutOf = (nodes, width, maxHeight) =>
-  nodes.some((it) => it.picture.tier !== undefined)
-    ? tierLayout(nodes, width)
-    : circleLayout(nodes.length, width, maxHeight);
+export function layoutOf(nodes, width, maxHeight) {
+  if (nodes.some((it) => it.picture.site)) return siteLayout(nodes, width);
+  if (nodes.some((it) => it.picture.tier !== undefined)) return tierLayout(nodes, width);
+  return circleLayout(nodes.length, width, maxHeight);
+}
+
+/**
+ * Moves the nodes apart until they fill the width and at least this height, so that labels fit between them.
+ * @type {(layout: Layout, minHeight: number) => Layout}
+ */
+export function spreadLayout(layout, minHeight) {
+  if (layout.frames.length > 0) return layout;
+  const { width, places } = layout;
+  const height = Math.max(layout.height, minHeight);
+  const reach = Math.max(...places.map((it) => Math.abs(it.x - width / 2)));
+  const stretch = Math.max(1, (width / 2 - 50) / Math.max(1, reach));
+  const span = layout.height - ABOVE_NODE - BELOW_NODE;
+  const spread = places.map(({ x, y }) => ({
+    x: width / 2 + (x - width / 2) * stretch,
+    y: y + (height - layout.height) * (span > 0 ? (y - ABOVE_NODE) / span : 0.5),
+  }));
+  return { ...layout, height, places: spread };
+}
 
 /**
  * The way from the rim of one node to that of another, as a quadratic curve. It bends around the nodes between them.

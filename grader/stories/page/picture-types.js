@@ -28,6 +28,7 @@
  * @property {Item} [holds]
  * @property {number} [tier]
  * @property {string} [group]
+ * @property {string} [site]
  * @property {number[]} [links]
  * @property {Part[]} parts
  *
@@ -43,6 +44,12 @@
  * @property {boolean} [hidesConflicts] Whether logs that contradict each other are left unmarked.
  * @property {import("./types.js").Chosen} [chosen]
  * @property {{from: number, to: number, count: number, isHeld: boolean}[]} [waiting] Messages that wait for a click.
+ * @property {Highlight[]} [highlights] What the current scene of a story is about.
+ */
+
+/**
+ * A message, or with the fate `local`, something that happens at the node `from`.
+ * @typedef {{from: number, to: number, label: string, fate: "local" | "delivered" | "late" | "lost" | "slow" | "in_flight"}} Highlight
  */
 
 /**
@@ -60,6 +67,7 @@
 
 /**
  * @typedef {{x: number, y: number}} Point
+ * @typedef {Point & {halfWidth: number, halfHeight: number, weight?: number}} Area A rectangle around its centre. `weight` says how bad it is to cover it.
  * @typedef {{tag: string, attributes: import("./dom.js").Attributes, children: (Sketch | string)[]}} Sketch
  * @typedef {Sketch | string | false | null | undefined} SketchChild
  * @typedef {{height: number, shapes: SketchChild[]}} Block

@@ -1,6 +1,6 @@
 // A picture in words, for screen readers.
 
-/** @import { Chart, Content, DrawnNode, Item, Mark, Still } from "./picture-types.js" */
+/** @import { Chart, Content, DrawnNode, Highlight, Item, Mark, Still } from "./picture-types.js" */
 import { ballotRounds, hasRival, logConflicts } from "./picture-meaning.js";
 
 /** From the end of a log. */
@@ -18,6 +18,16 @@ const MARK_WORDS = {
   arriving: "expected",
   wrong: "wrong",
   missing: "missing",
+};
+
+/** @type {Record<Highlight["fate"], string>} */
+export const FATE_WORDS = {
+  local: "",
+  delivered: "",
+  late: "arrives late",
+  lost: "lost",
+  slow: "slow",
+  in_flight: "on its way",
 };
 
 /** @type {[number, string][]} */
@@ -93,9 +103,10 @@ function chartInWords(chart, names) {
 
 /** @type {(node: DrawnNode, nodes: DrawnNode[]) => string} */
 function nodeInWords(node, nodes) {
-  const { role, term, votes, holds, group } = node.picture;
+  const { role, term, votes, holds, group, site } = node.picture;
   const traits = [
     node.is_down && "down",
+    site,
     group,
     role,
     term?.join(" "),
@@ -106,12 +117,19 @@ function nodeInWords(node, nodes) {
   return `${node.name}: ${traits.filter(Boolean).join(", ") || "up"}.`;
 }
 
+/** @type {(highlight: Highlight, names: string[]) => string} */
+function highlightInWords({ from, to, label, fate }, names) {
+  const place = fate === "local" ? `At ${names[from]}` : `From ${names[from]} to ${names[to]}`;
+  return `${place}: ${[label, FATE_WORDS[fate]].filter(Boolean).join(", ")}.`;
+}
+
 /** @type {(still: Still, charts: Chart[]) => string} */
-export function pictureInWords({ nodes, cutLinks }, charts) {
+export function pictureInWords({ nodes, cutLinks, highlights = [] }, charts) {
   const names = nodes.map((it) => it.name);
   return [
     ...nodes.map((it) => nodeInWords(it, nodes)),
     ...cutLinks.map(([one, other]) => `The link between ${names[one]} and ${names[other]} is cut.`),
+    ...highlights.map((it) => highlightInWords(it, names)),
     ...charts.map((it) => chartInWords(it, names)),
   ].join(" ");
 }

@@ -3,7 +3,7 @@
 /** @import { Block, Chart, DrawnNode, Motion, Point, Still } from "./picture-types.js" */
 import { html, svg } from "./dom.js";
 import { clusterSketch } from "./picture-cluster.js";
-import { NODE_RADIUS, alongRoute, layoutOf, routeOf } from "./picture-layout.js";
+import { NODE_RADIUS, alongRoute, layoutOf, routeOf, spreadLayout } from "./picture-layout.js";
 import { chartsAmong, chartsInUse, chartsOf, lastLogIndex } from "./picture-meaning.js";
 import { axisChart, ringChart } from "./picture-scales.js";
 import { IS_ON_SLIDE, groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
@@ -18,6 +18,7 @@ import { pictureInWords } from "./picture-words.js";
  * @property {(from: number, to: number) => void} [onMessages]
  * @property {(node: DrawnNode) => string} [nodeLabel] What a click on the node does.
  * @property {boolean} [isWide] Whether the charts stand beside the cluster. By default, they do if there is room.
+ * @property {boolean} [isStory] Whether the cluster leaves room for the highlights of a scene.
  * @property {string[]} [kinds] The kinds of messages. Each gets a shape and a colour, which a key explains.
  */
 
@@ -28,6 +29,8 @@ const NARROW_PICTURE = 350;
 const WIDE_FROM = 580;
 /** The height that a slide has for a wide picture. A taller one is scaled down. */
 const SLIDE_PICTURE_HEIGHT = 282;
+/** The height of a story's cluster whose one or two nodes are in a row. */
+const ROW_HEIGHT = 200;
 const MAX_LOG_ZOOM = 1.5;
 /** From this many nodes on, a slide gives its spare room to the cluster rather than to the log. */
 const LARGE_CLUSTER = 5;
@@ -59,15 +62,16 @@ const kindOf = (/** @type {Chart} */ chart) => chart.rows[0].part.kind;
 
 /**
  * Returns the width of the picture, and how much of it the cluster gets.
- * @type {(nodes: DrawnNode[], charts: Chart[], isWide: boolean) => {width: number, clusterWidth: number}}
+ * @type {(nodes: DrawnNode[], charts: Chart[], isWide: boolean, isStory?: boolean) => {width: number, clusterWidth: number}}
  */
-function widthsOf(nodes, charts, isWide) {
+function widthsOf(nodes, charts, isWide, isStory) {
   const width = isWide ? WIDE_PICTURE : NARROW_PICTURE;
   if (!isWide || charts.length === 0) return { width, clusterWidth: width };
-  const clusterWidth = [0, 120, 270][nodes.length] ?? NARROW_PICTURE;
+  if (nodes.some((it) => it.picture.site)) return { width, clusterWidth: 450 };
+  const clusterWidth = (isStory ? [0, 130, 320] : [0, 120, 270])[nodes.length] ?? NARROW_PICTURE;
   if (IS_ON_SLIDE && charts.length === 1) {
     // The narrower a picture is, the more the slide enlarges it.
-    if (nodes.length === 2) return { width: 600, clusterWidth };
+    if (nodes.length === 2) return { width: clusterWidth + 330, clusterWidth };
     if (nodes.length >= LARGE_CLUSTER && kindOf(charts[0]) === "log") return { width, clusterWidth: 430 };
   }
   return { width, clusterWidth };
@@ -247,10 +251,11 @@ export class Drawing {
     const { nodes } = still;
     const charts = this.#chartsToDraw(still);
     const isBeside = this.#isWide && charts.length > 0;
-    const { width, clusterWidth } = widthsOf(nodes, charts, this.#isWide);
+    const { width, clusterWidth } = widthsOf(nodes, charts, this.#isWide, this.#options.isStory);
     const chartsLeft = isBeside ? clusterWidth + 16 : 2;
     const key = packetKey(this.#options.kinds ?? [], clusterWidth);
-    const layout = layoutOf(nodes, clusterWidth, IS_ON_SLIDE ? SLIDE_PICTURE_HEIGHT - key.height : Infinity);
+    let layout = layoutOf(nodes, clusterWidth, IS_ON_SLIDE ? SLIDE_PICTURE_HEIGHT - key.height : Infinity);
+    if (this.#options.isStory) layout = spreadLayout(layout, nodes.length > 2 ? SLIDE_PICTURE_HEIGHT : ROW_HEIGHT);
     const stack = (IS_ON_SLIDE ? slideCharts : stackedCharts)(charts, nodes, width - chartsLeft - 2);
     const clusterHeight = layout.height + key.height;
     const height = isBeside ? Math.max(clusterHeight, stack.height) : clusterHeight + stack.height;

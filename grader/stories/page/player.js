@@ -5,7 +5,8 @@
 import { button, fill, html, keepingFocus, paragraph, reasonOf, ruleSwitch } from "./dom.js";
 import { linkTo, linkedRun, rememberRun } from "./link.js";
 import { clickableMoves, messagesInFlight, typedMoves } from "./moves.js";
-import { findingText, findingsOfScene, ownMoveText, sceneText, spokenStep, stopText } from "./narration.js";
+import { findingText, findingsOfScene, ownMoveText, sceneParagraph, sceneText } from "./narration.js";
+import { spokenStep, stopText } from "./narration.js";
 import { BoardPicture } from "./picture-board.js";
 import { states } from "./states.js";
 import { RunPlayer, isBetweenStops, runAtStop, runWithMoves, stopIndex } from "./stops.js";
@@ -50,7 +51,7 @@ export class Player {
     status: html("p", { class: "spoken", role: "status" }),
     link: html("a", { class: "permalink" }, "Link to this run"),
   };
-  #picture = new BoardPicture();
+  #picture;
   #timeline = timeline();
   element = html("div", { class: "live" });
 
@@ -91,6 +92,7 @@ export class Player {
     this.#setting = setting;
     this.#runs = runs;
     this.#shown = first;
+    this.#picture = new BoardPicture({ isStory: runs.playsScenes });
     const { controls, premise, scene, findings, problem, stage, moves, flying, status, link } = this.#parts;
     const typed = typedMoves(setting.outline, (line) => this.#play(line));
     const trace = this.#timeline.element;
@@ -285,7 +287,7 @@ export class Player {
       fill(this.#parts.scene, ...stopText(scenes, stops, index), ...notes);
     } else if (isBetweenStops(stops, run)) {
       const note = paragraph("note", "", "The picture shows the middle of this scene. Press “Next” to see its end.");
-      fill(this.#parts.scene, ...sceneText(scenes, index + 1, false), note);
+      fill(this.#parts.scene, sceneParagraph(scenes, index + 1), note);
     } else {
       fill(this.#parts.scene, ...sceneText(scenes, index, run.isWithoutRule));
       findings = findingsOfScene(scenes, index, findings);

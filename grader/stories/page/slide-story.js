@@ -163,7 +163,12 @@ export class SlideStory {
       return;
     }
     if (kind === "opening") fill(this.#words, paragraph("opening", "", "The story starts here."));
-    else fill(this.#words, sceneParagraph(scenes, scene), this.#outcomeOf(scene, hasRule));
+    else {
+      // A slide has no room for the last scene's text as well as the ending and the rule.
+      const ending = hasRule && !next && scenes[scene].with_rule;
+      const text = ending ? paragraph("scene", "In the end:", ending) : sceneParagraph(scenes, scene);
+      fill(this.#words, text, this.#outcomeOf(scene, hasRule));
+    }
     fill(this.#forSpeaker, next && paragraph("", "Next:", next.text));
   }
 
@@ -174,9 +179,10 @@ export class SlideStory {
    */
   #outcomeOf(scene, hasRule) {
     const { scenes, rule } = this.#plot.narration;
-    const { answer } = scenes[scene];
+    const { answer, with_rule: outcome } = scenes[scene];
     const isLast = scene === scenes.length - 1;
-    if (hasRule) return isLast && paragraph("rule", "✓ With the rule:", rule);
+    if (hasRule && isLast) return paragraph("rule", "✓ With the rule:", rule);
+    if (hasRule) return outcome && paragraph("outcome", "With the rule:", outcome);
     if (answer) return paragraph(isLast ? "answer verdict" : "answer", "Answer:", answer);
     const { findings } = this.#endings[0].view;
     const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];

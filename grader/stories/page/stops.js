@@ -113,6 +113,18 @@ function linesOfRun({ steps }, stops, run) {
   ];
 }
 
+/**
+ * What the engine needs to find the highlights of the scene that a run has reached, if its author has chosen any.
+ * @type {(plot: Plot, stops: Stop[], run: Run) => {first_entry: number, shows: string[]} | undefined}
+ */
+function sceneOfRun({ narration }, stops, run) {
+  const scene = stops[stopIndex(stops, run)]?.scene;
+  const shows = narration.scenes[scene]?.shows;
+  const firstEntry = stops.find((it) => it.scene === scene)?.first_entry;
+  if (run.own.length > 0 || !shows || typeof firstEntry !== "number") return undefined;
+  return { first_entry: firstEntry, shows };
+}
+
 /** @typedef {{run: Run, view: View, stops: Stop[], problem?: string}} Scenery A run, and what the code makes of it. */
 
 /** Asks the engine about the runs of one figure. */
@@ -150,7 +162,9 @@ export class RunPlayer {
       stops = withMark(stops, await this.#stopsOf(!run.isWithoutRule), run.isWithoutRule);
     // A stored link may name any stop, so the moves come from the full list.
     const moves = linesOfRun(this.#plot, stops, run);
-    const view = await this.#engine({ ask: "view", start: this.#plot.start, moves }, run.isWithoutRule);
+    const scene = this.playsScenes ? sceneOfRun(this.#plot, stops, run) : undefined;
+    const view = await this.#engine({ ask: "view", start: this.#plot.start, moves, scene }, run.isWithoutRule);
+    if (!scene) delete view.highlights;
     const scenes = groupByScene(stops).map(withoutIdleStops);
     return { run, view, stops: this.playsScenes ? scenes.map(wholeScene) : scenes.flat() };
   }

@@ -1,7 +1,7 @@
 // The answers of a simulation, as `src/page` writes them, and what the page keeps beside them.
 
 /**
- * @typedef {{text: string, question?: string, answer?: string}} Scene
+ * @typedef {{text: string, question?: string, answer?: string, with_rule?: string, shows?: string[]}} Scene
  * @typedef {{name: string, title: string, sections: string[], mistake: string, rule: string, scenes: Scene[]}} Narration
  * @typedef {{scene: number, lines: string[], plot_lines: string[], sentence: string}} Step
  * @typedef {{narration: Narration, start: string, steps: Step[], hasWholeSteps?: boolean}} Plot
@@ -31,6 +31,7 @@
  * @property {Message[]} in_flight
  * @property {{name: string, messages: Message[], is_released: boolean}[]} kept
  * @property {[number, number][]} cut_links
+ * @property {import("./picture-types.js").Highlight[]} [highlights] Only in a scene that has `show:` lines.
  * @property {Entry[]} timeline
  * @property {number[]} first_entries
  * @property {Finding[]} findings

@@ -301,7 +301,7 @@ impl Game {
                     Some(index) => {
                         let step = self.world.fire_timer(*node, index);
                         let entry = self.timeline.len();
-                        self.record_local_step(*node, &format!("{timer} timer fires"), step);
+                        self.record_local_step(*node, &self.timer_text(timer), step);
                         self.timeline[entry].is_timer = true;
                     }
                     None => self.notes.push(format!(
@@ -381,6 +381,16 @@ impl Game {
             }
         }
         Ok(())
+    }
+
+    /// Describes a timer's event. A timer called `next` only runs an async node until it acts. Exams
+    /// still give its name, because their codes are hashes of their traces.
+    fn timer_text(&self, timer: &str) -> String {
+        if timer == "next" && self.tracer.is_none() {
+            "time passes".to_owned()
+        } else {
+            format!("{timer} timer fires")
+        }
     }
 
     /// Repeats `body` until `goal` holds. The goal is tested after each command, so that no timer

@@ -42,7 +42,12 @@ enum Request {
         steps: Vec<outline::Step>,
     },
     /// The state after these moves. `start` is the first line of a saved game.
-    View { start: String, moves: Vec<String> },
+    View {
+        start: String,
+        moves: Vec<String>,
+        #[serde(default)]
+        scene: view::Scene,
+    },
     /// Returns the par, the hints and the solution of a hunt. The code must contain this story's
     /// mistake.
     Hunt { story: String, stories: StoryTexts },
@@ -151,7 +156,11 @@ impl Service {
             }
             Request::Failure { seed } => json!(outline::plot_failure(protocol, &seed)?),
             Request::Stops { start, steps } => json!(stops::find(protocol, &start, &steps)?),
-            Request::View { start, moves } => json!(view::replay(protocol, &start, &moves)?),
+            Request::View {
+                start,
+                moves,
+                scene,
+            } => json!(view::replay(protocol, &start, &moves, &scene)?),
             Request::Hunt { story, stories } => {
                 let stories = read_stories(stories)?;
                 json!(

@@ -96,6 +96,8 @@ pub struct Picture {
     group: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     links: Option<Vec<usize>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    site: Option<&'static str>,
     parts: Vec<Part>,
 }
 
@@ -160,6 +162,14 @@ impl Picture {
     /// Puts the node into a named frame, which it shares with the nodes of the same tier and group.
     pub fn group(mut self, name: impl Into<String>) -> Self {
         self.group = name.into();
+        self
+    }
+
+    /// Puts the node into a named place, such as a data centre. Sites are drawn side by side, and
+    /// unlike groups, their nodes still form one cluster. Either all nodes have a site, or none.
+    #[doc(hidden)]
+    pub fn site(mut self, name: &'static str) -> Self {
+        self.site = Some(name);
         self
     }
 

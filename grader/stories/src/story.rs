@@ -104,6 +104,11 @@ impl Story {
                     ">" => append(&mut scene.text, rest),
                     "?" => append(&mut scene.question, rest),
                     "!" => append(&mut scene.answer, rest),
+                    "with-rule:" => append(&mut scene.with_rule, rest),
+                    "show:" => {
+                        let selectors = rest.split(';').map(|it| it.trim().to_owned());
+                        scene.shows.extend(selectors);
+                    }
                     LINKS => {
                         let is_about_links =
                             |command| ["cut", "heal"].contains(&first_word(command));
@@ -139,6 +144,8 @@ pub(crate) fn is_prose(line: &str) -> bool {
             ">",
             "?",
             "!",
+            "with-rule:",
+            "show:",
         ]
         .contains(&first_word(line))
 }

@@ -134,6 +134,11 @@ impl Narrator<'_> {
         )?;
         for (index, frame) in with_rule.iter().enumerate().skip(first) {
             self.scene_text(narration, index)?;
+            if let Some(scene) = narration.scenes.get(index)
+                && !scene.with_rule.is_empty()
+            {
+                write!(self.out, "{}", wrap("   ", &scene.with_rule))?;
+            }
             write!(self.out, "{}", frame.state_text(|_| true))?;
         }
         writeln!(self.out, "  ✓ Every guarantee holds.")?;

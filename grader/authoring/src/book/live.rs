@@ -28,6 +28,7 @@ const MODULES: &[&str] = &[
     "picture-meaning",
     "picture-words",
     "picture-layout",
+    "picture-highlights",
     "picture-cluster",
     "picture-tables",
     "picture-scales",

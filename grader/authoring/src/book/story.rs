@@ -155,6 +155,10 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
                 answer = format!("<p class=\"answer\"><b>{question}</b> {reply}</p>");
             }
 
+            if run == WITH && !scene.with_rule.is_empty() {
+                answer = paragraph("outcome", "With the rule", &scene.with_rule);
+            }
+
             drawing = picture(&drawing_stem(unit, story, run, number), frame);
             text += &step("step", answer + &drawing);
         }

@@ -130,6 +130,13 @@ fn check_all(
                 outcome.breach(Law::Agreement, &file, message);
             }
         }
+        for selector in unused_selectors(&recording) {
+            let message = format!(
+                "`show: {selector}` selects nothing in either run; copy a part of an event's text \
+                 from `cargo xtask play`"
+            );
+            outcome.breach(Law::Agreement, &file, message);
+        }
         if let Some(problem) = problem_in_narration(&recording.narration, &handout) {
             outcome.breach(Law::Handout, file, problem);
         }
@@ -210,6 +217,21 @@ fn problem_on_mutant(recording: &Recording) -> Option<String> {
     Some("it breaks no guarantee; continue the story until the mistake does damage".to_owned())
 }
 
+/// Returns the selectors of `show:` lines that add nothing to the picture of either run.
+fn unused_selectors(recording: &Recording) -> Vec<&str> {
+    let mut unused = Vec::new();
+    for (index, scene) in recording.narration.scenes.iter().enumerate() {
+        let frames = [&recording.without_rule, &recording.with_rule].map(|run| run.get(index));
+        let highlights = frames.iter().flatten().flat_map(|frame| &frame.highlights);
+        for (show, selector) in scene.shows.iter().enumerate() {
+            if !highlights.clone().any(|it| it.show == show) {
+                unused.push(selector.as_str());
+            }
+        }
+    }
+    unused
+}
+
 /// Returns a message if a text is missing, or if the story names a section that the handout lacks.
 fn problem_in_narration(narration: &Narration, handout: &Handout) -> Option<String> {
     let mut texts = [&narration.title, &narration.mistake, &narration.rule]
@@ -237,6 +259,7 @@ fn problem_in_narration(narration: &Narration, handout: &Handout) -> Option<Stri
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
     use spacetime::story::{Finding, Frame, Recording};
 
     #[test]
@@ -253,6 +276,17 @@ mod tests {
         assert!(problem(&[Finding::Unmet]).contains("breaks no guarantee"));
         assert!(problem(&[Finding::Stalled]).contains("The plot stalls"));
         assert!(problem(&[Finding::Broken, Finding::Panicked]).contains("does not reach its end"));
+    }
+
+    #[test]
+    fn a_selector_must_select_something_in_one_of_the_runs() {
+        let highlight = json!({"show": 1, "from": 0, "to": 1, "fate": "lost", "label": "vote"});
+        let scene = json!({"text": "", "shows": ["1 > 2: vtoe", "1 > 2: vote"]});
+        let frame = json!({"events": [], "nodes": [], "highlights": [highlight]});
+        let mut recording = Recording::default();
+        recording.narration.scenes = vec![serde_json::from_value(scene).unwrap()];
+        recording.with_rule = vec![serde_json::from_value(frame).unwrap()];
+        assert_eq!(super::unused_selectors(&recording), ["1 > 2: vtoe"]);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! A story's run as a sequence diagram.
 
-use super::{Event, Frame, Node};
+use super::{Event, Fate, Frame, Highlight, Node};
 
 const WIDTH: usize = 660;
 const NARROW_WIDTH: usize = 360;
@@ -14,6 +14,7 @@ const INK: &str = "#1f2328";
 const GREY: &str = "#656d76";
 const BLUE: &str = "#0969da";
 const RED: &str = "#cf222e";
+const AMBER: &str = "#9a6700";
 
 /// Draws the events of `frames` from top to bottom, and the nodes' states after each frame. A frame
 /// may have a caption. The drawing has its own background and uses no style sheet, so it works as a
@@ -131,18 +132,11 @@ impl Canvas {
     fn events(&mut self, frame: &Frame) {
         let top = self.y;
         let background_index = self.body.len();
-        for event in &frame.events {
-            self.y += 4;
-            match event {
-                Event::Delivered(from, to, text) => self.message(*from, *to, text, false),
-                Event::Lost(from, to, text) => {
-                    self.message(*from, *to, &format!("lost: {text}"), true)
-                }
-                Event::Local(node, text) => self.label(self.lane(*node), text, INK),
-                Event::Waited(millis) => {
-                    self.label(self.width / 2, &format!("{millis} ms pass"), GREY)
-                }
-            }
+        if frame.highlights.is_empty() {
+            frame.events.iter().for_each(|event| self.event(event));
+        }
+        for highlight in &frame.highlights {
+            self.highlight(highlight);
         }
         self.y += MARGIN;
 
@@ -157,15 +151,48 @@ impl Canvas {
         }
     }
 
-    fn message(&mut self, from: usize, to: usize, text: &str, is_lost: bool) {
+    fn event(&mut self, event: &Event) {
+        self.y += 4;
+        match event {
+            Event::Delivered(from, to, text) => self.message(*from, *to, text, Fate::Delivered),
+            Event::Lost(from, to, text) => self.message(*from, *to, text, Fate::Lost),
+            Event::Local(node, text) => self.label(self.lane(*node), text, INK),
+            Event::Waited(millis) => self.label(self.width / 2, &format!("{millis} ms pass"), GREY),
+        }
+    }
+
+    fn highlight(&mut self, it: &Highlight) {
+        self.y += 4;
+        if it.fate == Fate::Local {
+            let colour = if it.label.starts_with('✗') {
+                RED
+            } else {
+                INK
+            };
+            self.label(self.lane(it.from), &it.label, colour);
+        } else {
+            self.message(it.from, it.to, &it.label, it.fate);
+        }
+    }
+
+    fn message(&mut self, from: usize, to: usize, text: &str, fate: Fate) {
         let start = self.lane(from);
-        let end = self.lane(to);
-        let colour = if is_lost { GREY } else { BLUE };
-        self.label(start.midpoint(end), text, colour);
+        let mut end = self.lane(to);
+        let (prefix, colour) = match fate {
+            Fate::Delivered | Fate::Local => ("", BLUE),
+            Fate::InFlight => ("on its way: ", BLUE),
+            Fate::Slow => ("slow: ", AMBER),
+            Fate::Late => ("late: ", AMBER),
+            Fate::Lost => ("lost: ", RED),
+        };
+        self.label(start.midpoint(end), &format!("{prefix}{text}"), colour);
+        if matches!(fate, Fate::InFlight | Fate::Slow) {
+            end = start.midpoint(end);
+        }
         self.y += 6;
         let y = self.y - 2;
         let arrowhead_dx = if start < end { -7 } else { 7 };
-        let path = if is_lost {
+        let path = if fate == Fate::Lost {
             format!("M{start} {y}H{}m-4 -4l8 8m0 -8l-8 8", (start + 5 * end) / 6)
         } else {
             format!("M{start} {y}H{end}l{arrowhead_dx} -4M{end} {y}l{arrowhead_dx} 4")

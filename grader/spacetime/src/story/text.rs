@@ -107,13 +107,14 @@ impl Recording {
             text += &frame.state_text(Finding::is_broken_guarantee);
         }
         text += "\n";
-        text += &wrap(
-            "",
-            &format!(
-                "With the rule: {} The same run ends like this.",
-                self.narration.rule
+        let rule = &self.narration.rule;
+        text += &match self.narration.ending() {
+            Some(ending) => wrap("", &format!("With the rule: {rule}")) + "\n" + &wrap("", ending),
+            None => wrap(
+                "",
+                &format!("With the rule: {rule} The same run ends like this."),
             ),
-        );
+        };
         text.extend(self.with_rule.last().map(|frame| table(&frame.nodes)));
         text
     }

@@ -32,6 +32,43 @@ fn column(list: &Value, field: &str) -> Value {
 }
 
 #[test]
+fn a_highlight_has_the_fate_that_its_message_has_in_the_run() {
+    let shown = |moves: &str, first_entry: usize, show: &str| {
+        let moves = ["do shop pay tea; deliver", moves];
+        let scene = json!({ "first_entry": first_entry, "shows": [show] });
+        let request =
+            json!({ "ask": "view", "start": "nodes shop bank", "moves": moves, "scene": scene });
+        ask::<Correct>(&request)
+    };
+    let held = "keep bank shop as slow";
+    let released = &*format!("{held}; release slow");
+    for (moves, first_entry, show, fates) in [
+        ("wait 1s", 0, "bank > shop: Paid", json!(["in_flight"])),
+        ("drop", 0, "bank > shop", json!(["lost"])),
+        (held, 2, "bank > shop: slow", json!(["slow"])),
+        (released, 0, "bank > shop", json!(["delivered"])),
+        (released, 2, "bank > shop", json!(["late"])),
+        ("deliver", 0, "bank > shop: lost Paid", json!([])),
+        ("drop", 2, "shop > bank", json!([])),
+        ("drop", 0, "shop bank: pay", json!(["local"])),
+        ("drop", 2, "bank: charged = tea", json!(["local"])),
+        ("drop", 2, "bank: charged = te", json!([])),
+    ] {
+        let view = shown(moves, first_entry, show);
+        assert_eq!(
+            column(&view["highlights"], "fate"),
+            fates,
+            "{moves}, {show}"
+        );
+    }
+
+    let view = shown("drop", 0, "bank > shop: Paid as receipt: 1");
+    assert_eq!(view["highlights"][0]["label"], "receipt: 1");
+    let error = shown("drop", 0, "bnak > shop")["error"].to_string();
+    assert!(error.contains("did you mean `bank`?"), "{error}");
+}
+
+#[test]
 fn a_step_of_a_story_is_one_move_with_its_checks() {
     let story = "> One.\ngiven shop receipts = 0\nbuy tea\nexpect shop receipts = 1\nlinks: cut \
         shop bank\nwait 2s; wait 500ms\n> Two.\nexpect bank charged = tea";

@@ -1,12 +1,13 @@
 //! A game after some moves, with the moves that can follow.
 
-use serde::Serialize;
-use spacetime::story::Node;
+use serde::{Deserialize, Serialize};
+use spacetime::story::{Highlight, Node};
 
 use super::stops;
 use crate::buttons::{self, Button};
 use crate::game::{Game, Played, Start, Stop};
 use crate::guard::{TIME_LIMIT, within};
+use crate::highlights;
 use crate::last_pictures::LastPictures;
 use crate::lines::MAX_LINES;
 use crate::meaning::{Meaning, MoveDescription};
@@ -16,6 +17,15 @@ use crate::session::SEED_PASSES;
 use crate::steered::{Message, Protocol};
 use crate::timeline::Entry;
 
+/// The scene of a story that the moves end in.
+#[derive(Default, Deserialize)]
+pub(super) struct Scene {
+    /// The index in the timeline at which the scene begins.
+    first_entry: usize,
+    /// The selectors of its `show:` lines.
+    shows: Vec<String>,
+}
+
 #[derive(Serialize)]
 pub(super) struct View {
     nodes: Vec<NodeView>,
@@ -24,6 +34,7 @@ pub(super) struct View {
     in_flight: Vec<MessageView>,
     kept: Vec<KeptView>,
     cut_links: Vec<(usize, usize)>,
+    highlights: Vec<Highlight>,
     timeline: Vec<Entry>,
     /// For each move, the index of its first entry in the timeline.
     first_entries: Vec<usize>,
@@ -83,7 +94,12 @@ struct FindingView {
 
 /// Plays a new game from `start` through all `moves`, and returns a view of its final state. The
 /// error says why a move is not possible.
-pub(super) fn replay(protocol: &Protocol, start: &str, moves: &[String]) -> Result<View, String> {
+pub(super) fn replay(
+    protocol: &Protocol,
+    start: &str,
+    moves: &[String],
+    scene: &Scene,
+) -> Result<View, String> {
     if moves.len() > MAX_LINES {
         return Err(format!(
             "This run has {} moves, and the limit is {MAX_LINES}.",
@@ -136,6 +152,7 @@ pub(super) fn replay(protocol: &Protocol, start: &str, moves: &[String]) -> Resu
             })
             .collect(),
         cut_links: game.cut_links.iter().copied().collect(),
+        highlights: highlights::find(&game, scene.first_entry, &scene.shows)?,
         meaning: game.meaning(last_move_start..game.timeline.len()),
         first_entries,
         findings,

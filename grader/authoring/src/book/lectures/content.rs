@@ -126,7 +126,13 @@ fn key_frames_with_rule(story: &Recording, answers_question: bool) -> Vec<String
         let is_last = index + 1 == scenes.len();
         let mut text = paragraph("scene", &format!("Scene {}", index + 1), &scene.text);
         if is_last {
+            // A slide has no room for the scene's text as well as the ending and the rule.
+            if let Some(ending) = story.narration.ending() {
+                text = paragraph("scene", "In the end", ending);
+            }
             text += &paragraph("rule", "With the rule", &story.narration.rule);
+        } else if !scene.with_rule.is_empty() {
+            text += &paragraph("outcome", "With the rule", &scene.with_rule);
         }
         let is_answer = answers_question && is_last;
         pages.push(key_frame(WITH, index, frame, &text, is_answer));

@@ -84,7 +84,10 @@ fn question_preview(question: &Question) -> String {
 /// Shows the story up to its first question, and folds the rest away.
 fn story_preview(story: &Recording, runs: Runs) -> String {
     let scenes = &story.narration.scenes;
-    let rule = format!("\n**With the rule:** {}\n", escaped(&story.narration.rule));
+    let mut rule = format!("\n**With the rule:** {}\n", escaped(&story.narration.rule));
+    if let Some(ending) = story.narration.ending() {
+        rule += &format!("\n{}\n", escaped(ending));
+    }
     if runs == Runs::WithRule {
         return figure(story, &story.with_rule, 0..scenes.len()) + &rule;
     }
