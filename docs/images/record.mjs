@@ -38,6 +38,7 @@ const MOMENTS = {
   "paxos-engine": [1700],
   "raft-consensus-deep": [3000],
   "raft-node": [14_100],
+  "replication-manager": [9000, [5000, { kill: 0 }]],
   "replication-strategies": [4000, [1000, { kill: 2 }]],
   "sharded-store": [370],
   "time-and-clocks": [4000],

@@ -138,7 +138,7 @@ impl Playable for Node {
         caption::of(self, step);
     }
 
-    fn picture(&self, _: Viewpoint<'_>) -> Picture {
-        picture::of(self)
+    fn picture(&self, at: Viewpoint<'_>) -> Picture {
+        picture::of(self, at)
     }
 }

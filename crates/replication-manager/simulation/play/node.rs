@@ -27,7 +27,7 @@ const TIMEOUT: &[Duration] = &[Duration::from_millis(20); 50];
 pub(super) struct Game {
     pub(super) links: Links,
     pub(super) saved: Rc<RefCell<Vec<SavedWrite>>>,
-    running: RefCell<BTreeMap<NodeId, Rc<Server>>>,
+    pub(super) running: RefCell<BTreeMap<NodeId, Rc<Server>>>,
 }
 
 #[derive(Debug, Clone)]

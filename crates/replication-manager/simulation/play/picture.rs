@@ -1,11 +1,26 @@
-//! Draws a node with its role, its log, and any acknowledged write that it has lost.
+//! Draws a node with its role and its log, beside the writes that clients were told are saved.
 
-use stories::picture::{Item, Mark, Part, Picture, Shape};
+use stories::picture::{Item, Mark, Part, Picture, Shape, Viewpoint};
 
-use super::node::Node;
+use super::node::{Game, Node};
+use super::saved_write::SavedWrite;
 use super::status::Role;
 
-pub(super) fn of(node: &Node) -> Picture {
+/// Draws an acknowledged write. It is lost once a primary lacks it and no running node has a copy.
+fn acknowledged(write: &SavedWrite, game: &Game) -> Item {
+    let running = game.running.borrow();
+    let has_copy = running.values().any(|it| write.is_in(&it.status().log));
+    let is_lacking = running.values().any(|it| write.is_lost_at(&it.status()));
+    let item = Item::value(&write.value);
+    if is_lacking && !has_copy {
+        item.note("acknowledged, but lost").mark(Mark::Missing)
+    } else {
+        item.note(format!("by node {}", write.node))
+            .mark(Mark::Good)
+    }
+}
+
+pub(super) fn of(node: &Node, at: Viewpoint<'_>) -> Picture {
     let status = node.server.status();
     let saved = node.game.saved.borrow();
     let shape = match status.role {
@@ -22,8 +37,15 @@ pub(super) fn of(node: &Node) -> Picture {
     });
 
     let lost = saved.iter().find(|write| write.is_lost_at(&status));
-    Picture::new(shape, status.role.to_string())
+    let writes = saved.iter().map(|write| acknowledged(write, &node.game));
+    let picture = Picture::new(shape, status.role.to_string())
         .term("epoch", status.epoch.0)
-        .holds(lost.map(|write| Item::value(&write.value).mark(Mark::Missing)))
+        .holds(lost.map(|write| Item::new(format!("lacks {}", write.value)).mark(Mark::Wrong)))
         .with(log)
+        .with(Part::items("What clients were told is saved", writes).common());
+    match (at.names.len(), at.id) {
+        (4, 1 | 2) => picture.site("Data centre West"),
+        (4, _) => picture.site("Data centre East"),
+        _ => picture,
+    }
 }

@@ -3,7 +3,7 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-use rules::source::Files;
+use rules::source::{Files, ROOT_FILE};
 use toml_edit::DocumentMut;
 use verdict::course::{Exercise, SIMULATION};
 
@@ -28,6 +28,35 @@ const PROFILE: [&str; 10] = [
     "package.regex-syntax.opt-level=0",
 ];
 
+/// Takes the place of `tokio::net`, which does not compile for the browser. A simulation has its own
+/// transport, so these sockets never have to open.
+const NO_SOCKETS: &str = r"
+mod no_sockets {
+    use std::io::{ErrorKind::Unsupported, Result};
+    use std::{net::SocketAddr, pin::Pin, task::{Context, Poll}};
+    use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+
+    pub(crate) enum TcpListener {}
+    pub(crate) enum TcpStream {}
+    impl TcpListener {
+        pub(crate) async fn bind<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
+        pub(crate) async fn accept(&self) -> Result<(TcpStream, SocketAddr)> { match *self {} }
+    }
+    impl TcpStream {
+        pub(crate) async fn connect<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
+        pub(crate) fn set_nodelay(&self, _: bool) -> Result<()> { match *self {} }
+    }
+    impl AsyncRead for TcpStream {
+        fn poll_read(self: Pin<&mut Self>, _: &mut Context, _: &mut ReadBuf) -> Poll<Result<()>> { match *self {} }
+    }
+    impl AsyncWrite for TcpStream {
+        fn poll_write(self: Pin<&mut Self>, _: &mut Context, _: &[u8]) -> Poll<Result<usize>> { match *self {} }
+        fn poll_flush(self: Pin<&mut Self>, _: &mut Context) -> Poll<Result<()>> { match *self {} }
+        fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context) -> Poll<Result<()>> { match *self {} }
+    }
+}
+";
+
 #[derive(Debug, thiserror::Error)]
 #[error("Rust's target for WebAssembly is not installed; run `rustup target add {TARGET}`")]
 pub(crate) struct MissingTarget;
@@ -50,8 +79,31 @@ pub(crate) fn runs_in_browser(exercise: &Exercise) -> Result<bool, Box<dyn Error
 }
 
 impl Workspace<'_> {
+    /// If the exercise turns on Tokio's feature `net`, this puts [`NO_SOCKETS`] in place of
+    /// `tokio::net`, and adds a manifest without that feature to the sources.
+    fn without_sockets(&self, sources: &Files) -> Result<Files, Box<dyn Error>> {
+        let mut sources = sources.clone();
+        let mut manifest: DocumentMut =
+            rules::text::read(&self.exercise.folder.join("Cargo.toml"))?.parse()?;
+        let features = ["dependencies", "tokio", "features"]
+            .into_iter()
+            .try_fold(manifest.as_item_mut(), |table, key| table.get_mut(key))
+            .and_then(|features| features.as_array_mut());
+        if let Some(features) = features
+            && features.iter().any(|it| it.as_str() == Some("net"))
+        {
+            features.retain(|it| it.as_str() != Some("net"));
+            for text in sources.values_mut() {
+                *text = text.replace("tokio::net::", "crate::no_sockets::");
+            }
+            *sources.entry(ROOT_FILE.to_owned()).or_default() += NO_SOCKETS;
+            sources.insert("Cargo.toml".to_owned(), manifest.to_string());
+        }
+        Ok(sources)
+    }
+
     pub(crate) fn compile_for_browser(&self, sources: &Files) -> Result<Vec<u8>, Box<dyn Error>> {
-        let mut cargo = self.cargo_build(sources)?;
+        let mut cargo = self.cargo_build(&self.without_sockets(sources)?)?;
         cargo.args(["--release", "--target", TARGET]);
         cargo.args(PROFILE.map(|setting| format!("--config=profile.release.{setting}")));
         // The messages of panics name source files, and the book may be published.
