@@ -16,13 +16,22 @@ pub(super) fn of(node: &Node) -> Picture {
 
     // The two lists can be matched only by their names, since a node's formats are its own.
     let mut unapplied = observed.stored.clone();
-    unapplied.retain(|product| observed.applied.iter().all(|name| name != product));
+    for name in &observed.applied {
+        if let Some(index) = unapplied.iter().position(|product| product == name) {
+            unapplied.remove(index);
+        }
+    }
     let applied = observed.applied.iter().enumerate().map(|(index, name)| {
         Item::value(name).mark_if(observed.applied[..index].contains(name), Mark::Wrong)
     });
-    let unapplied = unapplied
-        .iter()
-        .map(|name| Item::value(name).mark(Mark::Tentative));
+    // A retry stays in the log, although the state machine skips it.
+    let unapplied = unapplied.iter().map(|product| {
+        if observed.applied.iter().any(|name| name == product) {
+            Item::value(product).note("skipped").mark(Mark::Refused)
+        } else {
+            Item::value(product).mark(Mark::Tentative)
+        }
+    });
     let entries: Vec<_> = applied.chain(unapplied).collect();
 
     let answers = node.game.answers.borrow();
