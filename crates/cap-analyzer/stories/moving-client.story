@@ -7,6 +7,7 @@ nodes 1 2 3
 par: do 3 cut; do 1 write Ann t2; do 3 read Ann session
 
 > Bob writes black. Ann writes green while node 3 is cut off.
+show: 2: write as Bob writes black; 3: cut as is cut off; 1: write as Ann writes green
 do 2 write Bob black
 do 3 cut
 do 1 write Ann green
@@ -15,5 +16,7 @@ given 1 answered = Ok
 > Ann moves to node 3, and reads in her session.
 ? What does Ann see?
 ! Black, as if her write had never happened.
+with-rule: Ann's session remembers green. Node 3 lacks it and reaches no other node, so it refuses her read.
+show: 3: read as Ann moves here, and reads
 do 3 read Ann session
 expect 3 answered = PartitionUnavailable

@@ -6,6 +6,7 @@ nodes 1 2 3
 par: do 3 cut; do 1 write Ann t2; do 3 join; do 3 read Ann session
 
 > Bob writes black. Ann writes green while node 3 is cut off.
+show: 2: write as Bob writes black; 3: cut as is cut off; 1: write as Ann writes green
 do 2 write Bob black
 do 3 cut
 do 1 write Ann green
@@ -14,6 +15,8 @@ given 1 answered = Ok
 > The link is repaired. Ann moves to node 3, and reads in her session.
 ? Every node and every link works. Is Ann served?
 ! No. Node 3 is behind, and asks nobody else.
+with-rule: Node 3 is behind, so it passes Ann's read on to a node that has her write. She gets green.
+show: 3: join as is connected again; 3: read as Ann reads here
 do 3 join
 do 3 read Ann session
 expect 3 answered = green

@@ -6,6 +6,7 @@ nodes a b c
 par: do a like; do a send b; do a send c; settle; do b send c; deliver b c
 
 > The user of phone a likes the list, and both other phones hear of it.
+show: a: like as likes the list; a > b c as 1 like
 do a like
 sync a b
 sync a c
@@ -14,5 +15,7 @@ given c likes = 1
 > Phone b passes on what it knows to phone c.
 ? No message was lost or duplicated. How many likes does phone c show?
 ! Two. The same like has reached it along two paths.
+with-rule: Phone c already has a count of 1 for phone a, so the state from b changes nothing. It shows one like.
+show: b > c as 1 like
 sync b c
 expect c likes = 1

@@ -6,6 +6,7 @@ nodes shop bank
 par: do shop pay 10; deliver shop bank; do shop disconnect; timeout shop try
 
 > The bank charges 10 euros, but its response is lost.
+show: shop > bank as pay €10; bank > shop as paid
 do shop pay 10
 deliver shop bank
 drop
@@ -14,6 +15,8 @@ given bank charged = 10
 > The first try times out. For the second and the third, the connection is refused.
 ? A refused try has certainly done nothing. What does the shop tell its customer?
 ! That the card was not charged. But the refusals say nothing about the first try.
+with-rule: The first try may have reached the bank, and two refusals do not change that. The shop reports an unknown outcome.
+show: shop: try as try 1: timed out; shop: disconnect as try 2: refused; shop: disconnect as try 3: refused
 do shop disconnect
 timeout shop
 expect shop calls = 10:Unknown

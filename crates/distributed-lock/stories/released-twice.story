@@ -7,6 +7,7 @@ nodes service alice bob carol
 par: do alice acquire; settle; do alice release; keep alice service as held3; release held3; do bob acquire; deliver bob service; release held3; do carol acquire; deliver carol service
 
 > Alice gets the lock and releases it. Then Bob gets it.
+show: service > alice: granted as granted; alice > service: release as release; service > bob as granted
 do alice acquire
 settle
 do alice release
@@ -19,6 +20,9 @@ given bob answer = granted
 > A second copy of Alice's release arrives. Then Carol asks for the lock.
 ? The service recognises the release, and frees the lock once more. Who holds it in the end?
 ! Both Bob and Carol. Bob is never told that his lease was cut short.
+with-rule: The second copy of the release changes nothing. Bob keeps his lease, and Carol is told that the lock is busy.
+show: alice > service: release as copy of the release; carol: acquire as asks for the lock; service > carol: busy
+show: service > carol: granted as granted
 release copy
 do carol acquire
 settle

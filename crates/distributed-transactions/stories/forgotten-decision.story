@@ -7,6 +7,8 @@ nodes agency flight hotel
 par: do agency execute; deliver; deliver; deliver agency flight; crash agency; restart agency; do agency resume; deliver #9
 
 > Both companies vote yes. The decision reaches only the flight, and then the agency crashes.
+with-rule: The decision is in the log before the first message leaves.
+show: agency > flight hotel: commit; agency: crashes
 do agency execute
 settle only vote
 until flight state = Committed: deliver agency flight; timeout agency
@@ -16,6 +18,8 @@ drop
 > The agency restarts, and finishes the transaction from its log.
 ? The log has only a `Prepare` record. What does the agency tell the hotel?
 ! To abort. For all that the log shows, one of the companies may have voted no.
+with-rule: The restarted agency finds `Commit` in its log, and sends it again. The hotel commits too.
+show: agency: restarts as restarts, and reads its log; agency > flight hotel
 restart agency
 do agency resume
 settle

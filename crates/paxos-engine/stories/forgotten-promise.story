@@ -7,22 +7,28 @@ nodes p q a b c
 par: do p propose x; deliver; deliver; do q propose y; settle q b; settle q c; crash b; restart b; settle
 
 > Proposer p gets promises from a and b, and sends x. Acceptor a accepts it. The copy for b is slow.
+show: p > a b: Accept as Accept x; p: sends = x as has promises from a and b
 prepare p x a b
 keep p b only accept as slow
 deliver p a
 drop
 
 > Proposer q gets promises from b and c. Neither has accepted anything, so q sends y.
+show: b c > q: Promise as Promise: empty; q: sends = y as sends y; p > b: slow as Accept x
 prepare q y b c
 given q sends = y
 
 > Acceptor b restarts, and then the slow x arrives.
 ? b held no value when it crashed. Has it lost anything that matters?
 ! Yes, its promise to q. Without that promise b accepts x, and x is chosen while y is on its way.
+with-rule: b still has its promise to q, so it refuses x.
+show: b: restarts; p > b: Accept as Accept x; b: accepted = - as refuses x; b: accepted = x(1,1) as ✗ accepts x
 crash b
 restart b
 release slow
 expect b accepted = -
 
 > Then y reaches b and c.
+with-rule: Acceptor b has kept its promise and refused x, so x was never chosen. Now b and c accept y, the only chosen value.
+show: q > b c: Accept as Accept y
 deliver q b; deliver q c

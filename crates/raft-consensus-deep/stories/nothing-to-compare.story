@@ -6,12 +6,14 @@ nodes 1 2 3
 par: timeout 1 election; settle; do 1 propose A; settle 1 2; timeout 1 heartbeat; deliver 1 2; do 2 snapshot; timeout 2 silence; timeout 3 election; settle; do 3 propose C; settle
 
 > The members 1 and 2 commit and apply the command 10. Member 3 misses all of it.
+show: 1 > 2: [1] after entry 1 as entry 10; 1 > 3: [1, 1] as entry 10
 elect 1 2 3
 do 1 propose 10
 until 2 applied = 10: settle 1 2; timeout 1 heartbeat
 drop
 
 > Member 2 takes a snapshot, which replaces both of its entries. Then the leader crashes.
+show: 2: snapshot as takes a snapshot; 1: crashes
 do 2 snapshot
 given 2 log = [2]
 crash 1
@@ -21,10 +23,14 @@ drop
 > Member 3 starts an election. Its log is empty.
 ? Member 2 has no entries either. Does it grant its vote?
 ! It does, and the new leader knows nothing of the committed command 10.
+with-rule: The log of member 2 ends at entry 2, in its snapshot, so it refuses.
+show: 3 > 2: RequestVote as vote for me? My log is empty; 2 > 3: granted as yes; 2 > 3: refused as no
 timeout 3
 settle 2 3 only vote
 expect 3 role != Leader
 
 > A client offers the command 20 to member 3.
+with-rule: Member 2 has refused its vote, so member 3 does not lead, and cannot take 20. The committed command 10 is safe.
+show: 3: propose as a client offers 20; 3 > 2: [2] after entry 1 as entry 20; 3: role = Candidate as does not lead
 do 3 propose 20
 settle 2 3

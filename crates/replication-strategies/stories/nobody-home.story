@@ -6,6 +6,7 @@ nodes a b c d
 par: crash c; do a put Ann v1; do d handoff
 
 > Node c is down, so d keeps Ann's write as a hint for c.
+show: a: put as Ann adds tea; d: hints = c as keeps a hint for c
 crash c
 do a put Ann tea
 given d hints = c
@@ -13,6 +14,8 @@ given d hints = c
 > Node d tries to deliver the hint. Then c returns, and d tries again.
 ? Does c get the tea?
 ! No. The first try used up the hint.
+with-rule: Node d keeps the hint when its first try fails. The second try reaches c, which gets the tea.
+show: d: handoff as tries twice to reach c; c: restarts as returns after the first try
 do d handoff
 restart c
 do d handoff

@@ -6,6 +6,7 @@ nodes a b c d
 par: crash b; crash c; do a put Ann v1; restart b; do b get Bob; crash a; restart c; do c get Bob
 
 > Only node a is running. Ann's write fails, but stays there.
+show: a: put as Ann's write fails, but stays here
 crash b
 crash c
 crash d
@@ -13,6 +14,8 @@ do a put Ann tea
 given a answered = QuorumNotReached
 
 > Node b returns. Bob reads from a and b, and finds the tea.
+with-rule: Before it answers, the read stores the tea at b.
+show: b: restarts as returns; b: get as Bob reads from a and b
 restart b
 do b get Bob
 given b answered = tea
@@ -20,6 +23,8 @@ given b answered = tea
 > Node a crashes, and c returns. Bob reads again.
 ? Nobody has changed the cart since his last read. What does he find?
 ! An empty cart. The only copy of the tea is at a.
+with-rule: Bob's first read has stored the tea at b. So his second read, from b and c, finds it too.
+show: a: crashes; c: restarts as returns; c: get as Bob reads again
 crash a
 restart c
 do c get Bob

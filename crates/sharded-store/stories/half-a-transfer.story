@@ -8,6 +8,7 @@ nodes ctl g1 g2 g3 ana ben ops
 exam: no
 
 > Ana writes to key 0 in group 1 and to key 1 in group 2, in one transaction. In the middle of the commit, the link between the groups breaks.
+show: ana > g1: Transact as write keys 0 and 1; g1 > g2: Commit as commit
 do ana write 0 1
 deliver; deliver; deliver; deliver; deliver
 cut g1 g2
@@ -16,6 +17,9 @@ talk
 > Ben reads key 1. If he has to wait, the link heals, and afterwards he reads both keys.
 ? Group 1 has decided, and Ana has her answer. Group 2 has voted, and still has the old value. What does it tell Ben?
 ! It tells him the old value. He misses a transaction that had finished before he asked.
+with-rule: Ben's read waits until the link heals and group 2 gets the commit. Then he finds Ana's value under both keys.
+show: ben: read as reads key 1; g2 > ben: (0, "") as old value; g1 > g2: Commit request 1.1 as commit
+show: g1 > ben: Done as both new values
 do ben read 1
 talk
 # If Ben has his answer already, the story ends here.

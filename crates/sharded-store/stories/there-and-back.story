@@ -7,17 +7,20 @@ nodes ctl g1 g2 g3 ana ben ops
 exam: no
 
 > Ana writes to key 0, which is in group 1.
+show: ana > g1: Transact as write key 0; g1 > ana: Done as done
 do ana write 0
 finish ana
 talk
 
 > Shard 0 moves to group 2. The confirmation from group 2 is delayed, and a repeat of it ends the move.
+show: g1 > g2: Install as shard 0; g2 > g1: slow Installed as confirmation; g2 > g1: Installed as repeat
 do ops move 0 g2
 talk
 keep g2 g1 as late
 finish ops
 
 > Shard 0 moves back to group 1.
+show: ops: move as moves shard 0 back; g2 > g1: Install( as shard 0
 do ops move 0 g1
 finish ops
 talk
@@ -25,5 +28,7 @@ talk
 > The old confirmation arrives at last.
 ? The message says that group 2 has shard 0, and that was true once. Which group has the shard afterwards?
 ! None. Group 1 has deleted the only copy, and Ana's write with it.
+with-rule: The old confirmation belongs to the first move, which is over. Group 1 ignores it, and keeps shard 0 with Ana's write.
+show: g2 > g1: Installed as old confirmation; g1: shards = 3 as ✗ deletes shard 0; g1: shards = 0 3 as keeps shard 0
 release late
 talk

@@ -6,6 +6,7 @@ nodes Lima Oslo
 par: do Lima wire whole; do Lima write n2; deliver Lima Oslo; do Oslo write n3; deliver Oslo Lima
 
 > Both servers send their clocks as bytes. Lima writes tea, and Oslo hears of it.
+show: Lima: write as writes tea; Lima > Oslo
 do Lima wire whole
 do Oslo wire whole
 do Lima write tea
@@ -15,6 +16,8 @@ given Oslo note = tea
 > Oslo replaces tea with coffee, and tells Lima.
 ? Does Lima see that coffee knew of tea?
 ! No. The clock of coffee counts an event of `lima`, but none of `Lima`, so Lima sees a conflict.
+with-rule: The clock of coffee still counts the event of `Lima`, so Lima sees that coffee knew of tea, and replaces it.
+show: Oslo: write as replaces tea with coffee; Oslo > Lima
 do Oslo write coffee
 settle
 expect Lima note = coffee

@@ -5,7 +5,7 @@ use std::path::Path;
 use authoring::book::{self, Edition, Live};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
-use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
+use spacetime::story::{FOLDER, Fate, Finding, Highlight, RECORDED, Recording, main_finding};
 use test_support::browser::Browser;
 use verdict::course::Course;
 
@@ -55,10 +55,6 @@ fn stories_and_hunts_run_in_the_book() {
     let still = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
     reader.browser.call("Emulation.setEmulatedMedia", still);
     for exercise in course.written() {
-        // This exercise uses sockets, so it has only recorded figures.
-        if exercise == "replication-manager" {
-            continue;
-        }
         let recorded = course
             .exercise(exercise)
             .unwrap()
@@ -539,12 +535,18 @@ fn assert_told_as_written(seen: &Value, story: &Recording, has_rule: bool) {
         if !has_rule && !scene.answer.is_empty() {
             text += &format!(" {} {}", scene.question, scene.answer);
         }
+        if has_rule && !scene.with_rule.is_empty() {
+            text += &format!(" With the rule: {}", scene.with_rule);
+        }
         let nodes: Vec<_> = frame
             .nodes
             .iter()
             .map(|node| json!([node.label(), node.facts]))
             .collect();
-        expected.push(json!({ "text": text.replace('`', ""), "nodes": nodes }));
+        let is_message = |it: &&Highlight| it.fate != Fate::Local;
+        let arrows = frame.highlights.iter().filter(is_message);
+        let fates: Vec<_> = arrows.map(|it| it.fate).collect();
+        expected.push(json!({ "text": text.replace('`', ""), "nodes": nodes, "fates": fates }));
     }
     assert_eq!(seen["scenes"], json!(expected), "{context}");
 

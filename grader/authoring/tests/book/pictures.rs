@@ -1,12 +1,12 @@
 //! What the pictures show at the end of a story.
 
 use serde_json::json;
-
+use spacetime::story::{FOLDER, RECORDED, Recording};
 use test_support::browser::Browser;
 
 /// One story of each protocol, with a text that its picture shows only when the rule is off.
 #[rustfmt::skip]
-const POINTS: [(&str, &str, &str); 18] = [
+const POINTS: [(&str, &str, &str); 19] = [
     ("byzantine-fault-tolerance", "two-faced-primary", "The logs contradict each other at index 1."),
     ("cap-analyzer", "alone", "Bob reads “empty” at 3, strong (wrong)"),
     ("consistent-hash", "new-server", "the key chai a → b (wrong) at 79%"),
@@ -20,6 +20,7 @@ const POINTS: [(&str, &str, &str); 18] = [
     ("raft-consensus-deep", "two-majorities", "leader in {1 4 5}, term 2, not the only leader"),
     ("raft-core", "two-leaders", "3: leader, term 1, not the only leader, 2 of 3 votes."),
     ("raft-node", "deposed-leader", "read [tea] strong, from 1 (wrong)"),
+    ("replication-manager", "split-brain", "B acknowledged, but lost (missing)"),
     ("replication-strategies", "milk-returns", "hinted handoff, Ann gets milk at a (wrong)"),
     ("sharded-store", "half-a-transfer", "read 1: empty (wrong)"),
     ("sharded-store", "moving-day", "read 1: empty (wrong)"),
@@ -83,5 +84,22 @@ fn each_point_is_about_a_recorded_story() {
     for (exercise, story, _) in POINTS {
         let recording = crates.join(format!("{exercise}/stories/recorded/{story}.json"));
         assert!(recording.exists(), "{} is missing", recording.display());
+    }
+}
+
+#[test]
+fn every_story_has_an_ending_and_every_scene_shows_something() {
+    let course = crate::Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
+    for exercise in course.written() {
+        let recorded = course.folder_of(exercise).join(FOLDER).join(RECORDED);
+        for entry in std::fs::read_dir(recorded).into_iter().flatten() {
+            let path = entry.unwrap().path();
+            let story: Recording = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+            let file = path.display();
+            assert!(story.narration.ending().is_some(), "{file} has no ending");
+            let mut frames = story.without_rule.iter().chain(&story.with_rule);
+            let is_shown = frames.all(|frame| !frame.highlights.is_empty());
+            assert!(is_shown, "a scene of {file} shows nothing");
+        }
     }
 }

@@ -20,7 +20,8 @@ async (/** @type {HTMLElement} */ figure) => {
       texts("button", node)[0],
       find("dl > div", node).map((fact) => texts("dt, dd", fact)),
     ]);
-    scenes.push({ text: texts(".live .narration p:not(.question)").join(" "), nodes });
+    const fates = find(".picture .highlight:has(.tip)").map((it) => it.classList[1]);
+    scenes.push({ text: texts(".live .narration p:not(.question)").join(" "), nodes, fates });
     if (find(".live:has(.question) .finding")[0]) throw new Error("A verdict gives the question's answer away.");
   }
   return { scenes, outcome: texts(".live .problem, .live .finding").join() };
