@@ -18,7 +18,7 @@ talk
 ? Group 1 has decided, and Ana has her answer. Group 2 has voted, and still has the old value. What does it tell Ben?
 ! It tells him the old value. He misses a transaction that had finished before he asked.
 with-rule: Ben's read waits until the link heals and group 2 gets the commit. Then he finds Ana's value under both keys.
-show: ben: read as reads key 1; g2 > ben: (0, "") as old value; g1 > g2: Commit request 1.1 as commit
+show: ben > g2: Transact as read key 1; g2 > ben: (0, "") as old value; g1 > g2: Commit request 1.1 as commit
 show: g1 > ben: Done as both new values
 do ben read 1
 talk

@@ -7,7 +7,7 @@ nodes ctl g1 g2 g3 ana ben ops
 exam: no
 
 > Ana asks for a write to key 0, which is in group 1. She is cut off before she gets an answer.
-show: ana > g1: Transact as write key 0; g1 > ana: Done as done
+show: ana: write as writes key 0; ana as is cut off; g1 > ana: Done as done
 do ana write 0
 deliver
 cut ana *

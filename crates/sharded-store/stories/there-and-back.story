@@ -13,7 +13,7 @@ finish ana
 talk
 
 > Shard 0 moves to group 2. The confirmation from group 2 is delayed, and a repeat of it ends the move.
-show: g1 > g2: Install as shard 0; g2 > g1: slow Installed as confirmation; g2 > g1: Installed as repeat
+show: g1 > g2: Install as shard 0; g2 > g1: slow Installed as confirmation; g1: shards = 3 as gets a repeat
 do ops move 0 g2
 talk
 keep g2 g1 as late

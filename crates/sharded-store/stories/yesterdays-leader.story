@@ -26,7 +26,7 @@ talk
 ? The old leader's state says that group 1 owns key 0, and that is still true. What does it tell Ben?
 ! It tells him Ana's first value, although her second write had finished before he asked.
 with-rule: The old leader cannot get Ben's read into the log, so he waits. The new leader answers his retry with Ana's second value.
-show: ben > g1: Transact as read key 0; g1 > ben: "ana1" as ana1; g1 > ben: "ana2" as ana2
+show: ben > g1: Transact as read key 0; g1 > ben: "ana1" as first value; g1 > ben: "ana2" as second value
 show: g1: dismiss as the old leader steps down
 do ben read 0
 talk

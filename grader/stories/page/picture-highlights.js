@@ -2,7 +2,7 @@
 
 /** @import { Area, Highlight, Point, Sketch } from "./picture-types.js" */
 /** @import { Layout } from "./picture-layout.js" */
-import { NODE_RADIUS, alongRoute, routeOf } from "./picture-layout.js";
+import { NODE_RADIUS, alongRoute, routeLength, routeOf } from "./picture-layout.js";
 import { boxAt, groupAt, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
 import { FATE_WORDS } from "./picture-words.js";
 
@@ -16,6 +16,7 @@ const LABEL_LINE = 14;
 /** A label is wrapped to the first of these widths, unless the second one fits better. */
 const LABEL_WIDTHS = [120, 76];
 const ARROW_POINTS = 24;
+const MIN_ARROW_LENGTH = 45;
 const HOURGLASS = "M-6 -8h12l-12 16h12z";
 
 /** How much of its way a message has covered, and the sign at its tip. @type {Record<string, [number, string]>} */
@@ -77,12 +78,32 @@ function spotBeside(plate, anchor, radians, gap, cost) {
 }
 
 /**
- * The points of a message's arrow. It keeps to the right of its link, and clear of the texts at both of its nodes.
- * @type {(message: Highlight, lane: number, layout: Layout, areas: Area[][]) => Bearing[]}
+ * The curve of a message's arrow, and how far the arrow keeps to its right. Close neighbours have no room between them, so
+ * their arrows hang below them, each around the earlier ones.
+ * @type {(message: Highlight, earlier: Highlight[], layout: Layout) => [[Point, Point, Point], number]}
  */
-function arrowPoints({ from, to, fate }, lane, layout, areas) {
+function arrowRoute({ from, to }, earlier, layout) {
+  const { places, scale } = layout;
   const route = routeOf(layout, from, to);
-  const aside = layout.places.length > 2 ? 7.5 + 15 * lane : 13 + 34 * lane;
+  const lane = earlier.filter((it) => it.from === from && it.to === to).length;
+  const [start, end] = [places[from], places[to]];
+  if (routeLength(route) >= MIN_ARROW_LENGTH || start.y !== end.y || from === to) {
+    return [route, places.length > 2 ? 7.5 + 15 * lane : 13 + 34 * lane];
+  }
+  const ring = lane + earlier.filter((it) => it.from === to && it.to === from).length;
+  const inwards = Math.sign(end.x - start.x) * (6 - 20 * ring);
+  const y = start.y + (NODE_RADIUS + 4) * scale;
+  const control = { x: (start.x + end.x) / 2, y: y + 56 + 70 * ring };
+  return [[{ x: start.x + inwards, y }, control, { x: end.x - inwards, y }], 0];
+}
+
+/**
+ * The points of a message's arrow. It keeps clear of the texts at both of its nodes.
+ * @type {(message: Highlight, earlier: Highlight[], layout: Layout, areas: Area[][]) => Bearing[]}
+ */
+function arrowPoints(message, earlier, layout, areas) {
+  const { from, to, fate } = message;
+  const [route, aside] = arrowRoute(message, earlier, layout);
   const all = Array.from({ length: ARROW_POINTS + 1 }, (_, step) => alongRoute(route, step / ARROW_POINTS, aside));
   /** @type {(node: number) => (point: Point) => boolean} */
   const touches = (node) => (point) => areas[node].some((area) => overlapOf(squareAt(point, 2), area) > 0);
@@ -193,10 +214,7 @@ function labelSketch({ kind, lines, status, halfWidth, halfHeight, x, y }) {
  */
 export function highlightSketches(highlights, layout, areas, signs) {
   const messages = highlights.filter((it) => it.fate !== "local");
-  const arrows = messages.map((message, index) => {
-    const earlier = messages.slice(0, index).filter((it) => it.from === message.from && it.to === message.to);
-    return arrowPoints(message, earlier.length, layout, areas);
-  });
+  const arrows = messages.map((message, index) => arrowPoints(message, messages.slice(0, index), layout, areas));
   const notes = areas.map((_, node) => highlights.filter((it) => it.fate === "local" && it.from === node));
   const labels = [
     ...messages.map((message, index) => messageSpots(message, arrows[index])),
