@@ -165,7 +165,8 @@ export function clickableMoves(board, outline) {
 export function messagesInFlight(board, outline) {
   const { view, chosen, choose, followsStory } = board;
   const hasLinks = view.nodes.length > 1;
-  const targets = hasLinks ? `a node${outline.has_messages ? " or a message" : ""}, or a link to cut it` : "the node";
+  const showsMessages = outline.has_messages && !view.highlights;
+  const targets = hasLinks ? `a node${showsMessages ? " or a message" : ""}, or a link to cut it` : "the node";
   const invitation = paragraph(
     "invitation",
     "",
