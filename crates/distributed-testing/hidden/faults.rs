@@ -1,6 +1,7 @@
 //! Criterion "faults": fail points, and a sweep over all their hits.
 
 use std::collections::BTreeMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{check_eq, check_items};
@@ -348,11 +349,17 @@ fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
                     expected,
                 });
             }
+            // A later write must not store what a failed one has left behind.
+            let _ = database.write("other", "4");
         }
         Ok(())
     };
     let _ = write_and_read(&FailPointRegistry::new());
-    let _ = fail_each_hit(write_and_read);
+    let failing = FailPointRegistry::new();
+    failing.cfg("db_write_fail", true);
+    let _ = write_and_read(&failing);
+    // Other tests check whether `fail_each_hit` itself works.
+    let _ = catch_unwind(AssertUnwindSafe(|| fail_each_hit(write_and_read)));
 
     for read in reads {
         let key = read.key;
@@ -362,7 +369,7 @@ fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
             "failed"
         };
         check_eq(
-            &format!("read({key:?}) after a `write_all` of 301 pairs has {outcome}"),
+            &format!("read({key:?}) some time after a `write_all` of 301 pairs has {outcome}"),
             read.actual.as_str(),
             read.expected,
             "A write must store all of its pairs if it succeeds, and none of them if it fails. \

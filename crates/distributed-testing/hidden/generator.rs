@@ -110,6 +110,14 @@ fn only_refusals_in_a_row_end_a_history() {
 }
 
 fn a_dead_end_is_given_up() {
+    let no_actions = Lab::new(&[], |_| Ok(()));
+    check_eq(
+        "`find` on a correct system without actions",
+        find(|| no_actions.system(), 1, 250),
+        None,
+        "`find` returns `None` if no run fails. (1.5)",
+    );
+
     let draws = Cell::new(0);
     let lab = Lab::new(&[("a", &[10_000])], |_| Ok(())).allowing(|_, _| {
         draws.set(draws.get() + 1);

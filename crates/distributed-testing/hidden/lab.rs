@@ -51,6 +51,17 @@ impl<'a> Lab<'a> {
         }
     }
 
+    /// Makes each failure last, whatever steps follow it.
+    pub(crate) fn without_healing(self) -> Self {
+        let check = self.check;
+        let first_error =
+            move |steps: &[Step]| (0..=steps.len()).try_for_each(|end| check(&steps[..end]));
+        Self {
+            check: Box::new(first_error),
+            ..self
+        }
+    }
+
     pub(crate) fn system(&self) -> InLab<'_, 'a> {
         self.made.set(self.made.get() + 1);
         InLab {

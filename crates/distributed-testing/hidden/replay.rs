@@ -21,6 +21,8 @@ fn valid_line() -> BoxedStrategy<&'static str> {
         "merge (1, 1)",
         "merge(0000000000000000000000009, 00)",
         "add_2(0)",
+        "add  (1  ,  7)",
+        "#crash()",
         "   ",
         "#",
         "",

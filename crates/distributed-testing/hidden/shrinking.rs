@@ -6,7 +6,7 @@ use testbed::{check, check_eq};
 
 use super::lab::{Lab, fail_if, show};
 use super::random_failures::{LETTERS, failing, failing_with_numbers};
-use crate::{Action, Failure, Step, System, shrink};
+use crate::{Action, Failure, Outcome, Step, System, run, shrink};
 
 const LOWERS_FULLY: &str = "`shrink` must lower each number to the smallest value with which the \
     history still fails in the same way. (1.6)";
@@ -147,10 +147,20 @@ fn two_distant_numbers_are_lowered_together() {
 
 #[test]
 fn a_shrunk_history_still_fails_and_needs_each_step() {
+    // If `run` overlooks failures that heal, that costs the points of "runs".
+    let healing = Lab::new(&LETTERS, |steps| fail_if(steps.len() == 1, "for a moment"));
+    let steps = [Step::new("a", &[]), Step::new("b", &[])];
+    let overlooks = run(|| healing.system(), &steps) == Outcome::Passed;
+
     for (lab, steps) in failing("steps", 200)
         .into_iter()
         .chain(failing_with_numbers("steps and numbers"))
     {
+        let lab = if overlooks {
+            lab.without_healing()
+        } else {
+            lab
+        };
         shrunk(&lab, &steps);
     }
 }

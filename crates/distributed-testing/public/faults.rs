@@ -24,6 +24,8 @@ fn a_write_that_fails_stores_nothing() {
     let result = fail_each_hit(|registry| {
         let database = DatabaseService::new(registry.clone());
         let written = database.write_all(&[("ann", "70"), ("ben", "30")]);
+        // What a failed write leaves behind may show only after the next one.
+        let _ = database.write("cat", "0");
         match database.read("ann") {
             Ok(balance) if written.is_err() && !balance.is_empty() => {
                 Err(format!("the write has failed, but ann has {balance}"))
@@ -33,8 +35,8 @@ fn a_write_that_fails_stores_nothing() {
     });
     assert_eq!(
         result,
-        Ok(3),
-        "expected three hits (two for the write and one for the read), and a write that fails \
+        Ok(4),
+        "expected four hits (three for the writes and one for the read), and a write that fails \
          should store nothing"
     );
 }
