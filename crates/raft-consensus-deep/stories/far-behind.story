@@ -6,7 +6,8 @@ nodes 1 2 3
 par: timeout 1 election; settle 1 2; do 1 propose A; settle 1 2; do 1 snapshot; do 1 propose C; settle
 
 > The members 1 and 2 commit the command 10 while member 3 is cut off. The leader takes a snapshot.
-show: 1 > 2: AppendEntries as entry 10; 1: applied = 10 as commits 10; 1: snapshot as takes a snapshot; 3 as is cut off
+show: 1 > 2: AppendEntries as entry 10; 2 > 1: success as stored
+show: 1: applied = 10 as commits 10; 1: snapshot as takes a snapshot; 3 as is cut off
 links: cut 3 *
 elect 1 2
 do 1 propose 10

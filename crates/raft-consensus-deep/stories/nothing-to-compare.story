@@ -6,7 +6,7 @@ nodes 1 2 3
 par: timeout 1 election; settle; do 1 propose A; settle 1 2; timeout 1 heartbeat; deliver 1 2; do 2 snapshot; timeout 2 silence; timeout 3 election; settle; do 3 propose C; settle
 
 > The members 1 and 2 commit and apply the command 10. Member 3 misses all of it.
-show: 1 > 2: [1] after entry 1 as entry 10; 1 > 3: [1, 1] as entry 10
+show: 1 > 2: [1] after entry 1 as entry 10; 2 > 1: success as stored; 1 > 3: [1, 1] as entry 10
 elect 1 2 3
 do 1 propose 10
 until 2 applied = 10: settle 1 2; timeout 1 heartbeat
@@ -31,6 +31,7 @@ expect 3 role != Leader
 
 > A client offers the command 20 to member 3.
 with-rule: Member 2 has refused its vote, so member 3 does not lead, and cannot take 20. The committed command 10 is safe.
-show: 3: propose as a client offers 20; 3 > 2: [2] after entry 1 as entry 20; 3: role = Candidate as does not lead
+show: 3: propose as is offered 20; 3 > 2: [2] after entry 1 as entry 20
+show: 3: role = Candidate as lacks 2's vote, so it refuses
 do 3 propose 20
 settle 2 3
