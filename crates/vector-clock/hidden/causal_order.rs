@@ -1,28 +1,67 @@
 //! Criterion "causal order": compare, happened_before, is_concurrent_with and the operators.
 
+use std::panic::catch_unwind;
+use std::sync::LazyLock;
+
 use testbed::check_eq;
 use testbed::strategy::{prop_oneof, vec};
 
-use super::clocks::{NODES, Shown, agree_with_the_reference, clone, large_clock, tick};
+use super::clocks::{NODES, Shown, agree_with_the_reference, clock_with, clone, large_clock, tick};
 use super::histories::histories;
-use crate::{CausalOrder, TimestampedEvent, VectorClock};
+use crate::{CausalOrder, VectorClock};
 
 const EXACT_ORDER: &str = "The clocks of two events must be ordered if one event happened before \
                            the other, and concurrent if neither did. (1.5)";
 
-type Event = TimestampedEvent<()>;
+/// A way to ask whether two clocks are in a certain order.
+type Question = (
+    &'static str,
+    fn(&VectorClock, &VectorClock) -> bool,
+    CausalOrder,
+);
 
-/// Records an event at `origin`, which is the receipt of `message` if there is one.
-fn record(clock: &mut VectorClock, origin: String, message: Option<&Event>) -> Event {
-    let Some(message) = message else {
-        return Event::new(clock, origin, ());
-    };
-    clock.merge(&message.clock, &origin);
-    Event {
-        clock: clock.clone(),
-        origin,
-        payload: (),
+/// Leaves out the methods that panic, because an unfinished one breaks no essential rule.
+static QUESTIONS: LazyLock<Vec<Question>> = LazyLock::new(|| {
+    let mut questions: Vec<Question> = vec![
+        (
+            "happened_before",
+            VectorClock::happened_before,
+            CausalOrder::Before,
+        ),
+        (
+            "is_concurrent_with",
+            VectorClock::is_concurrent_with,
+            CausalOrder::Concurrent,
+        ),
+        ("<", VectorClock::lt, CausalOrder::Before),
+    ];
+    questions.retain(|(_, ask, _)| catch_unwind(|| ask(&large_clock(1), &large_clock(2))).is_ok());
+    questions
+});
+
+/// Checks all comparisons of the clocks of two different events, which `what` describes.
+#[track_caller]
+fn check_order(what: &str, one: &VectorClock, other: &VectorClock, expected: CausalOrder) {
+    check_eq(
+        &format!("`compare` for {what}"),
+        one.compare(other),
+        expected,
+        EXACT_ORDER,
+    );
+    for (name, ask, order) in QUESTIONS.iter() {
+        let action = format!("`{name}` for {what}");
+        check_eq(&action, ask(one, other), *order == expected, EXACT_ORDER);
     }
+}
+
+/// Records an event at `origin`, which is the receipt of `message` if there is one, and returns its
+/// clock.
+fn record(clock: &mut VectorClock, origin: String, message: Option<&VectorClock>) -> VectorClock {
+    match message {
+        Some(message) => clock.merge(message, &origin),
+        None => clock.tick(&origin),
+    }
+    clock.clone()
 }
 
 #[test]
@@ -33,18 +72,24 @@ fn orders_agree_with_the_reference() {
 
 #[test]
 fn counts_are_compared_in_full_however_great() {
-    let read = |count: u64| {
-        let json = format!("{{\"a\":{count}}}");
-        VectorClock::from_bytes(json.as_bytes())
-            .expect("from_bytes should accept this valid clock (1.7)")
-    };
+    let what = "a new clock and one that has ticked";
+    check_order(
+        what,
+        &VectorClock::new(),
+        &large_clock(1),
+        CausalOrder::Before,
+    );
     for (smaller, greater) in [
         (1, 1 << 32),
         ((1 << 53) - 1, 1 << 53),
         (1 << 53, (1 << 53) + 1),
-        (1, 1 << 62),
+        (1, 1 << 63),
+        (u64::MAX - 1, u64::MAX),
     ] {
-        let (earlier, later) = (read(smaller), read(greater));
+        let clocks = [smaller, greater].map(|count| clock_with(&[("a", count)]));
+        let [Some(earlier), Some(later)] = clocks else {
+            continue;
+        };
         check_eq(
             &format!("{{a:{smaller}}} compared with {{a:{greater}}}, and the other way round"),
             (earlier.compare(&later), later.compare(&earlier)),
@@ -87,24 +132,16 @@ fn a_chain_of_messages_is_ordered() {
 fn random_histories_are_ordered_exactly() {
     for history in histories("clocks_tell_exactly_which_event_happened_before_which") {
         let events = history.stamps(|_| VectorClock::new(), record);
+        let steps = history.to_string();
         for (earlier, later, is_before) in history.pairs() {
-            let (first, second) = (&events[earlier], &events[later]);
-            let order = first.clock.compare(&second.clock);
-            let operators = (first.clock < second.clock, second.clock < first.clock);
-            let caused = (first.caused(second), second.caused(first));
-            let expected = match is_before {
-                true => (CausalOrder::Before, (true, false), (true, false)),
-                false => (CausalOrder::Concurrent, (false, false), (false, false)),
+            let (forwards, backwards) = match is_before {
+                true => (CausalOrder::Before, CausalOrder::After),
+                false => (CausalOrder::Concurrent, CausalOrder::Concurrent),
             };
-            check_eq(
-                &format!(
-                    "(compare, < in both directions, caused in both directions) for events \
-                     #{earlier} and #{later} of the history \"{history}\""
-                ),
-                (order, operators, caused),
-                expected,
-                EXACT_ORDER,
-            );
+            for (one, other, order) in [(earlier, later, forwards), (later, earlier, backwards)] {
+                let what = format!("events #{one} and #{other} of the history \"{steps}\"");
+                check_order(&what, &events[one], &events[other], order);
+            }
         }
     }
 }
@@ -131,12 +168,8 @@ fn unusual_clocks_are_ordered_exactly() {
         }
     }
     for count in [u64::from(u16::MAX), u64::from(u32::MAX), 1 << 53, 1 << 62] {
-        let json = format!("{{\"a\":{count},\"b\":{count}}}");
-        // Skip clocks that the submission misreads, since the wire format has its own tests.
-        if let Ok(start) = VectorClock::from_bytes(json.as_bytes())
-            && start.get(&"a".to_owned()) == count
-        {
-            check_fork(&json, &start, "a", "b");
+        if let Some(start) = clock_with(&[("a", count), ("b", count)]) {
+            check_fork(&format!("the count {count} for both"), &start, "a", "b");
         }
     }
 }
@@ -144,41 +177,15 @@ fn unusual_clocks_are_ordered_exactly() {
 /// Lets nodes `one` and `other` each create an event from the clock `start`, which `what`
 /// describes. The events must be concurrent, and the first must precede its receipt by `other`.
 fn check_fork(what: &str, start: &VectorClock, one: &str, other: &str) {
-    let [left, right] =
-        [one, other].map(|node| Event::new(&mut start.clone(), node.to_owned(), ()));
-    let received = [right.clock.clone(), VectorClock::new()]
-        .map(|mut clock| record(&mut clock, other.to_owned(), Some(&left)));
-    let action = format!(
-        "{one:?} and {other:?} each create an event, starting from the same clock with {what}"
-    );
-    let order = |one: &Event, other: &Event| {
-        (
-            one.clock.compare(&other.clock),
-            one.clock.happened_before(&other.clock),
-            one.clock.is_concurrent_with(&other.clock),
-            one.clock < other.clock,
-            one.caused(other),
-        )
-    };
+    let [left, right] = [one, other].map(|node| record(&mut start.clone(), node.to_owned(), None));
+    let fork = format!("{one:?} and {other:?} each tick a copy of a clock with {what}");
+    let both = format!("the two clocks after {fork}");
+    check_order(&both, &left, &right, CausalOrder::Concurrent);
+    check_order(&both, &right, &left, CausalOrder::Concurrent);
 
-    let methods = "the results of compare, happened_before, is_concurrent_with, < and caused";
-    for found in [order(&left, &right), order(&right, &left)] {
-        check_eq(
-            &format!("{action}; {methods}"),
-            found,
-            (CausalOrder::Concurrent, false, true, false, false),
-            EXACT_ORDER,
-        );
-    }
-    for (receive, state) in received.iter().zip(["", " after a restart"]) {
-        check_eq(
-            &format!(
-                "{action}; {methods} for the first node's event and its receipt by the second \
-                 node{state}"
-            ),
-            order(&left, receive),
-            (CausalOrder::Before, true, false, true, true),
-            EXACT_ORDER,
-        );
+    for (mut clock, state) in [(right, ""), (VectorClock::new(), " after a restart")] {
+        clock.merge(&left, &other.to_owned());
+        let what = format!("{one:?}'s event and its receipt by {other:?}{state}, where {fork}");
+        check_order(&what, &left, &clock, CausalOrder::Before);
     }
 }

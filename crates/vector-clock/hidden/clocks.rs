@@ -1,7 +1,8 @@
 //! Random calls on vector clocks, which several criteria use to compare with the reference.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
+use std::panic::catch_unwind;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 
@@ -54,7 +55,7 @@ impl fmt::Debug for Call {
             } => write!(f, "clock{clock}.merge(&clock{other}, {local_node:?})"),
             Self::Clone { clock, of } => write!(f, "clock{clock} = clock{of}.clone()"),
             Self::Read { clock, json } => {
-                let json = json.replace('\n', "\\n");
+                let json = json.replace('\n', "\\n").replace('\r', "\\r");
                 write!(f, "clock{clock} = from_bytes({json})")
             }
         }
@@ -96,6 +97,27 @@ pub(super) fn agree_with_the_reference(
     let no_calls = || Just(vec![NewClocks]).boxed();
     testbed::compare_sides!(name, 1, no_calls, Clocks::new(shown));
     testbed::compare_sides!(name, sequences, calls, Clocks::new(shown));
+}
+
+/// Returns whether the submission gets what is `shown` right for clocks that have only ticked.
+pub(super) fn is_right(shown: &'static [Shown]) -> bool {
+    let tick = |clock, nodes: &[&str]| Call::Tick {
+        clock,
+        nodes: nodes.iter().map(|node| node.to_string()).collect(),
+    };
+    let calls = [tick(0, &NODES), tick(1, &NODES), tick(2, &["a", "a"])];
+    let mut reference = reference_side::Clocks::new(shown);
+    let mut submission = submission_side::Clocks::new(shown);
+    testbed::lockstep(&calls, &mut reference, &mut submission).is_ok()
+}
+
+/// Reads a clock whose counts are too large to reach by ticks. Returns `None` if the submission
+/// cannot read it, because the wire format has its own tests.
+pub(super) fn clock_with(counts: &[(&str, u64)]) -> Option<crate::VectorClock> {
+    let json = serde_json::to_vec(&counts.iter().copied().collect::<BTreeMap<_, _>>()).ok()?;
+    let clock = catch_unwind(|| crate::VectorClock::from_bytes(&json).ok()).ok()??;
+    let is_exact = |(node, count): &(&str, u64)| clock.get(&node.to_string()) == *count;
+    counts.iter().all(is_exact).then_some(clock)
 }
 
 /// Generates a node name. The first three are favoured, so that calls often share a node.
@@ -160,7 +182,7 @@ pub(super) fn entries(counts: Vec<u64>) -> BoxedStrategy<Vec<Entry>> {
 
 /// The white space between the parts of an object.
 pub(super) fn gap() -> BoxedStrategy<&'static str> {
-    select(vec!["", " ", "\n", "\t"])
+    select(vec!["", " ", "\r\n", "\t"])
 }
 
 /// Writes the entries as a JSON object in the given order, with `gap` around each token.

@@ -71,17 +71,23 @@ impl Side<Call> for Clocks {
                 // The handout says what `from_bytes` must reject, but not what `Deserialize` must,
                 // so try the latter only on valid input.
                 if is_accepted {
-                    let by_serde = serde_json::from_str::<VectorClock>(json).is_ok();
+                    let by_serde = serde_json::from_str::<VectorClock>(json);
                     let is_same = serde_json::from_reader::<_, VectorClock>(json.as_bytes())
                         .is_ok_and(|read| self.counts(&read) == self.counts(&self.clocks[*clock]));
                     let rule = "`Deserialize` must accept every clock that `from_bytes` accepts, \
                                 and read the same counts. (1.7)";
-                    view.equal("serde_json::from_str().is_ok()", by_serde, rule);
+                    view.equal("serde_json::from_str().is_ok()", by_serde.is_ok(), rule);
                     view.equal(
                         "whether serde_json::from_reader() finds the same counts",
                         is_same,
                         rule,
                     );
+                    if self.shown.contains(&Shown::Nodes) {
+                        let nodes = by_serde.ok().map(|read| read.known_nodes());
+                        let rule = "A count of 0 means the same as no entry, for `Deserialize` as \
+                                    for `from_bytes`. (1.8)";
+                        view.equal("known_nodes() after serde_json::from_str()", nodes, rule);
+                    }
                 }
             }
         }

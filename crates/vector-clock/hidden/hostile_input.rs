@@ -3,8 +3,8 @@
 use testbed::in_setup;
 use testbed::strategy::{BoxedStrategy, Index, Strategy, any, prop_oneof, select, vec};
 
-use super::clocks::{Call, agree_with_the_reference, entries, gap, object};
-use crate::{ClockError, VectorClock};
+use super::clocks::{Call, agree_with_the_reference, entries, gap, large_clock, object};
+use crate::VectorClock;
 
 /// Generates JSON objects, many of which name a node twice or are corrupted in one place. Unusual
 /// spellings of a number, such as `1.0`, are not graded.
@@ -21,7 +21,7 @@ fn texts() -> BoxedStrategy<String> {
     ];
     let inserted = vec!["{", "}", ",", ":", "\"", "\\", "x", "null", "[]"];
     let valid = || {
-        let counts = vec![0, 1, 2, 1 << 62];
+        let counts = vec![1, 2, 1 << 62];
         (entries(counts), gap()).prop_map(|(entries, gap)| object(&entries, gap))
     };
     prop_oneof![
@@ -46,33 +46,36 @@ fn what_is_refused_agrees_with_the_reference() {
 fn a_node_that_is_named_twice_in_a_large_clock_is_refused() {
     check_read(r#"{"n0":1,"n1":1}"#);
     let entries: String = (0..70).map(|number| format!("\"n{number}\":1,")).collect();
-    for twice in [0, 68] {
+    for json in [
+        format!("{{{entries}\"n0\":1}}"),
+        format!("{{{entries}\"n68\":1}}"),
+        r#"{"a":0,"a":5}"#.to_owned(),
+        r#"{"a":5,"a":0}"#.to_owned(),
+    ] {
         check_refused(
-            format!("{{{entries}\"n{twice}\":1}}").as_bytes(),
+            json.as_bytes(),
             "A clock must not name a node twice, and the last entry here repeats an earlier node. \
              (1.9)",
         );
     }
 }
 
+/// Accepts either kind of error, because the essential rule does not depend on it.
 #[track_caller]
 fn check_refused(input: &[u8], rule: &str) {
-    let shown = format!("b\"{}\"", input.escape_ascii());
-    match VectorClock::from_bytes(input) {
-        Err(ClockError::DeserializationError(_)) => {}
-        Err(other) => panic!("from_bytes({shown}): got {other:?}, expected DeserializationError"),
-        Ok(clock) => panic!(
-            "from_bytes({shown}): got a clock with the nodes {:?}, expected DeserializationError. \
-             {rule}",
-            clock.known_nodes()
-        ),
+    if let Ok(clock) = VectorClock::from_bytes(input) {
+        let shown = input.escape_ascii();
+        panic!("from_bytes(b\"{shown}\"): got {clock:?}, expected DeserializationError. {rule}");
     }
 }
 
 /// Checks that a valid clock is accepted, so that a submission cannot pass by rejecting everything.
+/// If it has a format of its own, it is enough that it reads that.
 #[track_caller]
 fn check_read(json: &str) {
-    if let Err(error) = VectorClock::from_bytes(json.as_bytes()) {
+    if let Err(error) = VectorClock::from_bytes(json.as_bytes())
+        && VectorClock::from_bytes(&large_clock(2).to_bytes()).is_err()
+    {
         let action = in_setup(format!("from_bytes({json})"));
         panic!(
             "{action}: got {error:?}, expected a clock, because the input is one whole JSON \

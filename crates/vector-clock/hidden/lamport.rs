@@ -49,7 +49,7 @@ fn at(time: u64, node: &str) -> LamportTimestamp {
 #[test]
 fn a_receive_is_later_than_its_send_and_than_the_local_past() {
     // The message from "b" is one that the node itself sent before it restarted with a new clock.
-    for (now, sent) in [
+    for (ticks, sent) in [
         (0, at(5, "a")),
         (6, at(2, "a")),
         (7, at(7, "c")),
@@ -61,9 +61,7 @@ fn a_receive_is_later_than_its_send_and_than_the_local_past() {
         (1, at(1 << 62, "a")),
     ] {
         let mut clock = LamportClock::new("b".to_owned());
-        (0..now).for_each(|_| {
-            clock.tick();
-        });
+        let now = (0..ticks).fold(0, |_, _| clock.tick().time);
         let received = clock.receive(&sent);
         check(
             received.time > sent.time && received.time > now,

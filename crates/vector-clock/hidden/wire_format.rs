@@ -31,57 +31,51 @@ fn bytes_agree_with_the_reference() {
         )
     };
     agree_with_the_reference("wire format", 120, calls, &[Shown::Bytes]);
+    let full = || vec(read(vec![u64::MAX]), 1);
+    agree_with_the_reference("the greatest count", 5, full, &[Shown::Bytes]);
 }
 
 #[test]
 fn every_clock_comes_back_from_its_own_bytes() {
+    let mut nodes = NODES.map(str::to_owned).to_vec();
+    nodes.push("long ".repeat(60));
     let mut clock = VectorClock::new();
-    for (node, count) in NODES.iter().zip(1..) {
-        (0..count).for_each(|_| clock.tick(&(*node).to_owned()));
+    check_both_readers(&clock, &nodes, "no nodes");
+    for (node, count) in nodes.iter().zip(1..) {
+        (0..count).for_each(|_| clock.tick(node));
         let (received, text) = round_trip(&clock);
-        for node in NODES.map(str::to_owned) {
+        for node in &nodes {
             let action = format!("get({node:?}) of the clock read from its own bytes, {text}");
-            check_eq(&action, received.get(&node), clock.get(&node), UNCHANGED);
+            check_eq(&action, received.get(node), clock.get(node), UNCHANGED);
         }
     }
+    check_both_readers(&clock, &nodes, "unusual names");
 
+    let nodes: Vec<String> = (0..1_100).map(|number| format!("n{number:04}")).collect();
+    check_both_readers(&large_clock(nodes.len()), &nodes, "1,100 nodes");
     large_counts_arrive_exactly();
-    check_eq(
-        "the number of known nodes after a new clock is written and read again",
-        round_trip(&VectorClock::new()).0.known_nodes().len(),
-        0,
-        UNCHANGED,
-    );
-
-    clock.tick(&"long ".repeat(60));
-    check_both_readers(&clock, "unusual names");
-    check_both_readers(&large_clock(1_100), "1,100 nodes");
 }
 
 fn large_counts_arrive_exactly() {
-    // The smallest whole number that a double cannot represent.
-    let large = VectorClock::from_bytes(br#"{"a":9007199254740993}"#);
-    let (received, text) =
-        round_trip(&large.expect("from_bytes should accept this valid clock (1.7)"));
-    let action = format!("get(\"a\") of {{\"a\":9007199254740993}}, written as {text} and read");
-    let count = received.get(&"a".to_owned());
-    check_eq(&action, count, 9_007_199_254_740_993, UNCHANGED);
-
-    for count in [10, 1 << 32, 1 << 62] {
-        let json = format!("{{\"a\":{count}}}");
-        let read = VectorClock::from_bytes(json.as_bytes())
-            .map(|clock| round_trip(&clock).0.get(&"a".to_owned()));
+    // Edit the submission's own bytes, in case it has a format of its own.
+    let (_, text) = round_trip(&large_clock(1));
+    let node = "n0000".to_owned();
+    // A double cannot represent the third count.
+    for count in [10, 1 << 32, (1 << 53) + 1, 1 << 62] {
+        let json = text.replacen('1', &count.to_string(), 1);
+        let read = VectorClock::from_bytes(json.as_bytes());
         check_eq(
-            &format!("get(\"a\") after {json} is read, written and read again"),
-            read.ok(),
+            &format!("get({node:?}) after {json} is read, written and read again"),
+            read.ok().map(|clock| round_trip(&clock).0.get(&node)),
             Some(count),
             UNCHANGED,
         );
     }
 }
 
-/// Checks that `from_bytes` and `Deserialize` both restore `sent`, which `what` describes.
-fn check_both_readers(sent: &VectorClock, what: &str) {
+/// Checks that `from_bytes` and `Deserialize` both restore the counts of `nodes` in `sent`, which
+/// `what` describes.
+fn check_both_readers(sent: &VectorClock, nodes: &[String], what: &str) {
     let by_serde =
         serde_json::to_string(sent).and_then(|json| serde_json::from_str::<VectorClock>(&json));
     let results = [
@@ -90,7 +84,7 @@ fn check_both_readers(sent: &VectorClock, what: &str) {
     ];
     for (way, received) in results {
         // A submission may reject a very long input, but it must not truncate it.
-        if received.is_none() && sent.known_nodes().len() > 1_000 {
+        if received.is_none() && nodes.len() > 1_000 {
             continue;
         }
         let is_changed =
@@ -100,7 +94,7 @@ fn check_both_readers(sent: &VectorClock, what: &str) {
                 "the first node whose count is wrong after a clock with {what} is written and \
                  then read with {way}"
             ),
-            sent.known_nodes().into_iter().find(is_changed),
+            nodes.iter().find(|node| is_changed(node)),
             None,
             UNCHANGED,
         );
