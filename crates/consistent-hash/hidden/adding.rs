@@ -2,23 +2,20 @@
 
 use testbed::strategy::{Just, prop_oneof};
 
-use super::node;
-use super::rings::{Shown, add, agree_at_size, agree_with_the_reference, collisions, on_a_ring};
-use super::shared::check_shared;
+use super::rings::{Shown, add, agree_at_size, agree_with_the_reference, remove, with_new_ids};
 
 #[test]
 fn additions_agree_with_the_reference() {
-    let calls = || on_a_ring(1..9_usize, Just(1), prop_oneof![add(vec![0, 1, 2, 3])]);
+    let calls = || with_new_ids(0..9_usize, Just(1), add(vec![0, 1, 2, 3]));
     agree_with_the_reference("additions", 45, calls, &[Shown::Moved]);
 }
 
 #[test]
 fn keys_move_to_a_newcomer_at_each_of_its_positions() {
-    agree_with_the_reference("positions of a new node", 90, collisions, &[Shown::Moved]);
+    let calls = || {
+        let call = prop_oneof![3 => add(vec![0, 1, 2]), 1 => remove()];
+        with_new_ids(1..3_usize, 1..4_usize, call)
+    };
+    agree_with_the_reference("positions of a new node", 90, calls, &[Shown::Moved]);
     agree_at_size(4_200, 2, 3, Vec::new(), &[Shown::Moved]);
-    check_shared(
-        "add_node(e)",
-        |shared| shared.add_node(node("e", 1)),
-        |plain| plain.add_node(node("e", 1)),
-    );
 }

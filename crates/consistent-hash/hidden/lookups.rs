@@ -2,22 +2,35 @@
 
 use testbed::strategy::{Just, prop_oneof};
 
+use super::hex;
 use super::reference::hash_vnode;
 use super::rings::{
-    Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, collisions, lookup,
-    on_a_ring, remove,
+    Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, lookup, remove,
+    with_new_ids,
 };
-use super::shared::check_shared;
 
 #[test]
 fn known_keys_belong_to_the_nodes_that_other_clients_find() {
     primaries_agree_on_random_rings();
     primaries_agree_on_a_large_ring();
-    check_shared(
-        "the primaries of lookup(key) and lookup_hash(0)",
-        |shared| [shared.lookup("key"), shared.lookup_hash(0)].map(|found| Some(found?.primary.id)),
-        |plain| [plain.lookup("key"), plain.lookup_hash(0)].map(|found| Some(found?.primary.id)),
+
+    // A node of weight 500 has this virtual node by default, but such a ring takes long to build.
+    testbed::check_text(
+        "hash_vnode(\"heavy\", 70000)",
+        hex(crate::hash_vnode("heavy", 70_000)),
+        hex(hash_vnode("heavy", 70_000)),
+        "A virtual node is at the `hash_key` of `{id}#{index}`, however large the index is. \
+         Otherwise its keys get the wrong primary. (1.3, 1.5)",
     );
+}
+
+#[test]
+fn a_ring_without_positions_has_no_primary() {
+    let calls = || {
+        let call = prop_oneof![add(vec![0, 1]), remove(), lookup()];
+        with_new_ids(0..2_usize, Just(1), call)
+    };
+    agree_with_the_reference("empty rings", 45, calls, &[Shown::Primary, Shown::Misses]);
 }
 
 fn primaries_agree_on_random_rings() {
@@ -28,15 +41,9 @@ fn primaries_agree_on_random_rings() {
             1 => add_hosts(),
             120 => lookup(),
         ];
-        on_a_ring(0..9_usize, Just(1), call)
+        with_new_ids(1..9_usize, Just(1), call)
     };
     agree_with_the_reference("lookups", 210, calls, &[Shown::Primary]);
-    agree_with_the_reference(
-        "primaries at collisions",
-        150,
-        collisions,
-        &[Shown::Primary],
-    );
 }
 
 fn primaries_agree_on_a_large_ring() {

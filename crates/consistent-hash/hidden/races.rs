@@ -7,6 +7,7 @@ use std::time::Instant;
 
 use testbed::lock;
 
+use super::rings::{Shown, is_right};
 use super::{check, keys, node, right_primary, ring};
 use crate::{ConsistentHashRing, PhysicalNode, SharedRing, hash_key};
 
@@ -158,6 +159,17 @@ fn check_one_state(
     }
 }
 
+/// Returns whether the plain ring gets what is `shown` right, so that it can be tested on a shared
+/// one. A shared ring that does nothing fails either way.
+fn can_share(shown: &'static [Shown]) -> bool {
+    let shared = SharedRing::from(Arc::new(RwLock::new(ring(1, 1, &["a"]))));
+    let primary = shared.lookup("key").map(|found| found.primary.id);
+    let rule = "A handle made with `from` must share the ring that it was given. (1.15)";
+    let action = "the primary of a key on a shared ring with only the node a";
+    check(action, primary.unwrap_or_default(), "a", rule);
+    is_right(shown)
+}
+
 /// A ring with node a and a node of weight 0, which node b keeps joining and leaving.
 const B_COMES_AND_GOES: States = States {
     start: || {
@@ -179,6 +191,9 @@ const B_COMES_AND_GOES: States = States {
 
 #[test]
 fn statistics_are_of_one_state() {
+    if !can_share(&[Shown::Statistics]) {
+        return;
+    }
     let sample = keys(20);
     let of_b = sample
         .iter()
@@ -227,6 +242,9 @@ pub(super) fn rounded(fraction: f64) -> String {
 
 #[test]
 fn a_simulation_is_of_one_state() {
+    if !can_share(&[Shown::Forecast]) {
+        return;
+    }
     let sample = keys(60);
     let new = node("new", 1);
     let rule = "`simulate_add` and `simulate_remove` must return the fraction of the keys, from \
@@ -259,13 +277,11 @@ fn the_list_of_the_members_is_of_one_state() {
         start: || ring(1, 8, &IDS),
         change: |ring, turn| {
             for id in IDS {
+                ring.remove_node(id);
                 ring.add_node(node(id, 2 - turn % 2));
             }
         },
-        names: [
-            "8 nodes of weight 1",
-            "the same nodes added again with weight 2",
-        ],
+        names: ["8 nodes of weight 1", "the same nodes with weight 2"],
     };
     let look = |shared: &SharedRing| {
         let weights = shared
@@ -275,9 +291,10 @@ fn the_list_of_the_members_is_of_one_state() {
         weights.collect::<Vec<String>>().join(", ")
     };
     let allowed = ["1", "2"].map(|weight| [weight; 8].join(", "));
-    let rule = "Adding a member again replaces that member. From then on, every method must \
-                report the member's new weight. (1.4, 1.11)";
-    check_one_state("the weights in nodes()", &states, &look, &allowed, rule);
+    let rule = "Every method must report the current members, with their weights. (1.4, 1.15)";
+    if is_right(&[Shown::Members]) {
+        check_one_state("the weights in nodes()", &states, &look, &allowed, rule);
+    }
 
     let look = |shared: &SharedRing| {
         let found = shared
@@ -292,14 +309,11 @@ fn the_list_of_the_members_is_of_one_state() {
         &allowed,
         rule,
     );
-    let look = |shared: &SharedRing| shared.ring_debug().len().to_string();
-    check_one_state(
-        "ring_debug().len()",
-        &states,
-        &look,
-        &["8", "16"].map(String::from),
-        rule,
-    );
+    if is_right(&[Shown::Positions]) {
+        let look = |shared: &SharedRing| shared.ring_debug().len().to_string();
+        let allowed = ["8", "16"].map(String::from);
+        check_one_state("ring_debug().len()", &states, &look, &allowed, rule);
+    }
 }
 
 #[test]

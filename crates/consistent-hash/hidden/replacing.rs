@@ -1,20 +1,40 @@
 //! Criterion "replacing": `add_node` with the id of a member.
 
-use testbed::strategy::{Just, Strategy, prop_oneof, select};
+use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select};
 
-use super::rings::{Call, Shown, agree_with_the_reference, lookup, on_a_ring};
+use super::rings::{Call, Shown, agree_with_the_reference, is_right, lookup, on_a_ring, remove};
+
+fn calls() -> BoxedStrategy<Vec<Call>> {
+    let add = (select(vec!["n1", "n2", "n10"]), 0..5_u32, 1..4_u16);
+    let add = add.prop_map(|(id, weight, address)| Call::Add {
+        id: id.to_owned(),
+        weight,
+        address,
+    });
+    let call = prop_oneof![4 => add, 1 => remove(), 4 => lookup()];
+    on_a_ring(1..4_usize, 2..4_usize, call)
+}
 
 #[test]
 fn replacements_agree_with_the_reference() {
-    let calls = || {
-        let add = (select(vec!["n1", "n2"]), 0..5_u32, 1..4_u16);
-        let add = add.prop_map(|(id, weight, address)| Call::Add {
-            id: id.to_owned(),
-            weight,
-            address,
-        });
-        on_a_ring(1..4_usize, Just(2), prop_oneof![add, lookup()])
-    };
-    let shown = &[Shown::Members, Shown::Positions, Shown::Copies];
-    agree_with_the_reference("replacements", 80, calls, shown);
+    agree_with_the_reference("replacements", 40, calls, &[Shown::Primary]);
+    let views = &[Shown::Members, Shown::Positions, Shown::Copies];
+    for shown in views.chunks(1).filter(|shown| is_right(shown)) {
+        agree_with_the_reference("replacements", 60, calls, shown);
+    }
+}
+
+#[test]
+fn primaries_follow_the_new_weight() {
+    agree_with_the_reference("new primaries", 120, calls, &[Shown::Primary]);
+}
+
+#[test]
+fn copies_stay_on_different_nodes() {
+    agree_with_the_reference("new copies", 90, calls, &[Shown::Distinct]);
+}
+
+#[test]
+fn keys_leave_at_the_positions_of_the_new_weight() {
+    agree_with_the_reference("new positions", 90, calls, &[Shown::Moved]);
 }

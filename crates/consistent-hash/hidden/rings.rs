@@ -1,9 +1,11 @@
 //! Random calls on a ring, which most criteria use to compare with the reference.
 
+use std::collections::HashSet;
 use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, select, vec};
 
+use super::keys;
 use super::reference::hash_vnode;
 
 /// Node ids, deliberately unsorted.
@@ -86,6 +88,9 @@ pub(super) enum Shown {
     /// What `simulate_add` and `simulate_remove` predict before each change.
     Forecast,
     Statistics,
+    /// Extends `Primary` to a ring without positions, and `Moved` to the removal of an unknown id.
+    /// Otherwise these calls may panic, because that breaks no essential rule.
+    Misses,
 }
 
 testbed::sides!("rings_side.rs");
@@ -99,6 +104,40 @@ pub(super) fn agree_with_the_reference(
     shown: &'static [Shown],
 ) {
     testbed::compare_sides!(name, sequences, calls, Ring::new(shown));
+}
+
+/// Returns whether the submission gets what is `shown` right on an ordinary ring. If not, the tests
+/// of other criteria leave that feature out, so that a mistake costs points only once.
+pub(super) fn is_right(shown: &'static [Shown]) -> bool {
+    agrees_with_nodes(&IDS, shown)
+}
+
+/// Like [`is_right`], but for replacing a member.
+pub(super) fn can_replace() -> bool {
+    agrees_with_nodes(&["n2", "n1", "n1", "n1", "n1", "n2"], &[Shown::Primary])
+}
+
+/// Adds and then removes the nodes `ids`, and compares what is `shown` after each change.
+fn agrees_with_nodes(ids: &[&str], shown: &'static [Shown]) -> bool {
+    let weights = [2, 3, 1, 0].into_iter().cycle();
+    let adds = ids.iter().zip(weights).map(|(id, weight)| Call::Add {
+        id: id.to_string(),
+        weight,
+        address: 1,
+    });
+    let removes = ids.iter().map(|id| Call::Remove { id: id.to_string() });
+
+    let mut calls = vec![Call::New {
+        virtual_nodes: 4,
+        replication_factor: 3,
+    }];
+    for change in adds.chain(removes) {
+        calls.push(change);
+        calls.extend(keys(12).into_iter().map(|key| Call::Lookup { key }));
+    }
+    let mut reference = reference_side::Ring::new(shown);
+    let mut submission = submission_side::Ring::new(shown);
+    testbed::lockstep(&calls, &mut reference, &mut submission).is_ok()
 }
 
 /// Generates a sequence that creates a ring and then makes calls on it.
@@ -118,22 +157,44 @@ pub(super) fn on_a_ring(
     })
 }
 
+/// Like [`on_a_ring`], but leaves out the calls that would replace a member.
+pub(super) fn with_new_ids(
+    virtual_nodes: impl Strategy<Value = usize>,
+    replication_factor: impl Strategy<Value = usize>,
+    call: impl Strategy<Value = Call>,
+) -> BoxedStrategy<Vec<Call>> {
+    on_a_ring(virtual_nodes, replication_factor, call).prop_map(|mut calls| {
+        let mut members = HashSet::new();
+        calls.retain(|call| match call {
+            Call::Add { id, .. } => members.insert(id.clone()),
+            Call::AddHosts { .. } => members.insert("host0".to_owned()),
+            Call::Remove { id } => {
+                members.remove(id);
+                true
+            }
+            _ => true,
+        });
+        calls
+    })
+}
+
 /// Generates changes and lookups around a position that two nodes share.
 pub(super) fn collisions() -> BoxedStrategy<Vec<Call>> {
     let id = || select(vec![COLLIDING[0], COLLIDING[1], "other"]).prop_map(str::to_owned);
     let shared = hash_vnode(COLLIDING[0], 0);
-    let add = (id(), 0..3_u32, 1..3_u16).prop_map(|(id, weight, address)| Call::Add {
-        id,
-        weight,
-        address,
-    });
+    let add =
+        (id(), select(vec![0, 1, 1, 2, 2]), 1..3_u16).prop_map(|(id, weight, address)| Call::Add {
+            id,
+            weight,
+            address,
+        });
     let hash = select(vec![shared - 1, shared, shared + 1, 0]);
     let call = prop_oneof![
         3 => add,
         1 => id().prop_map(|id| Call::Remove { id }),
         3 => hash.prop_map(|hash| Call::LookupHash { hash }),
     ];
-    on_a_ring(1..3_usize, 1..4_usize, call)
+    with_new_ids(1..3_usize, 1..4_usize, call)
 }
 
 /// Compares with the reference on a large ring. Adds `hosts` nodes of weight 1, then adds and

@@ -1,12 +1,21 @@
 // This file is compiled twice: once with `api` as the reference, and once as the submission.
 
 use std::collections::{BTreeMap, HashSet};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use testbed::{Side, View};
 
 use super::super::{keys, positions};
 use super::{COLLIDING, Call, Shown};
 use api::{ConsistentHashConfig, ConsistentHashRing, LookupResult, PhysicalNode};
+
+/// Makes a call. If it `may_panic`, a panic counts as an empty result.
+fn or_empty<T: Default>(may_panic: bool, call: impl FnOnce() -> T) -> T {
+    if may_panic {
+        return catch_unwind(AssertUnwindSafe(call)).unwrap_or_default();
+    }
+    call()
+}
 
 pub struct Ring {
     ring: ConsistentHashRing,
@@ -43,9 +52,17 @@ impl Ring {
         COLLIDING.iter().all(|id| self.members.get(*id) > Some(&0))
     }
 
+    fn has_positions(&self) -> bool {
+        self.members.values().any(|weight| *weight > 0)
+    }
+
+    fn shows_misses_of(&self, shown: Shown) -> bool {
+        self.shown.contains(&shown) && self.shown.contains(&Shown::Misses)
+    }
+
     fn add(&mut self, id: String, weight: u32, address: String, view: &mut View) {
         // The handout does not say whether a key that had no primary counts as moving.
-        let has_primaries = self.members.values().any(|weight| *weight > 0);
+        let has_primaries = self.has_positions();
         let is_new = self.members.insert(id.clone(), weight).is_none();
         let node = PhysicalNode {
             id: id.clone(),
@@ -92,7 +109,11 @@ impl Ring {
                 rule,
             );
         }
-        let moved = self.ring.remove_node(id);
+        let is_ignored = !was_member && !self.shows_misses_of(Shown::Moved);
+        let moved = or_empty(is_ignored, || self.ring.remove_node(id));
+        if is_ignored {
+            return;
+        }
         let rule = if was_member {
             "`remove_node` must return all the positions that the node had. (1.10)"
         } else {
@@ -121,7 +142,9 @@ impl Ring {
         }
     }
 
-    fn show_found(&self, found: Option<LookupResult>, view: &mut View) {
+    fn show_found(&self, lookup: impl FnOnce() -> Option<LookupResult>, view: &mut View) {
+        let may_panic = !self.has_positions() && !self.shows_misses_of(Shown::Primary);
+        let found = or_empty(may_panic, lookup);
         if self.shown.contains(&Shown::Primary) {
             self.show_primary(found.as_ref(), view);
         }
@@ -343,9 +366,9 @@ impl Side<Call> for Ring {
                 self.keys_text = format!("key_0 to key_{}", count - 1);
             }
             Call::LookupHash { hash } => {
-                return self.show_found(self.ring.lookup_hash(*hash), view);
+                return self.show_found(|| self.ring.lookup_hash(*hash), view);
             }
-            Call::Lookup { key } => return self.show_found(self.ring.lookup(key), view),
+            Call::Lookup { key } => return self.show_found(|| self.ring.lookup(key), view),
         }
 
         if self.shown.contains(&Shown::Members) {

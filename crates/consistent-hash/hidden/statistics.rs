@@ -3,22 +3,16 @@
 use testbed::strategy::{Just, prop_oneof};
 
 use super::rings::{
-    Call, Shown, add, agree_at_size, agree_with_the_reference, collisions, on_a_ring, remove,
+    Call, Shown, add, agree_at_size, agree_with_the_reference, remove, with_new_ids,
 };
 
 #[test]
 fn statistics_agree_with_the_reference() {
     let calls = || {
         let call = prop_oneof![4 => add(vec![0, 1, 2, 3]), 1 => remove()];
-        on_a_ring(1..9_usize, Just(2), call)
+        with_new_ids(1..9_usize, Just(2), call)
     };
     agree_with_the_reference("statistics", 50, calls, &[Shown::Statistics]);
-    agree_with_the_reference(
-        "statistics at collisions",
-        20,
-        collisions,
-        &[Shown::Statistics],
-    );
     agree_at_size(
         3,
         70,

@@ -3,7 +3,7 @@
 use testbed::check_eq;
 use testbed::strategy::{Just, prop_oneof};
 
-use super::rings::{Shown, add, agree_with_the_reference, lookup, on_a_ring};
+use super::rings::{Shown, add, agree_with_the_reference, lookup, with_new_ids};
 use crate::ConsistentHashConfig;
 
 #[test]
@@ -22,9 +22,8 @@ fn the_default_is_150_virtual_nodes_and_three_copies() {
 fn weights_agree_with_the_reference() {
     let calls = || {
         let call =
-            prop_oneof![30 => add(vec![0, 1, 2, 3, 12]), 1 => add(vec![300]), 10 => lookup()];
-        on_a_ring(1..5_usize, Just(2), call)
+            prop_oneof![30 => add(vec![0, 1, 2, 3, 12]), 2 => add(vec![300]), 40 => lookup()];
+        with_new_ids(1..5_usize, Just(2), call)
     };
-    let shown = &[Shown::Members, Shown::Positions, Shown::Copies];
-    agree_with_the_reference("weights", 50, calls, shown);
+    agree_with_the_reference("weights", 60, calls, &[Shown::Primary]);
 }

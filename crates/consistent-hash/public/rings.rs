@@ -42,6 +42,11 @@ fn positions_are_those_of_the_handout() {
         position, 0x1e76_4963_f03e_78af,
         "virtual node 0 of node-1 should have the position of the key \"node-1#0\""
     );
+    assert_eq!(
+        hash_vnode("node-1", 70_000),
+        hash_key("node-1#70000"),
+        "the index of a virtual node should have no upper limit"
+    );
 }
 
 /// Section 1.4.
