@@ -155,10 +155,10 @@ mod tests {
     #[test]
     fn a_chapter_has_one_place_and_its_week_agrees_with_it() {
         let unplaced = "has no place in the course";
-        check(|it| it.chapters[0].after = None, unplaced);
-        check(|it| it.chapters[0].after = Some("rat".into()), unplaced);
+        check(|it| it.chapters[1].after = None, unplaced);
+        check(|it| it.chapters[1].after = Some("rat".into()), unplaced);
         check(
-            |it| it.chapters[0].before = Some("raft-core".into()),
+            |it| it.chapters[1].before = Some("raft-core".into()),
             unplaced,
         );
         check(|it| it.chapters[0].name = "raft-core".into(), "rename it");
