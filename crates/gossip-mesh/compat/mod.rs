@@ -20,3 +20,15 @@ fn acks(actions: &[GossipAction]) -> Vec<(u16, u64, String)> {
     let acks = sent_actions::acks(actions).into_iter();
     acks.map(|ack| (ack.to, ack.seq, ack.from)).collect()
 }
+
+impl model::events::Transition {
+    /// Whether a `MembershipChange` says that member `n` now has this state.
+    fn reports(&self, n: u16, state: MemberState) -> bool {
+        self.actions.iter().any(|action| match action {
+            GossipAction::MembershipChange {
+                member, new_state, ..
+            } => model::names::number_of(member) == n && *new_state == state,
+            _ => false,
+        })
+    }
+}
