@@ -66,6 +66,12 @@ fn an_update_repeats_only_the_steps_whose_inputs_have_changed() {
     };
     change("crates/quorum/mutants/costs.json", "", "");
     change("crates/quorum/mutants/survivors.txt", "", "");
+    for mutant in [
+        "crates/quorum/mutants/decision-waits-for-all-nodes.patch",
+        "crates/quorum/mutants/half-is-a-majority.patch",
+    ] {
+        change(mutant, "\n\n--- a/", "\nCosts: fails\n\n--- a/");
+    }
     let tests = "cargo test";
     let costs = "mutants' costs";
     update(0, &[tests, costs, "generated mutants", "verify"]);
