@@ -2,12 +2,13 @@
 
 use std::sync::Arc;
 
-use super::world::{Kind, World, holds};
-use super::{check, check_both_ways, filled, id, map, merged, pairs, register, written};
+use super::world::{Kind, World, converges, holds};
+use super::{check, check_both_ways, filled, id, map, merged, pairs, register, value, written};
 use crate::{CRDT, Clock, LWWMap, LWWRegister, ManualClock, SystemClock};
 
-#[test]
-fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
+const FORMULA_TIMES: &str = "1, 50, 51, 52, 53, 54, 1000";
+
+fn times_of_writes() -> String {
     let clock = Arc::new(ManualClock::new(0));
     let mut register = LWWRegister::with_clock(id("a"), clock.clone());
     let mut times = Vec::new();
@@ -16,14 +17,32 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
         register.set(0);
         times.push(register.timestamp().time.to_string());
     }
+    times.join(", ")
+}
+
+/// Runs a `comparison` with the reference, unless that would only fail for the formula of the time
+/// again. In that case, checks what holds with any formula that follows the clock.
+pub(super) fn compare_if_times_are_exact(kind: Kind, comparison: impl FnOnce()) {
+    if times_of_writes() == FORMULA_TIMES {
+        return comparison();
+    }
+    converges("clocks::other_times", kind, false);
+    a_write_made_now_wins();
+}
+
+#[test]
+fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
     check(
         "the list of times of writes while the clock shows 0, 50, 50, 10, 52, 53, 1000",
-        times.join(", "),
-        "1, 50, 51, 52, 53, 54, 1000",
+        times_of_writes(),
+        FORMULA_TIMES,
         "A write gets the time `max(clock.now(), last + 1)`, where `last` is the greatest time that the replica \
          has written or merged. (1.8)",
     );
+    a_write_made_now_wins();
+}
 
+fn a_write_made_now_wins() {
     let minute_ago = SystemClock.now() - 60_000_000_000;
     let (mut register, mut map) = (LWWRegister::new(id("a")), LWWMap::new(id("a")));
     register.set(2);
@@ -46,10 +65,6 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
         "{7:2}",
         rule,
     );
-}
-
-fn value(register: &LWWRegister<u32>) -> String {
-    register.get().map_or("nothing".to_owned(), u32::to_string)
 }
 
 const SEEN: &str = "A write must win against every write that its replica has already seen, whatever the \

@@ -72,6 +72,10 @@ fn content(register: &LWWRegister<u32>) -> String {
     }
 }
 
+fn value(register: &LWWRegister<u32>) -> String {
+    register.get().map_or("nothing".to_owned(), u32::to_string)
+}
+
 /// A map of `replica` whose clock shows `now`.
 fn map(replica: &str, now: u64) -> LWWMap<u32, u32> {
     LWWMap::with_clock(id(replica), Arc::new(ManualClock::new(now)))
@@ -86,12 +90,10 @@ fn filled(replica: &str, now: u64, pairs: &[(u32, u32)]) -> LWWMap<u32, u32> {
     map
 }
 
-/// Formats a map's keys and values, such as "{1:10, 2:20}".
+/// Formats a map's keys and values, such as "{1:10, 2:20}". Skips listed keys without a value.
 fn pairs(map: &LWWMap<u32, u32>) -> String {
-    braces(map.keys().into_iter().map(|key| match map.get(key) {
-        Some(value) => format!("{key}:{value}"),
-        None => format!("{key}:nothing"),
-    }))
+    let keys = map.keys().into_iter();
+    braces(keys.filter_map(|key| Some(format!("{key}:{}", map.get(key)?))))
 }
 
 /// A set of `replica` with these values in it.
