@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use super::world::{Kind, World, converges, holds};
-use super::{check, check_both_ways, filled, id, map, merged, pairs, register, value, written};
+use super::{
+    check, check_both_ways, filled, id, map_replica, merged, pairs, register_replica, value,
+    written,
+};
 use crate::{CRDT, Clock, LWWMap, LWWRegister, ManualClock, SystemClock};
 
 const FORMULA_TIMES: &str = "1, 50, 51, 52, 53, 54, 1000";
@@ -73,7 +76,7 @@ const SEEN: &str = "A write must win against every write that its replica has al
 #[test]
 fn a_write_wins_against_all_that_its_replica_had_merged() {
     let theirs = [written("b", 800, 1), written("c", 500, 2)];
-    let mut slow = merged(&merged(&register("a", 3), &theirs[0]), &theirs[1]);
+    let mut slow = merged(&merged(&register_replica("a", 3), &theirs[0]), &theirs[1]);
     slow.set(3);
     for theirs in &theirs {
         check_both_ways(
@@ -110,7 +113,7 @@ fn what_was_merged_counts_after_the_clock_is_set_back_too() {
 #[test]
 fn a_write_to_a_map_wins_against_all_that_its_replica_had_merged() {
     let ahead = filled("b", 800, &[(7, 70), (8, 80)]);
-    let mut slow = merged(&map("a", 3), &ahead);
+    let mut slow = merged(&map_replica("a", 3), &ahead);
     slow.remove(&8);
     slow.insert(7, 71);
     check_both_ways(
@@ -124,9 +127,9 @@ fn a_write_to_a_map_wins_against_all_that_its_replica_had_merged() {
 
 #[test]
 fn a_write_to_a_map_is_later_than_the_removals_that_it_has_merged() {
-    let mut ahead = map("b", 5_000);
+    let mut ahead = map_replica("b", 5_000);
     ahead.remove(&7);
-    let mut slow = merged(&map("a", 1_000), &ahead);
+    let mut slow = merged(&map_replica("a", 1_000), &ahead);
     slow.insert(7, 1);
     check_both_ways(
         "b's removal of 7 at 5000, and a, which merged it and then inserted 7:1 at clock 1000",
@@ -139,7 +142,7 @@ fn a_write_to_a_map_is_later_than_the_removals_that_it_has_merged() {
 
 #[test]
 fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
-    let mut slow = merged(&map("a", 1_000), &filled("b", 5_000, &[(7, 70)]));
+    let mut slow = merged(&map_replica("a", 1_000), &filled("b", 5_000, &[(7, 70)]));
     slow.insert(8, 1);
     check_both_ways(
         "a, which merged b's 7:70 (time 5000) and then inserted 8:1 at clock 1000, and c, which inserted 8:2 at 3000",
@@ -154,13 +157,13 @@ fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
 #[test]
 fn who_lost_its_memory_wins_against_its_own_old_writes() {
     let what = "a's old write at time 100, and a, which lost its state, merged that write and then wrote again at clock 50";
-    let old = merged(&register("b", 5), &written("a", 100, 1));
-    let mut back = merged(&register("a", 50), &old);
+    let old = merged(&register_replica("b", 5), &written("a", 100, 1));
+    let mut back = merged(&register_replica("a", 50), &old);
     back.set(2);
     check_both_ways(what, [&old, &back], value, "2", SEEN);
 
-    let old = merged(&map("b", 5), &filled("a", 100, &[(7, 70)]));
-    let mut back = merged(&map("a", 50), &old);
+    let old = merged(&map_replica("b", 5), &filled("a", 100, &[(7, 70)]));
+    let mut back = merged(&map_replica("a", 50), &old);
     back.insert(7, 71);
     check_both_ways(what, [&old, &back], pairs, "{7:71}", SEEN);
 }
@@ -196,7 +199,7 @@ fn clones_never_write_at_the_same_time() {
 
 #[test]
 fn clones_of_a_map_never_write_at_the_same_time() {
-    let (mut left, theirs) = (map("a", 5), filled("b", 10, &[(7, 70)]));
+    let (mut left, theirs) = (map_replica("a", 5), filled("b", 10, &[(7, 70)]));
     let mut right = left.clone();
     left.insert(7, 1);
     right.insert(7, 2);

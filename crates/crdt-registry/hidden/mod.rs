@@ -34,6 +34,8 @@ use std::sync::Arc;
 use ::crdt_registry as reference;
 use testbed::check_text as check;
 
+// These short names are also those of two modules, so what those modules use must avoid them.
+use self::{map_replica as map, register_replica as register};
 use crate::{CRDT, LWWMap, LWWRegister, ManualClock, ORSet};
 
 fn id(replica: &str) -> String {
@@ -49,7 +51,7 @@ fn braces<T: Ord + Display>(items: impl IntoIterator<Item = T>) -> String {
 }
 
 /// A register of `replica` whose clock shows `now`.
-fn register(replica: &str, now: u64) -> LWWRegister<u32> {
+fn register_replica(replica: &str, now: u64) -> LWWRegister<u32> {
     LWWRegister::with_clock(id(replica), Arc::new(ManualClock::new(now)))
 }
 
@@ -77,7 +79,7 @@ fn value(register: &LWWRegister<u32>) -> String {
 }
 
 /// A map of `replica` whose clock shows `now`.
-fn map(replica: &str, now: u64) -> LWWMap<u32, u32> {
+fn map_replica(replica: &str, now: u64) -> LWWMap<u32, u32> {
     LWWMap::with_clock(id(replica), Arc::new(ManualClock::new(now)))
 }
 

@@ -12,7 +12,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 use super::model::{
     Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, visible,
 };
-use super::{content, id, map, merged, pairs, values};
+use super::{content, id, map_replica, merged, pairs, values};
 use crate::{CRDT, GCounter, LWWMap, LWWRegister, ManualClock, ORSet, PNCounter};
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -411,7 +411,7 @@ impl World {
                 continue;
             }
             let is_seen = write.past >> earlier.number & 1 == 1;
-            let both = || merged(&merged(&map("judge", 0), state), &after);
+            let both = || merged(&merged(&map_replica("judge", 0), state), &after);
             if is_seen || both().get(&write.with) == value.as_ref() {
                 earlier.beaten_by |= 1 << write.number;
             } else {
