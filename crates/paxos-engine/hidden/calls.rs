@@ -101,7 +101,7 @@ impl Debug for AcceptorCall {
             Self::Accept(number) => {
                 write!(f, "receive_accept({number:?}, the value of {number:?})")
             }
-            Self::Restart => f.write_str("restore(id(), promised(), accepted())"),
+            Self::Restart => f.write_str("restore(7, promised(), accepted())"),
         }
     }
 }

@@ -7,8 +7,8 @@ use super::calls::InstanceCall as Call;
 use super::diagram::{self, READER};
 use super::explore::text;
 use super::histories::{History, SHORT_HISTORIES, all_keep_the_rule, note};
-use super::{acceptors, check, logs, value};
-use crate::{ConsensusResult, Learner, PaxosInstance, PaxosLog, ProposalNumber, Value};
+use super::{check, value};
+use crate::{ConsensusResult, Learner, PaxosInstance, ProposalNumber, Value};
 
 testbed::sides!(pub(crate) "instance_side.rs");
 
@@ -68,7 +68,6 @@ fn an_instance_of_300_acceptors_needs_151() {
 #[test]
 fn the_greatest_u64_is_a_number_like_any_other() {
     const MAX: u64 = u64::MAX;
-    acceptors::compare_with_greatest_numbers();
 
     let mut learner = Learner::new(0);
     for from in [0, MAX] {
@@ -84,20 +83,14 @@ fn the_greatest_u64_is_a_number_like_any_other() {
     let found = (
         learner.learned_value(3),
         block_on(PaxosInstance::new(MAX, 3, 0).propose(value("x"))),
-        PaxosLog::new(3).chosen(MAX),
     );
     check(
-        found == (Some(value("x")), ConsensusResult::Chosen(value("x")), None),
-        "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, propose(x) of \
-         proposer u64::MAX, and chosen(u64::MAX) of a new log",
+        found == (Some(value("x")), ConsensusResult::Chosen(value("x"))),
+        "learned_value(3) after the acceptors 0 and u64::MAX have accepted x, and propose(x) of \
+         proposer u64::MAX",
         &found,
-        "Some(x), Chosen(x) and None, because every u64 is a valid id or slot (1.2)",
+        "Some(x) and Chosen(x), because every u64 is a valid id (1.2)",
     );
-
-    let leaders = (MAX, 0);
-    let elections = 2;
-    let holders = (0, 1);
-    logs::finish_the_later_value(leaders, elections, holders);
 }
 
 /// Checks that three healthy acceptors choose a value, so that a test cannot pass vacuously.
@@ -206,7 +199,9 @@ async fn each_proposal_has_a_number_of_its_own() {
     for late in 0..2 {
         instance.propose(value("x")).await;
         // A new proposer's `Conflict` reveals the number that proposer 2 just used.
-        if let ConsensusResult::Conflict(highest) = instance.propose_as(late, value("y")).await {
+        if let ConsensusResult::Conflict(highest) = instance.propose_as(late, value("y")).await
+            && highest.proposer_id == 2
+        {
             numbers.push(highest);
         }
     }

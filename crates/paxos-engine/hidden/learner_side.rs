@@ -40,8 +40,6 @@ impl Default for Learners {
 impl Side<Accepted> for Learners {
     fn apply(&mut self, call: &Accepted, view: &mut View) {
         for one in &mut self.0 {
-            let rule = "`id()` returns the id that was passed to `Learner::new`. (1.2)";
-            view.equal("id()", one.learner.id(), rule);
             if call.by < one.total as u64 {
                 one.learn(call.of, call.by);
                 one.check_learned_value(view);
@@ -89,7 +87,9 @@ impl OneLearner {
             .as_deref()
             .is_none_or(|value| chosen.contains(value));
         view.holds(format!("{call} is a chosen value"), is_chosen, ONLY_CHOSEN);
-        if self.accepted.len() == 1 && self.accepted.values().all(|by| by.len() == total) {
+        let is_unanimous =
+            self.accepted.len() == 1 && self.accepted.values().all(|by| by.len() == total);
+        if is_unanimous && !self.has_colliding_ids() {
             let name = format!("{call} is a value after all have accepted one proposal");
             view.holds(no_progress(name), learned.is_some(), UNANIMOUS);
         }

@@ -25,6 +25,8 @@ fn calls() -> BoxedStrategy<Vec<Accepted>> {
 
 #[test]
 fn learners_agree_with_the_reference() {
+    let id = Learner::new(7).id();
+    check(id == 7, "id() after new(7)", &id, "the given id, 7 (1.2)");
     testbed::compare_sides!("learners", 260, calls, Learners::default());
 }
 

@@ -47,20 +47,21 @@ fn a_log_of_300_acceptors_needs_151() {
     let second = log.append(value("y"));
 
     // Slot 2^32 would be slot 0 if it were truncated.
-    let found = (first, second, log.chosen(1 << 32));
+    let found = (first, second, log.chosen(1 << 32), log.chosen(u64::MAX));
     check(
-        found == (Some(0), None, None),
-        "append with 151 and with 150 of 300 acceptors, and chosen(1 << 32)",
+        found == (Some(0), None, None, None),
+        "append with 151 and with 150 of 300 acceptors, chosen(1 << 32) and chosen(u64::MAX)",
         &found,
-        "Some(0), None and None. An append needs 151 of 300 acceptors, and nothing is chosen in a \
-         slot that was never used. (1.8)",
+        "Some(0), and then only None. An append needs 151 of 300 acceptors, and nothing is chosen \
+         in a slot that was never used. (1.8)",
     );
 }
 
-/// Calls `lead` while a majority is up, and checks that it succeeds.
+/// Calls `lead` while a majority is up, and checks that it succeeds. It may need many attempts to
+/// find a number that is great enough, which only the comparison with the reference grades.
 #[track_caller]
 fn elect(log: &mut PaxosLog, leader: u64, action: &str) {
-    let leads = log.lead(leader);
+    let leads = (0..1_000).any(|_| log.lead(leader));
     let expected = "true, because a majority of the acceptors is up (1.8)";
     check(leads, action, &leads, expected);
 }
@@ -106,6 +107,11 @@ fn the_next_leader_finishes_what_was_begun_and_fills_the_gaps() {
     let log = the_second_leader_fills_a_gap();
     the_third_leader_changes_nothing(log);
     the_next_leader_runs_phase_1_once_for_all_slots();
+
+    let leaders = (u64::MAX, 0);
+    let elections = 2;
+    let holders = (0, 1);
+    finish_the_later_value(leaders, elections, holders);
 }
 
 /// Returns a log whose slots 0 to 2 are chosen. Acceptor 0 is down, with an old value in slot 1.
@@ -342,6 +348,9 @@ fn first_gap(log: &PaxosLog, slots: u64) -> Option<u64> {
 /// Tracks which acceptors could have accepted each value.
 #[derive(Default)]
 struct Copies {
+    /// Whether a new leader may learn values from acceptors that have failed, which is impossible
+    /// on real machines, but safe.
+    hears_failed: bool,
     holders: BTreeMap<Value, BTreeSet<u64>>,
     /// The values of the current leader, which it may send again.
     of_leader: Vec<Value>,
@@ -357,7 +366,7 @@ impl Copies {
                 self.of_leader = self
                     .holders
                     .iter()
-                    .filter(|(_, holders)| !holders.is_disjoint(up))
+                    .filter(|(_, holders)| self.hears_failed || !holders.is_disjoint(up))
                     .map(|(value, _)| value.clone())
                     .collect();
             }
@@ -373,7 +382,12 @@ impl Copies {
 fn a_log_reports_only_what_a_majority_has_accepted() {
     half_of_300_acceptors_choose_nothing();
     let test = "a_log_reports_only_what_a_majority_has_accepted";
-    all_keep_the_rule(test, SHORT_HISTORIES, chosen_values_have_a_majority);
+    chosen_values_have_a_majority(test, true);
+}
+
+#[test]
+fn a_new_leader_learns_nothing_from_failed_acceptors() {
+    chosen_values_have_a_majority("a_new_leader_learns_nothing_from_failed_acceptors", false);
 }
 
 fn half_of_300_acceptors_choose_nothing() {
@@ -389,77 +403,92 @@ fn half_of_300_acceptors_choose_nothing() {
     );
 }
 
-fn chosen_values_have_a_majority(history: &mut History, length: usize) -> Result<bool, String> {
-    let mut run = LogRun::new(history);
-    let mut copies = Copies::default();
-    let mut is_chosen = false;
-    for _ in 0..length {
-        let step = run.step();
-        copies.record(step, &run.up);
-        for slot in 0..length as u64 {
-            let Some(value) = run.log.chosen(slot) else {
-                continue;
-            };
-            is_chosen = true;
-            // A no-op was never appended, so its holders are unknown.
-            if let Some(holders) = copies.holders.get(&value)
-                && 2 * holders.len() as u64 <= run.acceptors
-            {
-                run.mark_slot(slot);
-                return Err(format!(
-                    "chosen({slot}): got {}, but at most the acceptors {holders:?} have accepted \
-                     this value. A log may report a value as chosen only if a majority has \
-                     accepted it. (1.5)",
-                    text(&value)
-                ));
+fn chosen_values_have_a_majority(test: &str, hears_failed: bool) {
+    all_keep_the_rule(test, SHORT_HISTORIES, |history, length| {
+        let mut run = LogRun::new(history);
+        let mut copies = Copies {
+            hears_failed,
+            ..Copies::default()
+        };
+        let mut is_chosen = false;
+        for _ in 0..length {
+            let step = run.step();
+            copies.record(step, &run.up);
+            for slot in 0..length as u64 {
+                let Some(value) = run.log.chosen(slot) else {
+                    continue;
+                };
+                is_chosen = true;
+                // A no-op was never appended, so its holders are unknown.
+                if let Some(holders) = copies.holders.get(&value)
+                    && 2 * holders.len() as u64 <= run.acceptors
+                {
+                    run.mark_slot(slot);
+                    return Err(format!(
+                        "chosen({slot}): got {}, but at most the acceptors {holders:?} can have \
+                         accepted this value. A log may report a value as chosen only if a \
+                         majority has accepted it, and a failed acceptor does not answer. (1.5)",
+                        text(&value)
+                    ));
+                }
             }
         }
-    }
-    Ok(is_chosen)
+        Ok(is_chosen)
+    });
 }
 
 #[test]
 fn a_long_log_is_whole_after_a_change_of_leader() {
+    change_leader_after(1_100, 0);
+    change_leader_after(40, 270);
+}
+
+#[test]
+fn a_new_leader_takes_over_thousands_of_slots() {
+    change_leader_after(MANY, 0);
+}
+
+/// Checks that a new leader keeps `chosen` values that a majority has accepted, and finishes
+/// `begun` more that only one acceptor has.
+fn change_leader_after(chosen: usize, begun: usize) {
     // Some of the clients' values are empty, and look like no-ops.
     let value_of = |slot: usize| match slot % 100 {
         99 => value(""),
         _ => value(&format!("v{slot}")),
     };
-    for (chosen, begun) in [(MANY, 0), (40, 270)] {
-        let mut log = PaxosLog::new(3);
-        log.lead(2);
-        log.fail_acceptor(2);
-        let mut expected = Vec::new();
-        for slot in 0..chosen + begun {
-            if slot == chosen {
-                log.fail_acceptor(0);
-            }
-            log.append(value_of(slot));
-            expected.push(Some(text(&value_of(slot))));
+    let mut log = PaxosLog::new(3);
+    log.lead(2);
+    log.fail_acceptor(2);
+    let mut expected = Vec::new();
+    for slot in 0..chosen + begun {
+        if slot == chosen {
+            log.fail_acceptor(0);
         }
-
-        log.fail_acceptor(0);
-        log.recover_acceptor(2);
-        log.lead(1);
-        log.append(value("last"));
-
-        let found: Vec<_> = (0..expected.len() as u64)
-            .map(|slot| log.chosen(slot).as_ref().map(text))
-            .collect();
-        let action = format!(
-            "{chosen} values reach the acceptors 0 and 1 of 3, and {begun} more only acceptor 1. \
-             The next leader is elected without acceptor 0, and appends. The chosen values"
-        );
-        let only_lacks_values = found
-            .iter()
-            .zip(&expected)
-            .all(|(found, expected)| found.is_none() || found == expected);
-        check_items(
-            &no_progress_if(only_lacks_values, action),
-            &found,
-            &expected,
-            "If an acceptor reports a value for a slot, a new leader must get that value chosen in \
-             the same slot, however long the log is. (1.8)",
-        );
+        log.append(value_of(slot));
+        expected.push(Some(text(&value_of(slot))));
     }
+
+    log.fail_acceptor(0);
+    log.recover_acceptor(2);
+    elect(&mut log, 1, &in_setup("lead(1) without acceptor 0"));
+    log.append(value("last"));
+
+    let found: Vec<_> = (0..expected.len() as u64)
+        .map(|slot| log.chosen(slot).as_ref().map(text))
+        .collect();
+    let action = format!(
+        "{chosen} values reach the acceptors 0 and 1 of 3, and {begun} more only acceptor 1. \
+         The next leader is elected without acceptor 0, and appends. The chosen values"
+    );
+    let only_lacks_values = found
+        .iter()
+        .zip(&expected)
+        .all(|(found, expected)| found.is_none() || found == expected);
+    check_items(
+        &no_progress_if(only_lacks_values, action),
+        &found,
+        &expected,
+        "If an acceptor reports a value for a slot, a new leader must get that value chosen in \
+         the same slot, however long the log is. (1.8)",
+    );
 }

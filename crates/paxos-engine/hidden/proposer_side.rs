@@ -57,6 +57,8 @@ pub(crate) struct OneProposer {
     highest_seen: Option<ProposalNumber>,
     /// Whether to check the essential rule about values, rather than the one about numbers.
     checks_values: bool,
+    /// Whether to call `has_promise_quorum`, which no essential rule needs.
+    checks_quorum: bool,
 }
 
 impl Default for OneProposer {
@@ -68,15 +70,23 @@ impl Default for OneProposer {
             current: None,
             highest_seen: None,
             checks_values: false,
+            checks_quorum: true,
         }
     }
 }
 
 impl OneProposer {
+    pub(crate) fn checking_numbers() -> Self {
+        Self {
+            checks_quorum: false,
+            ..Self::default()
+        }
+    }
+
     pub(crate) fn checking_values() -> Self {
         Self {
             checks_values: true,
-            ..Self::default()
+            ..Self::checking_numbers()
         }
     }
 
@@ -223,8 +233,10 @@ impl Side<ProposerCall> for OneProposer {
 
         // Try each cluster size that is large enough for the acceptors that have promised.
         for total in self.promise_count().max(2)..=MAX_ACCEPTORS {
-            let name = format!("has_promise_quorum({total})");
-            view.equal(name, self.proposer.has_promise_quorum(total), QUORUM);
+            if self.checks_quorum {
+                let name = format!("has_promise_quorum({total})");
+                view.equal(name, self.proposer.has_promise_quorum(total), QUORUM);
+            }
             if self.checks_values {
                 self.check_value_is_safe(total, view);
             } else {

@@ -33,7 +33,7 @@ fn proposers_agree_with_the_reference() {
 fn each_proposal_has_a_greater_number_restarts_included() {
     // Always start with `prepare`. Without it, a sequence would pass even if `prepare` panics.
     let calls = || calls().prop_map(|rest| [vec![Call::Prepare], rest].concat());
-    testbed::compare_bounds!("proposals", 220, calls, OneProposer::default());
+    testbed::compare_bounds!("proposals", 220, calls, OneProposer::checking_numbers());
 }
 
 #[test]
