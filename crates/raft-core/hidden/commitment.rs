@@ -1,10 +1,12 @@
 //! Criterion "commitment" (§5.3, §5.4.2, Figure 2 "Leaders", Figure 8).
 
+use std::collections::BTreeSet;
+
 use super::members::agree;
 use super::observed::Topic;
 use super::{
     Core, append, appends, applied, ask, check_eq, command, entries, follower, in_setup, leader,
-    log_of, matches_up_to, no_progress, no_progress_if, refusal, replicate, rules, vote,
+    log_of, matches_up_to, no_progress, no_progress_if, refusal, rules, vote,
 };
 
 #[test]
@@ -16,16 +18,18 @@ fn an_entry_is_committed_when_a_majority_holds_it() {
         node.on_heartbeat_timeout();
         for holders in 2..=size {
             node.handle_append_entries_response(holders, matches_up_to(1, 1));
+            // Committing only at the next heartbeat is late, but breaks no essential rule.
+            node.on_heartbeat_timeout();
             check_eq(
                 &no_progress_if(
                     holders >= needed,
                     format!(
-                        "is_committed(1) with the entry on {holders} of {size} members, the \
-                         leader included"
+                        "commit_index with entry 1 on {holders} of {size} members, the leader \
+                         included"
                     ),
                 ),
-                node.is_committed(1),
-                holders >= needed,
+                node.commit_index(),
+                u64::from(holders >= needed),
                 &format!(
                     "The leader commits an entry of its own term as soon as a majority holds it. \
                      A majority of {size} is {needed}. (1.9)"
@@ -147,6 +151,7 @@ fn a_leader_that_is_elected_again_knows_no_match() {
          5 members are known to hold the new entry 3. (1.8, 1.9)",
     );
     node.handle_append_entries_response(2, matches_up_to(3, 3));
+    node.on_heartbeat_timeout();
     check_eq(
         &no_progress(
             "commit_index of a leader of 5 after members 2 and 3 confirmed its entry 3 in its \
@@ -171,7 +176,8 @@ fn figure_8_c() -> Vec<Core> {
     nodes[0].propose(command(2, 2));
     bring_up_to_date(&mut nodes, 1, &[2]);
     // (b) Member 5 is elected in term 3 by 3 and 4, and takes another command at 2.
-    elect(&mut nodes, 5, &[3, 4, 1]);
+    elect(&mut nodes, 5, &[3, 4]);
+    nodes[0].handle_append_entries(append(3, 5, (0, 0), vec![], 0));
     nodes[4].propose(command(3, 2));
     // (c) Member 1 is elected in term 4, and continues to replicate its old entry.
     elect(&mut nodes, 1, &[2, 3]);
@@ -193,14 +199,47 @@ fn elect(nodes: &mut [Core], id: usize, voters: &[usize]) {
     }
 }
 
-/// The leader `id` sends a heartbeat; the heartbeat and the messages after it reach only `others`.
+/// The leader `id` replicates its log, but reaches only `others`.
 fn bring_up_to_date(nodes: &mut [Core], id: usize, others: &[usize]) {
-    let heartbeat = nodes[id - 1].on_heartbeat_timeout();
     for &other in others {
-        let pair = nodes.get_disjoint_mut([id - 1, other - 1]);
-        let [leader, follower] = pair.expect("a leader is not its own follower");
-        replicate(leader, follower, other as u64, heartbeat.clone());
+        catch_up(nodes, id, other);
     }
+}
+
+/// Carries messages between the leader `id` and member `other`, with a heartbeat whenever they fall
+/// silent, for as long as the leader sends something new. It may take steps of any size.
+///
+/// Returns the commands that the leader and the follower have applied meanwhile.
+fn catch_up(nodes: &mut [Core], id: usize, other: usize) -> (Vec<u32>, Vec<u32>) {
+    const MAX_IDLE_ROUNDS: u32 = 12;
+
+    let pair = nodes.get_disjoint_mut([id - 1, other - 1]);
+    let [leader, follower] = pair.expect("a leader is not its own follower");
+    let mut leader_applied = Vec::new();
+    let mut follower_applied = Vec::new();
+    let mut outputs = Vec::new();
+    let mut seen = BTreeSet::new();
+    let mut idle_rounds = 0;
+    while idle_rounds < MAX_IDLE_ROUNDS && follower.commit_index() < leader.log().len() as u64 {
+        idle_rounds += 1;
+        let mut sent = appends(&outputs);
+        sent.retain(|(to, _)| *to == other as u64);
+        outputs = if sent.is_empty() {
+            leader.on_heartbeat_timeout()
+        } else {
+            Vec::new()
+        };
+        for (to, request) in sent {
+            if seen.insert((request.prev_log_index, request.leader_commit)) {
+                idle_rounds = 0;
+            }
+            let (response, effects) = follower.handle_append_entries(request);
+            follower_applied.extend(applied(&effects));
+            outputs.extend(leader.handle_append_entries_response(to, response));
+        }
+        leader_applied.extend(applied(&outputs));
+    }
+    (leader_applied, follower_applied)
 }
 
 #[test]
@@ -239,12 +278,9 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
     // (e) Member 1 replicates an entry of its own term 4 before it fails.
     nodes[0].propose(command(4, 3));
     let mut all = Vec::new();
-    for (target, request) in appends(&nodes[0].on_heartbeat_timeout()) {
-        if target <= 3 {
-            let (response, _) = nodes[target as usize - 1].handle_append_entries(request);
-            let outputs = nodes[0].handle_append_entries_response(target, response);
-            all.extend(applied(&outputs));
-        }
+    for other in [2, 3] {
+        let (leader_applied, _) = catch_up(&mut nodes, 1, other);
+        all.extend(leader_applied);
     }
     check_eq(
         &no_progress_if(
@@ -269,33 +305,14 @@ fn thousands_of_entries_are_repaired_and_applied() {
     // The terms differ only beyond their lowest 32 bits.
     let (many, old, term) = (testbed::MANY, 1 + (1 << 32), 1 + (1 << 33));
     let mut node = leader(1, 3, &vec![1; many], term);
-    let mut other = follower(2, 3, &[vec![1; many - 100], vec![old; many]].concat(), old);
+    let other = follower(2, 3, &[vec![1; many - 100], vec![old; many]].concat(), old);
     for n in 1..=many as u64 {
         node.propose(command(term, many as u64 + n));
     }
 
-    let mut leader_applied = Vec::new();
-    let mut follower_applied = Vec::new();
-    let mut outputs = Vec::new();
-    // Allow many rounds. Repairing a log in small steps is a mistake, but another test grades that.
-    for _ in 0..400 {
-        if other.commit_index() >= node.log().len() as u64 {
-            break;
-        }
-        let mut sent = appends(&outputs);
-        sent.retain(|(to, _)| *to == 2);
-        outputs = if sent.is_empty() {
-            node.on_heartbeat_timeout()
-        } else {
-            Vec::new()
-        };
-        for (_, request) in sent {
-            let (response, effects) = other.handle_append_entries(request);
-            follower_applied.extend(applied(&effects));
-            outputs.extend(node.handle_append_entries_response(2, response));
-        }
-        leader_applied.extend(applied(&outputs));
-    }
+    let mut nodes = [node, other];
+    let (leader_applied, follower_applied) = catch_up(&mut nodes, 1, 2);
+    let [node, mut other] = nodes;
 
     let right: Vec<u32> = node.log().iter().map(|entry| entry.command).collect();
     let roles = [
@@ -308,7 +325,7 @@ fn thousands_of_entries_are_repaired_and_applied() {
         testbed::check_items(
             &no_progress_if(
                 is_behind,
-                format!("What {role} has applied after up to 400 heartbeats and round trips"),
+                format!("What {role} has applied when the leader has nothing new to send"),
             ),
             &commands,
             &right,

@@ -5,32 +5,50 @@ use super::observed::Topic;
 use super::{append, candidate, check_eq, no_progress, no_progress_if, vote};
 use crate::RaftState;
 
+/// Clusters whose votes fit neither into a bit mask nor into a byte.
+const LARGE_SIZES: [u64; 2] = [130, 515];
+
 /// §5.2: "votes from a majority of the servers in the full cluster for the same term".
 #[test]
 fn a_majority_of_the_whole_cluster_elects_a_leader() {
-    for size in (2..=7).chain([130, 515]) {
-        let needed = size / 2 + 1;
-        let mut node = candidate(1, size, &[], 1);
-        for votes in 2..=size {
-            node.handle_request_vote_response(votes, vote(1, true));
-            let role = if votes >= needed {
-                RaftState::Leader
-            } else {
-                RaftState::Candidate
-            };
-            check_eq(
-                &no_progress_if(
-                    votes >= needed,
-                    format!("The state with {votes} of {size} votes, its own included"),
-                ),
-                node.state(),
-                role,
-                &format!(
-                    "A candidate becomes leader as soon as a majority of the whole cluster has \
+    for size in 2..=7 {
+        check_role_after_each_vote(size, size);
+    }
+    for size in LARGE_SIZES {
+        check_role_after_each_vote(size, size / 2);
+    }
+}
+
+#[test]
+fn every_vote_counts_in_a_large_cluster() {
+    for size in LARGE_SIZES {
+        check_role_after_each_vote(size, size);
+    }
+}
+
+/// Gives a candidate one vote after another, until it has `total` votes including its own.
+fn check_role_after_each_vote(size: u64, total: u64) {
+    let needed = size / 2 + 1;
+    let mut node = candidate(1, size, &[], 1);
+    for votes in 2..=total {
+        node.handle_request_vote_response(votes, vote(1, true));
+        let role = if votes >= needed {
+            RaftState::Leader
+        } else {
+            RaftState::Candidate
+        };
+        check_eq(
+            &no_progress_if(
+                votes >= needed,
+                format!("The state with {votes} of {size} votes, its own included"),
+            ),
+            node.state(),
+            role,
+            &format!(
+                "A candidate becomes leader as soon as a majority of the whole cluster has \
                      voted for it. A majority of {size} is {needed}. (1.4)"
-                ),
-            );
-        }
+            ),
+        );
     }
 }
 

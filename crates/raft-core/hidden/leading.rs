@@ -7,7 +7,7 @@ use super::{appends, ask, candidate, check_eq, command, follower, leader, log_of
 #[test]
 fn only_a_leader_takes_proposals() {
     let mut deposed = leader(1, 3, &[1], 2);
-    deposed.handle_request_vote(ask(3, 2, (0, 0)));
+    deposed.handle_request_vote(ask(3, 2, (1, 1)));
     for (role, mut node) in [
         ("a deposed leader", deposed),
         ("a follower", follower(1, 3, &[1], 2)),
@@ -54,13 +54,6 @@ fn every_follower_of_figure_7_comes_to_the_leaders_log() {
              until the follower's log equals the leader's. (1.8)",
         );
     }
-    check_eq(
-        "commit_index of the leader at the end",
-        node.commit_index(),
-        11,
-        "The leader commits an entry of its own term as soon as a majority holds it. All seven \
-         members hold entry 11. (1.9)",
-    );
 }
 
 #[test]

@@ -269,7 +269,8 @@ impl Network {
         let pair = &mut self.members[member];
         testbed::before_isolated_call(format_args!("member {id}"), input);
         let (right, found) = (pair.reference.take(input), pair.submission.take(input));
-        let (state, found_state) = (pair.reference.shows(), pair.submission.shows());
+        let state = pair.reference.shows_for(topic);
+        let found_state = pair.submission.shows_for(topic);
         if pair.is_other_choice(input, &right, &found, &found_state) {
             return Err(End::Open);
         }
@@ -301,7 +302,7 @@ impl Network {
 
         // Stop if the sides have diverged. `State` does not include the vote, so compare that
         // separately.
-        if state != found_state || topic.is_safety() && right.vote != found.vote {
+        if state.has_diverged_from(&found_state) || topic.is_safety() && right.vote != found.vote {
             return Err(End::Open);
         }
 

@@ -5,7 +5,7 @@ use api::{
     RequestVoteRequest, RequestVoteResponse,
 };
 
-use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, State, Vote};
+use super::super::observed::{Append, Appended, Ask, Input, Member, Outputs, State, Topic, Vote};
 
 /// A member whose commands are numbers.
 pub(super) type Core = RaftCore<u32>;
@@ -147,14 +147,23 @@ impl Member for Core {
         State {
             role: format!("{:?}", self.state()),
             term: self.current_term(),
-            leader: self.leader_id(),
+            leader: None,
             log: log
                 .map(|entry| (entry.index, entry.term, entry.command))
                 .collect(),
             commit: self.commit_index(),
-            committed: (1..=self.log().len() as u64 + 1)
-                .filter(|&index| self.is_committed(index))
-                .collect(),
+            committed: Vec::new(),
         }
+    }
+
+    fn shows_for(&self, topic: Topic) -> State {
+        let mut state = self.shows();
+        if topic == Topic::Roles {
+            state.leader = self.leader_id();
+        } else if topic == Topic::Commitment {
+            let indexes = 1..=self.log().len() as u64 + 1;
+            state.committed = indexes.filter(|&index| self.is_committed(index)).collect();
+        }
+        state
     }
 }

@@ -90,7 +90,10 @@ pub(super) trait Member {
     where
         Self: Sized;
     fn take(&mut self, input: &Input) -> Outputs;
+    /// Returns the state without `leader` and `committed`.
     fn shows(&self) -> State;
+    /// Returns the state, with `leader` or `committed` if the topic grades that getter.
+    fn shows_for(&self, topic: Topic) -> State;
 }
 
 /// The criterion that a comparison tests. Each corresponds to a section of the handout.
@@ -154,6 +157,12 @@ impl State {
 
     pub(super) fn is_leader(&self) -> bool {
         self.role == "Leader"
+    }
+
+    /// Whether the states differ in anything that the member's next steps depend on.
+    pub(super) fn has_diverged_from(&self, other: &Self) -> bool {
+        (&self.role, self.term, &self.log, self.commit)
+            != (&other.role, other.term, &other.log, other.commit)
     }
 
     /// The term of each entry.

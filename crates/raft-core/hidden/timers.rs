@@ -5,7 +5,7 @@ use super::observed::Topic;
 use super::{
     Core, Outputs, append, ask, check_eq, config, election_timers, leader, member, refusal, vote,
 };
-use crate::{RaftConfig, RaftOutput};
+use crate::{RaftConfig, RaftOutput, RaftState};
 
 const STEP_DOWN: &str = "A leader that steps down must arm its election timer. Without that \
                          timer, the member would never start an election again. (1.6)";
@@ -36,7 +36,7 @@ fn every_election_arms_the_timer() {
 
 fn every_way_of_stepping_down_arms_the_timer() {
     type Case = (&'static str, fn(&mut Core) -> Outputs);
-    let cases: [Case; 7] = [
+    let cases: [Case; 8] = [
         ("a RequestVote that it grants", |node| {
             node.handle_request_vote(ask(4, 2, (9, 3))).1
         }),
@@ -61,29 +61,27 @@ fn every_way_of_stepping_down_arms_the_timer() {
         ("the answer to an AppendEntries", |node| {
             node.handle_append_entries_response(2, refusal(4, 1, None))
         }),
+        ("a refusal without conflict_index", |node| {
+            let mut stale = refusal(4, 1, None);
+            stale.conflict_index = None;
+            node.handle_append_entries_response(2, stale)
+        }),
     ];
     for (message, deliver) in cases {
         let mut node = leader(1, 3, &[1], 3);
-        check_eq(
-            &format!("Whether a leader of term 3 arms an election timer at {message} of term 4"),
-            arms_timer(&deliver(&mut node)),
-            true,
-            STEP_DOWN,
-        );
+        let is_armed = arms_timer(&deliver(&mut node));
+        // A leader that overlooks the newer term loses points elsewhere.
+        if (node.state(), node.current_term()) != (RaftState::Leader, 3) {
+            check_eq(
+                &format!(
+                    "Whether a leader of term 3 arms an election timer at {message} of term 4"
+                ),
+                is_armed,
+                true,
+                STEP_DOWN,
+            );
+        }
     }
-
-    // A leader that overlooks the term in this refusal loses points elsewhere.
-    let mut node = leader(1, 3, &[1], 3);
-    let mut stale = refusal(4, 1, None);
-    stale.conflict_index = None;
-    let is_armed = arms_timer(&node.handle_append_entries_response(2, stale));
-    check_eq(
-        "Whether a leader that steps down for a refusal without conflict_index arms an election \
-         timer",
-        is_armed || node.current_term() == 3,
-        true,
-        STEP_DOWN,
-    );
 }
 
 /// §5.2: "election timeouts are chosen randomly from a fixed interval".

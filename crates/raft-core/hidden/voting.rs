@@ -112,16 +112,23 @@ fn only_an_up_to_date_candidate_gets_the_vote() {
 
 #[test]
 fn a_refusal_spends_no_vote_and_a_repeated_request_gets_the_same_answer() {
-    let mut node = follower(1, 3, &[1, 2], 2);
+    let mut node = follower(1, 5, &[1, 2], 2);
     let mut answers = Vec::new();
-    for (asking, last) in [(2, (1, 1)), (3, (2, 2)), (3, (2, 2))] {
-        let (response, _) = node.handle_request_vote(ask(3, asking, last));
+    let requests = [
+        (4, 2, (1, 1)),
+        (3, 4, (2, 2)),
+        (4, 3, (2, 2)),
+        (4, 3, (2, 2)),
+    ];
+    for (term, asking, last) in requests {
+        let (response, _) = node.handle_request_vote(ask(term, asking, last));
         answers.push(response.vote_granted);
     }
     check_eq(
-        "vote_granted in term 3 for member 2, whose log is behind, then for member 3 twice",
+        "vote_granted in term 4 for member 2, whose log is behind, then for a late request of \
+         member 4 from term 3, and then for member 3 twice",
         answers,
-        vec![false, true, true],
+        vec![false, false, true, true],
         "A member that has refused one candidate can still vote for another. If a candidate's \
          request arrives again, that candidate gets the same answer as before. (1.5)",
     );

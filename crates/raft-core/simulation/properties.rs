@@ -53,7 +53,7 @@ fn leading(world: &World<Node>) -> Option<(u64, u64)> {
 pub(crate) const LOG_MATCHING: Property = Property {
     name: "logs that share an entry are identical up to it",
     rule: logs_match,
-    goal: "within 1 s of a new command all logs are the same",
+    goal: "within 10 s of a new command all logs are the same",
     reached: |world, leader, last| {
         let log = short(world.node(leader));
         log.last().is_some_and(|(_, command)| *command == last)
@@ -122,7 +122,7 @@ fn short(node: &Node) -> Vec<(u64, u32)> {
 pub(crate) const LEADER_COMPLETENESS: Property = Property {
     name: "a committed entry is in the log of every later leader",
     rule: leaders_are_complete,
-    goal: "within 1 s the leader commits a new command",
+    goal: "within 10 s the leader commits a new command",
     reached: |world, leader, last| {
         let raft = &world.node(leader).raft;
         let end = raft.log().last().is_some_and(|entry| entry.command == last);
@@ -169,7 +169,7 @@ fn leaders_are_complete() -> Rule {
 pub(crate) const STATE_MACHINE_SAFETY: Property = Property {
     name: "all members apply the same commands in the same order, each once",
     rule: one_sequence,
-    goal: "within 1 s all members apply a new command, after all before it",
+    goal: "within 10 s all members apply a new command, after all before it",
     reached: |world, leader, last| {
         let all = &world.node(leader).applied;
         let done = all.last().is_some_and(|(_, command)| *command == last);

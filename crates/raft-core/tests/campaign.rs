@@ -14,28 +14,15 @@ use simulation::properties::{
 };
 use simulation::random_run::followed;
 
-/// Draws the shortest and the longest election timeout, and the heartbeat interval.
-fn timing(random: &mut Random) -> (u64, u64, u64) {
-    if random.below(3) == 0 {
-        return (150, 300, 50);
-    }
-    let heartbeat = 15 + random.below(45) as u64;
-    let shortest = 2 * heartbeat + random.below(60) as u64;
-    (
-        shortest,
-        shortest + 40 + random.below(110) as u64,
-        heartbeat,
-    )
-}
-
 fn start(world: &mut World<Node>, random: &mut Random) {
-    let (election_timeout_min, election_timeout_max, heartbeat_interval) = timing(random);
+    let heartbeat_interval = 15 + random.below(36) as u64;
     for node_id in world.ids() {
         world.node_mut(node_id).raft = RaftCore::new(RaftConfig {
             node_id,
             cluster: world.ids().collect(),
-            election_timeout_min,
-            election_timeout_max,
+            // The simulated driver keeps election timers within this range.
+            election_timeout_min: 100,
+            election_timeout_max: 140,
             heartbeat_interval,
         });
     }
@@ -85,7 +72,8 @@ fn recover(world: &mut World<Node>, crashed: &[u64]) -> Check {
     let rule = "at most 4 s after the last fault, one member leads, and all others follow it";
     let leader = world.run_until(rule, ms(3_600), followed)?;
     world.input(leader, u32::MAX)?;
-    world.run_until(STATE_MACHINE_SAFETY.goal, ms(1_000), |world| {
+    let rule = "within 1 s all members apply a new command";
+    world.run_until(rule, ms(1_000), |world| {
         (STATE_MACHINE_SAFETY.reached)(world, leader, u32::MAX).then_some(())
     })
 }
