@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use testbed::{check, check_eq};
 
 use super::crashes::at_every_effect;
+use super::disk::log_end;
 use super::random_runs::{ALL, all_keep};
 use super::rules::{Broken, Rule, expect_ok};
 use super::spread::Spread;
@@ -135,6 +136,7 @@ fn joint_configuration_is_overwritten(
         cluster.restart(1);
     }
     cluster.elect(2, &members[1..])?;
+    cluster.propose(2)?;
     cluster.settle(members)?;
     let after = cluster.node(1).member.members().clone();
 
@@ -146,6 +148,11 @@ fn joint_configuration_is_overwritten(
         Some(HashSet::from([1, 4, 5])),
         rule,
     );
+    // A server that has not caught up still has the entry, and loses points elsewhere.
+    let (last_term, _) = log_end(&cluster.node(1).disk);
+    if last_term < cluster.node(2).member.current_term() {
+        return Ok(());
+    }
     let restart = if restarts { " and restarts" } else { "" };
     let action = format!(
         "server 1, a founder of {{1, 2, 3}}, leads the members {members:?}. It appends a change to \
@@ -168,6 +175,7 @@ fn final_configuration_is_overwritten(restarts: bool) -> Result<(), Broken> {
         cluster.restart(1);
     }
     cluster.elect(2, &[2, 3, 4])?;
+    cluster.propose(2)?;
     cluster.settle(&[1, 2, 3, 4])
 }
 
