@@ -1,5 +1,6 @@
 //! Runs the submission's coordinator on a simulated network, in simulated time.
 
+use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -9,11 +10,13 @@ use tokio::time::{Instant, sleep, timeout};
 use super::coordinator_calls::{Call, Interruption};
 use super::duties::ResumeDuties;
 use super::fate::Fate;
+use super::guarantees::{Recipients, waiting_for};
 use super::links;
 use super::network::{LogFails, Network, Plan};
 use crate::{TwoPCError, TwoPhaseCoordinator};
 
-/// A call of `execute` counts as hanging after this many of the coordinator's timeouts.
+/// A call of `execute` counts as hanging after this many of the coordinator's timeouts. So does a
+/// call of `resume` that delivers no decision for as long.
 const MAX_TIMEOUTS: u32 = 1_000;
 
 /// How a call has ended. A `result` of `None` means that it did not return.
@@ -127,9 +130,25 @@ impl Cluster {
         // Leave ample time even for a coordinator that sends one message after the other.
         let messages = self.network.records().len() * self.network.participants;
         let limit = self.network.timeout * u32::try_from(2 * messages + 10).unwrap_or(u32::MAX);
-        let result = self
-            .runtime
-            .block_on(async { timeout(limit, self.coordinator.resume()).await.ok() });
+        let network = &self.network;
+        let result = self.runtime.block_on(async {
+            let mut call = pin!(self.coordinator.resume());
+            let mut result = timeout(limit, &mut call).await.ok();
+
+            // A slower coordinator may go on for as long as it tells more participants.
+            let mut before = usize::MAX;
+            while result.is_none() {
+                let owed = count_owed_decisions(network);
+                if owed == 0 || owed >= before {
+                    break;
+                }
+                before = owed;
+                result = timeout(network.timeout * MAX_TIMEOUTS, &mut call)
+                    .await
+                    .ok();
+            }
+            result
+        });
         if let Some(confirmed) = result {
             self.network
                 .record(|traffic| traffic.step("resume", format!("returns {confirmed}")));
@@ -145,4 +164,11 @@ impl Cluster {
         let duration = self.network.timeout * (self.network.participants as u32 + 3);
         self.runtime.block_on(async { sleep(duration).await });
     }
+}
+
+/// How many decisions have yet to arrive at participants that can be reached.
+fn count_owed_decisions(network: &Network) -> usize {
+    let transactions: Vec<String> = network.state().transactions.keys().cloned().collect();
+    let owed = |txn: &String| waiting_for(network, txn, Recipients::Reachable).len();
+    transactions.iter().map(owed).sum()
 }

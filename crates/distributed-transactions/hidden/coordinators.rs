@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use testbed::{Difference, Recording, Step};
+use testbed::{Difference, Recording, Step, no_progress_if};
 use tokio::time::timeout;
 
 use super::cluster::{Cluster, Outcome};
@@ -19,7 +19,25 @@ type Check = fn(&Network, Outcome) -> Result<(), BrokenRule>;
 
 #[test]
 fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts() {
-    testbed::compare("coordinators", 150, uninterrupted_calls, |calls| {
+    check_all_runs(|network, outcome| match outcome {
+        Outcome::Executed { txn, result, took } => {
+            check_execute(network, &txn, result.as_ref(), took)
+        }
+        _ => Ok(()),
+    });
+    a_timeout_of_zero_aborts_at_once();
+}
+
+#[test]
+fn resume_repeats_the_decisions_and_reports_whether_all_have_confirmed() {
+    check_all_runs(|network, outcome| match outcome {
+        Outcome::Resumed { duties, result } => duties.check(network, result),
+        _ => Ok(()),
+    });
+}
+
+fn check_all_runs(check_duties: Check) {
+    testbed::compare("coordinators", 150, uninterrupted_calls, move |calls| {
         let mut cluster = None;
         // Unlike `until_broken`, this treats a panic as a failure.
         testbed::lockstep_with(calls, |call, expected, actual| {
@@ -31,17 +49,6 @@ fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts()
         })
     });
     check_large_cases(check_duties);
-    a_timeout_of_zero_aborts_at_once();
-}
-
-fn check_duties(network: &Network, outcome: Outcome) -> Result<(), BrokenRule> {
-    match outcome {
-        Outcome::SetUp | Outcome::Interrupted => Ok(()),
-        Outcome::Executed { txn, result, took } => {
-            check_execute(network, &txn, result.as_ref(), took)
-        }
-        Outcome::Resumed { duties, result } => duties.check(network, result),
-    }
 }
 
 fn a_timeout_of_zero_aborts_at_once() {
@@ -82,12 +89,21 @@ fn there_is_one_outcome_whatever_is_lost_and_whoever_crashes() {
 fn every_participant_is_told_the_decision() {
     const CHECK: Check = |network, outcome| match outcome {
         Outcome::SetUp | Outcome::Interrupted => Ok(()),
+        // After a failed write, the coordinator may have left the decision to `resume`.
+        Outcome::Executed {
+            result: Some(Err(TwoPCError::InDoubt)),
+            ..
+        } if network.state().log_fails.is_some() => Ok(()),
         // Even a call that hangs must have told the participants.
-        Outcome::Executed { txn, .. } => check_told(network, &txn, Recipients::Reachable),
+        Outcome::Executed { txn, result, .. } => {
+            check_told(network, &txn, Recipients::Reachable).map_err(stall_if(result.is_none()))
+        }
         Outcome::Resumed {
             result: Some(true), ..
         } => check_all_told(network, Recipients::All),
-        Outcome::Resumed { .. } => check_all_told(network, Recipients::Reachable),
+        Outcome::Resumed { result, .. } => {
+            check_all_told(network, Recipients::Reachable).map_err(stall_if(result.is_none()))
+        }
     };
 
     testbed::compare_with_picture(
@@ -98,6 +114,14 @@ fn every_participant_is_told_the_decision() {
         |calls| record(calls, CHECK),
     );
     check_large_cases(CHECK);
+}
+
+/// Marks the failure as a stall if the call has not returned, since it might yet keep the rule.
+fn stall_if(is_running: bool) -> impl Fn(BrokenRule) -> BrokenRule {
+    move |broken| BrokenRule {
+        what: no_progress_if(is_running, broken.what),
+        ..broken
+    }
 }
 
 fn check_calls(calls: &[Call], check: Check) -> Result<(), Difference> {

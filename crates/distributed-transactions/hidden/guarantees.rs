@@ -123,18 +123,7 @@ pub(super) fn check_told(
     txn: &str,
     recipients: Recipients,
 ) -> Result<(), BrokenRule> {
-    let state = network.state();
-    let transaction = &state.transactions[txn];
-    let mut waiting: Vec<usize> = (0..network.participants)
-        .filter(|&participant| is_waiting(transaction, participant))
-        .collect();
-    if let Recipients::Reachable = recipients {
-        // A decision that could not be logged is not sent, and `resume` is called again.
-        if state.is_in_doubt || state.unwritable.contains(txn) {
-            return Ok(());
-        }
-        waiting.retain(|&participant| state.fate(txn, participant, Request::Commit).arrives());
-    }
+    let waiting = waiting_for(network, txn, recipients);
     if waiting.is_empty() {
         return Ok(());
     }
@@ -153,6 +142,23 @@ pub(super) fn check_told(
         expected: "[]".to_owned(),
         rule,
     })
+}
+
+/// The `recipients` that are still waiting for the decision on `txn`.
+pub(super) fn waiting_for(network: &Network, txn: &str, recipients: Recipients) -> Vec<usize> {
+    let state = network.state();
+    let transaction = &state.transactions[txn];
+    let mut waiting: Vec<usize> = (0..network.participants)
+        .filter(|&participant| is_waiting(transaction, participant))
+        .collect();
+    if let Recipients::Reachable = recipients {
+        // A decision that could not be logged is not sent, and `resume` is called again.
+        if state.is_in_doubt || state.unwritable.contains(txn) {
+            return Vec::new();
+        }
+        waiting.retain(|&participant| state.fate(txn, participant, Request::Commit).arrives());
+    }
+    waiting
 }
 
 fn is_waiting(transaction: &Transaction, participant: usize) -> bool {

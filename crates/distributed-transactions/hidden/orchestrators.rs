@@ -156,7 +156,8 @@ impl<O: Orchestrator> Sagas<O> {
         })
     }
 
-    /// Checks that all steps are in effect if the saga returned `Ok`, and none if it failed.
+    /// Checks that a saga that has ended has all its steps in effect, or none. What it returns is
+    /// an ordinary rule.
     pub(super) fn all_or_none(&self, outcome: &Outcome) -> Result<(), BrokenRule> {
         let mut state = self.services.state();
         let effects = state.effects.entry(outcome.saga).or_default();
@@ -171,18 +172,22 @@ impl<O: Orchestrator> Sagas<O> {
             });
         }
 
-        effects.has_returned_ok |= outcome.result == Some(Ok(()));
+        let is_complete = effects.in_effect.len() == self.steps;
+        effects.has_returned_ok |= is_complete && outcome.result == Some(Ok(()));
         let expected = match &outcome.result {
             None => "a call that returns",
-            Some(Ok(())) if effects.in_effect.len() == self.steps => return Ok(()),
-            Some(Ok(())) => "all steps in effect, since the saga returned Ok",
+            Some(_) if is_complete => return Ok(()),
             // The saga has stopped halfway, as it must, and `resume` will finish it.
-            Some(Err(SagaError::Log)) if outcome.log_failed.is_some() => return Ok(()),
-            Some(Err(_)) if effects.has_returned_ok => {
+            Some(Err(_)) if outcome.log_failed.is_some() => return Ok(()),
+            Some(_) if effects.has_returned_ok => {
                 "all steps in effect, since the saga returned Ok earlier"
             }
-            Some(Err(_)) if effects.in_effect.is_empty() => return Ok(()),
-            Some(Err(_)) => "no step in effect, since the saga returned an error",
+            Some(_) if outcome.made == "execute()" && outcome.diary.is_empty() => {
+                what = testbed::no_progress(what);
+                "that the first step begins"
+            }
+            Some(_) if effects.in_effect.is_empty() => return Ok(()),
+            Some(_) => "all steps in effect or none, since the saga has ended",
         };
 
         if outcome.result.is_none() {

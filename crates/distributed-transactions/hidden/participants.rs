@@ -73,7 +73,7 @@ fn check_vote(
             rule: YES_IS_BINDING,
         });
     }
-    if before == Working && !able && vote != ParticipantVote::VoteAbort {
+    if before == Working && !able && vote == ParticipantVote::VoteCommit {
         return Err(BrokenRule {
             what: "the vote of a participant that is not able to commit".to_owned(),
             found: format!("{vote:?}"),

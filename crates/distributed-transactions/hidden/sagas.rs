@@ -9,7 +9,7 @@ use tokio::time::Instant;
 use super::orchestrators::{Outcome, Sagas, join_lines};
 use super::saga_calls::{Call, Fault, Kind, LogFails, Refusal, Trouble, calls};
 use super::{reference, until_broken};
-use crate::{SagaError, SagaEventStore, SagaOrchestrator};
+use crate::{SagaError, SagaOrchestrator};
 
 testbed::sides!(pub(super) "sagas_side.rs");
 
@@ -76,13 +76,15 @@ fn actions_rule(outcome: &Outcome) -> &'static str {
     }
 }
 
-fn show(outcome: &Outcome, view: &mut View) {
+fn show_result(outcome: &Outcome, view: &mut View) {
     let result = match &outcome.result {
         Some(result) => format!("{result:?}"),
         None => "a call that never returns".to_owned(),
     };
     view.text(outcome.made, result, result_rule(outcome));
+}
 
+fn show_actions(outcome: &Outcome, view: &mut View) {
     let actions = join_lines(&outcome.actions());
     view.text("the list of actions", actions, actions_rule(outcome));
 
@@ -93,7 +95,22 @@ fn show(outcome: &Outcome, view: &mut View) {
 
 #[test]
 fn sagas_agree_with_the_reference() {
-    testbed::compare("sagas", 230, calls, |calls| {
+    compare(Aspect::Actions);
+}
+
+#[test]
+fn a_saga_returns_what_has_stopped_it() {
+    compare(Aspect::Result);
+}
+
+#[derive(Clone, Copy)]
+enum Aspect {
+    Actions,
+    Result,
+}
+
+fn compare(aspect: Aspect) {
+    testbed::compare("sagas", 230, calls, move |calls| {
         let mut reference = Sagas::<reference_side::Tested>::new();
         let mut submission = Sagas::<submission_side::Tested>::new();
         testbed::lockstep_with(calls, |call, expected_view, actual_view| {
@@ -108,6 +125,15 @@ fn sagas_agree_with_the_reference() {
             if is_open && actual.log_failed.is_none() {
                 return Step::Open;
             }
+
+            // A result that follows from other actions, or other writes, is not a second mistake.
+            let has_diverged =
+                expected.actions() != actual.actions() || expected.log_failed != actual.log_failed;
+            let show = match aspect {
+                Aspect::Actions => show_actions,
+                Aspect::Result if has_diverged && !actual.diary.is_empty() => return Step::Open,
+                Aspect::Result => show_result,
+            };
             show(&expected, expected_view);
             show(&actual, actual_view);
             Step::Compare
@@ -252,7 +278,7 @@ async fn a_compensation_is_repeated_until_it_succeeds() {
         succeed()
     };
 
-    let mut saga = SagaOrchestrator::new("trip", Arc::new(SagaEventStore::default()));
+    let mut saga = SagaOrchestrator::new("trip", Arc::new(submission_side::Log::default()));
     saga.add_step("flight", || Ok(()), cancel("flight"));
     saga.add_step("hotel", || Ok(()), cancel_hotel);
     saga.add_step("car", || Err(SagaError::Timeout), || Ok(()));

@@ -8,7 +8,8 @@ use super::super::services::{Event, Services};
 use super::reference;
 use api::{EventLog, SagaError, SagaEvent, SagaOrchestrator};
 
-struct Log(Arc<Services>);
+#[derive(Default)]
+pub struct Log(Arc<Services>);
 
 impl EventLog for Log {
     fn append(&self, event: SagaEvent) -> Result<(), SagaError> {

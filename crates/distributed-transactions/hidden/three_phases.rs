@@ -2,7 +2,7 @@
 //! late.
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{Recording, Steps, check};
+use testbed::{Recording, Steps, check, no_progress_if};
 
 use super::diagram::{self, COORDINATOR, participant};
 use super::reference;
@@ -181,11 +181,14 @@ impl Transaction {
             }
             None => String::new(),
         };
+        let endings = crash.endings().map(|ending| ending.state);
+        let states: Vec<_> = endings.chain(self.states).collect();
+        let is_only_undecided = !(states.contains(&Committed) && states.contains(&Aborted));
         Err(format!(
             "{} when the participants are {:?}, and the survivors end as {ends:?}{restarted}. All \
              participants must reach the same outcome. If one of them had already committed or \
              aborted, the others must do the same. (1.5)",
-            crash.describe(),
+            no_progress_if(is_only_undecided, crash.describe()),
             self.states
         ))
     }
