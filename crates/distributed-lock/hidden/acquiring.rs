@@ -6,29 +6,14 @@ use super::{Desk, check, ms};
 fn a_lock_is_granted_for_the_lease_that_was_asked_or_the_default() {
     let mut desk = Desk::open();
     desk.pass(1_000);
-    for (lock, lease, want) in [
-        ("door", None, "door: alice from 1000 ms until 31000 ms"),
-        (
-            "gate",
-            Some(1_500),
-            "gate: alice from 1000 ms until 2500 ms",
-        ),
-    ] {
-        let granted = desk.ask_with(lock, "alice", lease.map(ms), &[]).is_ok();
-        let done = format!("alice's request for {lock} at 1,000 ms, lease {lease:?}");
+    for (lock, lease, end) in [("door", None, 31_000), ("gate", Some(1_500), 2_500)] {
+        let granted = desk.request(lock, "alice", lease.map(ms), &[]);
         check(
-            &format!("whether {done} is granted"),
-            granted,
-            true,
-            "`try_acquire` must grant a lock that no client holds. (1.6)",
-        );
-        let rule = "A lease ends at the time of the grant plus the requested duration, which is \
-                    30,000 ms by default. (1.6)";
-        check(
-            &format!("get_lock_info after {done}"),
-            desk.info(lock),
-            want,
-            rule,
+            &format!("expires_at in ms when alice asks for {lock} at 1,000 ms, lease {lease:?}"),
+            format!("{:?}", granted.map(|(_, end)| desk.at(end))),
+            format!("Ok({end})"),
+            "`try_acquire` must grant a free lock. The lease ends at the time of the grant plus \
+             the requested duration, which is 30,000 ms by default. (1.6)",
         );
     }
 }
@@ -36,7 +21,7 @@ fn a_lock_is_granted_for_the_lease_that_was_asked_or_the_default() {
 #[test]
 fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
     let mut desk = Desk::open();
-    desk.acquire("door", "alice", 30_000);
+    let token = desk.acquire("door", "alice", 30_000);
     desk.pass(10_000);
     for client in ["bob", "alice"] {
         check(
@@ -48,10 +33,11 @@ fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
              (1.6)",
         );
     }
+    desk.pass(20_000);
     check(
-        "get_lock_info after that",
-        desk.info("door"),
-        "door: alice from 0 ms until 30000 ms",
+        "is_valid of alice's token at 30,000 ms, after these requests",
+        desk.valid("door", token),
+        false,
         "A request that is refused must not change any lease. (1.6)",
     );
 }

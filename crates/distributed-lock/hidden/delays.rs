@@ -191,18 +191,16 @@ fn a_guard_waits_for_a_busy_service() {
             guard,
         } = Scene::new();
         let (token, mut guard, mut service) = (guard.fencing_token(), Some(guard), service);
-        overtake(
-            &clock,
-            Duration::ZERO,
-            &mut || drop(service.tick()),
-            &mut || {
-                if is_dropped {
-                    guard = None;
-                } else {
-                    clock.clock.pass(Duration::ZERO);
-                }
-            },
-        );
+        let mut request = || {
+            let _ = service.try_acquire("gate".into(), "bob".into(), None, Default::default());
+        };
+        overtake(&clock, Duration::ZERO, &mut request, &mut || {
+            if is_dropped {
+                guard = None;
+            } else {
+                clock.clock.pass(Duration::ZERO);
+            }
+        });
         clock.clock.pass(ms(if is_dropped { 0 } else { 2_000 }));
         let what = if is_dropped {
             "its guard was dropped"
@@ -210,7 +208,7 @@ fn a_guard_waits_for_a_busy_service() {
             "the guard's first lease would have ended, when its alarm ran"
         };
         check(
-            &format!("is_valid after {what} during a tick on another thread"),
+            &format!("is_valid after {what} during a request on another thread"),
             valid(&service, token),
             !is_dropped,
             "Even while another thread is using the service, dropping a guard must release its \

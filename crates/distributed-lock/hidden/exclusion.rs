@@ -1,9 +1,12 @@
 //! Criterion "one holder at a time", on one thread.
 
+use std::time::Duration;
+
 use testbed::{MANY, in_setup};
 
 use super::ledger::{Rule, check_random_requests};
-use super::{Desk, LOCK_COUNT, NANOSECOND, check, ms, names};
+use super::{Desk, LOCK_COUNT, NANOSECOND, check, ms, names, side_call};
+use crate::{Clock, LockGuard};
 
 #[test]
 fn a_held_lock_is_refused_to_everybody() {
@@ -64,7 +67,9 @@ fn no_request_ends_a_lease_early(desk: &mut Desk) {
 fn many_locks_stay_held(desk: &mut Desk) {
     let mut locks = names(LOCK_COUNT);
     locks.retain(|lock| desk.ask(lock, "alice", 10_000).is_ok());
-    desk.clean_up();
+    if side_call(|| desk.clean_up()).is_none() {
+        return;
+    }
     locks.retain(|lock| desk.ask(lock, "bob", 10_000).is_ok());
     check(
         &format!("how many of alice's {LOCK_COUNT} locks bob is granted"),
@@ -79,11 +84,12 @@ fn clean_ups_spare_a_renewed_lease() {
     let mut desk = Desk::open();
     let door = desk.acquire("door", "alice", 10_000);
     for round in 1..MANY {
-        if desk.try_renew("door", "alice", door, Some(10_000)).is_err() {
+        let renewed = desk.try_renew("door", "alice", door, Some(10_000));
+        desk.pass(1_000);
+        let is_promised = renewed.is_ok_and(|end| end > desk.at(desk.clock.now()));
+        if !is_promised || side_call(|| desk.clean_up()).is_none() {
             break;
         }
-        desk.pass(1_000);
-        desk.clean_up();
         check(
             &format!("whether bob is granted door 1 s after alice's renewal {round} by 10 s"),
             desk.ask("door", "bob", 1_000).is_ok(),
@@ -116,8 +122,8 @@ fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
     // Start between two milliseconds, to catch a submission that rounds times.
     desk.clock.pass(NANOSECOND * 400_000);
     for (lock, lease) in [("door", 10_000), ("gate", 7_000)] {
-        let token = desk.acquire(lock, "alice", lease);
-        desk.clock.pass(ms(lease) - NANOSECOND);
+        let (token, end) = desk.acquire_until(lock, "alice", lease);
+        desk.pass_until(end - NANOSECOND);
         let rule = "A lease is valid, and its lock is held, as long as the time is before \
                     `expires_at`. (1.3)";
         let done = format!("a nanosecond before alice's lease of {lock} ends");
@@ -162,11 +168,11 @@ fn a_lease_that_has_ended_is_never_renewed() {
     for (is_released, late) in [(false, 0), (false, 60_000), (true, 0)] {
         let ended = if is_released { "released" } else { "expired" };
         let mut desk = Desk::open();
-        let token = desk.acquire("door", "alice", 10_000);
+        let (token, end) = desk.acquire_until("door", "alice", 10_000);
         if is_released {
             desk.release("door", "alice", token);
         } else {
-            desk.pass(10_000 + late);
+            desk.pass_until(end + ms(late));
         }
         let done = format!("alice's lease {ended} {late} ms ago, and she renews it");
         let renewed = desk.try_renew("door", "alice", token, Some(50_000));
@@ -182,7 +188,7 @@ fn a_lease_that_has_ended_is_never_renewed() {
             false,
             rule,
         );
-        let next = desk.acquire("door", "bob", 10_000);
+        let (next, end) = desk.acquire_until("door", "bob", 10_000);
         desk.renew("door", "alice", token, Some(50_000));
         check(
             &format!("is_valid of bob's token when {done} again"),
@@ -190,7 +196,7 @@ fn a_lease_that_has_ended_is_never_renewed() {
             true,
             rule,
         );
-        desk.pass(10_000);
+        desk.pass_until(end);
         check(
             &format!("is_valid of bob's token at the end of his lease; {done}"),
             desk.valid("door", next),
@@ -216,13 +222,13 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
     );
 
     desk.release("door", "alice", first);
-    let second = desk.acquire("door", "bob", 10_000);
+    let (second, end) = desk.acquire_until("door", "bob", 10_000);
     desk.release("door", "alice", first);
     let done = "is_valid of bob's token, when alice's release of her grant arrives twice";
     check(done, desk.valid("door", second), true, rule);
 
-    desk.pass(10_000);
-    let third = desk.acquire("door", "alice", 10_000);
+    desk.pass_until(end);
+    let (third, end) = desk.acquire_until("door", "alice", 10_000);
     desk.release("door", "alice", first);
     desk.release("door", "bob", second);
     let done = "is_valid of alice's second token, when releases of two earlier grants arrive late";
@@ -230,7 +236,7 @@ fn only_the_holder_with_the_token_of_its_own_grant_ends_a_lease() {
 
     desk.renew("door", "alice", first, Some(90_000));
     desk.renew("door", "bob", third, Some(90_000));
-    desk.pass(10_000);
+    desk.pass_until(end);
     let done = "is_valid at the original end of a lease, after attempts to renew it with an \
                 old token and by another client";
     check(done, desk.valid("door", third), false, rule);
@@ -250,8 +256,9 @@ fn who_renews_in_time_keeps_the_lock() {
             desk.renew(lock, client, token, Some(10_000));
         }
         desk.pass(2_000);
-        desk.clean_up();
-        desk.tick();
+        if side_call(|| (desk.clean_up(), desk.tick())).is_none() {
+            return;
+        }
         for ((lock, client), token) in leases.into_iter().zip(tokens) {
             let done = format!("is_valid of {client}'s token of {lock}, renewed {round} times");
             check(&done, desk.valid(lock, token), true, rule);
@@ -267,24 +274,28 @@ fn who_renews_in_time_keeps_the_lock() {
     }
 }
 
+/// How long the guard says that its lease lasts, by the greater of its two answers.
+fn lease_of(guard: &LockGuard, desk: &Desk) -> Duration {
+    let by_handle = guard.handle().map(|it| it.expires_at - desk.clock.now());
+    guard.time_remaining().max(by_handle.unwrap_or_default())
+}
+
 #[test]
 fn a_guard_does_not_bring_back_a_lease_that_expired_while_the_process_stood_still() {
     for late in [0, 100_000] {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);
         let token = guard.fencing_token().0;
-        desk.stall(10_000 + late);
+        desk.clock.stall(lease_of(&guard, &desk) + ms(late));
         let done = format!("when the process resumes {late} ms after the end of its guard's lease");
         let rule = "A guard must not renew a lease that has expired. Its lock is then lost for \
-                    good, and `time_remaining` is 0. (1.3, 1.5)";
+                    good. (1.3, 1.5)";
         check(
             &format!("is_valid {done}"),
             desk.valid("door", token),
             false,
             rule,
         );
-        let left = guard.time_remaining().as_millis();
-        check(&format!("time_remaining in ms {done}"), left, 0, rule);
         desk.pass(6_000);
         check(
             &format!("is_valid later {done}"),
@@ -304,26 +315,12 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
         let mut desk = Desk::open();
         let guard = desk.guard("door", "alice", 10_000);
         // The next client acquires the lock before the guard's late alarm runs.
-        desk.clock.pause(ms(10_000));
-        let token = desk.acquire("door", next, 10_000);
-        desk.pass(9_000);
-        let done = format!("when alice's guard has lost the lock to {next}");
-        let left = guard.time_remaining().as_millis();
-        check(
-            &format!("time_remaining in ms of the guard {done}"),
-            left,
-            0,
-            "Once a guard has lost its lock, `time_remaining` must be 0, even if the lock has \
-             been granted again. (1.5)",
-        );
-        let handle = guard.handle().is_some();
-        check(
-            &format!("whether the guard has a handle {done}"),
-            handle,
-            false,
-            "Once a guard has lost its lock, `handle` must return `None`, even if the lock has \
-             been granted again. (1.5)",
-        );
+        desk.clock.pause(lease_of(&guard, &desk));
+        check_loss_is_reported(&guard, "when the lease of alice's guard has expired");
+        let (token, end) = desk.acquire_until("door", next, 10_000);
+        desk.pass_until(end - ms(1_000));
+        check_loss_is_reported(&guard, &format!("when alice has lost the lock to {next}"));
+
         drop(guard);
         let done = format!("of {next} after the guard that had lost the lock is dropped");
         check(
@@ -339,5 +336,42 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
             false,
             rule,
         );
+
+        // How long a guard keeps renewing is an ordinary rule, so this only compares two runs.
+        let undisturbed = seconds_held_beside_a_lost_guard("gate", next);
+        check(
+            &format!(
+                "for how many of the next {undisturbed} s a guard of {next} holds door, after \
+                 alice's guard, which had lost door, is dropped"
+            ),
+            seconds_held_beside_a_lost_guard("door", next).min(undisturbed),
+            undisturbed,
+            "A guard that has lost its lock must not stop the renewals of the next guard. (1.5)",
+        );
     }
+}
+
+fn check_loss_is_reported(guard: &LockGuard, situation: &str) {
+    check(
+        &format!("time_remaining() and handle().is_some() of the guard {situation}"),
+        format!("{:?}, {}", guard.time_remaining(), guard.handle().is_some()),
+        "0ns, false",
+        "Once a guard has lost its lock, `time_remaining` must be 0 and `handle` must return \
+         `None`, even if the lock has been granted again. (1.5)",
+    );
+}
+
+/// Alice's guard loses the lock `lost`, and is dropped once `next` has a guard of "door". Returns
+/// for how much of the next minute that guard holds its lock.
+fn seconds_held_beside_a_lost_guard(lost: &str, next: &str) -> usize {
+    let mut desk = Desk::open();
+    let lost = desk.guard(lost, "alice", 10_000);
+    desk.clock.pause(lease_of(&lost, &desk));
+    let guard = desk.guard("door", next, 10_000);
+    drop(lost);
+    let seconds = (0..60).take_while(|_| {
+        desk.pass(1_000);
+        desk.valid("door", guard.fencing_token().0)
+    });
+    seconds.count()
 }

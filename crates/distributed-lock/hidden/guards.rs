@@ -1,9 +1,16 @@
 //! Criterion "guards": locks that renew and release themselves.
 
-use super::{Desk, check, ms, name, names};
+use super::{Desk, check, ms, name, names, side_call};
+use crate::LockGuard;
 
 const LATE_ALARM: &str = "An alarm that runs late must still renew the lease, as long as the \
                           lease has not expired. (1.5)";
+
+/// How many of the guards hold their locks.
+fn count_valid(desk: &Desk, guards: &[LockGuard]) -> usize {
+    let is_valid = |guard: &&LockGuard| desk.valid(guard.lock_id(), guard.fencing_token().0);
+    guards.iter().filter(is_valid).count()
+}
 
 #[test]
 fn guards_keep_their_locks_for_as_long_as_they_live() {
@@ -33,23 +40,22 @@ fn guards_keep_their_locks_for_as_long_as_they_live() {
 fn a_dropped_guard_releases_its_own_lock_and_no_other() {
     let mut desk = Desk::open();
     let door = desk.guard("door", "alice", 10_000);
-    let _gate = desk.guard("gate", "alice", 10_000);
+    let gate = desk.guard("gate", "alice", 10_000);
+    let tokens = [&door, &gate].map(|guard| guard.fencing_token().0);
     desk.pass(7_000);
     drop(door);
     let rule = "Dropping a guard must release its own lock, and no other. (1.5)";
+    for (lock, token, is_held) in [("door", tokens[0], false), ("gate", tokens[1], true)] {
+        let done = format!("is_valid of {lock} after alice drops her guard of door");
+        check(&done, desk.valid(lock, token), is_held, rule);
+    }
+
+    let (token, end) = desk.acquire_until("door", "bob", 4_000);
+    desk.pass_until(end);
     check(
-        "the locks held when the guard of door is dropped",
-        desk.held(),
-        "gate of alice",
-        rule,
-    );
-    desk.acquire("door", "bob", 4_000);
-    desk.pass(4_000);
-    let done = "the locks held after the lease of bob, who has no guard, has ended";
-    check(
-        done,
-        desk.held(),
-        "gate of alice",
+        "is_valid at the end of the next lease of door, which bob holds without a guard",
+        desk.valid("door", token),
+        false,
         "Only a guard renews a lease automatically. A dropped guard must not renew the lease of \
          the next holder. (1.5)",
     );
@@ -63,9 +69,9 @@ fn a_late_alarm_renews_what_is_still_valid() {
         desk.stall(6_000);
         desk.pass(7_000);
         check(
-            &format!("the locks held after pause {pause} of 6,000 ms; each lease is 10,000 ms"),
-            desk.held(),
-            "door of alice, gate of alice",
+            &format!("how many guards for 10,000 ms are valid after pause {pause} of 6,000 ms"),
+            count_valid(&desk, &guards),
+            guards.len(),
             LATE_ALARM,
         );
     }
@@ -80,7 +86,7 @@ fn a_late_alarm_renews_what_is_still_valid() {
     check(
         "how many of 300 guards still hold their locks after their alarms ran 1 ms before the \
          leases would have ended",
-        desk.service.list_locks().len(),
+        count_valid(&desk, &guards),
         guards.len(),
         LATE_ALARM,
     );
@@ -90,12 +96,6 @@ fn a_late_alarm_renews_what_is_still_valid() {
 fn a_panic_gives_the_lock_back() {
     let mut desk = Desk::open();
     let guard = desk.guard("door", "alice", 10_000);
-    check(
-        "the locks held before the panic",
-        desk.held(),
-        "door of alice",
-        "A guard holds its lock until it is dropped. (1.5)",
-    );
     let worker = std::thread::spawn(move || {
         let _guard = guard;
         // Unlike `panic!`, this unwinds without printing a message.
@@ -103,9 +103,9 @@ fn a_panic_gives_the_lock_back() {
     });
     assert!(worker.join().is_err(), "the worker must unwind");
     check(
-        "the locks held after the thread with the guard has panicked",
-        desk.held(),
-        "",
+        "whether bob gets door after the thread with alice's guard has panicked",
+        desk.ask("door", "bob", 10_000).is_ok(),
+        true,
         "A guard must release its lock when it is dropped, even while its thread is unwinding \
          from a panic. (1.5)",
     );
@@ -135,11 +135,8 @@ fn a_guard_renews_by_its_own_lease() {
         handle.fencing_token,
         desk.at(handle.expires_at),
     );
-    let info = desk
-        .service
-        .get_lock_info(guard.lock_id())
-        .expect("get_lock_info should return the lock, because the guard holds it");
-    let known = (info.lock_id, info.fencing_token, desk.at(info.expires_at));
+    let end = 20 * 330 + guard.time_remaining().as_millis();
+    let known = ("door", guard.fencing_token(), end);
     let rule = "A guard's handle contains the lock's id, the token of the grant, and the current \
                 end of the lease. (1.5)";
     check("handle()", format!("{shown:?}"), format!("{known:?}"), rule);
@@ -162,9 +159,9 @@ fn nobody_waits_for_a_guard() {
         );
     }
     check(
-        "the locks held after that",
-        desk.held(),
-        "door of alice",
+        "is_valid of alice's token after that",
+        desk.valid("door", guard.fencing_token().0),
+        true,
         "A request that is refused must not change any lease. (1.6)",
     );
     drop(guard);
@@ -231,17 +228,21 @@ fn a_guard_goes_on_whatever_else_happens_to_its_lock() {
     let token = desk.acquire("door", "alice", 10_000);
     desk.release("door", "alice", token);
     let guard = desk.guard("door", "bob", 7_000);
+    // Neither the repeat nor the refused release may stop bob's renewals.
+    desk.release("door", "alice", token);
+    desk.release("door", "carol", token);
     let token = guard.fencing_token().0;
+    desk.pass(7_000);
     desk.renew("door", "bob", token, Some(60_000));
     for minute in 1..=60 {
         desk.pass(60_000);
-        desk.clean_up();
+        side_call(|| desk.clean_up());
         check(
             &format!("is_valid of bob's guard {minute} minutes after he called renew once"),
             desk.valid("door", token),
             true,
-            "A guard must keep renewing its lease, even after a manual `renew`, and even if an \
-             earlier grant of the lock was released. (1.5)",
+            "A guard must keep renewing its lease, even after a manual `renew`, and even if \
+             other clients release an earlier grant of the lock. (1.5)",
         );
     }
 }

@@ -1,6 +1,7 @@
 //! Criterion "what is on show": information and lists.
 
-use super::{Desk, check, ms};
+use super::model::{self, Feature};
+use super::{Desk, LOCK_COUNT, check, ms, names};
 
 #[test]
 fn the_information_is_that_of_the_present_grant() {
@@ -71,4 +72,17 @@ fn the_lists_show_what_is_held_now() {
         "a of bob, e of bob",
         rule,
     );
+
+    for lock in names(LOCK_COUNT) {
+        let _ = desk.ask(&format!("shelf {lock}"), "carol", 1_000);
+    }
+    let carols = desk.service.list_client_locks(&"carol".to_owned());
+    check(
+        &format!("the lengths of both lists after carol has acquired {LOCK_COUNT} more locks"),
+        format!("{} and {}", desk.service.list_locks().len(), carols.len()),
+        format!("{} and {LOCK_COUNT}", LOCK_COUNT + 3),
+        "However many locks are held, the lists must not leave any out. (1.8)",
+    );
+
+    model::compare(Feature::Lists);
 }

@@ -1,5 +1,6 @@
 //! Criterion "lengths of leases".
 
+use super::model::{self, Feature};
 use super::{Desk, check, ms, name};
 use crate::{LockService, LockServiceConfig};
 
@@ -35,12 +36,6 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         "`acquire_with_auto_renew` must refuse a lease longer than `max_lease_duration` (here \
          300,000 ms) with `LeaseTooLong`. (1.6)",
     );
-    check(
-        "the locks held after that",
-        desk.held(),
-        "door of alice",
-        "A request that is refused must not change any lease. (1.6)",
-    );
 
     // This length looks like 1 ms if it is cut to 32 bits.
     let requested = (1 << 32) + 1;
@@ -62,12 +57,14 @@ fn no_lease_or_renewal_is_longer_than_the_maximum() {
         ..LockServiceConfig::default()
     };
     desk.service = LockService::with_clock(config, desk.clock.clone());
-    desk.acquire("gate", "bob", requested);
+    let (_, end) = desk.acquire_until("gate", "bob", requested);
     check(
-        "get_lock_info after bob asks for 2^32 + 1 ms, with a max_lease_duration of 2^33 ms",
-        desk.info("gate"),
-        format!("gate: bob from 0 ms until {requested} ms"),
+        "expires_at in ms when bob asks for 2^32 + 1 ms, with a max_lease_duration of 2^33 ms",
+        desk.at(end),
+        requested,
         "A lease ends at the time of the grant plus the requested duration, however long that is. \
          (1.6)",
     );
+
+    model::compare(Feature::Maximum);
 }

@@ -4,7 +4,7 @@
 use self::Kind::{
     Acquire, CleanUp, DropGuard, EndSession, Guard, Pass, Pause, Release, Renew, Tick,
 };
-use super::{Desk, Random, ms};
+use super::{Desk, Random, ms, side_call};
 use crate::{Clock, LockGuard};
 
 #[derive(Clone, Copy, PartialEq)]
@@ -36,11 +36,11 @@ struct Grant {
     lock: &'static str,
     client: &'static str,
     token: u64,
-    /// When the lease ends in milliseconds, as last reported by the service, or 0 once the client
-    /// has given up the lock.
+    /// Until when the holder was promised the lock, in milliseconds, or 0 once it has given it up.
     end: u128,
+    /// When the lease must be over, however generously the service has renewed it.
+    latest_end: u128,
     was_seen_invalid: bool,
-    has_alarms: bool,
     guard: Option<LockGuard>,
 }
 
@@ -65,27 +65,32 @@ impl Ledger {
         self.desk.at(self.desk.clock.now())
     }
 
-    /// The token and the end of the current lease.
-    fn lease(&self, lock: &str) -> Option<(u64, u128)> {
-        let info = self.desk.service.get_lock_info(&lock.to_owned())?;
-        Some((info.fencing_token.0, self.desk.at(info.expires_at)))
-    }
-
     fn acquire(&mut self, lock: &'static str, client: &'static str, lease: u64, has_alarms: bool) {
-        let (token, guard, method) = if has_alarms {
-            let guard = self.desk.try_guard(lock, client, lease).ok();
-            (
-                guard.as_ref().map(|guard| guard.fencing_token().0),
-                guard,
-                "acquire_with_auto_renew",
-            )
+        let (token, end, guard, method);
+        if has_alarms {
+            guard = self.desk.try_guard(lock, client, lease).ok();
+            token = guard.as_ref().map(|guard| guard.fencing_token().0);
+            end = None;
+            method = "acquire_with_auto_renew";
         } else {
-            (self.desk.ask(lock, client, lease).ok(), None, "try_acquire")
-        };
+            guard = None;
+            let grant = self.desk.request(lock, client, Some(ms(lease)), &[]);
+            (token, end) = grant.ok().unzip();
+            method = "try_acquire";
+        }
         self.log.push(format!(
             "{method}({lock:?}, {client:?}, {lease} ms): token {token:?}"
         ));
-        let Some(token) = token else { return };
+        let Some(token) = token else {
+            // That asking again does not extend the holder's lease is an ordinary rule (1.6).
+            for old in &mut self.grants {
+                if old.lock == lock && old.client == client {
+                    old.latest_end = u128::MAX;
+                }
+            }
+            return;
+        };
+
         for old in &self.grants {
             self.check(
                 Rule::OneHolder,
@@ -98,23 +103,22 @@ impl Ledger {
                 "the token of the last grant is not greater than all earlier tokens (1.4)",
             );
         }
-        let end = self
-            .lease(lock)
-            .map_or(self.now() + u128::from(lease), |(_, end)| end);
+
+        let end = end.map(|end| self.desk.at(end));
         self.grants.push(Grant {
             lock,
             client,
             token,
-            end,
+            end: end.unwrap_or(0),
+            latest_end: end.unwrap_or(u128::MAX),
             was_seen_invalid: false,
-            has_alarms,
             guard,
         });
     }
 
     /// Releases or renews a recent grant, drops its guard, or ends its client's session. The grant
     /// may be stale, and the request sometimes names the wrong lock, client or token.
-    fn request(&mut self, kind: Kind, length: u64, random: &mut Random) {
+    fn request(&mut self, kind: Kind, length: u64, random: &mut Random) -> Option<()> {
         let index = self.grants.len().saturating_sub(1 + random.below(3));
         let Some(&Grant {
             mut lock,
@@ -123,7 +127,7 @@ impl Ledger {
             ..
         }) = self.grants.get(index)
         else {
-            return;
+            return Some(());
         };
         match random.below(8) {
             _ if kind == DropGuard => {}
@@ -133,23 +137,25 @@ impl Ledger {
             _ => {}
         }
 
-        let before = LOCKS.map(|lock| self.lease(lock));
         let arguments = format!("{lock:?}, {client:?}, token {token}");
+        let mut is_released = false;
+        let mut renewed_until = None;
         let line = match kind {
-            DropGuard if self.grants[index].guard.take().is_none() => return,
+            DropGuard if self.grants[index].guard.take().is_none() => return Some(()),
             DropGuard => format!("the guard with token {token} is dropped"),
-            Release => format!(
-                "release({arguments}): {}",
-                self.desk.release(lock, client, token)
-            ),
-            Renew => format!(
-                "renew({arguments}, {length} ms): {}",
-                self.desk.renew(lock, client, token, Some(length))
-            ),
-            _ => format!(
-                "end_session({client:?}): [{}]",
-                self.desk.end_session(client)
-            ),
+            Release => {
+                let result = self.desk.release(lock, client, token);
+                is_released = result == "ok";
+                format!("release({arguments}): {result}")
+            }
+            Renew => {
+                renewed_until = self.desk.try_renew(lock, client, token, Some(length)).ok();
+                format!("renew({arguments}, {length} ms): until {renewed_until:?} ms")
+            }
+            _ => {
+                let released = side_call(|| self.desk.end_session(client))?;
+                format!("end_session({client:?}): [{released}]")
+            }
         };
         self.log.push(line);
 
@@ -158,27 +164,37 @@ impl Ledger {
             let grant = &self.grants[index];
             let is_own = grant.client == client
                 && (kind == EndSession || (grant.lock, grant.token) == (lock, token));
-            let before = before[usize::from(grant.lock == LOCKS[1])];
-            if grant.end <= self.now() || before.is_none_or(|(held, _)| held != grant.token) {
-                continue;
-            }
-            let after = self.lease(grant.lock);
+            let is_valid = self.desk.valid(grant.lock, grant.token);
+            let is_renewed = grant.lock == lock && renewed_until.is_some();
             self.check(
                 Rule::OnlyTheHolder,
-                is_own || after == before,
+                is_own || grant.was_seen_invalid || (is_valid && !is_renewed),
                 "the last call changed the lease of a grant that it does not belong to (1.3)",
             );
-            if is_own {
-                let unlisted = if kind == Renew { grant.end } else { 0 };
-                self.grants[index].end = after.map_or(unlisted, |(_, end)| end);
+
+            let grant = &mut self.grants[index];
+            if kind != Renew && (is_own || !is_valid) {
+                grant.end = 0;
+            }
+            if is_own && is_released {
+                grant.latest_end = 0;
+            } else if kind == Renew && (is_own || is_renewed) {
+                let told = renewed_until.unwrap_or(0);
+                grant.latest_end = grant.latest_end.saturating_add(length.into()).max(told);
+                if is_own && is_valid {
+                    grant.end = grant.end.max(told);
+                }
             }
         }
+        Some(())
     }
 
-    fn step(&mut self, kind: Kind, random: &mut Random) {
+    /// Returns `None` if the run cannot go on, as after a panic in a call that no essential rule
+    /// needs.
+    fn step(&mut self, kind: Kind, random: &mut Random) -> Option<()> {
         let length = [10, 10, 20, 60, 300_001][random.below(5)];
         match kind {
-            DropGuard | Release | Renew | EndSession => self.request(kind, length, random),
+            DropGuard | Release | Renew | EndSession => self.request(kind, length, random)?,
             Acquire | Guard => self.acquire(
                 LOCKS[random.below(2)],
                 CLIENTS[random.below(3)],
@@ -186,11 +202,11 @@ impl Ledger {
                 kind == Guard,
             ),
             CleanUp => {
-                self.desk.clean_up();
+                side_call(|| self.desk.clean_up())?;
                 self.log.push("cleanup_expired()".to_owned());
             }
             Tick => {
-                self.desk.tick();
+                side_call(|| self.desk.tick())?;
                 self.log.push("tick()".to_owned());
             }
             Pause => {
@@ -203,30 +219,36 @@ impl Ledger {
                 self.log.push("5 ms pass".to_owned());
             }
         }
+
+        // Grants with the same lock and token cannot be told apart, and `TokensRise` reports them.
+        if let [earlier @ .., last] = &self.grants[..]
+            && earlier
+                .iter()
+                .any(|old| (old.lock, old.token) == (last.lock, last.token))
+        {
+            return None;
+        }
         self.check_leases();
+        Some(())
     }
 
     /// Checks that no lease is valid after its end, and records the renewals that guards have made.
     fn check_leases(&mut self) {
         for index in 0..self.grants.len() {
             let grant = &self.grants[index];
-            let end = match self.lease(grant.lock) {
-                Some((token, end)) if grant.has_alarms && token == grant.token => end,
-                _ => grant.end,
-            };
-            let is_valid = self.desk.valid(grant.lock, grant.token);
-            if is_valid && (grant.was_seen_invalid || end <= self.now()) {
-                self.check(
-                    Rule::LeasesEnd,
-                    false,
-                    &format!(
-                        "token {} is valid, though its lease has ended (1.3)",
-                        grant.token
-                    ),
-                );
+            let token = grant.token;
+            let is_valid = self.desk.valid(grant.lock, token);
+            self.check(
+                Rule::LeasesEnd,
+                !is_valid || (!grant.was_seen_invalid && self.now() < grant.latest_end),
+                &format!("token {token} is valid, though its lease has ended (1.3)"),
+            );
+
+            let grant = &mut self.grants[index];
+            grant.was_seen_invalid |= !is_valid;
+            if is_valid && let Some(handle) = grant.guard.as_ref().and_then(LockGuard::handle) {
+                grant.end = grant.end.max(self.desk.at(handle.expires_at));
             }
-            self.grants[index].end = end;
-            self.grants[index].was_seen_invalid |= !is_valid;
         }
     }
 }
@@ -247,7 +269,12 @@ pub(super) fn check_random_requests(rule: Rule) {
             log: Vec::new(),
         };
         for _ in 0..25 {
-            ledger.step(kinds[random.below(kinds.len())], &mut random);
+            let kind = kinds[random.below(kinds.len())];
+            if ledger.step(kind, &mut random).is_none() {
+                // A guard's drop might panic too, on a poisoned mutex.
+                std::mem::forget(ledger);
+                break;
+            }
         }
     }
 }

@@ -3,7 +3,8 @@
 //! the service to what it has told its clients.
 //!
 //! Each of the other modules tests one criterion, except that `exclusion`, `threads` and `delays`
-//! share "one holder at a time". `model` compares the service with the reference.
+//! share "one holder at a time". `model` compares the service with the reference. The essential
+//! tests take the end of a lease from the service, since its length is an ordinary rule.
 //!
 //! Results are compared as text, so that failures are easy to read. Times are in milliseconds since
 //! the fixture was created. The tests use whichever tokens the service issued, because the handout
@@ -28,6 +29,7 @@ mod threads;
 // end generated
 
 use std::collections::HashMap;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -82,6 +84,11 @@ impl Desk {
         self.clock.stall(ms(milliseconds));
     }
 
+    /// Advances the clock to `instant`, running each alarm when it is due.
+    fn pass_until(&self, instant: Instant) {
+        self.clock.pass(instant - self.clock.now());
+    }
+
     /// The milliseconds from the creation of the fixture to `instant`.
     fn at(&self, instant: Instant) -> u128 {
         instant.saturating_duration_since(self.opened).as_millis()
@@ -105,13 +112,27 @@ impl Desk {
         lease: Option<Duration>,
         metadata: &[(&str, &str)],
     ) -> Result<u64, String> {
+        Ok(self.request(lock, client, lease, metadata)?.0)
+    }
+
+    /// Like `ask_with`, but also returns the `expires_at` of a grant.
+    fn request(
+        &mut self,
+        lock: &str,
+        client: &str,
+        lease: Option<Duration>,
+        metadata: &[(&str, &str)],
+    ) -> Result<(u64, Instant), String> {
         let metadata: HashMap<String, String> = metadata
             .iter()
             .map(|(key, value)| (key.to_string(), value.to_string()))
             .collect();
         let (lock, client) = (lock.to_string(), client.to_string());
         match self.service.try_acquire(lock, client, lease, metadata) {
-            Ok(AcquireResult::Acquired { fencing_token, .. }) => Ok(fencing_token.0),
+            Ok(AcquireResult::Acquired {
+                fencing_token,
+                expires_at,
+            }) => Ok((fencing_token.0, expires_at)),
             Ok(AcquireResult::AlreadyHeld { holder, expires_at }) => Err(format!(
                 "AlreadyHeld by {holder} until {} ms",
                 self.at(expires_at)
@@ -124,9 +145,15 @@ impl Desk {
     /// Acquires a lock that should be free, and returns the token. Fails the test if it is refused.
     #[track_caller]
     fn acquire(&mut self, lock: &str, client: &str, lease: u64) -> u64 {
+        self.acquire_until(lock, client, lease).0
+    }
+
+    /// Like `acquire`, but also returns the `expires_at` of the grant.
+    #[track_caller]
+    fn acquire_until(&mut self, lock: &str, client: &str, lease: u64) -> (u64, Instant) {
         let now = self.at(Clock::now(&*self.clock));
-        match self.ask(lock, client, lease) {
-            Ok(token) => token,
+        match self.request(lock, client, Some(ms(lease)), &[]) {
+            Ok(grant) => grant,
             Err(answer) => panic!(
                 "{}: got [{answer}], expected a grant: a lock that was released or has expired is \
                  free at once",
@@ -247,6 +274,12 @@ impl Desk {
         let client = LockClient::new(client.to_string());
         client.acquire_with_auto_renew(&mut self.service, lock.to_string(), ms(lease))
     }
+}
+
+/// Makes a call that belongs to another criterion, and returns `None` if it panics, as a `todo!()`
+/// does. The scenario should then end, because the service's mutex may be poisoned.
+fn side_call<T>(call: impl FnOnce() -> T) -> Option<T> {
+    catch_unwind(AssertUnwindSafe(call)).ok()
 }
 
 /// Returns `count` distinct lock names, starting with the edge cases.

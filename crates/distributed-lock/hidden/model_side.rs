@@ -41,7 +41,8 @@ pub struct Desk {
     service: LockService,
     grants: [Vec<Grant>; 3],
     guards: Vec<LockGuard>,
-    last_token: FencingToken,
+    /// The token of each lock's last grant.
+    last_tokens: [Option<FencingToken>; 3],
     /// The token of each lock's last release, or `None` if the service may since have forgotten it
     /// because a session ended, a guard was dropped or a long time passed.
     last_release: [Option<FencingToken>; 3],
@@ -66,7 +67,7 @@ impl Default for Desk {
             clock,
             grants: [const { Vec::new() }; 3],
             guards: Vec::new(),
-            last_token: FencingToken(0),
+            last_tokens: [None; 3],
             last_release: [None; 3],
             recent_grants: [0; 3],
         }
@@ -109,8 +110,8 @@ impl Side<Call> for Desk {
                 by_ms,
             } => {
                 let held = self.grant(*lock, *grant);
-                let (token, holder) =
-                    held.map_or((FencingToken(0), 0), |held| (held.token, held.client));
+                let unknown = (FencingToken(u64::MAX), 0);
+                let (token, holder) = held.map_or(unknown, |held| (held.token, held.client));
                 let client = CLIENTS[client.unwrap_or(holder)].to_owned();
                 let lock = LOCKS[*lock].to_owned();
                 let end =
@@ -190,6 +191,7 @@ impl Side<Call> for Desk {
                             renewed. (1.10)";
                 view.text("the result", events, rule);
             }
+            Call::Inspect => self.show_lists(view),
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
             Call::Pause { ms } => {
                 self.clock.stall(Duration::from_millis(*ms));
@@ -198,7 +200,7 @@ impl Side<Call> for Desk {
                 }
             }
         }
-        self.show(call, view);
+        self.show(view);
     }
 }
 
@@ -211,8 +213,12 @@ fn list(mut items: Vec<String>) -> String {
 impl Desk {
     fn note_clean_up(&mut self) {
         self.cleaned_at = crate::Clock::now(&*self.clock);
-        let is_held = |lock: &str| self.service.get_lock_info(&lock.to_owned()).is_some();
-        self.recent_grants = LOCKS.map(|lock| u32::from(is_held(lock)));
+        self.recent_grants = [0, 1, 2].map(|lock| u32::from(self.is_held(lock)));
+    }
+
+    fn is_held(&self, lock: usize) -> bool {
+        let is_valid = |token| self.service.is_valid(&LOCKS[lock].to_owned(), token);
+        self.last_tokens[lock].is_some_and(|token| is_valid(token).unwrap_or(false))
     }
 
     fn acquire(&mut self, lock: usize, client: usize, lease_ms: Option<u64>, view: &mut View) {
@@ -224,13 +230,7 @@ impl Desk {
                 fencing_token,
                 expires_at,
             }) => {
-                view.holds(
-                    "the token is greater than all earlier tokens",
-                    fencing_token > self.last_token,
-                    "Each grant must have a greater token than all earlier grants of any lock, so \
-                     that stores can refuse late writes. (1.4)",
-                );
-                self.last_token = fencing_token;
+                self.last_tokens[lock] = Some(fencing_token);
                 self.recent_grants[lock] += 1;
                 self.grants[lock].push(Grant {
                     client,
@@ -261,7 +261,7 @@ impl Desk {
         let (name, holder) = (LOCKS[lock].to_owned(), CLIENTS[client].to_owned());
         let mut granted = 0;
         for round in 0..times {
-            let lease = Some(Duration::from_millis(MAX_LEASE_MS - round));
+            let lease = Some(Duration::from_millis(MAX_LEASE_MS - 1 - round));
             let result =
                 self.service
                     .try_acquire(name.clone(), holder.clone(), lease, HashMap::new());
@@ -269,7 +269,7 @@ impl Desk {
                 break;
             };
             granted += u32::from(self.service.release(&name, &holder, fencing_token).is_ok());
-            self.last_token = fencing_token;
+            self.last_tokens[lock] = Some(fencing_token);
             self.last_release[lock] = Some(fencing_token);
             self.recent_grants[lock] += 1;
             self.grants[lock].push(Grant {
@@ -297,13 +297,7 @@ impl Desk {
              requested lease is at most `max_lease_duration`. (1.5, 1.6)",
         );
         if let Ok(guard) = guard {
-            view.holds(
-                "the token is greater than all earlier tokens",
-                guard.fencing_token() > self.last_token,
-                "Each grant must have a greater token than all earlier grants of any lock, so \
-                 that stores can refuse late writes. (1.4)",
-            );
-            self.last_token = guard.fencing_token();
+            self.last_tokens[lock] = Some(guard.fencing_token());
             self.recent_grants[lock] += 1;
             self.guards.push(guard);
         }
@@ -354,7 +348,7 @@ impl Desk {
         instant.saturating_duration_since(self.opened).as_millis()
     }
 
-    fn show(&self, call: &Call, view: &mut View) {
+    fn show_lists(&self, view: &mut View) {
         let held = self.service.list_locks().into_iter().map(|lock| {
             let (from, until) = (self.ms(lock.acquired_at), self.ms(lock.expires_at));
             let (id, holder, metadata) = (lock.lock_id, lock.holder, lock.metadata.get("lease"));
@@ -363,27 +357,7 @@ impl Desk {
             });
             format!("{id} of {holder} from {from} until {until} ms{metadata}")
         });
-        let rule = match call {
-            Call::DropGuard(_) => {
-                "Dropping a guard releases its own lease, and no other. `list_locks` shows only \
-                 the locks that are still held. (1.5, 1.8)"
-            }
-            Call::Release { .. } | Call::Renew { .. } => {
-                "`release` ends a lease and `renew` extends it, but only for its holder, with the \
-                 token of its grant. Nothing else in `list_locks` changes. (1.3, 1.7, 1.8)"
-            }
-            Call::EndSession(_) => {
-                "`end_session` releases all of this client's locks, and no others. `list_locks` \
-                 shows only the locks that are still held. (1.8, 1.9)"
-            }
-            Call::CleanUp | Call::Tick => {
-                "A clean-up or a tick must not change a lease that is still valid. (1.3, 1.10)"
-            }
-            _ => {
-                "`list_locks` shows the current grant of every lock that is held now. A guard \
-                 renews its lease when half of it is left. (1.3, 1.5, 1.8)"
-            }
-        };
+        let rule = "`list_locks` shows the current grant of every lock that is held now. (1.8)";
         view.text("list_locks()", list(held.collect()), rule);
         for lock in LOCKS {
             let info = self.service.get_lock_info(&lock.to_owned());
@@ -408,6 +382,15 @@ impl Desk {
                 locks,
                 "`list_client_locks` shows exactly the locks that the client holds now. (1.8)",
             );
+        }
+    }
+
+    fn show(&self, view: &mut View) {
+        let rule = "A lock is held until its lease expires, or its holder releases it, drops its \
+                    guard or ends its session. A guard renews its lease in time. (1.3, 1.5)";
+        for (index, lock) in LOCKS.iter().enumerate() {
+            let name = format!("is_valid({lock}) with the token of its last grant");
+            view.equal(name, self.is_held(index), rule);
         }
         for guard in &self.guards {
             let name = format!("the guard of {}", guard.lock_id());

@@ -1,5 +1,6 @@
 //! Criterion "sessions": a client that shuts down.
 
+use super::model::{self, Feature};
 use super::{Desk, LOCK_COUNT, check, names};
 
 #[test]
@@ -15,12 +16,6 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
         "door, gate",
         "`end_session` releases all locks that the client holds, and returns their ids. (1.9)",
     );
-    check(
-        "the locks held after end_session of alice, who held door and gate",
-        desk.held(),
-        "attic of bob",
-        "`end_session` releases all of this client's locks, and other clients keep theirs. (1.9)",
-    );
     desk.acquire("door", "bob", 60_000);
     desk.pass(10_000);
     let events = desk.tick();
@@ -34,27 +29,14 @@ fn the_end_of_a_session_releases_all_that_the_client_holds() {
     for lock in names(LOCK_COUNT) {
         desk.acquire(&lock, "carol", 1_000);
     }
-    let (service, carol) = (&mut desk.service, "carol".to_owned());
-    for (method, count, expected) in [
-        ("list_locks", service.list_locks().len(), LOCK_COUNT + 1),
-        (
-            "list_client_locks",
-            service.list_client_locks(&carol).len(),
-            LOCK_COUNT,
-        ),
-        ("end_session", service.end_session(&carol).len(), LOCK_COUNT),
-    ] {
-        check(
-            &format!(
-                "the length of the result of {method}, when bob holds one lock and carol holds \
-                 {LOCK_COUNT}"
-            ),
-            count,
-            expected,
-            "However many locks are held, `list_locks`, `list_client_locks` and `end_session` \
-             must not leave any out. (1.8, 1.9)",
-        );
-    }
+    check(
+        &format!("how many locks end_session returns when carol holds {LOCK_COUNT}"),
+        desk.service.end_session(&"carol".to_owned()).len(),
+        LOCK_COUNT,
+        "However many locks a client holds, `end_session` must not leave any out. (1.9)",
+    );
+
+    model::compare(Feature::Sessions);
 }
 
 #[test]
@@ -79,11 +61,5 @@ fn the_end_of_a_session_does_not_hide_what_the_client_lost() {
         desk.tick(),
         "lost of alice expired, taken of alice expired",
         "If a lease expired before `end_session`, `tick` must still report that expiry. (1.9)",
-    );
-    check(
-        "the locks held after end_session of alice, who had lost the lock taken to bob",
-        desk.held(),
-        "taken of bob",
-        rule,
     );
 }

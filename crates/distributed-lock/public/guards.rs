@@ -61,11 +61,12 @@ fn a_guard_that_wakes_too_late_has_lost_its_lock() {
         "alice's guard should have no time left: the current lease is bob's"
     );
     drop(alice);
+    clock.advance(2 * lease);
     assert!(
         service
             .is_valid(&door, bob.fencing_token())
             .unwrap_or(false),
-        "bob should still hold the lock after alice's guard is dropped"
+        "bob's guard should still hold the lock 20 s after alice's lost guard is dropped"
     );
 }
 
