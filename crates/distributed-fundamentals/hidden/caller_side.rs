@@ -104,6 +104,7 @@ impl Caller {
             .any(|sent| sent.planned.fate.request_arrives());
         match self.focus {
             Focus::Everything => show_requests(call, &self.client.setup, view),
+            Focus::Pauses => show_backoff(call, &self.client.setup, view),
             Focus::Effects => view.holds(
                 "a call whose request arrives is carried out exactly once",
                 !arrived || call.effects == 1,
