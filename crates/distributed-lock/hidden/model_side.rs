@@ -191,7 +191,6 @@ impl Side<Call> for Desk {
                             renewed. (1.10)";
                 view.text("the result", events, rule);
             }
-            Call::Inspect => self.show_lists(view),
             Call::Pass { ms } => self.clock.pass(Duration::from_millis(*ms)),
             Call::Pause { ms } => {
                 self.clock.stall(Duration::from_millis(*ms));
@@ -199,6 +198,9 @@ impl Side<Call> for Desk {
                     self.last_release = [None; 3];
                 }
             }
+            // This is `Inspect`, which an overlay's copy of `Call` may lack.
+            #[allow(unreachable_patterns, clippy::match_wildcard_for_single_variants)]
+            _ => self.show_lists(view),
         }
         self.show(view);
     }
