@@ -239,7 +239,6 @@ impl Weights {
             },
             Topic::Refutation => Self {
                 hear: 12,
-                metadata: 4,
                 ..Self::EVEN
             },
             Topic::News => Self {
@@ -248,7 +247,6 @@ impl Weights {
                 silent: 2,
                 timer: 4,
                 ping: 4,
-                metadata: 2,
                 ..Self::EVEN
             },
             Topic::Leaving => Self {

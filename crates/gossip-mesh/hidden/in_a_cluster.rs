@@ -5,10 +5,15 @@ use std::cell::Cell;
 use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
 
 use super::model;
-use super::one_member::runs;
+use super::one_member::{hear, member_of, runs, runs_with_metadata, status, ticks_answered};
+use super::sent_actions::updates;
 use super::simulation::node::{Node, ROUND, Start, cluster};
 use super::simulation::scenarios::{self, Scenario, lossy};
 use crate::GossipConfig;
+use crate::MemberState::Suspect;
+
+/// Speed is not essential, so the essential tests wait this many rounds.
+const MAX_ROUNDS: u64 = 200;
 
 /// Runs the scenario from a few seeds of the test `name`. A failure prints its history.
 #[track_caller]
@@ -30,6 +35,40 @@ fn run(scenario: &Scenario, name: &str, runs: u32) {
 
 #[test]
 fn a_change_soon_reaches_everybody() {
+    let scenario = scenarios::change_within(16, MAX_ROUNDS);
+    run(&scenario, "a_change_reaches_everybody", 2);
+    new_metadata_survives_the_loss_of_its_announcement();
+    model::news::news_is_spread_whatever_else_happens(&runs_with_metadata("metadata"));
+}
+
+fn new_metadata_survives_the_loss_of_its_announcement() {
+    let config = GossipConfig {
+        fanout: 1,
+        ..GossipConfig::default()
+    };
+    let mut node = member_of(8, config);
+    for role in ["cache", "db", ""] {
+        let before = status(&node, 1).map(|(_, incarnation)| incarnation);
+        node.update_metadata("role".to_owned(), role.to_owned());
+        let actions = ticks_answered(&mut node, 20);
+        let mut sent = updates(&actions)
+            .filter(|it| Some(it.incarnation) > before)
+            .filter_map(|it| it.metadata.as_ref()?.get("role"));
+        check_eq(
+            &format!(
+                "Whether m1 sends its new role {role:?}, with a greater incarnation than before, \
+                 in the 20 ticks after it has set it"
+            ),
+            sent.any(|sent| sent == role),
+            true,
+            "New metadata is news. Ticks must repeat it, since the first messages may be lost, and \
+             the others ignore it unless its incarnation is greater. (1.7, 1.9, 1.10)",
+        );
+    }
+}
+
+#[test]
+fn a_change_spreads_in_logarithmic_time() {
     for (size, log2) in [(16, 4), (64, 6)] {
         run(
             &scenarios::change(size, log2),
@@ -41,13 +80,13 @@ fn a_change_soon_reaches_everybody() {
 
 #[test]
 fn every_crash_is_noticed() {
-    for (size, rounds) in [(6, 40), (40, 60)] {
-        run(
-            &scenarios::crashes(size, rounds),
-            "every_crash_is_noticed",
-            1,
-        );
-    }
+    let scenario = scenarios::crashes(6, MAX_ROUNDS);
+    run(&scenario, "every_crash_is_noticed", 2);
+}
+
+#[test]
+fn a_crash_is_soon_noticed_in_a_large_cluster() {
+    run(&scenarios::crashes(40, 60), "every_crash_is_noticed", 1);
 }
 
 /// The messages per member and round in the last `rounds`, given the traffic `before` them.
@@ -74,7 +113,10 @@ fn the_average_load_is_small() {
             quiet.set(load_since(world, before, 5));
 
             let before = world.total_traffic();
-            world.call(1, |node, fx| node.update_metadata("a", "b", fx))?;
+            world.call(1, |node, fx| {
+                let refutation = hear(&mut node.gossip, 1, Suspect, 0);
+                node.perform(refutation, fx);
+            })?;
             world.run_for(ms(3 * ROUND))?;
             busy.set(load_since(world, before, 3));
             Ok(())

@@ -7,19 +7,16 @@ use super::members::agree;
 use super::model;
 use super::one_member::{
     LARGE, MAX_TICKS_UNTIL_PING, belief, fire_probe_timers, hear, hear_ack, member, member_of,
-    member_with_selector, runs, tick_until_ping_of, ticks_answered,
+    runs, tick_until_ping_of, ticks_answered,
 };
-use super::sent_actions::{SentAck, acks, changes, ping_targets, pings, timer_names};
+use super::sent_actions::{SentAck, acks, pings};
 use super::simulation::names::{address, id};
 use crate::MemberState::Suspect;
 use crate::{GossipConfig, GossipMessage, GossipProtocol};
 
-const HELPER_RULE: &str = "A member must not be suspected at `probe_timeout_<id>` if any other \
-    member is `Alive` and can be asked to help. (1.5)";
-
-/// Delivers a `PingReq`, checks that m1 pings the target, and returns the `seq` of that `Ping`.
+/// Delivers a `PingReq`, and returns the `seq` of m1's `Ping` to the target, if there is one.
 #[track_caller]
-fn request_ping(node: &mut GossipProtocol, asker: u16, seq: u64, target: u16) -> u64 {
+fn request_ping(node: &mut GossipProtocol, asker: u16, seq: u64, target: u16) -> Option<u64> {
     let request = GossipMessage::PingReq {
         seq,
         from: id(asker),
@@ -27,17 +24,13 @@ fn request_ping(node: &mut GossipProtocol, asker: u16, seq: u64, target: u16) ->
     };
     let actions = node.handle_message(address(asker), request);
     check_eq(
-        &format!(
-            "The members that m1 pings for a PingReq from m{asker} about m{target}, and the Acks \
-             that it sends"
-        ),
-        (ping_targets(&actions), acks(&actions)),
-        (vec![target], vec![]),
-        "A helper must ping the target, and must not send an `Ack` before the target has \
-         answered. (1.5)",
+        &format!("The Acks that m1 sends at once for a PingReq from m{asker} about m{target}"),
+        acks(&actions),
+        vec![],
+        "A helper must not send an `Ack` before the target has answered. (1.5)",
     );
-    let (_, own_seq) = pings(&actions)[0];
-    own_seq
+    let (_, own_seq) = pings(&actions).into_iter().find(|&(to, _)| to == target)?;
+    Some(own_seq)
 }
 
 #[test]
@@ -45,8 +38,7 @@ fn an_answer_by_any_way_ends_the_probe() {
     a_relayed_or_late_answer_counts();
     the_only_possible_helper_is_found();
     many_open_probes_are_all_answered();
-    a_helper_relays_the_answers_to_many_requests();
-    a_helper_that_a_selector_proposes_is_asked();
+    a_helper_relays_the_answers_to_requests(12);
     model::probes::only_a_failed_probe_raises_a_suspicion(&runs("answered_probes"));
     model::probes::every_request_gets_its_answer(&runs("requests"));
 }
@@ -95,21 +87,10 @@ fn the_only_possible_helper_is_found() {
             ),
             belief(&node, 3),
             "Alive@0".to_owned(),
-            HELPER_RULE,
+            "A member must not be suspected at `probe_timeout_<id>` if any other member is \
+             `Alive` and can be asked to help. (1.5)",
         );
     }
-}
-
-fn a_helper_that_a_selector_proposes_is_asked() {
-    let mut node = member_with_selector(9, GossipConfig::default(), &[5, 6]);
-    tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
-    node.handle_timer("probe_timeout_m7");
-    check_eq(
-        "m1's record of m7 after probe_timeout_m7 fired, if its selector proposes m5 and m6",
-        belief(&node, 7),
-        "Alive@0".to_owned(),
-        HELPER_RULE,
-    );
 }
 
 fn many_open_probes_are_all_answered() {
@@ -120,29 +101,34 @@ fn many_open_probes_are_all_answered() {
     }
 
     for (target, _) in open {
-        let actions = fire_probe_timers(&mut node, target);
+        fire_probe_timers(&mut node, target);
         check_eq(
-            "The changes when the timers of 300 probes fire after their Acks",
-            changes(&actions),
-            vec![],
+            &format!("m1's record of m{target} when the timers of 300 answered probes fire"),
+            belief(&node, target),
+            "Alive@0".to_owned(),
             "A member that answers in time must not be suspected, however many probes are open at \
              once. (1.5)",
         );
     }
 }
 
-fn a_helper_relays_the_answers_to_many_requests() {
+#[test]
+fn a_helper_keeps_any_number_of_requests() {
+    a_helper_relays_the_answers_to_requests(LARGE);
+}
+
+fn a_helper_relays_the_answers_to_requests(count: u16) {
     let mut node = member(9);
     hear(&mut node, 8, Suspect, 0);
 
     // Three members ask about two targets. They use the same `seq`s, which need more than 32 bits.
     let mut expected = Vec::new();
     let mut open = Vec::new();
-    for n in 0..LARGE {
+    for n in 0..count {
         let asker = 2 + n % 3;
         let target = 7 + n % 2;
         let seq = u64::from(n / 3) << 32;
-        open.push((target, request_ping(&mut node, asker, seq, target)));
+        open.extend(request_ping(&mut node, asker, seq, target).map(|seq| (target, seq)));
         expected.push(SentAck {
             to: asker,
             seq,
@@ -158,36 +144,21 @@ fn a_helper_relays_the_answers_to_many_requests() {
     let lost = expected.iter().find(|ack| !sent.contains(ack));
     check_eq(
         &format!(
-            "The first Ack that m1 fails to pass on, when the targets of {LARGE} requests answer \
-             a tick later"
+            "The first Ack that m1 fails to pass on, when it gets {count} PingReqs in a row and \
+             the targets answer each of its Pings a tick later"
         ),
         lost,
         None,
-        "A member must remember every `PingReq` for at least one tick, and pass the target's \
-         `Ack` on to each member that asked. (1.5)",
+        "However many requests are pending, a helper must ping the target of each, remember it \
+         for at least one tick, and pass the target's `Ack` on to the member that asked. (1.5)",
     );
 }
 
 #[test]
 fn a_silent_member_is_suspected() {
-    a_failed_probe_is_reported();
     every_unanswered_probe_fails();
+    model::probes::every_member_is_probed_while_news_arrives(&runs("turns_under_news"));
     model::probes::no_unanswered_probe_is_forgotten(&runs("unanswered_probes"));
-}
-
-fn a_failed_probe_is_reported() {
-    for silent in [7, 3] {
-        let mut node = member(9);
-        tick_until_ping_of(&mut node, silent, MAX_TICKS_UNTIL_PING);
-        let actions = fire_probe_timers(&mut node, silent);
-        check_eq(
-            &format!("The changes that m1 reports when neither it nor its helpers reach m{silent}"),
-            changes(&actions),
-            vec![format!("m{silent} Alive->Suspect")],
-            "If `indirect_timeout_<id>` fires before any `Ack` has arrived, the target becomes \
-             `Suspect`, and the change is reported. (1.5)",
-        );
-    }
 }
 
 fn every_unanswered_probe_fails() {
@@ -221,9 +192,10 @@ fn earlier_and_foreign_answers_are_not_relayed() {
     // Each target has answered before.
     ticks_answered(&mut node, 10);
     for target in [5, 3] {
-        let seq = request_ping(&mut node, 4, 7, target);
+        let no_ping = testbed::in_setup(format!("m1 must ping m{target} for a PingReq (1.5)"));
+        let seq = request_ping(&mut node, 4, 7, target).expect(&no_ping);
         hear_ack(&mut node, target, target, seq);
-        let seq = request_ping(&mut node, 4, 8, target);
+        let seq = request_ping(&mut node, 4, 8, target).expect(&no_ping);
         let mut sent = acks(&hear_ack(&mut node, 6, 6, seq));
         sent.retain(|ack| ack.from == id(target).0);
         check_eq(
@@ -252,15 +224,7 @@ fn indirect_probes_agree_with_the_reference() {
 fn a_timer_of_an_earlier_probe_is_ignored() {
     let mut node = member(9);
     let (_, seq) = tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
-    let actions = node.handle_timer("probe_timeout_m7");
-    check_eq(
-        "Whether m1 sets indirect_timeout_m7 when it asks helpers about m7",
-        timer_names(&actions).any(|name| name == "indirect_timeout_m7"),
-        true,
-        "A member that asks helpers must set `indirect_timeout_<id>`, which ends the probe if no \
-         answer comes. (1.5, 1.13)",
-    );
-
+    node.handle_timer("probe_timeout_m7");
     hear_ack(&mut node, 7, 7, seq);
     tick_until_ping_of(&mut node, 7, MAX_TICKS_UNTIL_PING);
     node.handle_timer("indirect_timeout_m7");

@@ -1,12 +1,13 @@
 //! Criterion "metadata and leaving".
 
-use testbed::check_eq;
+use testbed::{check, check_eq};
 
 use super::calls::Topic;
 use super::members::agree;
-use super::one_member::{alone, hear, member, ticks_answered};
-use super::sent_actions::{changes, sent_updates, updates};
-use crate::MemberState::{Alive, Left};
+use super::model;
+use super::one_member::{alone, hear, member, runs_with_metadata, ticks_answered};
+use super::sent_actions::{changes, contacts, sent_updates, updates};
+use crate::MemberState::{Alive, Left, Suspect};
 use crate::{GossipAction, GossipConfig};
 
 #[test]
@@ -55,6 +56,26 @@ fn a_member_that_leaves_says_so() {
         "The ticks after `leave` must repeat the announcement, because the first messages may be \
          lost. (1.10)",
     );
+}
+
+#[test]
+fn own_news_is_not_sent_to_every_member() {
+    let mut node = member(150);
+    let refutation = hear(&mut node, 1, Suspect, 0);
+    let metadata = node.update_metadata("role".to_owned(), "db".to_owned());
+    let departure = node.leave();
+    let counts = [refutation, metadata, departure].map(|actions| contacts(&actions).len());
+    check(
+        counts != [0; 3] && counts.iter().all(|&count| count <= 40),
+        "How many of 149 members m1 tells at once of a refutation, new metadata and its departure",
+        &counts,
+        "only a few each time, because a member never sends a message to every member (1.9)",
+    );
+}
+
+#[test]
+fn a_member_that_changes_its_metadata_still_refutes() {
+    model::claims::every_false_claim_is_outbid(&runs_with_metadata("claims_about_metadata"));
 }
 
 #[test]

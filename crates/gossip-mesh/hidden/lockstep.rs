@@ -171,6 +171,8 @@ impl Lockstep {
                 let from = name_at(port);
                 self.step(&Input::SyncRequest { port, from })?;
             }
+            // A member's own metadata and its departure belong to one criterion.
+            Call::Metadata(..) | Call::Leave if self.topic != Topic::Leaving => {}
             // What these calls do after `leave` is not graded.
             Call::Metadata(..) | Call::Bootstrap | Call::Leave if self.past.has_left => {}
             Call::Metadata(key, value) => {
@@ -180,12 +182,10 @@ impl Lockstep {
                 self.past.seeds = SEEDS.to_vec();
                 self.step(&Input::Bootstrap(SEEDS.to_vec()))?;
             }
-            // What a member does after it has left belongs to one criterion.
-            Call::Leave if self.topic == Topic::Leaving => {
+            Call::Leave => {
                 self.step(&Input::Leave)?;
                 self.past.has_left = true;
             }
-            Call::Leave => {}
         }
         Ok(())
     }
@@ -466,9 +466,18 @@ impl Lockstep {
     }
 
     fn snapshots(&self) -> Both<Snapshot> {
+        let reference = self.reference.snapshot();
+        // Only one criterion calls the submission's `alive_members` and `cluster_size`.
+        let submission = match self.topic {
+            Topic::Joining => self.submission.snapshot(),
+            _ => Snapshot {
+                members: self.submission.members(),
+                ..reference.clone()
+            },
+        };
         Both {
-            reference: self.reference.snapshot(),
-            submission: self.submission.snapshot(),
+            reference,
+            submission,
         }
     }
 

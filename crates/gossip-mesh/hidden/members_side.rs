@@ -137,19 +137,20 @@ impl Implementation for Side {
         outputs
     }
 
+    fn members(&self) -> Vec<Claim> {
+        let listed = self.gossip.all_members();
+        let mut members: Vec<Claim> = listed.into_iter().map(claim_of_member).collect();
+        members.sort();
+        members
+    }
+
     fn snapshot(&self) -> Snapshot {
         let gossip = &self.gossip;
-        let mut members: Vec<Claim> = gossip
-            .all_members()
-            .into_iter()
-            .map(claim_of_member)
-            .collect();
-        members.sort();
         let alive = gossip.alive_members().into_iter();
         let mut alive: Vec<String> = alive.map(|member| member.id.0.clone()).collect();
         alive.sort();
         Snapshot {
-            members,
+            members: self.members(),
             alive,
             size: gossip.cluster_size(),
         }

@@ -266,6 +266,7 @@ pub(super) trait Implementation {
     where
         Self: Sized;
     fn handle(&mut self, input: &Input) -> Outputs;
+    fn members(&self) -> Vec<Claim>;
     fn snapshot(&self) -> Snapshot;
     fn is_alive(&self, id: &str) -> bool;
     fn metadata(&self, id: &str) -> Option<BTreeMap<String, String>>;

@@ -23,6 +23,16 @@ pub(super) fn runs(name: &str) -> Runs {
     Runs {
         seed: testbed::Random::of(name).next(),
         observer: None,
+        uses_selectors: false,
+        sets_metadata: false,
+    }
+}
+
+/// Like `runs`, but m1 also changes its metadata.
+pub(super) fn runs_with_metadata(name: &str) -> Runs {
+    Runs {
+        sets_metadata: true,
+        ..runs(name)
     }
 }
 

@@ -36,6 +36,7 @@ fn longest_waits(pinged: &[u16]) -> BTreeMap<u16, usize> {
 fn every_live_member_is_pinged_within_two_passes() {
     suspects_and_newcomers_get_their_turns();
     a_death_delays_no_turn();
+    a_death_ends_the_open_probe();
     one_newcomer_delays_no_turn();
     many_newcomers_delay_no_turn();
     every_member_of_a_large_cluster_gets_a_turn();
@@ -77,6 +78,19 @@ fn a_death_delays_no_turn() {
         }
         check_later_turns(node, pinged, others, "the member that was pinged last dies");
     }
+}
+
+fn a_death_ends_the_open_probe() {
+    let mut node = member(2);
+    node.tick();
+    hear(&mut node, 2, Dead, 0);
+    hear(&mut node, 2, Alive, 1);
+    check_eq(
+        "The members that m1 pings after its only peer m2 has died and returned during a probe",
+        ping_targets(&node.tick()),
+        vec![2],
+        "A probe ends when its target is declared dead, so it can be pinged again. (1.4)",
+    );
 }
 
 fn one_newcomer_delays_no_turn() {

@@ -8,10 +8,11 @@ use super::calls::Topic;
 use super::members::agree;
 use super::model;
 use super::one_member::{
-    alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, runs, ticks_answered,
+    alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, runs, status,
+    ticks_answered,
 };
 use super::sent_actions::{gossips, updates};
-use super::simulation::names::{address, id, record, show, word};
+use super::simulation::names::{address, record, show, word};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
 
@@ -46,7 +47,7 @@ fn check_refutation(
     );
     check_eq(
         &format!("Whether m1 is alive in its own list after it hears {claim} about itself"),
-        node.is_alive(&id(1)),
+        matches!(status(node, 1), Some((Alive, _))),
         true,
         "A member must refute a false claim about itself instead of accepting it, so it stays \
          `Alive` in its own list. (1.8)",

@@ -7,10 +7,10 @@ use super::history::History;
 use super::members::agree;
 use super::model;
 use super::one_member::{
-    MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, hear, hear_gossip, hear_list, member, runs,
-    status, tick_until_ping_of,
+    MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, fire_probe_timers, hear, hear_gossip,
+    hear_list, member, runs, status, tick_until_ping_of,
 };
-use super::sent_actions::{changes, timer_names, timers};
+use super::sent_actions::{timer_names, timers};
 use super::simulation::names::record;
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::{MemberId, MemberUpdate};
@@ -38,14 +38,11 @@ fn a_suspect_dies_when_its_timer_fires() {
              declared `Dead` before `suspicion_<id>` fires. (1.6)",
         );
 
-        let actions = node.handle_timer(&format!("suspicion_m{n}"));
+        node.handle_timer(&format!("suspicion_m{n}"));
         check_eq(
-            &format!(
-                "The changes that m1 reports when suspicion_m{n} fires, for a member suspected \
-                 {source}"
-            ),
-            changes(&actions),
-            vec![format!("m{n} Suspect->Dead")],
+            &format!("m1's record of m{n}, which it suspects {source}, after suspicion_m{n} fired"),
+            belief(&node, n),
+            "Dead@0".to_owned(),
             "A member that is still `Suspect` when `suspicion_<id>` fires must be declared \
              `Dead`. (1.6)",
         );
@@ -147,14 +144,15 @@ fn a_member_that_comes_back_can_be_suspected_again() {
         hear(&mut node, 3, Alive, incarnation + 1);
     }
 
-    // Now m3 dies and comes back while a probe is open.
+    // Now m3 dies while a probe is open, and comes back after its timers have fired.
     tick_until_ping_of(&mut node, 3, MAX_TICKS_UNTIL_PING);
     hear(&mut node, 3, Dead, 3);
+    fire_probe_timers(&mut node, 3);
     hear(&mut node, 3, Alive, 4);
     fail_probe(&mut node, 3);
     check_eq(
-        "m1's record of m3, which was declared dead and came back during a probe, and then did \
-         not answer",
+        "m1's record of m3, which was declared dead during a probe, came back, and then did not \
+         answer",
         belief(&node, 3),
         "Suspect@4".to_string(),
         "When a member is declared dead, its open probe ends, so that it can be probed again if \

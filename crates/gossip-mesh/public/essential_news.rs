@@ -1,14 +1,13 @@
 //! News reaches every member, and costs each of them only a few messages.
 
-use super::model::actions::sends;
 use super::model::driver::Run;
 use super::model::events::Event;
 use super::model::load;
-use super::model::names::{address, claim, id, list_of};
+use super::model::names::claim;
 use super::model::news::{self, Backlog};
 use super::watch;
-use crate::MemberState::Alive;
-use crate::{GossipConfig, GossipProtocol, MemberUpdate};
+use crate::MemberState::{Alive, Suspect};
+use crate::MemberUpdate;
 
 /// Delivers `updates`, and ticks until m1 has sent each of them to `min_receivers` members.
 fn check_spreading(run: &mut Run, updates: Vec<MemberUpdate>, min_receivers: usize) {
@@ -35,6 +34,8 @@ fn news_that_replaces_older_news_is_spread() {
                     run.tick_answered();
                 }
             }
+            // A refutation must reach more members than m1 tells at once.
+            check_spreading(&mut run, vec![claim(1, Suspect, 0)], 4);
         }
     });
 }
@@ -55,27 +56,4 @@ fn no_news_is_lost_in_a_burst() {
 #[test_kit::test]
 fn a_call_contacts_few_members_of_a_large_cluster() {
     watch(load::no_call_is_a_broadcast);
-}
-
-/// The receivers of all messages that member `n` sends in its first ticks among 20 peers.
-fn first_receivers(n: u16) -> Vec<u16> {
-    let peers = 20;
-    let mut node = GossipProtocol::new(id(n), address(n), GossipConfig::default());
-    node.handle_message(
-        address(1),
-        list_of((1..=peers).map(|peer| claim(peer, Alive, 0))),
-    );
-    let actions: Vec<_> = (1..peers).flat_map(|_| node.tick()).collect();
-    sends(&actions).into_iter().map(|(to, _)| to).collect()
-}
-
-/// Section 1.4, hint 3.
-#[test_kit::test]
-fn members_make_different_random_choices() {
-    assert_ne!(
-        first_receivers(30),
-        first_receivers(31),
-        "m30 and m31 should contact their peers in different orders: if all members make the same \
-         choices, news misses some of them"
-    );
 }

@@ -18,6 +18,12 @@ fn silence_leads_to_suspicion_and_then_to_death() {
     watch(probes::every_unrefuted_suspicion_ends_in_death);
 }
 
+/// Section 1.4, hint 6.
+#[test_kit::test]
+fn news_keeps_no_member_from_being_probed() {
+    watch(probes::every_member_is_probed_while_news_arrives);
+}
+
 /// Section 1.5, hint 2.
 #[test_kit::test]
 fn a_member_that_answers_or_refutes_is_spared() {

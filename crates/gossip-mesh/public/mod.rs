@@ -34,6 +34,8 @@ fn watch(check: fn(&Runs)) {
     let runs = Runs {
         seed: 1,
         observer: Some(sender),
+        uses_selectors: false,
+        sets_metadata: true,
     };
     let mut last_call = "\nm1 hangs at the first Sync".to_owned();
     let steps = || {

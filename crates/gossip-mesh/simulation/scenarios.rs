@@ -3,7 +3,7 @@
 use testbed::{Check, Cluster, Network, World, ms};
 
 use super::names::id;
-use super::node::{Node, ROUND, Start, all_agree, cluster};
+use super::node::{Node, ROUND, Start, all_agree, cluster, live_members};
 use crate::GossipConfig;
 
 /// A cluster, and the story that it goes through.
@@ -22,16 +22,18 @@ pub(crate) fn lossy(loss: f64) -> Network {
 /// m1 changes its metadata, and all members must learn of it in logarithmic time. `log2` is the
 /// binary logarithm of `size`.
 pub(crate) fn change(size: u64, log2: u64) -> Scenario {
+    change_within(size, 3 * log2)
+}
+
+/// m1 changes its metadata, and all members must learn of it within `rounds`.
+pub(crate) fn change_within(size: u64, rounds: u64) -> Scenario {
     let cluster = cluster(size, Start::Acquainted, GossipConfig::default());
     let story: Story = Box::new(move |world| {
         world.run_for(ms(ROUND))?;
         world.call(1, |node, fx| node.update_metadata("role", "db", fx))?;
 
-        let goal = format!(
-            "all {size} members know m1's new metadata within {} rounds",
-            3 * log2
-        );
-        world.run_until(&goal, ms(3 * log2 * ROUND), |world| {
+        let goal = format!("all {size} members know m1's new metadata within {rounds} rounds");
+        world.run_until(&goal, ms(rounds * ROUND), |world| {
             all_know_the_role(world).then_some(())
         })
     });
@@ -115,7 +117,7 @@ pub(crate) fn partition() -> Scenario {
             |world| {
                 world
                     .nodes()
-                    .all(|(_, node)| node.gossip.cluster_size() == 3)
+                    .all(|(_, node)| live_members(&node.gossip).len() == 3)
                     .then_some(())
             },
         )?;
@@ -150,9 +152,9 @@ pub(crate) fn quiet() -> Scenario {
 }
 
 fn all_know_the_role(world: &World<Node>) -> bool {
+    let first = id(1);
     world.nodes().all(|(_, node)| {
-        node.gossip
-            .get_metadata(&id(1))
-            .is_some_and(|metadata| metadata.contains_key("role"))
+        let mut members = node.gossip.all_members().into_iter();
+        members.any(|it| it.id == first && it.metadata.contains_key("role"))
     })
 }

@@ -24,6 +24,10 @@ pub struct Runs {
     pub seed: u64,
     /// Gets each event before m1 does, and so can tell which call hangs.
     pub observer: Option<Sender<Event>>,
+    /// Whether some runs create m1 with `with_selector`.
+    pub uses_selectors: bool,
+    /// Whether the runs call `update_metadata`.
+    pub sets_metadata: bool,
 }
 
 impl Runs {
@@ -33,8 +37,8 @@ impl Runs {
         (0..count).map(move |index| {
             let size = sizes[index % sizes.len()];
             // Seven does not divide the number of sizes, so selectors meet different sizes.
-            let has_selector = index % 7 == 1;
-            Run::new(seeds.draw(), size, has_selector, self.observer.clone())
+            let has_selector = self.uses_selectors && index % 7 == 1;
+            Run::new(seeds.draw(), size, has_selector, self)
         })
     }
 }
@@ -49,6 +53,7 @@ pub struct Run {
     seed: u64,
     inputs: Inputs,
     observer: Option<Sender<Event>>,
+    sets_metadata: bool,
     /// The simulated time, in milliseconds.
     now: u64,
     next_tick: u64,
@@ -58,7 +63,7 @@ pub struct Run {
 }
 
 impl Run {
-    fn new(seed: u64, size: u16, has_selector: bool, observer: Option<Sender<Event>>) -> Self {
+    fn new(seed: u64, size: u16, has_selector: bool, runs: &Runs) -> Self {
         let mut inputs = Inputs::new(seed, size);
         let config = inputs.config();
         let mut node = if has_selector {
@@ -76,7 +81,8 @@ impl Run {
             size,
             seed,
             inputs,
-            observer,
+            observer: runs.observer.clone(),
+            sets_metadata: runs.sets_metadata,
             now: 0,
             next_tick: 0,
             timers: BTreeMap::new(),
@@ -127,6 +133,7 @@ impl Run {
 
     pub fn random_step(&mut self) -> Rc<Transition> {
         match self.inputs.event(&self.list) {
+            Some(Event::SetRole(_)) if !self.sets_metadata => self.advance(),
             Some(event) => self.perform(event),
             None => self.advance(),
         }

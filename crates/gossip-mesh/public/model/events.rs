@@ -178,16 +178,6 @@ impl Transition {
             .map(|(&n, &entry)| (n, entry))
     }
 
-    /// Whether a `MembershipChange` says that member `n` now has this state.
-    pub fn reports(&self, n: u16, state: MemberState) -> bool {
-        self.actions.iter().any(|action| match action {
-            GossipAction::MembershipChange {
-                member, new_state, ..
-            } => number_of(member) == n && *new_state == state,
-            _ => false,
-        })
-    }
-
     /// The target and `seq` of each probe that the event has started.
     pub fn probes(&self) -> Vec<(u16, u64)> {
         match self.event {

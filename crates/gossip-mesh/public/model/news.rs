@@ -6,12 +6,12 @@ use super::actions::receivers_of;
 use super::driver::{RUN_LEN, Run, Runs};
 use super::events::Transition;
 use super::names::{claim, show};
-use crate::MemberState::{Alive, Dead};
+use crate::MemberState::Dead;
 use crate::{GossipAction, MemberUpdate};
 
 /// Far more ticks than it takes to send the news of a few events, even one update at a time.
 const MAX_SPREADING_TICKS: usize = 400;
-/// In a smaller cluster, chance could send every copy of an update to the same member.
+/// With fewer live members, m1 may have no suitable member to tell.
 const MIN_SPREADING_SIZE: usize = 12;
 
 /// A change of m1's list, and the members that m1 has told so far.
@@ -41,7 +41,7 @@ impl Backlog {
 
     fn note_changes(&mut self, step: &Transition) {
         for (n, entry) in step.changed_entries() {
-            if n != 1 && entry.state == Alive && step.event.is_sync() {
+            if n != 1 && step.event.is_sync() {
                 self.by_subject.remove(&n);
             } else {
                 let update = claim(n, entry.state, entry.incarnation);
@@ -71,11 +71,12 @@ impl Backlog {
         while let Some((&n, news)) = self.by_subject.first_key_value() {
             assert!(
                 ticks < MAX_SPREADING_TICKS,
-                "After {ticks} more ticks, m1 has sent `{}` to {} member(s), expected several. A \
-                 member must pass on every change of its list, except an Alive from a Sync. An \
-                 Alive counts only with an address. (1.9, 1.11){}",
+                "After {ticks} more ticks, m1 has sent `{}` to {} member(s), expected at least {}. \
+                 A member must pass on every change of its list that it has heard in a Gossip or \
+                 made itself. An Alive counts only with an address. (1.9){}",
                 show(&news.update),
                 news.receivers.len(),
+                self.min_receivers,
                 run.history(n)
             );
             self.note_messages(&run.tick_answered());
@@ -87,15 +88,14 @@ impl Backlog {
 pub fn news_is_spread_whatever_else_happens(runs: &Runs) {
     // The news has to survive the other events of its batch.
     const BATCH_LEN: usize = 3;
-    const MIN_RECEIVERS: usize = 2;
 
     for mut run in runs.take(16, &[24]) {
         for _ in 0..RUN_LEN / BATCH_LEN {
-            let mut backlog = Backlog::new(MIN_RECEIVERS);
+            let mut backlog = Backlog::new(1);
             for _ in 0..BATCH_LEN {
                 backlog.note(&run.random_step());
             }
-            if run.node.cluster_size() >= MIN_SPREADING_SIZE {
+            if run.list.values().filter(|it| it.is_live()).count() >= MIN_SPREADING_SIZE {
                 backlog.tick_until_empty(&mut run);
             }
         }

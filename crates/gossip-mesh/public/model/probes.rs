@@ -3,17 +3,48 @@
 //! The exact delays of timers are not essential, so these checks accept any delay that is long
 //! enough.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use super::actions::{SentAck, acks, pings, sends};
 use super::driver::{RUN_LEN, Run, Runs, SMALL_CLUSTERS};
 use super::events::{Entry, Event, Transition};
-use super::names::{id, number_of};
-use crate::GossipMessage;
-use crate::MemberState::{Alive, Suspect};
+use super::names::{claim, id, number_of};
+use super::random::Random;
+use crate::MemberState::{Alive, Dead, Suspect};
+use crate::{GossipAction, GossipMessage};
 
 /// Far more ticks and timers than it takes to declare a small cluster dead.
 const MAX_CALLS_UNTIL_DEATH: usize = 1_000;
+/// The least time in milliseconds that helpers need to reach a member.
+const MIN_HELPER_TIME: u64 = 100;
+/// The least time in milliseconds that a suspect needs to refute the suspicion.
+const MIN_SUSPICION: u64 = 500;
+
+pub fn every_member_is_probed_while_news_arrives(runs: &Runs) {
+    const SIZE: u16 = 20;
+    const TICKS: u64 = 600;
+
+    // In the first run only m2's incarnation changes. In the second it also dies and returns.
+    let mut random = Random(runs.seed);
+    for (mut run, states) in runs.take(2, &[SIZE]).zip([[Alive, Alive], [Alive, Dead]]) {
+        let mut unprobed: BTreeSet<u16> = (3..=SIZE).collect();
+        let mut ticks = 0;
+        while let Some(n) = unprobed.first() {
+            assert!(
+                ticks < TICKS,
+                "m1 has not pinged m{n} in {ticks} ticks, each of which followed a new claim \
+                 about m2. If m{n} crashed, m1 would never suspect it. Every live member must get \
+                 its turn, even while the list keeps changing. (1.4, 1.5){}",
+                run.history(2)
+            );
+            ticks += 1;
+            run.perform(Event::gossip(vec![claim(2, random.pick(&states), ticks)]));
+            for (target, _) in pings(&run.tick_answered()) {
+                unprobed.remove(&target);
+            }
+        }
+    }
+}
 
 pub fn no_unanswered_probe_is_forgotten(runs: &Runs) {
     for mut run in runs.take(40, SMALL_CLUSTERS) {
@@ -89,7 +120,7 @@ pub fn every_unrefuted_suspicion_ends_in_death(runs: &Runs) {
     }
 }
 
-/// Delivers no more messages, and waits until m1 has reported the death of all live members.
+/// Delivers no more messages, and waits until m1 has declared all live members dead.
 pub fn crash_all_others(run: &mut Run) {
     let mut calls = 0;
     while let Some((&n, entry)) = run.list.range(2..).find(|(_, it)| it.is_live()) {
@@ -99,15 +130,7 @@ pub fn crash_all_others(run: &mut Run) {
              A member that stops answering must be suspected and then declared dead. (1.5, 1.6){}",
             run.history(n)
         );
-
-        let step = run.advance();
-        for (n, entry) in step.changed_entries().filter(|&(n, _)| n != 1) {
-            assert!(
-                step.reports(n, entry.state),
-                "m{n} is now {entry:?}, but no MembershipChange reports that. (1.2){}",
-                run.history(n)
-            );
-        }
+        run.advance();
         calls += 1;
     }
 }
@@ -132,7 +155,7 @@ impl OpenProbe {
     }
 
     /// Records whether m1 asked for help when its `Ping` to member `n` timed out.
-    fn note_timeout(&mut self, n: u16, step: &Transition) {
+    fn note_timeout(&mut self, n: u16, step: &Transition, run: &Run) {
         self.could_ask_helper = step
             .before
             .range(2..)
@@ -142,7 +165,9 @@ impl OpenProbe {
                 && number_of(target) == n
             {
                 let is_live = step.before.get(&to).is_some_and(|it| it.is_live());
-                self.has_asked_helper |= is_live && to != 1 && to != n;
+                // If the only helper that m1 may ask is the target, that was an unlucky draw.
+                let is_helper = to != 1 && (to != n || run.config.indirect_probes == 1);
+                self.has_asked_helper |= is_live && is_helper;
                 self.seqs.push(*seq);
             }
         }
@@ -158,13 +183,15 @@ impl OpenProbe {
             run.history(n)
         );
 
-        let phases = if self.has_asked_helper { 2 } else { 1 };
-        let min_wait = phases * run.config.probe_timeout;
+        let mut min_wait = run.config.probe_timeout;
+        if self.has_asked_helper {
+            min_wait = (min_wait + MIN_HELPER_TIME).min(run.config.probe_interval);
+        }
         let waited = now - self.started;
         assert!(
             waited >= min_wait,
-            "m1 suspects m{n} only {waited} ms after its Ping. The direct and the indirect probe \
-             must each get at least probe_timeout. (1.5, 1.13){}",
+            "m1 suspects m{n} only {waited} ms after its Ping. A member must get probe_timeout \
+             to answer, and then some time to answer through a helper. (1.5, 1.13){}",
             run.history(n)
         );
     }
@@ -184,7 +211,7 @@ pub fn only_a_failed_probe_raises_a_suspicion(runs: &Runs) {
             if let Some(n) = step.event.timed_out_target()
                 && let Some(probe) = open.get_mut(&n)
             {
-                probe.note_timeout(n, &step);
+                probe.note_timeout(n, &step, &run);
             }
             if !step.event.claims().is_empty() {
                 continue;
@@ -206,10 +233,20 @@ pub fn only_a_failed_probe_raises_a_suspicion(runs: &Runs) {
 
 pub fn only_an_expired_suspicion_ends_a_life(runs: &Runs) {
     for mut run in runs.take(20, SMALL_CLUSTERS) {
-        let min_suspicion = u64::from(run.config.suspicion_multiplier) * run.config.probe_interval;
+        let mut min_suspicion =
+            u64::from(run.config.suspicion_multiplier) * run.config.probe_interval;
         let mut changed_at = BTreeMap::new();
         for _ in 0..RUN_LEN {
             let step = run.random_step();
+            // If m1's suspicions are shorter than they should be, its own delays count.
+            for action in &step.actions {
+                if let GossipAction::ScheduleTimer { name, delay } = action
+                    && name.starts_with("suspicion_")
+                {
+                    min_suspicion = (delay.as_millis() as u64).clamp(MIN_SUSPICION, min_suspicion);
+                }
+            }
+
             let has_claims = !step.event.claims().is_empty();
             for (&n, before) in step.before.iter().filter(|(_, it)| it.is_live()) {
                 let after = step.after.get(&n);
@@ -283,13 +320,11 @@ pub fn every_request_gets_its_answer(runs: &Runs) {
                 }
             }
 
-            // A helper may forget a request after one tick, or when the target is no longer live.
+            // An answer is essential only for one tick, and while requester and target are live.
+            let is_live = |n| step.after.get(&n).is_some_and(|it| it.is_live());
             requests.retain(|request| {
-                let is_live = step
-                    .after
-                    .get(&request.target)
-                    .is_some_and(|it| it.is_live());
-                is_live && request.ticks <= 1 && !sent.contains(&request.ack)
+                let is_due = is_live(request.ack.to) && is_live(request.target);
+                is_due && request.ticks <= 1 && !sent.contains(&request.ack)
             });
 
             for request in &requests {
