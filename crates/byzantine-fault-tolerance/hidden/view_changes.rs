@@ -32,15 +32,15 @@ fn a_newer_proof_replaces_an_older_one() {
         Some(PbftMessage::ViewChange { prepared, .. }) => prepared,
         _ => Vec::new(),
     };
-    let count = prepared
-        .iter()
-        .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
-        .count();
+    let views = prepared.iter().filter_map(|message| match message {
+        PbftMessage::PrePrepare { view, .. } => Some(*view),
+        _ => None,
+    });
     check_eq(
-        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence \
-         number 1 in two views",
-        count,
-        1,
+        "the views of the pre-prepares in the ViewChange of a replica that has prepared sequence \
+         number 1 in the views 0 and 1",
+        views.collect(),
+        vec![1],
         "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one \
          from the latest view. (1.5)",
     );
