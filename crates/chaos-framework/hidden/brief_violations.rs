@@ -10,7 +10,7 @@ use std::time::Duration;
 use testbed::lock;
 
 use super::lab::{Lab, Nesting};
-use super::{check_eq, fault, give_turns, lasting, ms, on, quiet_network, scenario, simulated};
+use super::{check_eq, fault, give_turns, lasting, ms, on, quiet_network, scenario, untraced};
 use crate::{
     ChaosConfig, ClockSimulator, FaultType, Invariant, InvariantViolation, ProcessState,
     ScenarioBuilder, SimNode, SimulationMode,
@@ -133,8 +133,7 @@ async fn register(lab: &Lab, glitch_time: Duration) -> Arc<Mutex<bool>> {
 pub(super) async fn check_reported(mode: SimulationMode, moments: &[When]) {
     let config = ChaosConfig {
         mode,
-        enable_tracing: false,
-        ..simulated(1)
+        ..untraced(1)
     };
     let lab = Lab::with(config, quiet_network(), 1.0, &["a"]).await;
     let glitch_time = match mode {
@@ -149,6 +148,7 @@ pub(super) async fn check_reported(mode: SimulationMode, moments: &[When]) {
     give_turns().await;
 
     for nesting in Nesting::ALL {
+        let nesting = nesting.or_top_level().await;
         for &when in moments {
             *lock(&flag) = matches!(when, When::BeforeFirstStep | When::WithoutAnyStep);
             let report = lab.run(nesting.wrap(&lab, steps(when)).await).await;

@@ -5,12 +5,12 @@ use testbed::MANY;
 use super::hits::{chance, hits, hits_of, point};
 use super::lab::Lab;
 use super::{
-    check, check_eq, drop_rule, fault, give_turns, id, lasting, latency_rule, ms, quiet_network,
-    random_sources, scenario, simulated,
+    check, check_eq, drop_rule, fault, give_turns, id, if_implemented, lasting, latency_rule, ms,
+    quiet_network, random_sources, scenario, untraced,
 };
 use crate::{
-    ChaosConfig, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget, FaultType,
-    LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder,
+    ChaosConfig, ClockSimulator, FailpointCondition, FailpointRegistry, FaultSpec, FaultTarget,
+    FaultType, LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder,
 };
 
 /// A seed that differs from 0 only in its upper 32 bits.
@@ -39,6 +39,12 @@ fn letters(arrivals: &[bool]) -> String {
     arrivals.iter().map(letter).collect()
 }
 
+/// Whether a pattern shows both outcomes. If it does not, the submission has ignored a probability,
+/// which breaks no essential rule.
+fn is_mixed(pattern: &str) -> bool {
+    pattern.contains('x') && pattern.contains('.')
+}
+
 async fn loss_pattern(network: &NetworkSimulator, to: &str, count: u32) -> String {
     letters(&arrivals(network, to, count).await)
 }
@@ -64,7 +70,7 @@ async fn losses_follow_the_seed() {
 
     let action = "100 messages with seeds 0 and 2^40";
     check(
-        first != other,
+        first != other || !is_mixed(&first),
         action,
         &(&first, &other),
         "different messages to be lost (x marks a loss), because the losses depend on the whole \
@@ -73,12 +79,12 @@ async fn losses_follow_the_seed() {
 }
 
 async fn random_rules_repeat_their_choices() {
-    let mut runs = Vec::new();
-    for _ in 0..2 {
+    let run = async || {
         let network = network_with_every_random_rule().await;
         let start = tokio::time::Instant::now();
-        runs.push((loss_pattern(&network, "b", 60).await, start.elapsed()));
-    }
+        (loss_pattern(&network, "b", 60).await, start.elapsed())
+    };
+    let runs = [if_implemented(run()).await, if_implemented(run()).await];
     check(
         runs[0] == runs[1],
         "the losses and total time of 60 messages under jitter and every kind of random rule, in \
@@ -128,11 +134,13 @@ async fn traffic_on_other_links_shifts_nothing() {
         for (from, to) in [("b", "a"), ("c", "b"), ("ab", "")] {
             let _ = network.send(&id(from), &id(to), 1).await;
         }
+        if_implemented(network.get_latency(&id("a"), &id("b"))).await;
         mixed.extend(arrivals(&network, "b", 1).await);
     }
     check(
         alone == mixed,
-        "the losses of 60 messages from a to b, without and with traffic on four other links",
+        "the losses of 60 messages from a to b, without and with calls of `get_latency` and \
+         traffic on four other links",
         &(letters(&alone), letters(&mixed)),
         "the same messages to be lost (x marks a loss), because a loss depends only on the seed, \
          the link and the message's number on that link (1.4)",
@@ -217,7 +225,7 @@ fn crashes_among_other_faults() -> ScenarioBuilder {
 /// Creates six nodes, and the action `look`, which notes which of them have crashed.
 async fn six_nodes(seed: u64) -> Lab {
     let names = ["a", "b", "c", "d", "e", "f"];
-    let lab = Lab::with(simulated(seed), quiet_network(), 0.0, &names).await;
+    let lab = Lab::with(untraced(seed), quiet_network(), 0.0, &names).await;
     lab.probe_crashed("look", &names).await;
     lab
 }
@@ -257,11 +265,18 @@ async fn a_scenario_run_again_is_the_same_again() {
         "A scenario that runs again has the same faults. (1.4)",
     );
 
-    let lab = six_nodes(HIGH_SEED).await;
-    let other = crashed_nodes(&lab, crashes_among_other_faults()).await;
+    // A submission that draws only once for each id may get the same result by chance.
+    let mut other = first.clone();
+    for multiple in 1..=20 {
+        let lab = six_nodes(multiple * HIGH_SEED).await;
+        other = crashed_nodes(&lab, crashes_among_other_faults()).await;
+        if other != first {
+            break;
+        }
+    }
     check(
         first != other,
-        "the nodes that random crashes hit, with seeds 0 and 2^40",
+        "the nodes that random crashes hit, with seed 0 and with multiples of 2^40",
         &(&first, &other),
         "different nodes, because the targets depend on the whole seed (1.4)",
     );
@@ -276,14 +291,13 @@ async fn one_more_fault_shifts_no_other() {
         alone == mixed && alone.iter().any(|crashed| !crashed.is_empty()),
         "the nodes that 20 random crashes hit, alone and with two other faults in the scenario",
         &(&alone, &mixed),
-        "the same nodes, because a fault's choices depend only on the seed, its id and how often \
-         it has been injected (1.4)",
+        "the same nodes, with a crash in about every other round. A fault's choices depend on the \
+         seed, its id and how often it has been injected, and on nothing else. (1.4)",
     );
 }
 
 #[tokio::test(start_paused = true)]
 async fn the_runners_seed_is_for_network_and_failpoints() {
-    the_reported_seed_repeats_an_unseeded_run().await;
     random_sources::each_source_follows_the_seed().await;
     a_registry_follows_its_own_seed().await;
     real_time_does_not_change_a_simulated_run().await;
@@ -295,7 +309,9 @@ async fn a_registry_follows_its_own_seed() {
         registry.register(point("p", chance(50), None)).await;
         hits(&registry, "p", 60).await
     };
-    let first = hits_with_seed(0).await;
+    let Some(first) = if_implemented(hits_with_seed(0)).await else {
+        return;
+    };
     let same = hits_with_seed(0).await;
     check(
         first == same,
@@ -306,7 +322,7 @@ async fn a_registry_follows_its_own_seed() {
 
     let other = hits_with_seed(1).await;
     check(
-        first != other,
+        first != other || !is_mixed(&first),
         "60 hits at 50 % in registries with seeds 0 and 1",
         &(&first, &other),
         "different hits to act (marked x), because the choices depend on the seed (1.4)",
@@ -316,31 +332,37 @@ async fn a_registry_follows_its_own_seed() {
 async fn real_time_does_not_change_a_simulated_run() {
     let mut runs = Vec::new();
     for delay in [ms(0), ms(5_000)] {
-        let lab = Lab::with(simulated(42), quiet_network(), 1.0, &["a"]).await;
+        let lab = Lab::with(untraced(42), quiet_network(), 1.0, &["a"]).await;
         lab.action_with("compute", delay, tokio::time::advance)
             .await;
-        let report = lab.run(scenario().action("compute").wait(ms(1))).await;
-        runs.push(report.duration);
+        lab.run(scenario().action("compute").wait(ms(1))).await;
+        runs.push(lab.clock.now().await);
     }
     check(
+        runs[0] > ClockSimulator::START,
+        &testbed::in_setup("the clock's time after a run that waits for 1 ms"),
+        &runs[0],
+        "a time after `START`, because `Wait` lets simulated time pass (1.8)",
+    );
+    check(
         runs[0] == runs[1],
-        "report.duration of two simulated runs, whose action takes 0 s and 5 s of real time",
+        "the clock's time after two simulated runs, whose action takes 0 s and 5 s of real time",
         &runs,
         SAME_RESULTS,
     );
 }
 
+#[tokio::test(start_paused = true)]
 async fn the_reported_seed_repeats_an_unseeded_run() {
     let mut seed = None;
     let mut runs = Vec::new();
     for _ in 0..2 {
         let config = ChaosConfig {
             seed,
-            ..simulated(0)
+            ..untraced(0)
         };
         let lab = Lab::with(config, lossy(), 0.0, &["a", "b"]).await;
         lab.probe_link("send", "a", "b").await;
-        lab.failpoints.register(point("p", chance(50), None)).await;
 
         let loss = random_fault("loss", FaultType::NetworkDrop(1.0));
         let steps = scenario().repeat(30, |round| round.inject(loss).action("send"));
@@ -350,11 +372,11 @@ async fn the_reported_seed_repeats_an_unseeded_run() {
             check_eq("report.seed", reported, seed, rule);
         }
         seed = Some(reported);
-        runs.push((lab.notes(), hits(&lab.failpoints, "p", 30).await));
+        runs.push(lab.notes());
     }
     check(
-        runs[0] == runs[1],
-        "messages and hits under a runner without a seed, and under one with its `report.seed`",
+        runs[0] == runs[1] && !runs[0].is_empty(),
+        "30 messages under a runner without a seed, and under one with its `report.seed`",
         &runs,
         SAME_RESULTS,
     );
@@ -371,7 +393,7 @@ struct Choices {
 async fn choices(runner_seed: u64, own_seed: u64) -> Choices {
     let network = NetworkSimulator::new(lossy(), Some(own_seed));
     let failpoints = FailpointRegistry::with_seed(own_seed);
-    let lab = Lab::from_parts(simulated(runner_seed), network, 0.0, failpoints);
+    let lab = Lab::from_parts(untraced(runner_seed), network, 0.0, failpoints);
     lab.probe_with("send", lab.network.clone(), |network| async move {
         loss_pattern(&network, "b", 60).await
     })

@@ -7,7 +7,7 @@ use std::time::Duration;
 use testbed::lock;
 
 use super::lab::{Lab, Nesting};
-use super::symptoms::{Call, Cluster, Finding, NODES};
+use super::symptoms::{Call, Cluster, Finding};
 use super::{act, check_eq, scenario};
 use crate::FaultType::{
     ClockSkew, CpuThrottle, DiskFull, DiskSlow, MemoryPressure, NetworkDrop, NetworkLatency,
@@ -20,7 +20,8 @@ const SECOND: Duration = Duration::from_secs(1);
 const EXAMINE: &str = "try every call for 1 s";
 
 /// Every kind of fault, each strong enough to be noticed. The skews differ so much that
-/// overlapping ones cannot cancel out.
+/// overlapping ones cannot cancel out, and the throttle is the same whichever share a submission
+/// takes away.
 pub(super) const KINDS: [FaultType; 13] = [
     FaultType::NetworkPartition(Bidirectional),
     FaultType::NetworkPartition(AsymmetricAtoB),
@@ -32,7 +33,7 @@ pub(super) const KINDS: [FaultType; 13] = [
     DiskFull,
     DiskSlow(SECOND),
     MemoryPressure(1 << 30),
-    CpuThrottle(0.1),
+    CpuThrottle(0.5),
     ClockSkew(5_000),
     ClockSkew(-70_000),
 ];
@@ -46,10 +47,7 @@ fn is_target(fault: &FaultSpec, node: &str) -> bool {
         FaultTarget::Node(target) => target == node,
         FaultTarget::Nodes(targets) => targets.iter().any(|target| target == node),
         FaultTarget::All => true,
-        FaultTarget::Random { count } => {
-            assert_eq!(*count, NODES.len(), "the model cannot predict a draw");
-            true
-        }
+        FaultTarget::Random { .. } => panic!("the model cannot predict a draw"),
     }
 }
 
@@ -131,7 +129,7 @@ impl Checkpoint {
     }
 }
 
-/// A scenario on the nodes of `NODES`. Its steps run at whole seconds, and faults must end between
+/// A scenario on `symptoms::NODES`. Its steps run at whole seconds, and faults must end between
 /// them.
 #[derive(Default)]
 pub(super) struct Plan {
@@ -196,6 +194,7 @@ impl Plan {
         .await;
 
         // Each step is nested alone, so that a fault has to outlive the block that injected it.
+        let nesting = nesting.or_top_level().await;
         let mut steps = scenario();
         for step in &self.steps {
             let mut single = scenario().build();

@@ -7,7 +7,7 @@ use testbed::lock;
 use tokio::sync::oneshot;
 
 use super::lab::Lab;
-use super::{check, check_eq, fault, id, ms, on, quiet_network, scenario, simulated};
+use super::{check, check_eq, fault, id, ms, on, quiet_network, scenario, untraced};
 use crate::{
     ClockSimulator, FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkSimulator,
     ScenarioBuilder, SimNode,
@@ -87,7 +87,7 @@ async fn slow_network() -> Lab {
         base_latency: CALL_TIME,
         ..quiet_network()
     };
-    Lab::with(simulated(42), config, 0.0, &["a", "b", "c"]).await
+    Lab::with(untraced(42), config, 0.0, &["a", "b", "c"]).await
 }
 
 fn on_a(name: &str, kind: FaultType) -> FaultSpec {
@@ -226,11 +226,11 @@ pub(super) async fn a_message_in_flight_does_not_reach_a_stopped_node() {
 }
 
 pub(super) async fn a_throttle_acts_on_work_in_progress() {
-    let faults = scenario().inject(on_a("throttle", FaultType::CpuThrottle(0.01)));
+    let faults = scenario().inject(on_a("throttle", FaultType::CpuThrottle(0.05)));
     let actual = interrupt(&slow_network().await, Call::Work, faults).await;
     check(
-        matches!(actual, Outcome::Succeeded(took) if took > FAULT_TIME),
-        "work of 10 s, with CpuThrottle(0.01) from 2 s to 22 s",
+        matches!(actual, Outcome::Succeeded(took) if took > CALL_TIME + TOLERANCE),
+        "work of 10 s, with CpuThrottle(0.05) from 2 s to 22 s",
         &actual,
         "success after about 30 s, because a throttle slows work exactly as long as it lasts \
          (1.7, 1.9)",

@@ -114,7 +114,7 @@ struct Outcome {
 
 /// Runs a client on each node, under a partition and then a pause.
 async fn test_register(consistency: Consistency) -> Outcome {
-    let lab = Lab::new(&NODES).await;
+    let lab = Lab::untraced(&NODES).await;
     // This invariant always holds, but its checks must not disturb the clients' timing.
     lab.invariant("sum", HOLDS).await;
 

@@ -8,7 +8,9 @@ use std::time::Duration;
 use testbed::lock;
 use tokio::sync::Notify;
 
-use super::{describe, id, quiet_network, scenario, simulated, since_start};
+use super::{
+    describe, id, if_implemented, quiet_network, scenario, simulated, since_start, untraced,
+};
 use crate::{
     ChaosConfig, ChaosError, ChaosReport, ChaosRunner, ClockSimulator, FailpointRegistry,
     Invariant, InvariantViolation, NetworkConfig, NetworkSimulator, NodeSpec, ProcessState,
@@ -72,6 +74,11 @@ impl Lab {
         Lab::with(simulated(42), quiet_network(), 0.0, nodes).await
     }
 
+    /// Like `new`, but records no events.
+    pub(super) async fn untraced(nodes: &[&str]) -> Lab {
+        Lab::with(untraced(42), quiet_network(), 0.0, nodes).await
+    }
+
     /// Creates a runner whose clock has the time scale `scale`.
     pub(super) async fn with(
         config: ChaosConfig,
@@ -107,7 +114,7 @@ impl Lab {
 
     /// Creates a simulation with the actions `one`, `two` and `three`, which note their names.
     pub(super) async fn with_actions() -> Lab {
-        let lab = Lab::new(&["a"]).await;
+        let lab = Lab::untraced(&["a"]).await;
         for name in ["one", "two", "three"] {
             lab.probe_with(name, name, async |name| name.to_string())
                 .await;
@@ -340,10 +347,24 @@ impl Nesting {
         Self::Parallel,
     ];
 
+    /// Falls back to `TopLevel` if the submission does not run steps that are nested in this way
+    /// exactly once, since that breaks no essential rule.
+    pub(super) async fn or_top_level(self) -> Self {
+        let lab = Lab::with_actions().await;
+        let steps = scenario().action("one");
+        let run = async { lab.try_run(self.wrap(&lab, steps).await).await };
+        match if_implemented(run).await {
+            Some(Ok(_)) if lab.notes().len() == 1 => self,
+            _ => Self::TopLevel,
+        }
+    }
+
     /// Returns a scenario that runs `steps` once, and registers the conditions that it needs.
     pub(super) async fn wrap(self, lab: &Lab, steps: ScenarioBuilder) -> ScenarioBuilder {
-        lab.runner.register_condition("true", || true).await;
-        lab.runner.register_condition("false", || false).await;
+        if matches!(self, Self::Then | Self::Else) {
+            lab.runner.register_condition("true", || true).await;
+            lab.runner.register_condition("false", || false).await;
+        }
         let steps = steps.build();
         match self {
             Self::TopLevel => scenario().include(steps),

@@ -48,7 +48,10 @@ mod script;
 mod symptoms;
 // end generated
 
-use std::pin::Pin;
+use std::future::poll_fn;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::{Pin, pin};
+use std::task::Poll;
 use std::time::Duration;
 
 use ::chaos_framework as reference;
@@ -98,19 +101,26 @@ fn simulated(seed: u64) -> ChaosConfig {
     }
 }
 
+/// A configuration without events, so that a bug in tracing costs only the criterion "events".
+fn untraced(seed: u64) -> ChaosConfig {
+    ChaosConfig {
+        enable_tracing: false,
+        ..simulated(seed)
+    }
+}
+
 fn real_time() -> ChaosConfig {
     ChaosConfig {
         mode: SimulationMode::RealTime,
-        ..simulated(1)
+        ..untraced(1)
     }
 }
 
 /// A configuration without events and automatic checks, which keeps long runs fast.
 fn unobserved() -> ChaosConfig {
     ChaosConfig {
-        enable_tracing: false,
         check_invariants: false,
-        ..simulated(42)
+        ..untraced(42)
     }
 }
 
@@ -157,6 +167,17 @@ async fn give_turns() {
     for _ in 0..16 {
         tokio::task::yield_now().await;
     }
+}
+
+/// Returns `None` if the submission panics. Essential tests use this for the functions that may
+/// still be `todo!()` in a passing solution. `call` must contain no assertion.
+async fn if_implemented<T>(call: impl Future<Output = T>) -> Option<T> {
+    let mut call = pin!(call);
+    poll_fn(|cx| {
+        let polled = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(cx)));
+        polled.map_or(Poll::Ready(None), |poll| poll.map(Some))
+    })
+    .await
 }
 
 /// Returns `ok`, or the error's text.

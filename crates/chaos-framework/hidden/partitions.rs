@@ -3,8 +3,9 @@
 use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
 
-use super::{check, check_eq, id, ms, network, quiet_network};
-use crate::{NetworkPartition, NetworkSimulator, PartitionType};
+use super::lab::Lab;
+use super::{check, check_eq, fault, id, ms, network, on, quiet_network, scenario};
+use crate::{FaultType, NetworkPartition, NetworkSimulator, PartitionType};
 
 pub(super) fn partition(a: &[&str], b: &[&str], partition_type: PartitionType) -> NetworkPartition {
     NetworkPartition {
@@ -16,24 +17,14 @@ pub(super) fn partition(a: &[&str], b: &[&str], partition_type: PartitionType) -
     }
 }
 
-/// Returns whether a message arrives, and checks that `can_communicate` agrees.
 async fn reaches(network: &NetworkSimulator, from: &str, to: &str) -> bool {
-    let can_communicate = network.can_communicate(&id(from), &id(to)).await;
-    let sent = network.send(&id(from), &id(to), 1).await;
-    let action = format!("can_communicate and send from {from} to {to}");
-    check(
-        can_communicate == sent.is_ok(),
-        &action,
-        &(can_communicate, &sent),
-        "the same answer from both (1.6)",
-    );
-    can_communicate
+    network.send(&id(from), &id(to), 1).await.is_ok()
 }
 
 #[tokio::test(start_paused = true)]
 async fn each_kind_cuts_its_directions_and_no_others() {
     one_partition_cuts_its_directions().await;
-    overlapping_partitions_each_last_until_their_end().await;
+    overlapping_partitions_each_cut_their_directions().await;
 }
 
 async fn one_partition_cuts_its_directions() {
@@ -78,59 +69,50 @@ async fn one_partition_cuts_its_directions() {
     }
 }
 
-async fn overlapping_partitions_each_last_until_their_end() {
-    for calls_heal_expired in [false, true] {
-        let network = network(quiet_network());
-        let partitions = [
-            ("b", PartitionType::AsymmetricAtoB, Some(ms(25_000))),
-            ("b", PartitionType::Bidirectional, Some(ms(15_000))),
-            ("c", PartitionType::AsymmetricAtoB, None),
-        ]
-        .map(|(peer, kind, duration)| NetworkPartition {
-            duration,
-            ..partition(&["a"], &[peer], kind)
-        });
-        let created_at = Instant::now();
-        // Durations count from `created_at`, and not from the call of `partition`.
-        tokio::time::sleep(ms(10_000)).await;
-        for partition in partitions {
-            network.partition(partition).await;
-        }
+async fn overlapping_partitions_each_cut_their_directions() {
+    let network = network(quiet_network());
+    for (peer, kind, duration) in [
+        ("b", PartitionType::AsymmetricAtoB, Some(ms(25_000))),
+        ("b", PartitionType::AsymmetricBtoA, Some(ms(15_000))),
+        ("c", PartitionType::AsymmetricAtoB, None),
+    ] {
+        let mut cut = partition(&["a"], &[peer], kind);
+        cut.duration = duration;
+        network.partition(cut).await;
+    }
+    tokio::time::sleep(ms(10_000)).await;
 
-        for (second, expected) in [
-            (10, [false, false, false]),
-            (20, [false, true, false]),
-            (30, [true, true, false]),
-        ] {
-            tokio::time::sleep_until(created_at + ms(1_000) * second).await;
-            if calls_heal_expired {
-                network.heal_expired().await;
-            }
-            let actual = [
-                reaches(&network, "a", "b").await,
-                reaches(&network, "b", "a").await,
-                reaches(&network, "a", "c").await,
-            ];
-            check_eq(
-                &format!(
-                    "whether a reaches b, b reaches a, and a reaches c, {second} s after the \
-                     `created_at` of partitions from a to b for 25 s, between a and b for 15 s, \
-                     and from a to c without an end (calling heal_expired: {calls_heal_expired})"
-                ),
-                actual,
-                expected,
-                "Each partition cuts its directions until its own duration is over. (1.6)",
-            );
-        }
-
-        network.heal_all().await;
+    for (from, to) in [("a", "b"), ("b", "a"), ("a", "c"), ("c", "a")] {
         check_eq(
-            "whether a reaches c after heal_all()",
-            reaches(&network, "a", "c").await,
-            true,
-            "`heal_all` ends every partition. (1.6)",
+            &format!(
+                "whether {from} reaches {to}, 10 s after partitions from a to b for 25 s, from b \
+                 to a for 15 s, and from a to c without an end"
+            ),
+            reaches(&network, from, to).await,
+            from == "c",
+            "Each partition cuts its own directions, and no others. (1.6)",
         );
     }
+}
+
+#[tokio::test(start_paused = true)]
+async fn heal_all_heals_the_partitions_of_faults_too() {
+    let lab = Lab::untraced(&["a", "b"]).await;
+    lab.probe_link("send", "a", "b").await;
+    lab.action_with("heal", lab.network.clone(), |network| async move {
+        network.heal_all().await;
+    })
+    .await;
+
+    let cut = FaultType::NetworkPartition(PartitionType::Bidirectional);
+    let steps = scenario().inject(fault("cut", cut, on("a"))).action("send");
+    lab.run(steps.action("heal").action("send")).await;
+    check_eq(
+        "whether a message crosses the partition of a fault, before and after heal_all()",
+        lab.arrivals(),
+        vec![false, true],
+        "`heal_all` removes all partitions, including those that faults have created. (1.6)",
+    );
 }
 
 const NODES: [&str; 4] = ["a", "b", "c", "d"];

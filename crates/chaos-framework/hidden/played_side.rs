@@ -32,7 +32,7 @@ impl Side<Case> for Player {
     fn apply(&mut self, case: &Case, view: &mut View) {
         let runtime = PausedTime::new();
         runtime.run(async {
-            let fixture = Fixture::new(case).await;
+            let fixture = Fixture::new(case, self.topic).await;
             for run in ["first run", "second run"] {
                 let scenario = ChaosScenario {
                     name: "case".to_owned(),
@@ -64,11 +64,11 @@ struct Fixture {
 }
 
 impl Fixture {
-    async fn new(case: &Case) -> Self {
+    async fn new(case: &Case, topic: Topic) -> Self {
         let config = ChaosConfig {
             seed: Some(42),
             mode: SimulationMode::Simulated,
-            enable_tracing: true,
+            enable_tracing: topic == Topic::Events,
             check_invariants: case.check_invariants,
         };
         let clock = Arc::new(ClockSimulator::new(0.0));

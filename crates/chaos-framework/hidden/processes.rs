@@ -16,21 +16,22 @@ fn crash(node: &str, millis: u64) -> FaultSpec {
     lasting(fault("crash", FaultType::ProcessCrash, on(node)), millis)
 }
 
-/// Makes every call that a crash must refuse, and returns the results.
+/// Makes every call that a crash must refuse, and returns which of them succeed.
 async fn try_every_call(node: SimNode) -> String {
     let results = [
-        describe(node.work(ms(0)).await),
-        describe(node.write("file", b"new").await),
-        describe(node.read("file").await),
-        describe(node.allocate(1)),
-        describe(node.run(async {}).await),
+        node.work(ms(0)).await.is_ok(),
+        node.write("file", b"new").await.is_ok(),
+        node.read("file").await.is_ok(),
+        node.allocate(1).is_ok(),
+        node.run(async {}).await.is_ok(),
     ];
-    results.join(", ")
+    let words = results.map(|is_ok| if is_ok { "ok" } else { "error" });
+    words.join(", ")
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_crashed_node_does_nothing() {
-    let lab = Lab::new(&["a", "b"]).await;
+    let lab = Lab::untraced(&["a", "b"]).await;
     calls_fail_only_during_the_crash(&lab).await;
     a_crash_frees_memory_and_keeps_files(&lab).await;
 }
@@ -44,7 +45,7 @@ async fn calls_fail_only_during_the_crash(lab: &Lab) {
     lab.run(run.wait(ms(101)).action("a")).await;
 
     let actual = lab.probe_results();
-    let down = "Node crashed, Node crashed, Node crashed, Node crashed, Node crashed";
+    let down = "error, error, error, error, error";
     let up = "ok, ok, ok, ok, ok";
     check_notes(
         "the results of work, write, read, allocate and run: on a during its crash, on b at the \
@@ -84,7 +85,7 @@ async fn every_crash_ends_what_is_under_way() {
 
 #[tokio::test(start_paused = true)]
 async fn a_crashed_node_neither_sends_nor_receives() {
-    let lab = Lab::new(&["a", "b", "c"]).await;
+    let lab = Lab::untraced(&["a", "b", "c"]).await;
     for (link, from, to) in [("ab", "a", "b"), ("ba", "b", "a"), ("cb", "c", "b")] {
         lab.probe_link(link, from, to).await;
     }
@@ -109,7 +110,7 @@ async fn a_crashed_node_neither_sends_nor_receives() {
 
 #[tokio::test(start_paused = true)]
 async fn a_host_starts_anew_after_each_crash_and_finds_its_disk() {
-    let lab = Lab::new(&["a"]).await;
+    let lab = Lab::untraced(&["a"]).await;
     let node = lab.node("a").await;
     let shared = (node.clone(), Arc::clone(&lab.clock), Arc::clone(&lab.notes));
     node.host(move || {
@@ -221,7 +222,7 @@ async fn an_outage_reaches_hundreds_of_calls(outage: Outage) {
             Noted::Probe(_) => None,
         })
         .collect();
-    let failed = ended.iter().filter(|result| *result == "Node crashed");
+    let failed = ended.iter().filter(|result| *result != "ok");
     let expected = if crashes { CALLS } else { 0 };
     check_eq(
         &format!(

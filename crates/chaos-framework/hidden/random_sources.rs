@@ -4,8 +4,8 @@
 use super::hits::{chance, failing, hits, point};
 use super::lab::Lab;
 use super::{
-    check_eq, describe, drop_rule, fault, id, latency_rule, ms, on, quiet_network, scenario,
-    simulated,
+    check_eq, drop_rule, fault, id, if_implemented, latency_rule, ms, on, quiet_network, scenario,
+    untraced,
 };
 use crate::{
     DropRule, FailpointCondition, FaultSpec, FaultTarget, FaultType, LatencyConfig, LatencyRule,
@@ -86,7 +86,12 @@ async fn lab_with(source: &Source, seed: u64) -> Lab {
         Source::Network(config) => config.clone(),
         _ => quiet_network(),
     };
-    let lab = Lab::with(simulated(seed), config, 0.0, &NODES).await;
+    let lab = Lab::with(untraced(seed), config, 0.0, &NODES).await;
+    if_implemented(add_source(&lab, source)).await;
+    lab
+}
+
+async fn add_source(lab: &Lab, source: &Source) {
     let mut failpoint = point("p", failing(), None);
     match source.clone() {
         Source::Losses(rule) => lab.network.add_drop_rule(rule).await,
@@ -98,7 +103,6 @@ async fn lab_with(source: &Source, seed: u64) -> Lab {
         Source::Network(_) | Source::Fault(_) => {}
     }
     lab.failpoints.register(failpoint).await;
-    lab
 }
 
 /// Returns everything that a random choice can change, for each round of a run.
@@ -115,12 +119,12 @@ async fn observe(source: &Source, seed: u64) -> Vec<String> {
         shared,
         |(nodes, network, clock, failpoints)| async move {
             let states: Vec<_> = nodes.iter().map(SimNode::state).collect();
-            let hit = hits(&failpoints, "p", 1).await;
-            let latency = network.get_latency(&id("a"), &id("b")).await;
+            let hit = if_implemented(hits(&failpoints, "p", 1)).await;
+            let latency = if_implemented(network.get_latency(&id("a"), &id("b"))).await;
             let start = clock.now().await;
-            let sent = describe(network.send(&id("a"), &id("b"), 1).await);
+            let sent = if_implemented(network.send(&id("a"), &id("b"), 1)).await;
             let took = clock.now().await - start;
-            format!("{states:?}, hit {hit}, get_latency {latency:?}, send {sent} after {took:?}")
+            format!("{states:?}, hit {hit:?}, latency {latency:?}, send {sent:?} in {took:?}")
         },
     )
     .await;

@@ -11,6 +11,9 @@ pub struct Recorder {
     history: History<RegisterOp, RegisterRet>,
     numbers: Vec<usize>,
     names_the_operation: bool,
+    pub budget: u64,
+    /// Whether the last verdict was `Unknown`.
+    pub is_undecided: bool,
 }
 
 impl Recorder {
@@ -19,6 +22,8 @@ impl Recorder {
             history: History::new(),
             numbers: Vec::new(),
             names_the_operation: false,
+            budget: 10_000_000,
+            is_undecided: false,
         }
     }
 
@@ -30,9 +35,11 @@ impl Recorder {
         }
     }
 
-    fn show_verdict(&self, view: &mut View) {
+    fn show_verdict(&mut self, view: &mut View) {
         let checker = LinearizabilityChecker::new(RegisterModel { initial: 0 });
-        let verdict = match checker.check(&self.history) {
+        let verdict = checker.with_budget(self.budget).check(&self.history);
+        self.is_undecided = matches!(verdict, Verdict::Unknown);
+        let verdict = match verdict {
             Verdict::Violation { operation, .. } if self.names_the_operation => {
                 format!("Violation at operation {operation}")
             }

@@ -13,7 +13,7 @@ fn fault_on_a(name: &str, kind: FaultType) -> FaultSpec {
 
 #[tokio::test(start_paused = true)]
 async fn memory_pressure_leaves_less() {
-    let lab = Lab::new(&[]).await;
+    let lab = Lab::untraced(&[]).await;
     pressures_add_up(&lab).await;
 
     let node = lab.node("b").await;
@@ -92,7 +92,7 @@ fn clones_share_their_memory_across_threads(node: &SimNode) {
 
 #[tokio::test(start_paused = true)]
 async fn a_throttled_processor_is_slower() {
-    let lab = Lab::new(&["a"]).await;
+    let lab = Lab::untraced(&["a"]).await;
     shares_multiply_and_change_during_work(&lab).await;
     tiny_shares_are_exact(&lab).await;
     a_throttle_does_not_slow_the_disk(&lab).await;

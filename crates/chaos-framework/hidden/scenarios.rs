@@ -8,14 +8,13 @@ use tokio::time::Instant;
 use super::lab::{HOLDS, Lab, check_notes};
 use super::played::{self, Topic};
 use super::{
-    check, check_eq, describe, fault, lasting, ms, on, quiet_network, real_time, scenario,
-    simulated,
+    check, check_eq, describe, fault, lasting, ms, on, quiet_network, real_time, scenario, untraced,
 };
 use crate::{ChaosStep, FaultType};
 
 #[tokio::test(start_paused = true)]
 async fn a_simulated_runner_freezes_its_clock() {
-    let lab = Lab::with(simulated(42), quiet_network(), 1.0, &["a"]).await;
+    let lab = Lab::with(untraced(42), quiet_network(), 1.0, &["a"]).await;
     let before = lab.clock.now().await;
     tokio::time::sleep(ms(5_000)).await;
     lab.clock.advance(ms(7)).await;
@@ -94,7 +93,7 @@ async fn the_time_moves_while_an_action_waits_for_it() {
 }
 
 async fn each_check_restarts_the_count_of_idle_turns() {
-    let lab = Lab::new(&["a"]).await;
+    let lab = Lab::untraced(&["a"]).await;
     lab.invariant("sum", HOLDS).await;
     lab.probe_with("take turns", 4, take_turns).await;
 
@@ -112,7 +111,7 @@ async fn each_check_restarts_the_count_of_idle_turns() {
 }
 
 async fn paused_work_does_not_send_the_clock_to_infinity() {
-    let lab = Lab::new(&["a"]).await;
+    let lab = Lab::untraced(&["a"]).await;
     let node = lab.node("a").await;
     lab.spawn(Box::pin(async move { describe(node.work(ms(10)).await) }));
     lab.probe_with("take turns", MANY_TURNS, take_turns).await;
@@ -128,7 +127,7 @@ async fn paused_work_does_not_send_the_clock_to_infinity() {
 }
 
 async fn the_time_jumps_only_to_live_deadlines() {
-    let lab = Lab::new(&["a", "b"]).await;
+    let lab = Lab::untraced(&["a", "b"]).await;
     lab.probe_link("send", "a", "b").await;
     lab.probe_with("give up", lab.clock.clone(), |clock| async move {
         tokio::select! {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use tokio::sync::Notify;
 
 use super::lab::Lab;
-use super::{id, ms, since_start};
+use super::{id, if_implemented, ms, since_start};
 use crate::{ClockSimulator, NetworkSimulator, ProcessState, SimNode};
 
 /// One name is a prefix of another, in case a submission matches them loosely.
@@ -84,12 +84,18 @@ impl Cluster {
             for call in Call::all_on(node) {
                 let cluster = Arc::clone(&self);
                 tasks.push(tokio::spawn(async move {
-                    let symptom = cluster.symptom(&cluster.nodes[index], call).await;
-                    Finding {
+                    let symptom = cluster.symptom(&cluster.nodes[index], call);
+                    let symptom = match call {
+                        Call::SendSizedTo(_) | Call::CanCommunicateWith(_) => {
+                            if_implemented(symptom).await?
+                        }
+                        _ => symptom.await,
+                    };
+                    Some(Finding {
                         node,
                         call,
                         symptom,
-                    }
+                    })
                 }));
             }
         }
@@ -97,7 +103,7 @@ impl Cluster {
 
         let mut findings = Vec::new();
         for task in tasks {
-            findings.push(task.await.expect("no call on a node should panic"));
+            findings.extend(task.await.expect("no call on a node should panic"));
         }
         findings
     }
@@ -118,7 +124,7 @@ impl Cluster {
                 let state = node.state();
                 (state != ProcessState::Running).then(|| format!("returns {state:?}"))
             }
-            Call::Work => failure(node.work(ms(10)).await),
+            Call::Work => failure(node.work(ms(30)).await),
             Call::Run => failure(node.run(async {}).await),
             Call::Host => {
                 wait_for_hosted_process(node).await;

@@ -9,6 +9,10 @@ use crate::ClockSimulator;
 use crate::clock::TURNS;
 use crate::sync::InProgress;
 
+/// After this many turns at one instant, new sleeps no longer count as progress. Otherwise a busy
+/// server that restarts its timeout for each request would stop the time for good.
+const MAX_BUSY_TURNS: u32 = 1_000;
+
 /// Polls `work` to its end. `busy` counts the steps that must be complete before the time moves.
 pub(crate) async fn drive<T>(
     busy: &InProgress,
@@ -40,8 +44,12 @@ async fn run_until_quiescent<T>(
     mut work: Pin<&mut impl Future<Output = T>>,
 ) -> Option<T> {
     // A step can begin and end within one poll, so only its count shows that it happened.
-    let progress = || (busy.begun(), clock.sleeps_begun());
-    let mut last_progress = progress();
+    let progress = |turns| {
+        let sleeps = (turns < MAX_BUSY_TURNS).then(|| clock.sleeps_begun());
+        (busy.begun(), sleeps)
+    };
+    let mut turns = 0;
+    let mut last_progress = progress(turns);
     let mut quiet = 0;
     while quiet < TURNS {
         if let Poll::Ready(output) = poll_fn(|cx| Poll::Ready(work.as_mut().poll(cx))).await {
@@ -52,9 +60,10 @@ async fn run_until_quiescent<T>(
             quiet = 0;
             next_wake().await;
         } else {
+            turns += 1;
             // A call of `advance` moves the time itself, so its turns do not count as quiet.
-            let is_active = clock.advances.any() || progress() != last_progress;
-            last_progress = progress();
+            let is_active = clock.advances.any() || progress(turns) != last_progress;
+            last_progress = progress(turns);
             quiet = if is_active { 0 } else { quiet + 1 };
             tokio::task::yield_now().await;
         }

@@ -51,7 +51,7 @@ pub enum FailpointAction {
     Sleep(Duration),
     /// Does the action in `percent` of the hits.
     Probability {
-        /// The percentage of hits. 0 means never, and 100 or more means always.
+        /// The percentage of hits. 0 means never, and 100 means always.
         percent: u8,
         /// The action.
         action: Box<FailpointAction>,
@@ -110,11 +110,11 @@ pub enum FailpointCondition {
     AfterCount(u32),
     /// Only at the first n hits.
     BeforeCount(u32),
-    /// From `start` on and before `end`, by tokio's clock.
+    /// Between `start` and `end`, by tokio's clock.
     TimeWindow {
         /// The start of the window.
         start: Instant,
-        /// The end of the window, which is no longer part of it.
+        /// The end of the window.
         end: Instant,
     },
 }

@@ -128,7 +128,7 @@ pub enum FaultTarget {
     Nodes(Vec<NodeId>),
     /// This many different nodes, drawn again at each injection.
     Random {
-        /// The number of nodes; all nodes if there are fewer.
+        /// The number of nodes. Optional: if there are fewer, the fault hits all of them.
         count: usize,
     },
     /// All registered nodes.

@@ -96,6 +96,26 @@ async fn each_new_sleep_restarts_the_count_of_idle_turns() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_task_that_keeps_restarting_its_timeout_does_not_stop_the_time() {
+    let clock = Arc::new(ClockSimulator::new(0.0));
+    let runner = simulated_runner(Arc::clone(&clock));
+    let server = tokio::spawn(async move {
+        for _request in 0..100_000 {
+            tokio::select! {
+                () = clock.sleep(SECOND / 3) => {}
+                () = yield_for_one_round() => {}
+            }
+        }
+    });
+
+    let scenario = ScenarioBuilder::new("wait").wait(SECOND);
+    let report = runner.run(scenario.build()).await.unwrap();
+
+    assert!(!server.is_finished(), "the run should not wait for it");
+    assert_eq!(report.duration, SECOND);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_sleep_of_less_than_a_real_nanosecond_returns() {
     const MAX_POLLS: u32 = 10;
     let clock = ClockSimulator::new(4.0);
