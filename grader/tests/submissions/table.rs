@@ -31,10 +31,10 @@ pub const SAMPLES: &[Expected] = &[
     ),
     graded(
         "half-finished",
-        "34",
+        "57.33",
         &[
             ("ticks::ticks_agree_with_the_reference", Status::Passed),
-            ("ticks::a_full_count_stays_full", Status::Panicked),
+            ("ticks::a_full_count_stays_full", Status::Passed),
             ("events::events_agree_with_the_reference", Status::Failed),
             (
                 "lamport::timestamps_of_two_nodes_never_tie",
@@ -42,7 +42,7 @@ pub const SAMPLES: &[Expected] = &[
             ),
         ],
         &[
-            "NOT PASSED  34 of 100 points",
+            "NOT PASSED  57.33 of 100 points",
             "Your code reaches a `todo!()` at src/lib.rs:",
             "not yet implemented",
         ],
@@ -52,7 +52,7 @@ pub const SAMPLES: &[Expected] = &[
         "69",
         &[
             (
-                "causal_order::clocks_tell_exactly_which_event_happened_before_which",
+                "events::stamps_tell_exactly_which_event_caused_which",
                 Status::Panicked,
             ),
             ("events::events_agree_with_the_reference", Status::Failed),
@@ -62,7 +62,7 @@ pub const SAMPLES: &[Expected] = &[
             ),
         ],
         &[
-            "5 / 10   1 of 2 tests passed",
+            "0 / 10   0 of 2 tests passed",
             "the submission panics: the other event has heard of my origin",
             "at src/lib.rs:",
         ],

@@ -104,19 +104,13 @@ pub(super) fn spec_for_header(spec: &Spec, breaks: Option<&str>) -> Spec {
     narrowed
 }
 
-/// Returns the mutants that break this `rule`. Without a `Breaks:` line, any fatal mutant that names
-/// one of its tests counts.
+/// Returns the mutants with `Costs: fails` that name a test of this `rule`.
 pub(super) fn mutants_of<'a>(
     exercise: &'a ExerciseUnderTest,
     rule: &'a EssentialRule,
 ) -> impl Iterator<Item = &'a PreparedMutant> {
-    exercise
-        .mutants
-        .iter()
-        .filter(move |mutant| match &mutant.breaks {
-            Some(quote) => quoted_rule(exercise.kit.spec(), quote) == Some(rule),
-            None => mutant.costs == Some(Cost::Fails) && names_test_of(&mutant.killed_by, rule),
-        })
+    let mutants = exercise.mutants.iter();
+    mutants.filter(|it| it.costs == Some(Cost::Fails) && names_test_of(&it.killed_by, rule))
 }
 
 /// Tells the author what to do about a mutant that fails the exercise without saying so.
