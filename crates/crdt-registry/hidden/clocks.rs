@@ -2,12 +2,16 @@
 
 use std::sync::Arc;
 
-use super::world::{Kind, World, holds};
-use super::{check, check_both_ways, filled, id, map, merged, pairs, register, written};
+use super::world::{Kind, World, converges, holds};
+use super::{
+    check, check_both_ways, filled, id, map_replica, merged, pairs, register_replica, value,
+    written,
+};
 use crate::{CRDT, Clock, LWWMap, LWWRegister, ManualClock, SystemClock};
 
-#[test]
-fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
+const FORMULA_TIMES: &str = "1, 50, 51, 52, 53, 54, 1000";
+
+fn times_of_writes() -> String {
     let clock = Arc::new(ManualClock::new(0));
     let mut register = LWWRegister::with_clock(id("a"), clock.clone());
     let mut times = Vec::new();
@@ -16,14 +20,32 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
         register.set(0);
         times.push(register.timestamp().time.to_string());
     }
+    times.join(", ")
+}
+
+/// Runs a `comparison` with the reference, unless that would only fail for the formula of the time
+/// again. In that case, checks what holds with any formula that follows the clock.
+pub(super) fn compare_if_times_are_exact(kind: Kind, comparison: impl FnOnce()) {
+    if times_of_writes() == FORMULA_TIMES {
+        return comparison();
+    }
+    converges("clocks::other_times", kind, false);
+    a_write_made_now_wins();
+}
+
+#[test]
+fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
     check(
         "the list of times of writes while the clock shows 0, 50, 50, 10, 52, 53, 1000",
-        times.join(", "),
-        "1, 50, 51, 52, 53, 54, 1000",
+        times_of_writes(),
+        FORMULA_TIMES,
         "A write gets the time `max(clock.now(), last + 1)`, where `last` is the greatest time that the replica \
          has written or merged. (1.8)",
     );
+    a_write_made_now_wins();
+}
 
+fn a_write_made_now_wins() {
     let minute_ago = SystemClock.now() - 60_000_000_000;
     let (mut register, mut map) = (LWWRegister::new(id("a")), LWWMap::new(id("a")));
     register.set(2);
@@ -48,17 +70,13 @@ fn a_write_has_the_time_of_its_clock_or_one_past_the_last_time() {
     );
 }
 
-fn value(register: &LWWRegister<u32>) -> String {
-    register.get().map_or("nothing".to_owned(), u32::to_string)
-}
-
 const SEEN: &str = "A write must win against every write that its replica has already seen, whatever the \
     replica's clock shows. (1.8)";
 
 #[test]
 fn a_write_wins_against_all_that_its_replica_had_merged() {
     let theirs = [written("b", 800, 1), written("c", 500, 2)];
-    let mut slow = merged(&merged(&register("a", 3), &theirs[0]), &theirs[1]);
+    let mut slow = merged(&merged(&register_replica("a", 3), &theirs[0]), &theirs[1]);
     slow.set(3);
     for theirs in &theirs {
         check_both_ways(
@@ -95,7 +113,7 @@ fn what_was_merged_counts_after_the_clock_is_set_back_too() {
 #[test]
 fn a_write_to_a_map_wins_against_all_that_its_replica_had_merged() {
     let ahead = filled("b", 800, &[(7, 70), (8, 80)]);
-    let mut slow = merged(&map("a", 3), &ahead);
+    let mut slow = merged(&map_replica("a", 3), &ahead);
     slow.remove(&8);
     slow.insert(7, 71);
     check_both_ways(
@@ -109,9 +127,9 @@ fn a_write_to_a_map_wins_against_all_that_its_replica_had_merged() {
 
 #[test]
 fn a_write_to_a_map_is_later_than_the_removals_that_it_has_merged() {
-    let mut ahead = map("b", 5_000);
+    let mut ahead = map_replica("b", 5_000);
     ahead.remove(&7);
-    let mut slow = merged(&map("a", 1_000), &ahead);
+    let mut slow = merged(&map_replica("a", 1_000), &ahead);
     slow.insert(7, 1);
     check_both_ways(
         "b's removal of 7 at 5000, and a, which merged it and then inserted 7:1 at clock 1000",
@@ -124,7 +142,7 @@ fn a_write_to_a_map_is_later_than_the_removals_that_it_has_merged() {
 
 #[test]
 fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
-    let mut slow = merged(&map("a", 1_000), &filled("b", 5_000, &[(7, 70)]));
+    let mut slow = merged(&map_replica("a", 1_000), &filled("b", 5_000, &[(7, 70)]));
     slow.insert(8, 1);
     check_both_ways(
         "a, which merged b's 7:70 (time 5000) and then inserted 8:1 at clock 1000, and c, which inserted 8:2 at 3000",
@@ -139,13 +157,13 @@ fn a_write_to_a_map_is_later_than_what_it_has_merged_under_other_keys() {
 #[test]
 fn who_lost_its_memory_wins_against_its_own_old_writes() {
     let what = "a's old write at time 100, and a, which lost its state, merged that write and then wrote again at clock 50";
-    let old = merged(&register("b", 5), &written("a", 100, 1));
-    let mut back = merged(&register("a", 50), &old);
+    let old = merged(&register_replica("b", 5), &written("a", 100, 1));
+    let mut back = merged(&register_replica("a", 50), &old);
     back.set(2);
     check_both_ways(what, [&old, &back], value, "2", SEEN);
 
-    let old = merged(&map("b", 5), &filled("a", 100, &[(7, 70)]));
-    let mut back = merged(&map("a", 50), &old);
+    let old = merged(&map_replica("b", 5), &filled("a", 100, &[(7, 70)]));
+    let mut back = merged(&map_replica("a", 50), &old);
     back.insert(7, 71);
     check_both_ways(what, [&old, &back], pairs, "{7:71}", SEEN);
 }
@@ -181,7 +199,7 @@ fn clones_never_write_at_the_same_time() {
 
 #[test]
 fn clones_of_a_map_never_write_at_the_same_time() {
-    let (mut left, theirs) = (map("a", 5), filled("b", 10, &[(7, 70)]));
+    let (mut left, theirs) = (map_replica("a", 5), filled("b", 10, &[(7, 70)]));
     let mut right = left.clone();
     left.insert(7, 1);
     right.insert(7, 2);

@@ -7,20 +7,9 @@ use std::sync::Arc;
 use testbed::strategy::edge::TEXTS;
 use testbed::{MANY, check_eq};
 
-use super::world::{Kind, World, holds};
-use super::{check_both_ways, content, filled, id, map, merged, pairs, set, values, written};
+use super::world::{Kind, converges};
+use super::{check_both_ways, filled, id, map, merged, pairs, set, value, values, written};
 use crate::{CRDT, GCounter, LWWMap, ManualClock, ORSet, PNCounter};
-
-/// Three to five replicas change, and merge states that arrive late, twice, in any order or never.
-/// After every step the replica must show the result of the changes that it has seen. At the end
-/// all replicas have seen all changes.
-fn converges(test: &str, kind: Kind, clones: bool) {
-    holds(test, 120, clones, &|replicas, steps| {
-        let mut world = World::new(kind, replicas);
-        world.run(steps)?;
-        world.finish()
-    });
-}
 
 const SEEN: &str = "A replica's value must include every change that the replica has seen. That means both the changes that it \
      made itself and those that it received in a merge. (1.3)";
@@ -93,8 +82,8 @@ fn registers_show_the_last_of_the_writes_that_they_have_seen() {
         check_both_ways(
             &format!("1 and 2, written at the same time by {pair:?}"),
             [&written(&pair[0], 5, 1), &written(&pair[1], 5, 2)],
-            content,
-            &format!("2 written at 5 by {}", pair[1]),
+            value,
+            "2",
             "If two writes have the same time, the write of the replica with the greater name wins. (1.6, 1.7)",
         );
     }
@@ -108,16 +97,16 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
     let all = set("a", &Vec::from_iter(0..MANY as u32));
     let mut few = merged(&set("b", &[]), &all);
     check_eq(
-        "`len` after merging a set of 4,200 values",
-        few.len(),
+        "the number of values after merging a set of 4,200 values",
+        few.values().len(),
         MANY,
         SEEN,
     );
     (7..MANY as u32).for_each(|value| _ = few.remove(&value));
     check_both_ways(
-        "4,200 values, and a set that removed all but 7 of them (`len`)",
+        "4,200 values, and a set that removed all but 7 of them (the number of values)",
         [&all, &few],
-        |set| set.len().to_string(),
+        |set| set.values().len().to_string(),
         "7",
         Kind::ORSet.rule(),
     );
@@ -158,8 +147,8 @@ fn sets_show_the_insertions_whose_removal_they_have_not_seen() {
         set
     });
     check_eq(
-        "`len` after merging two values with the same hash",
-        merged(&one, &other).len(),
+        "the number of values after merging two values with the same hash",
+        merged(&one, &other).values().len(),
         2,
         SEEN,
     );
@@ -182,6 +171,8 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         );
     }
 
+    insertions_and_removals_rank_alike();
+
     // Of two removals, a merge must keep the later timestamp.
     let [mut first, mut last] = ["a", "c"].map(|replica| map(replica, 5));
     first.remove(&7);
@@ -203,13 +194,14 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
         &Vec::from_iter((0..MANY as u32).map(|key| (key, 1))),
     );
     check_eq(
-        "the number of `keys` after merging a map with 4,200 keys",
-        merged(&map("c", 0), &old).keys().len(),
+        "the number of keys with a value after merging a map with 4,200 keys",
+        count(&merged(&map("c", 0), &old)),
         MANY,
         SEEN,
     );
     let clock = Arc::new(ManualClock::new(10_000));
     let mut remover = LWWMap::with_clock(id("b"), clock.clone());
+    remover.merge(&old);
     (7..MANY as u32).for_each(|key| remover.remove(&key));
     clock.set(1 << 60);
     remover.insert(0, 2);
@@ -217,12 +209,44 @@ fn maps_show_the_last_write_to_each_key_that_they_have_seen() {
     remover.merge(&map("c", 0));
     check_both_ways(
         "a map with 4,200 keys, and a map that removed all but 7 of them and then, 36 years later, one more (the \
-         number of `keys`)",
+         number of keys with a value)",
         [&old, &remover],
-        |map| map.keys().len().to_string(),
+        |map| count(map).to_string(),
         "6",
         "A map must remember every removal, however old, so that an older insertion cannot bring the key back. (1.12)",
     );
+}
+
+fn count(map: &LWWMap<u32, u32>) -> usize {
+    (0..MANY as u32).filter_map(|key| map.get(&key)).count()
+}
+
+fn insertions_and_removals_rank_alike() {
+    let write = |mut map: LWWMap<u32, u32>, value| {
+        match value {
+            Some(value) => map.insert(7, value),
+            None => map.remove(&7),
+        }
+        map
+    };
+    for (earlier, later) in [(Some(1), None), (None, Some(2)), (Some(1), Some(2))] {
+        // After its first write, a is ahead of b in both its clock and its number of writes.
+        for (winner, how) in [
+            (filled("a", 9, &[(8, 0)]), "a at clock 9"),
+            (map("c", 5), "c at clock 5"),
+        ] {
+            check_both_ways(
+                &format!(
+                    "b at clock 5 wrote {earlier:?} to the key 7, and {how} wrote {later:?} (None is a removal)"
+                ),
+                [&write(map("b", 5), earlier), &write(winner, later)],
+                |map| format!("{:?}", map.get(&7)),
+                &format!("{later:?}"),
+                "The write with the greatest timestamp wins, whether it inserts or removes. A removal is a \
+                 write even if the key is unknown. (1.6, 1.12)",
+            );
+        }
+    }
 }
 
 #[test]
@@ -238,9 +262,9 @@ fn sets_converge_when_clones_of_a_replica_go_their_own_ways() {
     let mut remover = merged(&set("b", &[]), &even);
     (0..1_100).for_each(|value| _ = remover.remove(&(2 * value)));
     check_both_ways(
-        "the merge of two clones that took turns to insert 1,100 values each, and a set that removed one clone's values (`len`)",
+        "the merge of two clones that took turns to insert 1,100 values each, and a set that removed one clone's values (the number of values)",
         [&merged(&even, &odd), &remover],
-        |set| set.len().to_string(),
+        |set| set.values().len().to_string(),
         "1100",
         Kind::ORSet.rule(),
     );

@@ -87,10 +87,10 @@ fn a_merge_of_sets_takes_linear_time() {
         let want = size + size / 2 - size / 5;
         check(
             &format!(
-                "`len` after merging two sets with {} shared values and as many of their own",
+                "the number of values after merging two sets with {} shared values and as many of their own",
                 size / 2
             ),
-            ours.len(),
+            ours.values().len(),
             want,
             "A merge must keep the values of both sets, except for those that were removed. Here one set has \
              removed two fifths of the shared values. (1.10)",
@@ -121,7 +121,9 @@ fn a_merge_of_maps_takes_linear_time() {
         let want = size + size / 2;
         check(
             &format!("the number of keys after merging two maps with {size} keys each"),
-            ours.keys().len(),
+            (0..4 * size)
+                .filter_map(|key| ours.get(&counted(key)))
+                .count(),
             want,
             "A merge must keep the latest write to each key of either map. Here the two maps have half of their \
              keys in common. (1.12)",

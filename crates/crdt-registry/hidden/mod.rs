@@ -34,6 +34,8 @@ use std::sync::Arc;
 use ::crdt_registry as reference;
 use testbed::check_text as check;
 
+// These short names are also those of two modules, so what those modules use must avoid them.
+use self::{map_replica as map, register_replica as register};
 use crate::{CRDT, LWWMap, LWWRegister, ManualClock, ORSet};
 
 fn id(replica: &str) -> String {
@@ -49,7 +51,7 @@ fn braces<T: Ord + Display>(items: impl IntoIterator<Item = T>) -> String {
 }
 
 /// A register of `replica` whose clock shows `now`.
-fn register(replica: &str, now: u64) -> LWWRegister<u32> {
+fn register_replica(replica: &str, now: u64) -> LWWRegister<u32> {
     LWWRegister::with_clock(id(replica), Arc::new(ManualClock::new(now)))
 }
 
@@ -72,8 +74,12 @@ fn content(register: &LWWRegister<u32>) -> String {
     }
 }
 
+fn value(register: &LWWRegister<u32>) -> String {
+    register.get().map_or("nothing".to_owned(), u32::to_string)
+}
+
 /// A map of `replica` whose clock shows `now`.
-fn map(replica: &str, now: u64) -> LWWMap<u32, u32> {
+fn map_replica(replica: &str, now: u64) -> LWWMap<u32, u32> {
     LWWMap::with_clock(id(replica), Arc::new(ManualClock::new(now)))
 }
 
@@ -86,12 +92,10 @@ fn filled(replica: &str, now: u64, pairs: &[(u32, u32)]) -> LWWMap<u32, u32> {
     map
 }
 
-/// Formats a map's keys and values, such as "{1:10, 2:20}".
+/// Formats a map's keys and values, such as "{1:10, 2:20}". Skips listed keys without a value.
 fn pairs(map: &LWWMap<u32, u32>) -> String {
-    braces(map.keys().into_iter().map(|key| match map.get(key) {
-        Some(value) => format!("{key}:{value}"),
-        None => format!("{key}:nothing"),
-    }))
+    let keys = map.keys().into_iter();
+    braces(keys.filter_map(|key| Some(format!("{key}:{}", map.get(key)?))))
 }
 
 /// A set of `replica` with these values in it.

@@ -1,8 +1,6 @@
 //! Computes the value that a replica must have from the changes it has seen. This applies the
 //! handout's rules directly, without using a CRDT.
 
-use std::fmt::Write;
-
 use super::braces;
 
 /// The names of the replicas, deliberately unsorted.
@@ -18,8 +16,10 @@ pub(super) struct Change {
     pub(super) with: u32,
     /// A bit set of the changes that the replica had seen when it made this one.
     pub(super) past: u64,
-    /// The change's time, which only the last-writer-wins types use.
+    /// The time that a register gave to this write.
     pub(super) time: u64,
+    /// A bit set of the writes to the same key of a map that win against this one.
+    pub(super) beaten_by: u64,
 }
 
 pub(super) fn visible(changes: &[Change], seen: u64) -> impl Iterator<Item = &Change> {
@@ -32,16 +32,8 @@ pub(super) fn latest<'a>(changes: impl Iterator<Item = &'a Change>) -> Option<&'
 }
 
 pub(super) fn expected_counts(changes: &[&Change]) -> String {
-    let count = |name: Option<&str>| -> u32 {
-        let of = changes.iter();
-        let of = of.filter(|change| name.is_none_or(|name| name == change.replica));
-        of.map(|change| change.with + 1).sum()
-    };
-    let mut text = format!("value {}", count(None));
-    for name in NAMES {
-        let _ = write!(text, ", {name}: {}", count(Some(name)));
-    }
-    text
+    let sum: u32 = changes.iter().map(|change| change.with + 1).sum();
+    format!("value {sum}")
 }
 
 /// Returns the expected content of a set. An insertion survives unless it was seen by a later
@@ -61,11 +53,9 @@ pub(super) fn expected_set(changes: &[&Change]) -> String {
 }
 
 pub(super) fn expected_map(changes: &[&Change]) -> String {
-    let get = |key: u32| {
-        let writes = changes.iter().copied().filter(|change| change.with == key);
-        let last = latest(writes).filter(|change| !change.removes);
-        last.map(|change| change.number)
-    };
-    let there = (0..DOMAIN).filter_map(|key| Some(format!("{key}:{}", get(key)?)));
-    braces(there)
+    let seen: u64 = changes.iter().map(|change| 1 << change.number).sum();
+    let winners = changes
+        .iter()
+        .filter(|change| !change.removes && change.beaten_by & seen == 0);
+    braces(winners.map(|change| format!("{}:{}", change.with, change.number)))
 }

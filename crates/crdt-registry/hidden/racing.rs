@@ -5,7 +5,8 @@ use std::sync::{Arc, Barrier, OnceLock};
 use std::thread;
 use std::time::Duration;
 
-use super::{id, merged, pairs, register, set};
+use super::tags::lists_tags;
+use super::{check, id, merged, pairs, register, set};
 use crate::{CRDT, Clock, LWWMap, LWWRegister};
 
 /// How often to force each interleaving. A round misses it only if the operating system deschedules
@@ -175,8 +176,34 @@ fn clones_of_a_register_in_two_threads_never_write_at_the_same_time() {
     );
 }
 
+/// Finds a repeated tag without `tagged`, because a merge then drops an insertion.
+fn a_merge_keeps_the_insertions_of_two_threads() {
+    let first = set("a", &[]);
+    let insert_from = |start| {
+        let mut clone = first.clone();
+        (start..start + 1_000).for_each(|value| clone.insert(value));
+        clone
+    };
+    let both = thread::scope(|scope| {
+        let other = scope.spawn(|| insert_from(0));
+        merged(
+            &insert_from(1_000),
+            &other.join().expect("`insert` should not panic"),
+        )
+    });
+    check(
+        "the number of values after two threads inserted 1,000 each into clones, which were then merged",
+        both.values().len(),
+        2_000,
+        "No two insertions may get the same tag, even in different threads. (1.11)",
+    );
+}
+
 #[test]
 fn clones_of_a_set_in_two_threads_never_give_out_the_same_tag() {
+    if !lists_tags() {
+        return a_merge_keeps_the_insertions_of_two_threads();
+    }
     let first = set("a", &[]);
     let mut old = first.clone();
     old.insert(0);

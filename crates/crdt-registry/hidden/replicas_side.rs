@@ -151,18 +151,6 @@ impl Side<Call> for Sets {
                 counts,
                 "`len` and `is_empty` must count each value in the set once, however many times it was inserted. (1.9)",
             );
-            let mut tagged: Vec<u32> = set
-                .tagged()
-                .into_iter()
-                .map(|tagged| tagged.value)
-                .collect();
-            tagged.sort_unstable();
-            tagged.dedup();
-            view.equal(
-                format!("the list of values in {at}.tagged()"),
-                tagged,
-                "`tagged()` must list every value that is in the set, and no other value. (1.11)",
-            );
         }
     }
 }

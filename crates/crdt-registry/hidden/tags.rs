@@ -1,5 +1,7 @@
 //! Criterion "unique tags": every insertion gets its own tag, even across clones.
 
+use std::panic::catch_unwind;
+
 use super::{braces, check, check_both_ways, merged, set, values};
 use crate::{CRDT, ORSet};
 
@@ -9,6 +11,17 @@ fn tags(set: &ORSet<u32>) -> Vec<String> {
     tagged
         .map(|tagged| format!("{} of {}", tagged.tag.time, tagged.tag.replica))
         .collect()
+}
+
+/// Returns whether `tagged` lists the insertions of a set. If not, the tests of essential rules
+/// judge the tags only by what merges do.
+pub(super) fn lists_tags() -> bool {
+    let count = || {
+        let mut set = set("a", &[1, 2, 3]);
+        set.remove(&1);
+        set.tagged().len()
+    };
+    catch_unwind(count).is_ok_and(|count| count == 2)
 }
 
 #[track_caller]
@@ -30,6 +43,14 @@ fn check_distinct(what: &str, mut tags: Vec<String>, want: usize) {
 fn every_insertion_has_a_tag_of_its_own() {
     let all = merged(&set("a", &[7, 3, 9]), &set("b", &[8, 3]));
     check_distinct("of three insertions by a and two by b", tags(&all), 5);
+    let mut rest = all.clone();
+    rest.remove(&7);
+    check(
+        "the values in tagged() after a inserted 7, 3 and 9, b inserted 8 and 3, and 7 was removed",
+        braces(rest.tagged().into_iter().map(|tagged| tagged.value)),
+        "{3, 3, 8, 9}",
+        "`tagged()` must list every value that is in the set, once for each of its tags. (1.11)",
+    );
     let by_a = all
         .tagged()
         .into_iter()
@@ -55,11 +76,21 @@ fn clones_never_give_out_the_same_tag() {
             clone.insert(value);
         }
     }
-    let all: Vec<String> = clones.iter().flat_map(tags).collect();
-    check_distinct(
-        "of four insertions by each of three clones, which merge an old state before each",
-        all,
-        12,
+    if lists_tags() {
+        let all: Vec<String> = clones.iter().flat_map(tags).collect();
+        let what =
+            "of four insertions by each of three clones, which merge an old state before each";
+        check_distinct(what, all, 12);
+    }
+
+    let [mut emptied, other, _] = clones;
+    (10..14).for_each(|value| _ = emptied.remove(&value));
+    check_both_ways(
+        "two clones that each inserted 10 to 13, of which the first then removed them",
+        [&emptied, &other],
+        values,
+        "{10, 11, 12, 13}",
+        "Each insertion must get a unique tag. Otherwise a merge mistakes it for one that was removed. (1.11)",
     );
 }
 

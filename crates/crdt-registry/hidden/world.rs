@@ -12,7 +12,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 use super::model::{
     Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, visible,
 };
-use super::{content, id, pairs, values};
+use super::{content, id, map_replica, merged, pairs, values};
 use crate::{CRDT, GCounter, LWWMap, LWWRegister, ManualClock, ORSet, PNCounter};
 
 #[derive(Debug, Clone, Copy, PartialEq)]
@@ -38,8 +38,8 @@ impl Kind {
             }
             Kind::LWWRegister => {
                 "A register keeps the write with the greatest time, and the greater replica name \
-                 breaks a tie. A new write's time is `max(clock.now(), t + 1)`, where `t` is the \
-                 greatest time that the replica has seen. All clocks start at 0. (1.7, 1.8)"
+                 breaks a tie. A write carries the name of its own replica, and is later than all \
+                 that this replica has seen. All clocks start at 0. (1.7, 1.8)"
             }
             Kind::ORSet => {
                 "A value is in the set if the replica has seen an `insert` of it that no known \
@@ -47,10 +47,9 @@ impl Kind {
                  had seen. (1.9, 1.10)"
             }
             Kind::LWWMap => {
-                "For each key, the `insert` or `remove` with the greatest time wins, and the \
-                 greater replica name breaks a tie. A new write's time is \
-                 `max(clock.now(), t + 1)`, where `t` is the greatest time that the replica has \
-                 seen. All clocks start at 0. (1.8, 1.12)"
+                "For each key, the `insert` or `remove` with the greatest timestamp wins, so two \
+                 writes have the same winner at every replica. A write is later than all that its \
+                 replica has seen. All clocks start at 0. (1.8, 1.12)"
             }
         }
     }
@@ -82,6 +81,17 @@ type Claim<'a> = &'a dyn Fn(usize, &[Step]) -> Result<(), String>;
 pub(super) fn holds(test: &str, cases: u32, clones: bool, claim: Claim<'_>) {
     property(test, cases, schedules(clones), |schedule| {
         claim(schedule.replicas, &schedule.steps)
+    });
+}
+
+/// Three to five replicas change, and merge states that arrive late, twice, in any order or never.
+/// After every step the replica must show the result of the changes that it has seen. At the end
+/// all replicas have seen all changes.
+pub(super) fn converges(test: &str, kind: Kind, clones: bool) {
+    holds(test, 120, clones, &|replicas, steps| {
+        let mut world = World::new(kind, replicas);
+        world.run(steps)?;
+        world.finish()
     });
 }
 
@@ -169,13 +179,7 @@ impl Replica {
     /// Formats the replica's observable value.
     pub(super) fn shows(&self) -> String {
         match self {
-            Replica::Grow(counter) => {
-                let mut text = format!("value {}", counter.value());
-                for name in NAMES {
-                    let _ = write!(text, ", {name}: {}", counter.replica_value(&id(name)));
-                }
-                text
-            }
+            Replica::Grow(counter) => format!("value {}", counter.value()),
             Replica::BothWays(counter) => format!("value {}", counter.value()),
             Replica::Register(register) => content(register),
             Replica::Set(set) => values(set),
@@ -197,6 +201,8 @@ pub(super) struct World {
     nodes: Vec<Node>,
     messages: Vec<(Replica, u64)>,
     changes: Vec<Change>,
+    /// For each write to a map, the map just after it.
+    written: Vec<LWWMap<u32, u32>>,
     told: String,
 }
 
@@ -217,6 +223,7 @@ impl World {
             nodes: NAMES[..replicas].iter().map(|name| node(name)).collect(),
             messages: Vec::new(),
             changes: Vec::new(),
+            written: Vec::new(),
             told: String::new(),
         }
     }
@@ -375,19 +382,43 @@ impl World {
             Kind::LWWMap => write!(self.told, "{name} inserts {with}:{}; ", self.changes.len()),
         };
         let node = &mut self.nodes[at];
-        let past = node.seen;
-        let latest = visible(&self.changes, past).map(|change| change.time).max();
-        let change = Change {
+        let mut change = Change {
             number: self.changes.len() as u32,
             replica: node.name,
             removes,
             with,
-            past,
-            time: crate::Clock::now(&*node.clock).max(latest.unwrap_or(0) + 1),
+            past: node.seen,
+            time: 0,
+            beaten_by: 0,
         };
         node.replica.change(node.name, &change);
         node.seen |= 1 << change.number;
+        // The formula for the time is not essential, so the model follows the submission's times.
+        match node.replica.clone() {
+            Replica::Register(register) => change.time = register.timestamp().time,
+            Replica::Map(map) => self.rank(&mut change, map),
+            _ => {}
+        }
         self.changes.push(change);
+    }
+
+    /// Decides which of the earlier writes to its key `write` wins against, given the map `after`
+    /// it. A map hides its times, so concurrent writes get the order that a new replica gives them.
+    fn rank(&mut self, write: &mut Change, after: LWWMap<u32, u32>) {
+        let value = (!write.removes).then_some(write.number);
+        for (earlier, state) in self.changes.iter_mut().zip(&self.written) {
+            if earlier.with != write.with {
+                continue;
+            }
+            let is_seen = write.past >> earlier.number & 1 == 1;
+            let both = || merged(&merged(&map_replica("judge", 0), state), &after);
+            if is_seen || both().get(&write.with) == value.as_ref() {
+                earlier.beaten_by |= 1 << write.number;
+            } else {
+                write.beaten_by |= 1 << earlier.number;
+            }
+        }
+        self.written.push(after);
     }
 
     fn deliver(&mut self, to: usize, (state, seen): &(Replica, u64)) {

@@ -58,7 +58,7 @@ impl PNCounter {
         self.decrement_by(replica, 1);
     }
 
-    /// Adds `n` for `replica`. The sum of its additions is at most `u64::MAX`.
+    /// Adds `n` for `replica`. Stopping at `u64::MAX` is optional.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();
@@ -69,7 +69,7 @@ impl PNCounter {
         self.positive.increment_by(replica, n);
     }
 
-    /// Subtracts `n` for `replica`. The sum of its subtractions is at most `u64::MAX`.
+    /// Subtracts `n` for `replica`. Stopping at `u64::MAX` is optional.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();
@@ -80,7 +80,7 @@ impl PNCounter {
         self.negative.increment_by(replica, n);
     }
 
-    /// The sum of all additions minus the sum of all subtractions, or the nearest `i64`.
+    /// The sum of all additions minus the sum of all subtractions, or optionally the nearest `i64`.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();
