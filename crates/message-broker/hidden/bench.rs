@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::{self, Call, group_by_partition, name_of};
-use super::model::client::{POLL_TIMEOUT, TestClock};
+use super::model::client::{POLL_TIMEOUT, TestClock, if_implemented, join, read_all};
 use super::{id, message, topic};
 use crate::{
     BrokerConfig, BrokerError, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset,
@@ -32,6 +32,8 @@ pub(super) struct Bench {
     pub(super) stored: Vec<PublishResult>,
     /// What the last `Poll` delivered.
     pub(super) polled: Vec<ConsumedMessage>,
+    /// The number of groups that `read_topic` has used.
+    readers: usize,
 }
 
 impl Bench {
@@ -46,6 +48,7 @@ impl Bench {
             published: 0,
             stored: Vec::new(),
             polled: Vec::new(),
+            readers: 0,
         }
     }
 
@@ -64,6 +67,11 @@ impl Bench {
     pub(super) fn attempt(&mut self, call: Call<'_>) -> String {
         self.try_call(call)
             .unwrap_or_else(|error| id(name_of(&error)))
+    }
+
+    /// Makes a call of a feature that the test does not need, and returns whether it succeeded.
+    pub(super) fn attempt_if_implemented(&mut self, call: Call<'_>) -> bool {
+        if_implemented(|| self.try_call(call)).is_some_and(|result| result.is_ok())
     }
 
     /// Makes a call that may be refused, and records it together with its result.
@@ -212,39 +220,28 @@ impl Bench {
     }
 
     /// The ids in the dead letter topic of t, in ascending order, read by a group of their own.
-    /// The last of those messages are left in `polled`.
+    /// Those messages are left in `polled`.
     pub(super) fn dead_letters(&mut self) -> Vec<String> {
-        let group = format!("readers-{}", self.calls.len());
-        let reader = id("reader");
-        let joined = self.broker.join_group(
-            group.clone(),
-            reader.clone(),
-            vec![id("t.dlq")],
-            DeliverySemantics::AtMostOnce,
-        );
-        if joined.is_err() {
-            return Vec::new();
-        }
-
-        let mut ids = Vec::new();
-        while let Ok(polled) = self.broker.poll(&group, &reader, 10, POLL_TIMEOUT)
-            && !polled.is_empty()
-        {
-            assert!(
-                ids.len() < testbed::MANY,
-                "{}\n{}",
-                testbed::no_progress(
-                    "A new group polled t.dlq, waiting for an empty poll, but the messages never \
-                     ran out. A poll must move the position past what it delivers. (1.5)"
-                ),
-                self.story()
-            );
-            ids.extend(polled.iter().map(|letter| letter.message.id.clone()));
-            self.polled = polled;
-        }
-        let _ = self.broker.leave_group(&group, &reader);
+        self.polled = self.read_topic("t.dlq");
+        let mut ids: Vec<String> = self.polled.iter().map(|it| it.message.id.clone()).collect();
         ids.sort_unstable();
         ids
+    }
+
+    /// The payloads in the dead letter topic of t. `Publish` puts a message's id there, so they
+    /// identify even a copy that was given another id.
+    pub(super) fn dead_letter_payloads(&mut self) -> Vec<String> {
+        let text = |it: &ConsumedMessage| String::from_utf8_lossy(&it.message.payload).into_owned();
+        self.read_topic("t.dlq").iter().map(text).collect()
+    }
+
+    /// The messages that a new group receives from a topic, if it exists.
+    pub(super) fn read_topic(&mut self, name: &str) -> Vec<ConsumedMessage> {
+        self.readers += 1;
+        let group = format!("readers-{}", self.readers);
+        join(&mut self.broker, &group, "reader", name)
+            .and_then(|()| read_all(&mut self.broker, &group, "reader"))
+            .unwrap_or_default()
     }
 
     /// Makes a call without recording it, and describes its result.

@@ -13,6 +13,11 @@ use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, Topic
 
 testbed::sides!("brokers_side.rs");
 
+/// A limit for a poll that exceeds any backlog.
+pub(super) const ALL: usize = 10_000;
+/// Stops a loop of polls if the broker never runs out of messages.
+const MAX_POLLS: usize = 200;
+
 /// A partition, printed as `t:0`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place(pub(super) &'static str, pub(super) PartitionId);
@@ -149,6 +154,19 @@ pub(super) trait Broker {
     fn generation(&self, group: &str) -> Answer<u64>;
     fn clean_up(&mut self) -> usize;
     fn stats(&self) -> BrokerStats;
+
+    /// Polls until nothing more arrives, so that a broker's batch size makes no difference.
+    fn drain(&mut self, by: Consumer) -> Answer<Vec<Delivered>> {
+        let mut all = Vec::new();
+        for _ in 0..MAX_POLLS {
+            let polled = self.poll(by, ALL)?;
+            if polled.is_empty() {
+                break;
+            }
+            all.extend(polled);
+        }
+        Ok(all)
+    }
 
     fn owns(&self, by: Consumer, place: Place) -> bool {
         self.assignment(by)

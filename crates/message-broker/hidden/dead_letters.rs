@@ -311,16 +311,16 @@ fn fail_across_generations(Failures { limit, count }: Failures) {
         // The counts must survive an empty group, a long pause and a cleanup that drops nothing.
         bench.run(Leave("c"));
         bench.pass(100_000);
-        bench.run(Cleanup);
+        bench.attempt_if_implemented(Cleanup);
         bench.run(Join("c", &["t"]));
 
-        let stored = bench.broker.stats().messages_per_topic.remove("t-failed");
+        let stored = bench.read_topic("t-failed").len();
         bench.check(
             &format!(
                 "the number of messages in t-failed, after {count} messages have failed {failures} \
                  times each"
             ),
-            stored.unwrap_or(0),
+            stored,
             if failures == limit { count } else { 0 },
             &format!(
                 "The broker must copy a message to the dead letter topic, here t-failed, once the \

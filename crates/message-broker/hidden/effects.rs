@@ -147,7 +147,7 @@ fn apply(bench: &mut Bench, step: &Step) {
         Act::Join => _ = bench.run(Join(step.who, &["t"])),
         Act::Leave => _ = bench.attempt(Leave(step.who)),
         Act::Pass => bench.pass(step.pause_ms()),
-        Act::Rebalance => _ = bench.attempt(Rebalance),
+        Act::Rebalance => _ = bench.attempt_if_implemented(Rebalance),
         // Polls are up to the caller. These consumers settle no message in any other way, and have
         // nothing to lose in a crash.
         Act::Poll | Act::Acknowledge | Act::Repeat | Act::Nack | Act::Crash => {}

@@ -10,8 +10,8 @@ use testbed::{Side, View};
 use super::brokers::{
     Answer, Broker, Consumer, Place, Producer, Report, Target, both, compare, with_setup,
 };
+use super::model::client::if_implemented;
 use super::model::rules;
-use super::random_calls::ALL;
 use super::{check_rule, config, topic};
 use crate::{DeliverySemantics, Offset};
 
@@ -194,15 +194,8 @@ impl World {
 
     fn join(&mut self, name: &'static str) {
         let semantics = DeliverySemantics::AtLeastOnce;
-        let joined = self.broker.join(consumer(name), &["t", "u"], semantics);
-        self.note_rebalance(joined);
-    }
-
-    /// Forgets the positions if a call that begins a generation has succeeded.
-    fn note_rebalance(&mut self, answer: Answer) {
-        if answer.is_ok() {
-            self.next.clear();
-        }
+        let _ = self.broker.join(consumer(name), &["t", "u"], semantics);
+        self.next.clear();
     }
 
     fn publish(&mut self) {
@@ -292,13 +285,15 @@ impl World {
     /// Lets every consumer poll, and checks who receives each partition and from which offset.
     fn all_poll(&mut self, view: &mut View) {
         let committed = self.broker.committed("g", &PLACES);
+        let positions = self.next.clone();
         let mut first: BTreeMap<Place, Offset> = BTreeMap::new();
         let mut only_owners_receive = true;
         for name in NAMES {
-            for it in self.broker.poll(consumer(name), ALL).unwrap_or_default() {
+            for it in self.broker.drain(consumer(name)).unwrap_or_default() {
                 if let Some(place) = PLACES.into_iter().find(|place| place.contains(&it)) {
                     only_owners_receive &= self.owns(name, place);
                     first.entry(place).or_insert(it.offset);
+                    self.next.insert(place, it.offset + 1);
                 }
             }
         }
@@ -310,14 +305,14 @@ impl World {
         );
 
         for (place, committed) in PLACES.into_iter().zip(committed) {
-            let first = first.get(&place).copied().unwrap_or(self.end);
+            let first = first.get(&place).copied();
             if self.owner(place).is_none() {
                 continue;
             }
-            match self.next.insert(place, self.end) {
-                Some(next) => view.holds(
+            match positions.get(&place) {
+                Some(&next) => view.holds(
                     format!("the owner of {place:?} continues at its position"),
-                    first == next,
+                    first.is_none_or(|first| first == next),
                     "A call from a consumer that does not own the partition must not move the \
                      position from which its owner reads. (1.7)",
                 ),
@@ -326,7 +321,7 @@ impl World {
                         "the first offset of {place:?} delivered in this generation, minus the \
                          committed offset,"
                     ),
-                    i128::from(first) - i128::from(committed),
+                    i128::from(first.unwrap_or(self.end)) - i128::from(committed),
                     "A new generation must start each partition at its committed offset, with \
                      nothing in flight, even if the owner stays the same. (1.7)",
                 ),
@@ -371,17 +366,21 @@ impl Side<Call> for World {
             }
             Call::SeekByOther { other, place, to } => {
                 if let Some(by) = self.non_owner(other, place) {
-                    self.check_refused(place, view, |broker| broker.seek(by, place, to));
+                    self.check_refused(place, view, |broker| {
+                        if_implemented(|| broker.seek(by, place, to)).unwrap_or(Err("todo!()"))
+                    });
                 }
             }
             Call::Join(name) => self.join(name),
             Call::Leave(name) => {
-                let left = self.broker.leave(consumer(name));
-                self.note_rebalance(left);
+                if self.broker.assignment(consumer(name)).is_ok() {
+                    let _ = self.broker.leave(consumer(name));
+                    self.next.clear();
+                }
             }
             Call::Rebalance => {
-                let rebalanced = self.broker.rebalance("g");
-                self.note_rebalance(rebalanced);
+                let _ = self.broker.rebalance("g");
+                self.next.clear();
             }
         }
     }

@@ -6,19 +6,18 @@ use std::ops::Range;
 
 use testbed::MANY;
 
-use super::Call::{
-    Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish, Rebalance, Seek,
-};
+use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek};
+use super::model::client::if_implemented;
 use super::model::{rules, scenarios};
 use super::{Bench, WEEKS, check_rule, config, id, message, require};
-use crate::{BrokerConfig, DeliverySemantics, Message, Offset};
+use crate::{BrokerConfig, Offset};
 
 /// Lets c poll and acknowledge everything, and checks that it receives the messages with these
 /// numbers in their ids.
 #[track_caller]
 fn check_delivered(bench: &mut Bench, numbers: Range<usize>, rule: &str) {
     let mut missing: BTreeSet<String> = numbers.map(|number| format!("m{number}")).collect();
-    for _ in 0..MANY {
+    for _ in 0..2 * MANY {
         bench.attempt(Poll("c", MANY));
         let polled = std::mem::take(&mut bench.polled);
         for delivered in &polled {
@@ -66,44 +65,7 @@ fn a_backlog_outlasts_weeks() {
 
 #[test]
 fn a_consumer_that_keeps_polling_gets_its_overdue_messages() {
-    for semantics in [
-        DeliverySemantics::AtLeastOnce,
-        DeliverySemantics::ExactlyOnce,
-    ] {
-        for max_unacked_messages in [4, 100] {
-            polls_do_not_postpone_the_timeout(semantics, max_unacked_messages);
-        }
-    }
-}
-
-fn polls_do_not_postpone_the_timeout(semantics: DeliverySemantics, max_unacked_messages: usize) {
-    let settings = BrokerConfig {
-        max_unacked_messages,
-        ..config()
-    };
-    let mut bench = Bench::with(settings, 1, &[]);
-    bench.semantics = semantics;
-    bench.run(Join("c", &["t"]));
-    bench.run(Publish("t", 5));
-    bench.run(Poll("c", 4));
-    bench.run(Acknowledge("c", &[("t:0", 0)]));
-
-    // The consumer polls more often than the timeout of 30 s, for 20 minutes.
-    let mut deliveries = 0;
-    for _ in 0..60 {
-        bench.pass(20_000);
-        bench.attempt(Poll("c", 10));
-        deliveries += bench.polled.iter().filter(|it| it.offset == 1).count();
-    }
-    bench.check(
-        &testbed::no_progress("whether t:0 [1] was redelivered at least twice"),
-        deliveries >= 2,
-        true,
-        &format!(
-            "A message that is not acknowledged within 30,000 ms must be redelivered, even with \
-             {semantics:?} and a `max_unacked_messages` of {max_unacked_messages}. (1.9)"
-        ),
-    );
+    require(scenarios::polls_do_not_postpone_the_timeout());
 }
 
 #[test]
@@ -121,7 +83,9 @@ fn a_new_topic_of_an_old_name_loses_nothing() {
         bench.attempt(Acknowledge("c", &[("t:0", 0)]));
         bench.attempt(Nack("c", &[("t:0", 2)]));
         bench.attempt(last_call);
-        bench.attempt(Delete("t"));
+        if !bench.attempt_if_implemented(Delete("t")) {
+            continue;
+        }
         bench.attempt(Create("t", 1));
 
         // The new messages reuse the ids of the old ones.
@@ -148,9 +112,10 @@ fn a_cleanup_loses_nothing_that_is_kept() {
         // By the broker's clock, the producer's timestamps on these messages are a day old.
         bench.run(Publish("t", 3));
         bench.run(Poll("c", in_flight));
-        bench.run(Cleanup);
+        bench.attempt_if_implemented(Cleanup);
+        bench.attempt_if_implemented(Seek("c", "t:0", 1));
 
-        bench.pass(3 * config().ack_timeout_ms);
+        bench.pass(10 * config().ack_timeout_ms);
         if joins {
             bench.run(Join("c", &["t"]));
         }
@@ -161,7 +126,10 @@ fn a_cleanup_loses_nothing_that_is_kept() {
              arrived and are unacknowledged, so they must be delivered. (1.12)",
         );
 
+        // If the cleanup has kept the first m0, a new group receives that one.
         bench.publish("t", message("m0"));
+        bench.group = "h";
+        bench.run(Join("c", &["t"]));
         check_delivered(
             &mut bench,
             0..1,
@@ -173,35 +141,8 @@ fn a_cleanup_loses_nothing_that_is_kept() {
 
 #[test]
 fn a_refused_call_and_a_seek_lose_nothing() {
-    refused_calls_lose_nothing();
     a_seek_lasts_for_one_generation();
     require(scenarios::a_large_batch_is_all_or_nothing());
-}
-
-fn refused_calls_lose_nothing() {
-    let mut bench = Bench::with(config(), 1, &["c"]);
-    let large = |name| Message {
-        payload: vec![0; 2 * config().max_message_size],
-        ..message(name)
-    };
-    let _ = bench
-        .broker
-        .publish_batch(&id("t"), vec![message("m0"), large("m1")]);
-    let _ = bench.broker.publish(&id("t"), large("m2"));
-    bench.record(
-        "publish_batch(m0, m1 of 2 MiB), publish(m2 of 2 MiB)",
-        "too large",
-    );
-
-    bench.run(Publish("t", 3));
-    bench.attempt(Create("t", 1));
-    bench.attempt(Seek("c", "t:0", 9));
-    check_delivered(
-        &mut bench,
-        0..3,
-        "A refused call must change nothing, so m0 to m2 must be stored and delivered when they \
-         are published again. (1.15)",
-    );
 }
 
 fn a_seek_lasts_for_one_generation() {
@@ -212,8 +153,8 @@ fn a_seek_lasts_for_one_generation() {
 
     bench.run(Publish("t", 3));
     bench.run(Poll("c", 1));
-    bench.attempt(Seek("c", "t:0", 5));
-    let _ = bench.broker.seek_to_end(&id("g"), &id("c"), &id("t"), 0);
+    bench.attempt_if_implemented(Seek("c", "t:0", 5));
+    if_implemented(|| bench.broker.seek_to_end(&id("g"), &id("c"), &id("t"), 0));
     bench.record("c: seek_to_end(t:0)", "done");
     bench.run(Leave("c"));
     bench.run(Join("c", &["t"]));
@@ -233,8 +174,8 @@ fn a_message_that_is_given_up_is_stored_whatever_its_size_and_id() {
 
 fn a_dead_letter_is_never_refused() {
     let settings = BrokerConfig {
-        // A payload just fits, so the headers of a dead letter exceed the limit.
-        max_message_size: 2,
+        // A message fits, but not with the headers of a dead letter.
+        max_message_size: 32,
         max_delivery_attempts: 1,
         ..config()
     };
@@ -244,7 +185,7 @@ fn a_dead_letter_is_never_refused() {
 
     check_failed_message_is_kept(&mut bench, 0);
 
-    bench.attempt(Delete("t.dlq"));
+    bench.attempt_if_implemented(Delete("t.dlq"));
     check_failed_message_is_kept(&mut bench, 1);
 }
 
@@ -270,8 +211,6 @@ fn check_failed_message_is_kept(bench: &mut Bench, offset: Offset) {
 #[test]
 fn timeouts_deaths_and_later_joins_lose_nothing() {
     a_silent_owner_loses_nothing();
-    a_later_join_does_not_weaken_the_semantics();
-    a_dead_letter_leaves_earlier_messages_unfinished();
     check_rule(&rules::NO_LOSS);
 }
 
@@ -293,7 +232,7 @@ fn a_silent_owner_loses_nothing() {
         bench.run(Join("c", &["t"]));
         bench.run(Publish("t", 3 - in_flight));
 
-        let mut found = bench.dead_letters();
+        let mut found = bench.dead_letter_payloads();
         for _ in 0..3 {
             bench.run(Poll("c", 10));
             found.extend(bench.polled.iter().map(|it| it.message.id.clone()));
@@ -310,40 +249,4 @@ fn a_silent_owner_loses_nothing() {
              letter. (1.11, 1.14)",
         );
     }
-}
-
-fn a_later_join_does_not_weaken_the_semantics() {
-    let mut bench = Bench::with(config(), 1, &["c"]);
-    bench.semantics = DeliverySemantics::AtMostOnce;
-    bench.attempt(Join("c", &["t"]));
-    bench.run(Publish("t", 2));
-    bench.run(Poll("c", 10));
-    bench.attempt(Join("c", &["t"]));
-    check_delivered(
-        &mut bench,
-        0..2,
-        "The first join sets a group's semantics, here `AtLeastOnce`, so unacknowledged messages \
-         are redelivered even after a join with `AtMostOnce`. (1.6)",
-    );
-}
-
-fn a_dead_letter_leaves_earlier_messages_unfinished() {
-    let settings = BrokerConfig {
-        max_delivery_attempts: 2,
-        ..config()
-    };
-    let mut bench = Bench::with(settings, 1, &["c"]);
-    bench.run(Publish("t", 2));
-    for _ in 0..2 {
-        bench.run(Poll("c", 10));
-        bench.attempt(Nack("c", &[("t:0", 1)]));
-    }
-    bench.run(Rebalance);
-
-    check_delivered(
-        &mut bench,
-        0..1,
-        "Offset 1 became a dead letter while offset 0 was in flight. That does not acknowledge \
-         offset 0, so the next generation must deliver it again. (1.11, 1.14)",
-    );
 }

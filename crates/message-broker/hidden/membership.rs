@@ -8,6 +8,7 @@ use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, subsequence
 use testbed::{Side, View};
 
 use super::brokers::{Broker, Consumer, Place, Report, Target};
+use super::model::client::if_implemented;
 use super::topic;
 use crate::{DeliverySemantics, PartitionId, TopicId};
 
@@ -169,7 +170,8 @@ impl World {
             Heartbeat::Report(call) => self.broker.report(by, call, &[(UNKNOWN_PLACE, 3)]),
             Heartbeat::EmptyPoll => self.broker.poll(by, 0).map(|_| ()),
             Heartbeat::EmptyReport(call) => self.broker.report(by, call, &[]),
-            Heartbeat::Seek(to) => self.broker.seek(by, UNKNOWN_PLACE, to),
+            Heartbeat::Seek(to) => if_implemented(|| self.broker.seek(by, UNKNOWN_PLACE, to))
+                .unwrap_or_else(|| self.broker.poll(by, 1).map(|_| ())),
             Heartbeat::Join => {
                 let semantics = DeliverySemantics::AtLeastOnce;
                 self.broker.join(by, &["unknown"], semantics)

@@ -85,5 +85,5 @@ fn run_without_gaps(world: &mut World, History(steps): &History) -> Result<(), S
     for message in world.finish()? {
         check_no_gap(&mut next, &[message])?;
     }
-    world.check_nothing_lost()
+    world.check_nothing_lost().map_err(testbed::no_progress)
 }

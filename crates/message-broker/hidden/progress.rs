@@ -55,11 +55,14 @@ pub(super) fn compare(
     });
 }
 
-/// A refused report of several partitions may be partly valid. `offsets` tests that case directly,
-/// because here it would be blamed on a later call. Skipping the report makes no difference to a
-/// correct broker, unless it renews a session that could time out.
+/// `offsets` tests two kinds of refusal that would be blamed on a later call here: of a report for
+/// several partitions, which may be partly valid, and of an undelivered offset. Skipping the report
+/// makes no difference to a correct broker, unless it renews a session that could time out.
 fn skips_if_refused(scene: &Scene, call: &Call) -> bool {
-    matches!(call, Call::Report { offsets, .. } if offsets.len() > 1)
+    let Call::Report { call, offsets, .. } = call else {
+        return false;
+    };
+    (offsets.len() > 1 || (*call != Report::Nack && !scene.compares_answers))
         && scene.config.session_timeout_ms >= NEVER_MS
 }
 
@@ -109,17 +112,18 @@ fn check_delivers_and_commits(scene: &Scene) {
 
     let broker = &mut submission.broker;
     let polled = broker.poll(ANN, ALL).unwrap_or_default().len();
-    let answer = broker.report(ANN, Report::Acknowledge, &[(place, 2)]);
-    // A broker that commits only at the next poll breaks no essential rule.
+    // Either call is enough, even if it commits only at the next poll.
+    let answer = broker.report(ANN, Report::Acknowledge, &[(place, 0)]);
+    let _ = broker.report(ANN, Report::Commit, &[(place, 1)]);
     let _ = broker.poll(ANN, ALL);
 
     let committed = broker.committed_at(ANN.group, place);
     assert!(
         polled > 0 && committed > 0,
         "{} ({}): {polled} messages were delivered, and the committed offset is {committed}, \
-         expected 3 for both. A poll must deliver waiting messages, and an acknowledgement must \
+         expected 3 and 1. A poll must deliver waiting messages, and an acknowledgement must \
          commit them.",
-        testbed::no_progress("after three messages, a poll and an acknowledgement of offset 2"),
+        testbed::no_progress("after three messages, a poll and an acknowledgement of offset 0"),
         text_of(answer)
     );
 }

@@ -31,6 +31,8 @@ pub(super) struct World {
     scene: Scene,
     start: Instant,
     producer: Producer,
+    /// The end of each topic's partitions, if only `publish` has filled them.
+    ends: BTreeMap<String, Offset>,
     readings: BTreeMap<(Group, Place), Reading>,
     generations: BTreeMap<Group, u64>,
     /// The committed offsets after the previous call.
@@ -117,6 +119,7 @@ impl World {
             scene,
             start: Instant::now(),
             producer,
+            ends: BTreeMap::new(),
             readings: BTreeMap::new(),
             generations: BTreeMap::new(),
             committed: BTreeMap::new(),
@@ -224,6 +227,7 @@ impl World {
 
     pub(super) fn publish(&mut self, topic: &str, each: usize) -> Vec<Answer<Offset>> {
         let partitions = if topic == "t" { 2 } else { 1 };
+        *self.ends.entry(topic.to_owned()).or_default() += each as Offset;
         self.producer
             .publish(&mut *self.broker, topic, partitions, each)
     }
@@ -233,7 +237,10 @@ impl World {
         self.follow_generations();
         if answer.is_ok() && report == Report::Nack {
             for &(place, offset) in offsets {
-                self.reading_mut(by.group, place).note_nack(offset);
+                // A broker that accepts the nack of a committed message need not deliver it again.
+                if offset >= self.broker.committed_at(by.group, place) {
+                    self.reading_mut(by.group, place).note_nack(offset);
+                }
             }
         }
         answer
@@ -246,19 +253,13 @@ impl World {
             let offset = match to {
                 Target::Offset(offset) => offset,
                 Target::Beginning => 0,
-                Target::End => self.messages_per_partition(place.topic()),
+                Target::End => self.ends.get(place.topic()).copied().unwrap_or(0),
             };
             let committed = self.broker.committed_at(by.group, place);
             self.reading_mut(by.group, place)
                 .note_seek(offset, committed);
         }
         answer
-    }
-
-    fn messages_per_partition(&self, topic: &str) -> u64 {
-        let messages = self.broker.stats().messages_per_topic.remove(topic);
-        let partitions = self.broker.partitions(topic).unwrap_or(1).max(1);
-        messages.unwrap_or(0) / u64::from(partitions)
     }
 
     fn pass_and_poll(&mut self, ms: u64, silent: Option<Consumer>, view: &mut View) {
@@ -297,7 +298,11 @@ impl World {
     }
 
     fn show_poll(&mut self, by: Consumer, max: usize, view: &mut View) {
-        let polled = self.broker.poll(by, max);
+        let polled = if max == ALL && self.scene.essential.is_none() {
+            self.broker.drain(by)
+        } else {
+            self.broker.poll(by, max)
+        };
         self.follow_generations();
 
         for place in PLACES {
@@ -400,7 +405,7 @@ impl World {
         let semantics = DeliverySemantics::AtLeastOnce;
         let mut letters = Vec::new();
         if self.broker.join(reader, &[&name], semantics).is_ok() {
-            let polled = self.broker.poll(reader, ALL).unwrap_or_default();
+            let polled = self.broker.drain(reader).unwrap_or_default();
             letters.extend(polled.iter().map(describe_dead_letter));
             let _ = self.broker.leave(reader);
         }

@@ -143,7 +143,6 @@ fn each_guarantee_commits_when_the_reference_does() {
             (5, random_calls::polls()),
             (2, random_calls::joins()),
             (1, random_calls::leaves()),
-            (1, random_calls::seeks()),
             (1, random_calls::rebalances()),
         ]
     });

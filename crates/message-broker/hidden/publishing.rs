@@ -98,8 +98,8 @@ fn one_oversized_message_spoils_the_batch(bench: &mut Bench, batch: &[Message]) 
         Some(format!("Message too large: {} > {MIB}", MIB + "key".len())),
         rule,
     );
-    let stored = bench.broker.stats().total_messages;
-    check_eq(&format!("total_messages after {call}"), stored, 0, rule);
+    let stored = bench.read_topic("t").len();
+    check_eq(&format!("the messages in t after {call}"), stored, 0, rule);
 }
 
 /// Publishes the batch, and checks that it is spread evenly over the three partitions.
@@ -129,7 +129,7 @@ fn publish_round_robin(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResul
 fn ids_are_remembered_for_weeks(bench: &mut Bench, batch: &[Message], stored: &[PublishResult]) {
     bench.run(Poll("c", MANY));
     bench.pass(WEEKS);
-    bench.run(Cleanup);
+    bench.attempt_if_implemented(Cleanup);
     for number in [0, MANY / 2, MANY - 1] {
         let first = &stored[number];
         let again = bench.publish("t", batch[number].clone());

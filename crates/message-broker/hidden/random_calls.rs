@@ -12,11 +12,11 @@ use testbed::strategy::{
 use super::brokers::{Consumer, Place, Report, Target};
 use crate::Offset;
 
+pub(super) use super::brokers::ALL;
+
 pub(super) const PLACES: [Place; 4] = [Place("t", 0), Place("t", 1), Place("v", 0), Place("u", 0)];
 /// The index in `PLACES` of ben's only partition. Those before it are ann's.
 const BENS_PLACE: usize = 3;
-/// A limit for a poll that exceeds any backlog.
-pub(super) const ALL: usize = 10_000;
 
 const HOUR_MS: u64 = 3_600_000;
 /// An offset that becomes 0 if it is truncated to 32 bits.

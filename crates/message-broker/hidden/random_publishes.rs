@@ -8,7 +8,6 @@ use testbed::strategy::{BoxedStrategy, Strategy, any, option, prop_oneof, select
 use testbed::{Side, View};
 
 use super::brokers::{Broker, Consumer, text_of};
-use super::random_calls::ALL;
 use super::{message, topic};
 use crate::{DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
 
@@ -146,7 +145,7 @@ pub(super) fn actions() -> BoxedStrategy<Vec<Action>> {
         Action::PublishBatch(topic, drafts.collect())
     });
     let read = topics().prop_map(Action::Read);
-    vec(prop_oneof![5 => one, 3 => batch, 1 => read], 1..30)
+    vec(prop_oneof![5 => one, 3 => batch, 3 => read], 1..30)
 }
 
 pub(super) struct World {
@@ -249,15 +248,16 @@ impl World {
         };
         let semantics = DeliverySemantics::AtLeastOnce;
         let joined = self.broker.join(reader, &[topic], semantics);
-        let polled = joined.and_then(|()| self.broker.poll(reader, ALL));
+        let polled = joined.and_then(|()| self.broker.drain(reader));
+        let _ = self.broker.leave(reader);
         let mut messages: Vec<String> = polled
             .unwrap_or_default()
             .into_iter()
             .map(|delivered| self.describe(&delivered.message))
             .collect();
         messages.sort_unstable();
-        let rule = "The broker stores each id once per topic, and must deliver each message \
-                    exactly as it was published. (1.4)";
+        let rule = "The broker stores each id once per topic and nothing of a refused batch. It \
+                    must deliver each message exactly as it was published. (1.4)";
         view.text("the list of messages", messages.join("; "), rule);
     }
 }
@@ -286,13 +286,5 @@ impl Side<Action> for World {
             }
             Action::Read(topic) => self.read(topic, view),
         }
-
-        let rule = "The broker stores a batch either whole or not at all, and stores each id only \
-                    once per topic. (1.4)";
-        view.equal(
-            "stats().total_messages",
-            self.broker.stats().total_messages,
-            rule,
-        );
     }
 }

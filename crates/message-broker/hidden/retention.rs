@@ -5,7 +5,7 @@ use testbed::MANY;
 use super::Call::{Acknowledge, Cleanup, Create, Join, Nack, Poll, Publish};
 use super::progress::{self, Scene};
 use super::random_calls::{self, MaxPartitions};
-use super::{Bench, NEVER_MS, WEEKS, config, id, message, topic};
+use super::{Bench, NEVER_MS, WEEKS, config, message, topic};
 use crate::{BrokerConfig, TopicConfig};
 
 const DROPS_EXPIRED: &str = "A cleanup must drop exactly the messages that are older than the \
@@ -32,10 +32,10 @@ fn a_dead_letter_is_as_old_as_its_arrival_in_its_own_topic() {
     bench.run(Nack("c", &[("t:0", 0)]));
     bench.run(Cleanup);
 
-    let kept = bench.broker.stats().messages_per_topic;
+    let kept = bench.dead_letters().len();
     bench.check(
         "the number of messages kept in t.dlq",
-        kept.get(&id("t.dlq")).copied().unwrap_or(0),
+        kept,
         1,
         "The age of a dead letter counts from its arrival in the dead letter topic. (1.11)",
     );
@@ -169,15 +169,5 @@ fn check_cleanup_drops_everything(mut bench: Bench) {
         count,
         "After a message is dropped, publishing its id again stores a new message at a new offset. \
          (1.12)",
-    );
-
-    let stats = bench.broker.stats();
-    let rule = "`stats` does not count dropped messages. (1.3, 1.12)";
-    bench.check("total_messages", stats.total_messages, 1, rule);
-    testbed::check_eq(
-        "messages_per_topic after a cleanup of all messages and one more publish",
-        stats.messages_per_topic,
-        [(id("t"), 1)].into(),
-        rule,
     );
 }

@@ -39,6 +39,18 @@ fn seeks_outside_the_log_change_nothing() {
              the partition (here offset 7). The broker must refuse any other offset. (1.13)",
         );
     }
+
+    // A broker may return any error that applies.
+    let errors = [
+        "TopicNotFound",
+        "PartitionNotFound",
+        "ConsumerNotRegistered",
+        "InvalidOffset",
+    ];
+    let rule = "The broker must refuse a seek in a partition that does not exist. (1.15)";
+    bench.expect_one_of(Seek("c", "x:0", 0), &errors, rule);
+    bench.expect_one_of(Seek("c", "t:2", 0), &errors[1..], rule);
+
     let delivered = bench.drain("c", 100);
     bench.check(
         "offsets delivered after the refused seeks",
@@ -76,8 +88,9 @@ fn both_ends_of_the_log_are_in_range() {
 
 #[test]
 fn a_seek_concerns_one_partition_and_starts_afresh_there() {
-    let mut bench = after_cleanup();
-    bench.run(Poll("c", 100));
+    let mut bench = Bench::with(config(), 2, &["c"]);
+    bench.run(Publish("t", 14));
+    bench.drain("c", 100);
     bench.run(Seek("c", "t:0", 6));
     bench.run(Acknowledge("c", &[("t:1", 5)]));
     bench.check(
@@ -94,16 +107,17 @@ fn a_seek_concerns_one_partition_and_starts_afresh_there() {
         "offsets delivered after ack_timeout_ms",
         delivered,
         "t:0 [6], t:1 [6]",
-        "After a seek, no message of that partition is in flight, so offsets 3 to 5 of t:0 must \
+        "After a seek, no message of that partition is in flight, so offsets 0 to 5 of t:0 must \
          not time out. (1.13)",
     );
 }
 
 #[test]
 fn what_is_read_again_after_a_seek_back_is_acknowledged_like_anything_else() {
-    let mut bench = after_cleanup();
-    bench.run(Poll("c", 100));
-    bench.run(Acknowledge("c", &[("t:0", 6), ("t:1", 6)]));
+    let mut bench = Bench::with(config(), 1, &["c"]);
+    bench.run(Publish("t", 7));
+    bench.drain("c", 100);
+    bench.run(Acknowledge("c", &[("t:0", 6)]));
     bench.run(Seek("c", "t:0", 3));
     bench.run(Poll("c", 2));
     bench.run(Acknowledge("c", &[("t:0", 4)]));

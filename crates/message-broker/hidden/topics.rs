@@ -6,9 +6,8 @@ use std::fmt;
 use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 use testbed::{Side, View};
 
-use super::Call::{Acknowledge, Create, Delete, Join, Leave, Nack, Poll, Publish};
+use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish};
 use super::brokers::{self, Broker, Consumer, offsets_of, text_of};
-use super::random_calls::ALL;
 use super::scene::GROUPS;
 use super::{Bench, config, id, message, topic};
 use crate::{BrokerConfig, DeliverySemantics, TopicConfig};
@@ -205,7 +204,7 @@ impl Side<Change> for World {
             } => {
                 let by = Consumer { name: "ann", group };
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
-                let polled = joined.and_then(|()| broker.poll(by, ALL));
+                let polled = joined.and_then(|()| broker.drain(by));
                 let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
                 let rule = "A group continues where it left off in a topic. If the topic is \
                             deleted and created again, the group starts at offset 0 of the new \
@@ -243,6 +242,24 @@ fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics()
     the_defaults_match_the_prototype();
     topics_and_counts_match_the_reference();
     over_a_thousand_topics_keep_their_settings();
+    dropped_messages_are_not_counted();
+}
+
+fn dropped_messages_are_not_counted() {
+    let mut bench = Bench::with(config(), 1, &[]);
+    bench.run(Publish("t", 3));
+    bench.pass(2 * config().retention_ms);
+    bench.attempt_if_implemented(Cleanup);
+    bench.run(Publish("t", 1));
+
+    let kept = bench.read_topic("t").len() as u64;
+    let stats = bench.broker.stats();
+    testbed::check_eq(
+        "total_messages and messages_per_topic after a cleanup of 3 messages and one more publish",
+        (stats.total_messages, stats.messages_per_topic),
+        (kept, [(id("t"), kept)].into()),
+        "`stats` does not count dropped messages. (1.3)",
+    );
 }
 
 fn the_defaults_match_the_prototype() {

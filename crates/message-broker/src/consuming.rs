@@ -16,8 +16,8 @@ impl MessageBroker {
     ///
     /// # Errors
     ///
-    /// [`GroupNotFound`](BrokerError::GroupNotFound), then
-    /// [`ConsumerNotRegistered`](BrokerError::ConsumerNotRegistered), then
+    /// [`GroupNotFound`](BrokerError::GroupNotFound),
+    /// [`ConsumerNotRegistered`](BrokerError::ConsumerNotRegistered) or
     /// [`TooManyUnacked`](BrokerError::TooManyUnacked).
     ///
     /// ```

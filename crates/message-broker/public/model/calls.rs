@@ -7,10 +7,14 @@ use crate::{DeliverySemantics, Offset, PartitionId};
 
 // Time passes in multiples of 10 seconds, so no call arrives exactly at one of these limits.
 pub const ACK_TIMEOUT_SECS: u64 = 25;
+/// A late redelivery breaks no essential rule, until it is this late.
+pub const LOST_AFTER_SECS: u64 = 10 * ACK_TIMEOUT_SECS;
 pub const RETENTION_SECS: u64 = 45;
 /// Topic t2 overrides the broker's retention.
 pub const T2_RETENTION_SECS: u64 = 85;
-pub const SESSION_SECS: u64 = 105;
+pub const SESSION_SECS: u64 = 1_005;
+/// A limit of messages in flight that a run soon reaches.
+pub const LOW_MAX_UNACKED: usize = 3;
 
 pub const CONSUMERS: [Consumer; 3] = ["ann", "bob", "cat"];
 pub const TOPICS: &[Topic] = &["t", "t2"];
@@ -74,6 +78,23 @@ pub enum Call {
     AnotherGroupGivesUp(Topic),
 }
 
+impl Call {
+    /// Whether a broker can keep the essential rules without implementing this call.
+    pub fn is_optional(&self) -> bool {
+        matches!(
+            self,
+            Self::Rebalance
+                | Self::Cleanup
+                | Self::DeleteAndCreate(_)
+                | Self::DeleteDeadLetterTopic(_)
+                | Self::By(
+                    _,
+                    Action::Seek(..) | Action::SeekToBeginning(_) | Action::SeekToEnd(_)
+                )
+        )
+    }
+}
+
 /// A call by a consumer of the group under test.
 #[derive(Debug, Clone)]
 pub enum Action {
@@ -120,7 +141,6 @@ impl fmt::Debug for Record {
 /// What the broker reports about the group after a call.
 #[derive(Clone, Default)]
 pub struct Status {
-    pub generation: u64,
     pub committed: Offsets,
     pub members: Vec<Consumer>,
     pub assignments: Vec<(Consumer, Partition)>,

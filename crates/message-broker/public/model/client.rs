@@ -2,6 +2,7 @@
 //! mistake in those breaks no essential rule.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::panic::{self, AssertUnwindSafe};
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
@@ -79,6 +80,21 @@ pub fn config() -> BrokerConfig {
     }
 }
 
+/// Calls a function that a broker can leave as `todo!()` without breaking an essential rule, and
+/// returns `None` if it has.
+pub fn if_implemented<T>(call: impl FnOnce() -> T) -> Option<T> {
+    let cause = match panic::catch_unwind(AssertUnwindSafe(call)) {
+        Ok(result) => return Some(result),
+        Err(cause) => cause,
+    };
+    let formatted = cause.downcast_ref::<String>().map(String::as_str);
+    match formatted.or(cause.downcast_ref::<&str>().copied()) {
+        Some(text) if text.starts_with("not yet implemented") => None,
+        Some(text) if text.starts_with("not implemented") => None,
+        _ => panic::resume_unwind(cause),
+    }
+}
+
 /// Joins `group` with at-least-once delivery.
 pub fn join(
     broker: &mut MessageBroker,
@@ -102,7 +118,13 @@ pub fn read_all(
     let mut delivered = Vec::new();
     let mut seen = BTreeSet::new();
 
-    let mut polled = broker.poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)?;
+    // A broker may refuse a poll that asks for more messages than the consumer has room for.
+    let poll = |broker: &mut MessageBroker| {
+        let polled = broker.poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT);
+        polled.or_else(|_| broker.poll(&group, &consumer, 1, POLL_TIMEOUT))
+    };
+
+    let mut polled = poll(broker)?;
     loop {
         let seen_before = seen.len();
         seen.extend(
@@ -120,9 +142,7 @@ pub fn read_all(
 
         settle(broker, &group, &consumer, &polled);
         delivered.extend(polled);
-        polled = broker
-            .poll(&group, &consumer, POLL_SIZE, POLL_TIMEOUT)
-            .unwrap_or_default();
+        polled = poll(broker).unwrap_or_default();
     }
 }
 

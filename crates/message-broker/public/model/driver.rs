@@ -96,7 +96,6 @@ impl Driver {
         self.read_dead_letters();
         let group = id("group");
         let mut status = Status {
-            generation: self.broker.generation(&group).unwrap_or(0),
             dead_letters: std::mem::take(&mut self.dead_letters),
             ..Status::default()
         };
@@ -117,10 +116,14 @@ impl Driver {
         status
     }
 
-    /// The number of messages that the broker keeps, not counting dead letters.
-    pub fn message_count(&self) -> u64 {
-        let counts = self.broker.stats().messages_per_topic;
-        TOPICS.iter().filter_map(|&name| counts.get(name)).sum()
+    /// The number of messages that a new group of this name receives, not counting dead letters.
+    pub fn message_count(&mut self, group: &str) -> usize {
+        let mut count = 0;
+        for name in TOPICS {
+            _ = join(&mut self.broker, group, "ann", name);
+            count += read_all(&mut self.broker, group, "ann").map_or(0, |all| all.len());
+        }
+        count
     }
 
     fn create(&mut self, name: Topic) -> Result<(), BrokerError> {

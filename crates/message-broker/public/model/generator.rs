@@ -9,7 +9,8 @@ use self::Kind::{
     Settle, Unrelated, Wait,
 };
 use super::calls::{
-    Action, CONSUMERS, Call, Consumer, Offsets, PARTITIONS, Partition, Settings, TOPICS, Topic,
+    Action, CONSUMERS, Call, Consumer, LOW_MAX_UNACKED, Offsets, PARTITIONS, Partition, Settings,
+    TOPICS, Topic,
 };
 use super::ledger::Ledger;
 use crate::{DeliverySemantics, Offset};
@@ -67,21 +68,22 @@ const EPISODES: &[&[Kind]] = &[
     // A committed message is read again, and fails.
     &[Publish, Drain, SeekBack, PollAll, Nack],
     // Deliveries time out.
-    &[Wait(30), Drain],
-    &[Publish, PollAll, Nack, Wait(30), Drain],
+    &[Wait(260), Drain],
+    &[Publish, PollAll, Nack, Wait(260), Drain],
     // The owner dies, or all members but the owner do.
-    &[Wait(110), Settle],
-    &[PollAll, Wait(110), Seek],
-    &[Wait(60), Poll, Wait(60), Membership],
+    &[Wait(1_010), Settle],
+    &[PollAll, Wait(1_010), Seek],
+    &[Wait(600), Poll, Wait(600), Membership],
     // A cleanup drops only the older of two batches.
     &[Publish, Wait(50), Publish, Poll, Cleanup],
+    &[Publish, PollAll, Wait(90), Cleanup, Nack, Publish, Drain],
     &[
         Publish,
         Wait(50),
         Publish,
         PollAll,
         Cleanup,
-        Wait(30),
+        Wait(260),
         Drain,
     ],
     &[Publish, Wait(50), Publish, Drain, SeekBack, Cleanup],
@@ -109,7 +111,7 @@ impl Generator {
         Settings {
             semantics: self.pick(semantics),
             max_delivery_attempts: self.pick(&[0, 1, 1, 2]),
-            max_unacked_messages: self.pick(&[3, ALL, ALL]),
+            max_unacked_messages: self.pick(&[LOW_MAX_UNACKED, ALL, ALL]),
         }
     }
 

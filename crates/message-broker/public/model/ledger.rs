@@ -21,7 +21,7 @@ pub struct Entry {
     is_dead_letter: bool,
 }
 
-/// How the group has read a partition in the current generation.
+/// How the current owner has read a partition.
 #[derive(Clone, Copy, Default)]
 pub struct Reading {
     pub last_seek: Option<Offset>,
@@ -68,6 +68,13 @@ impl Ledger {
             .any(|it| it.record.id == id && it.record.partition.topic == topic)
     }
 
+    /// Whether a message is known at the partition and offset of `record`.
+    pub fn has_place(&self, record: &Record) -> bool {
+        self.entries
+            .iter()
+            .any(|it| it.record.partition == record.partition && it.record.offset == record.offset)
+    }
+
     /// The messages from offset `from` on that are neither acknowledged nor dead letters.
     pub fn unfinished(&self, partition: Partition, from: Offset) -> impl Iterator<Item = Record> {
         self.entries
@@ -85,8 +92,12 @@ impl Ledger {
             session.last_call_at = self.now;
         }
 
-        if status.generation != self.status.generation {
-            for reading in self.readings.values_mut() {
+        // A rebalance takes messages back even from an owner that stays. A broker that leaves them
+        // in flight breaks no essential rule, unless that owner has restarted.
+        for (&partition, reading) in &mut self.readings {
+            let owners = status.owners(partition);
+            let has_restarted = matches!(call, Call::By(who, Action::Join(..)) if owners == [*who]);
+            if has_restarted || owners != self.status.owners(partition) {
                 *reading = Reading {
                     last_used_at: reading.last_used_at,
                     ..Reading::default()
@@ -248,11 +259,7 @@ impl Ledger {
         }
     }
 
-    /// Ignores a seek beyond the end of the log, which must not skip anything.
     fn note_seek(&mut self, partition: Partition, offset: Offset) {
-        if offset > self.end(partition) {
-            return;
-        }
         let reading = self.readings.entry(partition).or_default();
         reading.last_seek = Some(offset);
         reading.next = offset;

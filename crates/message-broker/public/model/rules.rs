@@ -1,6 +1,8 @@
 //! The essential rules, as checks of a single step.
 
-use super::calls::{ACK_TIMEOUT_SECS, Action, Call, Consumer, Offsets, PARTITIONS, Record};
+use super::calls::{
+    Action, Call, Consumer, LOST_AFTER_SECS, LOW_MAX_UNACKED, Offsets, PARTITIONS, Record,
+};
 use super::search::{Rule, Step};
 use crate::DeliverySemantics::{AtLeastOnce, AtMostOnce, ExactlyOnce};
 
@@ -229,13 +231,16 @@ fn check_unfinished(step: &Step<'_>) -> Result<(), String> {
 
 /// A consumer that polls until nothing arrives has received every waiting or overdue message.
 fn check_due(step: &Step<'_>) -> Result<(), String> {
+    // How a broker answers a poll at the limit of flow control is no essential rule.
+    let is_empty = step.delivered().is_empty();
+    let is_limited = step.settings.max_unacked_messages == LOW_MAX_UNACKED;
     let consumer = match step.call {
         Call::By(consumer, Action::PollAndAcknowledgeAll) => consumer,
-        Call::By(consumer, Action::Poll(1..)) if step.delivered().is_empty() => consumer,
+        Call::By(consumer, Action::Poll(1..)) if is_empty && !is_limited => consumer,
         _ => return Ok(()),
     };
     let ledger = step.before;
-    let is_overdue = |it| ledger.now - ledger.reading(it).last_used_at > ACK_TIMEOUT_SECS;
+    let is_overdue = |it| ledger.now - ledger.reading(it).last_used_at > LOST_AFTER_SECS;
 
     // Flow control may refuse the poll as long as any message can still be in flight. Messages
     // that are read again after a seek need not time out, and counting those of other members
@@ -249,7 +254,8 @@ fn check_due(step: &Step<'_>) -> Result<(), String> {
             .any(|owner| owner != consumer);
         !is_overdue(it) || ledger.reading(it).last_seek.is_some() || has_other_owner
     };
-    if step.outcome.is_err() && PARTITIONS.into_iter().any(may_be_in_flight) {
+    let is_refused = step.outcome.is_err() || (is_empty && is_limited);
+    if is_refused && PARTITIONS.into_iter().any(may_be_in_flight) {
         return Ok(());
     }
 

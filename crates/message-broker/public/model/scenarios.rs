@@ -1,10 +1,13 @@
 //! Ways to lose a message that the random runs do not reach.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::HashMap;
 use std::sync::Arc;
+use std::time::Duration;
 
-use super::client::{POLL_TIMEOUT, TestClock, config, id, join, message, read_all, topic};
-use crate::{BrokerConfig, Message, MessageBroker};
+use super::client::{
+    POLL_TIMEOUT, TestClock, config, id, if_implemented, join, message, read_all, topic,
+};
+use crate::{BrokerConfig, DeliverySemantics, Message, MessageBroker};
 
 /// Only an equal id makes a message a duplicate.
 pub fn similar_messages_all_arrive() -> Result<(), String> {
@@ -21,8 +24,11 @@ pub fn similar_messages_all_arrive() -> Result<(), String> {
         _ = broker.publish(&id("t"), keyed);
     }
 
-    let delivered = read_ids(&mut broker, "t");
-    match ids.iter().find(|name| !delivered.contains(&id(name))) {
+    let delivered = read_messages(&mut broker, "t");
+    match ids
+        .iter()
+        .find(|name| delivered.iter().all(|it| it.id != **name))
+    {
         Some(lost) => Err(format!(
             "messages with empty keys and payloads, and with similar but distinct ids, should all \
              be delivered, but the one with id {lost:?} is lost (1.4, 1.14)"
@@ -42,7 +48,7 @@ pub fn a_large_batch_is_all_or_nothing() -> Result<(), String> {
         let result = broker.publish_batch(&id("t"), batch).map(drop);
 
         let expected = if result.is_ok() { COUNT } else { 0 };
-        let actual = read_ids(&mut broker, "t").len();
+        let actual = read_messages(&mut broker, "t").len();
         if actual != expected {
             return Err(format!(
                 "a batch of {COUNT} messages, the last with {last_size} bytes, returned \
@@ -65,12 +71,15 @@ pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
         for _ in ids {
             poll_and_nack_one(&mut broker);
         }
-        found.extend(read_ids(&mut broker, topic));
-        _ = broker.delete_topic(&id(topic));
+        found.extend(read_messages(&mut broker, topic));
+        if_implemented(|| broker.delete_topic(&id(topic)));
     }
-    found.extend(read_ids(&mut broker, "t.dlq.dlq"));
+    found.extend(read_messages(&mut broker, "t.dlq.dlq"));
 
-    match ids.iter().find(|name| !found.contains(&id(name))) {
+    match ids
+        .iter()
+        .find(|name| found.iter().all(|it| it.payload != name.as_bytes()))
+    {
         Some(lost) => Err(format!(
             "{lost} should be delivered again or end up in t.dlq.dlq, but is lost (1.11, \
              1.14)\nWith `max_delivery_attempts` at 1, ann nacked {ids:?} in t, read what was \
@@ -78,6 +87,51 @@ pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
         )),
         None => Ok(()),
     }
+}
+
+/// A consumer that polls more often than its messages time out still gets them again.
+pub fn polls_do_not_postpone_the_timeout() -> Result<(), String> {
+    for semantics in [
+        DeliverySemantics::AtLeastOnce,
+        DeliverySemantics::ExactlyOnce,
+    ] {
+        for limit in [4, 100] {
+            if count_redeliveries(semantics, limit) < 2 {
+                return Err(format!(
+                    "t:0[1] is never acknowledged, so it should be delivered again and again, but \
+                     polls every 20 s for 20 minutes did not get it twice (1.9)\nThe semantics is \
+                     {semantics:?}, `ack_timeout_ms` is 30,000 and `max_unacked_messages` {limit}."
+                ));
+            }
+        }
+    }
+    Ok(())
+}
+
+fn count_redeliveries(semantics: DeliverySemantics, max_unacked_messages: usize) -> usize {
+    let config = BrokerConfig {
+        max_unacked_messages,
+        ..config()
+    };
+    let clock = Arc::new(TestClock::new());
+    let mut broker = MessageBroker::with_clock(config, clock.clone());
+    let [group, ann] = ["group", "ann"].map(id);
+    _ = broker.create_topic(topic("t", 1));
+    _ = broker.join_group(group.clone(), ann.clone(), vec![id("t")], semantics);
+    _ = broker.publish_batch(&id("t"), ["a", "b", "c", "d", "e"].map(message).to_vec());
+    _ = broker.poll(&group, &ann, 4, POLL_TIMEOUT);
+    _ = broker.acknowledge(&group, &ann, [((id("t"), 0), 0)].into());
+
+    let mut polled = Vec::new();
+    for _ in 0..60 {
+        clock.advance(Duration::from_secs(20));
+        polled.extend(
+            broker
+                .poll(&group, &ann, 4, POLL_TIMEOUT)
+                .unwrap_or_default(),
+        );
+    }
+    polled.iter().filter(|it| it.offset == 1).count()
 }
 
 /// Creates a broker with one topic, t, in which a single failure makes a dead letter.
@@ -101,9 +155,9 @@ fn poll_and_nack_one(broker: &mut MessageBroker) {
     }
 }
 
-/// Begins a generation, and returns the ids of all messages that the group receives in it.
-fn read_ids(broker: &mut MessageBroker, topic: &str) -> BTreeSet<String> {
+/// Begins a generation, and returns all messages that the group receives in it.
+fn read_messages(broker: &mut MessageBroker, topic: &str) -> Vec<Message> {
     _ = join(broker, "group", "ann", topic);
     let delivered = read_all(broker, "group", "ann").unwrap_or_default();
-    delivered.into_iter().map(|it| it.message.id).collect()
+    delivered.into_iter().map(|it| it.message).collect()
 }

@@ -4,6 +4,7 @@ use super::calls::{
     ACK_TIMEOUT_SECS, Action, Call, PARTITIONS, RETENTION_SECS, Record, SESSION_SECS, Settings,
     T2_RETENTION_SECS, TOPICS,
 };
+use super::client::if_implemented;
 use super::driver::{Driver, Outcome};
 use super::generator::Generator;
 use super::ledger::Ledger;
@@ -14,6 +15,7 @@ const CALLS_PER_RUN: usize = 60;
 
 /// One call, with everything that is needed to judge it.
 pub struct Step<'a> {
+    pub settings: Settings,
     pub call: &'a Call,
     pub outcome: &'a Outcome,
     /// The ledger before the call, except that it knows of any rebalance and new dead letters.
@@ -81,8 +83,9 @@ struct Run<'a> {
     driver: Driver,
     ledger: Ledger,
     calls: Vec<Call>,
-    /// Whether a cleanup has left old messages behind. That breaks no essential rule, but the
-    /// ledger no longer knows which ids are free, so the remaining calls are skipped.
+    /// Whether a cleanup has left old messages behind, a repeated id was stored again, or a seek
+    /// has gone beyond the end of the log. None of these breaks an essential rule, but the ledger
+    /// cannot follow, so the run ends.
     is_abandoned: bool,
 }
 
@@ -134,7 +137,15 @@ impl<'a> Run<'a> {
 
         self.calls.push(call.clone());
         self.trace.push(&format!("\n  {call:?}"));
-        let outcome = self.driver.perform(&call);
+        let outcome = if call.is_optional() {
+            if_implemented(|| self.driver.perform(&call))
+        } else {
+            Some(self.driver.perform(&call))
+        };
+        let Some(outcome) = outcome else {
+            self.trace.push(" -> not implemented");
+            return Ok(());
+        };
         match &outcome {
             Ok(records) if records.is_empty() => self.trace.push(" -> Ok"),
             Ok(records) => self.trace.push(&format!(" -> {records:?}")),
@@ -149,11 +160,21 @@ impl<'a> Run<'a> {
             Ok(records) => self.ledger.note_success(&call, records, self.settings),
             Err(_) => self.ledger.note_refusal(&call),
         }
-        if matches!(call, Call::Cleanup) {
-            self.is_abandoned = self.driver.message_count() > self.ledger.entries.len() as u64;
-        }
+        self.is_abandoned = match call {
+            Call::Cleanup => {
+                let group = format!("counter {}", self.calls.len());
+                self.driver.message_count(&group) > self.ledger.entries.len()
+            }
+            Call::Publish { .. } => outcome
+                .iter()
+                .flatten()
+                .any(|it| !self.ledger.has_place(it)),
+            Call::By(_, Action::Seek(at, to)) => outcome.is_ok() && to > self.ledger.end(at),
+            _ => false,
+        };
 
         let step = Step {
+            settings: self.settings,
             call: &call,
             outcome: &outcome,
             before: &before,
