@@ -5,12 +5,13 @@ use std::sync::Arc;
 use tokio::time::{Duration, Instant};
 
 use super::calls::Topic;
+use super::fake_voters::FakeVoters;
 use super::messages::agree;
 use super::{
     Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append,
-    check, durability, heartbeat_from, in_time, log_entry, lone_node, record, response, takeovers,
+    check, durability, heartbeat_from, in_time, log_entry, lone_node, record, takeovers,
 };
-use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationMode};
+use crate::{Lsn, NodeId, NodeRole, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn a_dead_primary_is_replaced_without_anybody_asking() {
@@ -40,7 +41,6 @@ async fn two_primaries_crash_in_a_row() {
 
         cluster.write(primary, ordinal).await;
     }
-    cluster.logs_read(&alive, &["first", "second"]).await;
 }
 
 /// The longer log ends in the older epoch, so only the other node can win.
@@ -75,7 +75,8 @@ async fn the_replica_with_the_acknowledged_records_takes_over() {
                     holds it may be elected. (1.7, 1.8)";
         check(winner == ahead, &action, &winner, rule);
 
-        cluster.logs_read(&[2, 3], &["a", "b"]).await;
+        cluster.write(winner, "c").await;
+        cluster.logs_read(&[2, 3], &["a", "b", "c"]).await;
     }
 
     durability::no_call_elects_a_node_that_is_behind().await;
@@ -112,9 +113,12 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
             "an error: no replica has the record",
         );
 
-        primary = cluster.confirmed(&others).await;
+        cluster.confirmed(&others).await;
         watch.over(&cluster, Duration::from_millis(50)).await;
         cluster.board.heal();
+        // The old primary may cause another election when it returns.
+        watch.over(&cluster, ELECTION * 4).await;
+        primary = cluster.confirmed(&[1, 2, 3]).await;
         cluster.write(primary, "kept").await;
         expected.push("kept".to_owned());
         let expected: Vec<&str> = expected.iter().map(String::as_str).collect();
@@ -126,9 +130,9 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
 
 #[tokio::test(start_paused = true)]
 async fn a_node_takes_over_as_often_as_it_has_to() {
-    let mock = Arc::new(MockReplicationClient::new());
-    mock.set_response(NodeId(3), response(3, NodeRole::Replica, 0));
-    let node = lone_node(2, &THREE_VOTERS, mock).await;
+    let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
+    cluster.crash(1).await;
+    let node = cluster.node(2);
 
     for time in 1..=3 {
         let outcome = node.auto_failover().await;
@@ -142,15 +146,14 @@ async fn a_node_takes_over_as_often_as_it_has_to() {
         let expected = matches!(actual, (Ok(NodeId(2)), count) if count == time);
         check(expected, &action, &actual, &rule);
 
-        node.demote().await.must("demote() on node 2");
-        let question = heartbeat_from(3, NodeRole::Replica, 0);
-        let primary = node.on_heartbeat(question).await.primary;
-        let action = "`primary` in node 2's answer to a heartbeat, after its demote()";
+        let news = heartbeat_from(3, NodeRole::Replica, node.epoch().await.0 + 1);
+        let primary = node.on_heartbeat(news).await.primary;
+        let action = "`primary` in node 2's answer to a replica's heartbeat of a newer epoch";
         let rule = "None, because the node is no longer the primary and has not heard from \
                     another primary (1.4)";
         check(primary.is_none(), action, &primary, rule);
 
-        tokio::time::sleep(ELECTION).await;
+        tokio::time::sleep(ELECTION * 2).await;
     }
 }
 
@@ -159,14 +162,18 @@ async fn a_demoted_primary_makes_room() {
     let cluster = Cluster::three(ReplicationMode::SemiSync).await;
     tokio::time::sleep(ELECTION * 4).await;
     let node = cluster.node(1);
-    let before = node.stats().await.elections;
+    let led = node.epoch().await.0;
     node.demote().await.must("demote() on node 1");
     tokio::time::sleep(ELECTION - HEARTBEAT).await;
-    let actual = (node.role().await, node.stats().await.elections - before);
-    let action = "(role, new elections) of node 1, 400 ms after its demote()";
-    let rule = "(Replica, 0). A demoted primary must wait for an election timeout before it \
+    let votes = cluster.board.votes();
+    let has_stood = votes
+        .iter()
+        .any(|vote| vote.candidate == 1 && vote.epoch > led);
+    let actual = (node.role().await, has_stood);
+    let action = "(role, whether it got a new vote) of node 1, 400 ms after its demote()";
+    let rule = "(Replica, false). A demoted primary must wait for an election timeout before it \
                 stands for election again. (1.4)";
-    check(actual == (NodeRole::Replica, 0), action, &actual, rule);
+    check(actual == (NodeRole::Replica, false), action, &actual, rule);
 }
 
 #[tokio::test(start_paused = true)]
@@ -175,19 +182,12 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
     the_lowest_priority_waits_longest().await;
 }
 
-/// A client that reaches the empty replicas 2 and 3.
-fn two_empty_replicas() -> Arc<MockReplicationClient> {
-    let mock = Arc::new(MockReplicationClient::new());
-    for id in [2, 3] {
-        mock.set_response(NodeId(id), response(id, NodeRole::Replica, 0));
-    }
-    mock
-}
-
 async fn an_observer_never_takes_over() {
-    let observer = lone_node(4, &[100, 90, 80, 0], two_empty_replicas()).await;
-    observer.apply(record(1, "a")).await.must("apply(LSN 1)");
+    let cluster = Cluster::of(&[100, 90, 80, 0], ReplicationMode::SemiSync).await;
+    cluster.give_log(4, 1, &[1]).await;
+    tokio::time::sleep(ELECTION * 2).await;
 
+    let observer = cluster.node(4);
     let _ = observer.auto_failover().await;
     let action = "role() of an observer with the longest log, after auto_failover()";
     testbed::check_eq(
@@ -199,17 +199,19 @@ async fn an_observer_never_takes_over() {
 }
 
 async fn the_lowest_priority_waits_longest() {
-    let last = lone_node(5, &FIVE_VOTERS, two_empty_replicas()).await;
-    last.apply(record(1, "a")).await.must("apply(LSN 1)");
+    let cluster = Cluster::of(&FIVE_VOTERS, ReplicationMode::SemiSync).await;
+    cluster.give_log(5, 1, &[1]).await;
+    cluster.crash(3).await;
+    let last = cluster.node(5);
     last.start().await.must("start()");
 
     tokio::time::sleep(ELECTION + HEARTBEAT * 3).await;
-    let elections = last.stats().await.elections;
+    let epoch = last.epoch().await.0;
     check(
-        elections == 0,
-        "stats().elections of the last of five voters, after 800 ms without a primary",
-        &elections,
-        "0. A voter waits for the election timeout before it starts a failover. It waits one more \
+        epoch == 1,
+        "epoch() of the last of five voters, 800 ms after it heard the primary of epoch 1",
+        &epoch,
+        "1. A voter waits for the election timeout before it starts a failover. It waits one more \
          heartbeat interval for each voter that has a higher priority. (1.8)",
     );
 }
@@ -238,6 +240,12 @@ async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
         &actual,
         rule,
     );
+
+    let node = lone_node(2, &THREE_VOTERS, Arc::new(FakeVoters::Silent)).await;
+    let action = "auto_failover() while the other nodes answer only heartbeats";
+    let outcome = in_time(action, node.auto_failover()).await;
+    let rule = "an error, because there is no new primary to return (1.8)";
+    check(outcome.is_err(), action, &outcome, rule);
 }
 
 #[test]

@@ -7,7 +7,7 @@ use testbed::lock;
 use tokio::time::sleep;
 
 use super::journal::{Event, Journal};
-use super::{LATE, LATENCY, heartbeat_from};
+use super::{LATE, LATENCY, heartbeat_from, try_call};
 use crate::{
     AppendReply, AppendRequest, BallotReply, BallotRequest, HeartbeatReply, HeartbeatRequest,
     HeartbeatResponse, LogEntry, Lsn, NodeId, NodeRole, ReplicationClient, ReplicationError,
@@ -290,7 +290,7 @@ impl ReplicationClient for Line {
 
     async fn nominate(&self, node: NodeId) -> Result<Option<NodeId>, ReplicationError> {
         let other = self.reach(Message::Nomination, node).await?;
-        let answer = other.on_nominate().await;
+        let answer = try_call(other.on_nominate()).await.flatten();
         self.deliver_answer(Message::Nomination, node, answer).await
     }
 }

@@ -10,10 +10,11 @@ use testbed::{Step, View};
 use tokio::time::{Duration, Instant};
 
 use super::Run as _;
+use super::fake_voters::FakeVoters;
 use super::leading::{self, Scope};
 use super::nodes::ASYNCHRONOUS;
 use super::{ELECTION, heartbeat_from, lone_node};
-use crate::{MockReplicationClient, NodeHealth, NodeRole, ReplicationManager};
+use crate::{NodeHealth, NodeRole, ReplicationManager};
 
 const PEERS: RangeInclusive<u64> = 2..=5;
 const OBSERVER: u64 = 5;
@@ -57,7 +58,7 @@ struct Detector {
 
 impl Detector {
     async fn new() -> Self {
-        let client = Arc::new(MockReplicationClient::new());
+        let client = Arc::new(FakeVoters::Silent);
         Self {
             node: lone_node(1, &PRIORITIES, client).await,
             last_heard: PEERS.map(|id| (id, Instant::now())).collect(),

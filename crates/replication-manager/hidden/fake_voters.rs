@@ -1,4 +1,4 @@
-//! Peers that answer heartbeats as replicas without a primary, but never let a candidate win.
+//! Peers that answer heartbeats as replicas without a primary, and decide on ballots by a script.
 
 use std::collections::BTreeMap;
 use std::future::pending;
@@ -9,7 +9,8 @@ use tokio::time::sleep;
 
 use super::{LATENCY, response};
 use crate::{
-    BallotReply, BallotRequest, Epoch, HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient,
+    AppendReply, AppendRequest, BallotReply, BallotRequest, Epoch, HeartbeatReply,
+    HeartbeatRequest, HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient,
     ReplicationError, WalRecord,
 };
 
@@ -22,6 +23,8 @@ pub(super) enum FakeVoters {
     /// They answer neither ballots nor nominations. Node 3 reports the longest log, so a failover
     /// nominates it.
     Silent,
+    /// They grant every ballot, and then refuse the winner's appends in epoch 9.
+    Deposing,
 }
 
 #[async_trait::async_trait]
@@ -43,6 +46,27 @@ impl ReplicationClient for FakeVoters {
             Self::Silent => pending().await,
             _ => Ok(false),
         }
+    }
+
+    async fn append(&self, _: NodeId, _: AppendRequest) -> Result<AppendReply, ReplicationError> {
+        Ok(AppendReply {
+            epoch: Epoch(9),
+            accepted: false,
+            lsn: Lsn(0),
+        })
+    }
+
+    async fn heartbeat(
+        &self,
+        node: NodeId,
+        request: HeartbeatRequest,
+    ) -> Result<HeartbeatReply, ReplicationError> {
+        Ok(HeartbeatReply {
+            response: self.send_heartbeat(node).await?,
+            epoch: request.epoch,
+            last_epoch: request.last_epoch,
+            primary: None,
+        })
     }
 
     async fn ballot(
@@ -68,6 +92,10 @@ impl ReplicationClient for FakeVoters {
                 })
             }
             Self::Silent => pending().await,
+            Self::Deposing => Ok(BallotReply {
+                epoch: request.epoch,
+                granted: true,
+            }),
         }
     }
 

@@ -9,7 +9,7 @@ use tokio::time::{Duration, timeout};
 
 use super::Run as _;
 use super::journal::{Event, Journal, Write};
-use super::{Cluster, ELECTION, Link, Watch, record, texts};
+use super::{Cluster, ELECTION, Link, Watch, record, texts, try_call};
 use crate::ReplicationMode;
 
 const RUNS: u32 = 24;
@@ -71,8 +71,8 @@ impl Fault {
             FaultKind::Silence => board.part(&[self.node], &others, Link::Silent),
             FaultKind::CutOneLink => board.part(&[self.node], &others[..1], Link::Cut),
             FaultKind::LoseAnswers => board.part(&[self.node], &others, Link::LosesAnswers),
-            FaultKind::Promote => drop(timeout(ELECTION * 4, node.promote()).await),
-            FaultKind::Demote => drop(timeout(ELECTION * 4, node.demote()).await),
+            FaultKind::Promote => drop(timeout(ELECTION * 4, try_call(node.promote())).await),
+            FaultKind::Demote => drop(timeout(ELECTION * 4, try_call(node.demote())).await),
             FaultKind::Heal => board.heal(),
         }
     }

@@ -11,7 +11,7 @@ use super::messages::agree;
 use super::plain_client::{self, PlainClient};
 use super::{
     Cluster, ELECTION, EMPTY_LOG, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, frames,
-    log_entry, lone_node, own_address, record, response, tcp_node, texts,
+    log_entry, lone_node, own_address, record, response, tcp_node, texts, try_call,
 };
 use crate::{
     Lsn, MockReplicationClient, NodeHealth, NodeId, NodeRole, ReplicaState, ReplicationClient,
@@ -62,7 +62,7 @@ async fn a_node_that_cannot_be_reached_is_not_healthy() {
     for away in [2, 3] {
         cluster.board.part(&[away], &[1, 2, 3], Link::Cut);
         let _ = cluster.node(1).send_heartbeat().await;
-        cluster.node(1).failure_detection().await;
+        try_call(cluster.node(1).failure_detection()).await;
         let health = state_of(&cluster.node(1), away).await.health;
         let action =
             format!("health of node {away} after a heartbeat that failed, and failure_detection()");
@@ -160,15 +160,11 @@ async fn without_epochs_a_node_acknowledges_only_what_it_holds() {
 
 async fn apply_refuses_a_gap() {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
-    let outcome = cluster.node(2).apply(record(2, "b")).await;
+    let outcome = try_call(cluster.node(2).apply(record(2, "b"))).await;
+    let action = "apply(LSN 2) on an empty replica";
     let rule = "an error, because LSN 1 is missing, and accepting LSN 2 would acknowledge LSN 1 \
                 too (1.5, 1.6)";
-    check(
-        outcome.is_err(),
-        "apply(LSN 2) on an empty replica",
-        &outcome,
-        rule,
-    );
+    check(!matches!(outcome, Some(Ok(()))), action, &outcome, rule);
 }
 
 #[tokio::test(start_paused = true)]

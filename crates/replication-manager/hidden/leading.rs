@@ -113,18 +113,17 @@ impl<N: Subject> StartedNode<N> {
             format!("if the call returns Ok, {needed} of the voting replicas hold the record");
         view.holds(statement, is_held, rule);
 
-        // It must succeed if enough replicas answer.
+        // It must succeed if enough replicas have acknowledged it.
         let can_succeed = act != Act::WaitForSync && self.open_voters() >= needed;
         // Without a majority, the lead may end before the node has sent the record.
         let is_race = can_succeed && needed > 0 && !self.has_majority();
-        if can_succeed && !is_race {
-            let statement = format!(
-                "the write returns Ok, since it needs {needed} of the voting replicas, and that \
-                 many answer"
-            );
+        if can_succeed && !is_race && needed > 0 {
+            let statement =
+                format!("the write returns Ok if {needed} of the voting replicas acknowledge it");
             let rule = "A write must succeed as soon as the replicas that its mode requires have \
                         acknowledged it. It must not wait for any others. (1.5)";
-            view.holds(statement, is_ok || !written.was_elected, rule);
+            let is_acknowledged = written.was_elected && written.acknowledgements >= needed;
+            view.holds(statement, is_ok || !is_acknowledged, rule);
         }
 
         let rule = "A call that waits must return `SyncTimeout` after `sync_timeout`, even if its \

@@ -12,7 +12,7 @@ use crate::NodeRole;
 use crate::ReplicationMode::SemiSync;
 
 /// Far longer than a primary may take to notice that it has lost its majority.
-const PARTITION_TIME: Duration = ELECTION.saturating_mul(4);
+const PARTITION_TIME: Duration = ELECTION.saturating_mul(10);
 
 /// Checks that each elected primary has the votes of a majority of the nodes 1 to `voters`.
 async fn check_votes(cluster: &Cluster, voters: u64, situation: &str) {

@@ -89,8 +89,7 @@ fn compare_run(calls: &[Call], priority: u32, topic: Topic) -> Result<(), Differ
             script.node = reference.run(async |world| world.node.shows().await);
 
             // Once the states differ, later differences could be due to another criterion.
-            let mut shown = submission.run(async |world| world.node.shows().await);
-            shown.elections = script.node.elections;
+            let shown = submission.run(async |world| world.node.shows().await);
             has_diverged = script.node != shown;
             if has_diverged && is_open {
                 return Step::Open;

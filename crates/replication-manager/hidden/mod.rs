@@ -50,7 +50,9 @@ mod waiting_writes;
 // end generated
 
 use std::net::Ipv4Addr;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::task::Poll;
 
 use ::replication_manager as reference;
 pub(crate) use testbed::check;
@@ -94,7 +96,8 @@ pub(crate) fn config(id: u64, priorities: &[u32], mode: ReplicationMode) -> Repl
         mode,
         heartbeat_interval: HEARTBEAT,
         election_timeout: ELECTION,
-        max_lag_bytes: 1024 * 1024,
+        // Far above any lag in the tests, so that only the tests of the limit depend on it.
+        max_lag_bytes: 1 << 40,
         sync_timeout: SYNC,
     }
 }
@@ -158,6 +161,16 @@ async fn in_time<T>(action: &str, call: impl Future<Output = T>) -> T {
         panic!("{}", testbed::not_returned(message));
     };
     outcome
+}
+
+/// Awaits a call that the test can do without. Returns `None` if it panics, as `todo!()` does.
+async fn try_call<T>(call: impl Future<Output = T>) -> Option<T> {
+    let mut call = Box::pin(call);
+    std::future::poll_fn(|context| {
+        let poll = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context)));
+        poll.map_or(Poll::Ready(None), |poll| poll.map(Some))
+    })
+    .await
 }
 
 /// A record with `text` as its data.

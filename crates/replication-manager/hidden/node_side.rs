@@ -218,7 +218,6 @@ impl Subject for Node {
                 .into_iter()
                 .map(|record| String::from_utf8_lossy(&record.data).into_owned())
                 .collect(),
-            elections: self.stats().await.elections,
         }
     }
 
@@ -240,5 +239,9 @@ impl Subject for Node {
 
     async fn highest_lag(&self) -> u64 {
         self.max_lag().await
+    }
+
+    async fn election_count(&self) -> u64 {
+        self.stats().await.elections
     }
 }

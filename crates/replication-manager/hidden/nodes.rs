@@ -71,7 +71,6 @@ pub(super) struct Shown {
     pub(super) is_elected: bool,
     pub(super) epoch: u64,
     pub(super) log: Vec<String>,
-    pub(super) elections: u64,
 }
 
 impl Shown {
@@ -120,6 +119,8 @@ pub(super) trait Subject: Sized {
     /// Calls `replica_states`.
     async fn knows(&self) -> Vec<Known>;
     async fn highest_lag(&self) -> u64;
+    /// Returns `stats().elections`.
+    async fn election_count(&self) -> u64;
 }
 
 /// The state of the link to a peer.

@@ -7,7 +7,7 @@ use super::acts::Act;
 use super::calls::{LONGEST_WAIT, NODE, OBSERVER, PEERS, PRIMARIES, Topic};
 use super::nodes::{Subject, Way, World, heartbeat, result_text};
 use super::reference::{AppendRequest, BallotReply, BallotRequest, HeartbeatRequest, NodeRole};
-use super::{EMPTY_LOG, LATENCY};
+use super::{EMPTY_LOG, LATENCY, try_call};
 
 /// Selects the results of an act that are compared.
 #[derive(Clone, Copy)]
@@ -110,16 +110,16 @@ async fn dispatch<N: Subject>(world: &World<N>, act: &Act, focus: Focus, view: &
                 view.equal("the result of vote()", granted, rule);
             }
         }
-        Act::StartElection => start_election(node, topic, view).await,
+        Act::StartElection if topic == Topic::Elections => start_election(node, view).await,
+        Act::StartElection => drop(node.elect().await),
         Act::AutoFailover => auto_failover(world, topic, view).await,
         Act::Promote => promote(node, topic, view).await,
-        Act::Demote => {
+        Act::Demote if topic == Topic::Primaries => {
             let outcome = node.make_replica().await.map(|()| "()".to_owned());
-            if topic == Topic::Primaries {
-                let rule = "On a primary, `demote()` succeeds and makes the node a replica. (1.4)";
-                view.text("the result of demote()", result_text(outcome), rule);
-            }
+            let rule = "On a primary, `demote()` succeeds and makes the node a replica. (1.4)";
+            view.text("the result of demote()", result_text(outcome), rule);
         }
+        Act::Demote => drop(try_call(node.make_replica()).await),
         Act::Replicate(entry) => drop(node.write(entry.clone(), false).await),
         Act::Cut(cut) => {
             for peer in PEERS {
@@ -176,30 +176,26 @@ fn rule_of_ballot(request: &BallotRequest, reply: &BallotReply, own_epoch: u64) 
     }
 }
 
-async fn start_election(node: &impl Subject, topic: Topic, view: &mut View) {
-    let before = node.shows().await.elections;
+async fn start_election(node: &impl Subject, view: &mut View) {
+    let before = node.election_count().await;
     let outcome = node.elect().await.map(Winner::from_id);
-    if topic == Topic::Elections {
-        let rule = rule_of_election(&outcome);
-        view.text(
-            "the result of start_election()",
-            result_text(outcome.map(Winner::text)),
-            rule,
-        );
+    let rule = rule_of_election(&outcome);
+    view.text(
+        "the result of start_election()",
+        result_text(outcome.map(Winner::text)),
+        rule,
+    );
 
-        let shown = node.shows().await;
-        view.equal("epoch()", shown.epoch, Act::StartElection.rule());
+    let shown = node.shows().await;
+    view.equal("epoch()", shown.epoch, Act::StartElection.rule());
 
-        let rule = "A candidate becomes `Primary` if a majority votes for it. Otherwise it \
-                    becomes a `Replica` again. A primary that learns of a newer epoch steps down. \
-                    (1.4, 1.7)";
-        view.text("role()", shown.role, rule);
+    let rule = "A candidate becomes `Primary` if a majority votes for it. Otherwise it becomes a \
+                `Replica` again. A primary that learns of a newer epoch steps down. (1.4, 1.7)";
+    view.text("role()", shown.role, rule);
 
-        let stood = shown.elections - before;
-        let rule =
-            "`stats().elections` counts the epochs in which the node stood for election. (1.15)";
-        view.equal("the increase of stats().elections", stood, rule);
-    }
+    let stood = node.election_count().await - before;
+    let rule = "`stats().elections` counts the epochs in which the node stood for election. (1.15)";
+    view.equal("the increase of stats().elections", stood, rule);
 }
 
 async fn auto_failover<N: Subject>(world: &World<N>, topic: Topic, view: &mut View) {

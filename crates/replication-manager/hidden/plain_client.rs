@@ -2,7 +2,7 @@
 
 use std::sync::Mutex;
 
-use super::{EMPTY_LOG, append, check, log_entry, response};
+use super::{EMPTY_LOG, append, check, log_entry, response, try_call};
 use crate::{
     HeartbeatResponse, Lsn, NodeId, NodeRole, ReplicationClient, ReplicationError, WalRecord,
 };
@@ -56,15 +56,13 @@ pub(super) async fn the_default_append_sends_what_it_acknowledges() {
         let client = PlainClient::default();
         let count = entries.len();
         let (_, prev_lsn) = prev;
-        let reply = client
-            .append(NodeId(2), append((1, 1), prev, entries))
-            .await;
+        let reply = try_call(client.append(NodeId(2), append((1, 1), prev, entries))).await;
         let received = client.received();
         let action = format!(
             "the default append() of {count} entries after LSN {prev_lsn}, to an empty node that \
              then holds {received:?}"
         );
-        let is_accepted = matches!(&reply, Ok(reply) if reply.accepted);
+        let is_accepted = matches!(&reply, Some(Ok(reply)) if reply.accepted);
         let rule = "an error or a refusal, unless the node really holds LSNs 1 to 3 (1.12)";
         check(
             !is_accepted || (1..=3).all(|lsn| received.contains(&lsn)),
@@ -83,9 +81,9 @@ pub(super) async fn the_default_append_stops_at_a_failed_record() {
         };
         let entries = (1..=3).map(|lsn| log_entry(1, lsn, "a")).collect();
         let request = append((1, 1), EMPTY_LOG, entries);
-        let reply = client.append(NodeId(2), request).await;
+        let reply = try_call(client.append(NodeId(2), request)).await;
         let is_acknowledged =
-            matches!(&reply, Ok(reply) if reply.accepted && reply.lsn.0 >= failing);
+            matches!(&reply, Some(Ok(reply)) if reply.accepted && reply.lsn.0 >= failing);
         let action =
             format!("the default append() of LSN 1 to 3, if send_record() fails for LSN {failing}");
         let rule = "no acknowledgement of that record (1.5, 1.12)";
@@ -96,8 +94,8 @@ pub(super) async fn the_default_append_stops_at_a_failed_record() {
 pub(super) async fn the_default_probe_acknowledges_no_later_record() {
     let client = PlainClient::at_lsn(4);
     let probe = append((1, 1), (1, 2), Vec::new());
-    let reply = client.append(NodeId(2), probe).await;
-    let is_beyond_end = matches!(&reply, Ok(reply) if reply.accepted && reply.lsn > Lsn(2));
+    let reply = try_call(client.append(NodeId(2), probe)).await;
+    let is_beyond_end = matches!(&reply, Some(Ok(reply)) if reply.accepted && reply.lsn > Lsn(2));
     let action = "the default append() without entries after LSN 2, to a node at LSN 4";
     let rule = "no acknowledgement beyond LSN 2, where the append ends (1.3, 1.5)";
     check(!is_beyond_end, action, &reply, rule);

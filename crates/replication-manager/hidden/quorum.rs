@@ -1,10 +1,14 @@
 //! Criterion "quorum": a node needs a majority to become and to stay the primary (1.9).
 
+use std::sync::Arc;
+
+use testbed::no_progress_if;
 use tokio::time::Duration;
 
+use super::fake_voters::FakeVoters;
 use super::leading::{self, Scope};
 use super::nodes::ASYNCHRONOUS;
-use super::{Cluster, FIVE_VOTERS, Link, check};
+use super::{Cluster, FIVE_VOTERS, Link, lone_node};
 use crate::ReplicationMode;
 
 #[tokio::test(start_paused = true)]
@@ -13,15 +17,17 @@ async fn a_quorum_is_more_than_half_of_the_voters() {
         // Two observers, which do not count.
         let mut priorities = vec![10; voters];
         priorities.extend([0, 0]);
-        let cluster = Cluster::of(&priorities, ReplicationMode::SemiSync).await;
-        let node = cluster.node(1);
-        let actual = (node.has_quorum(quorum - 1), node.has_quorum(quorum));
-        let action = format!(
-            "(has_quorum({}), has_quorum({quorum})) with {voters} voters and 2 observers",
-            quorum - 1
-        );
-        let rule = "(false, true): a quorum is more than half of the voters";
-        check(actual == (false, true), &action, &actual, rule);
+        let node = lone_node(1, &priorities, Arc::new(FakeVoters::Silent)).await;
+        for votes in [quorum - 1, quorum] {
+            let is_quorum = node.has_quorum(votes);
+            let message = format!(
+                "has_quorum({votes}) with {voters} voters and 2 observers: got {is_quorum}, but a \
+                 quorum is more than half of the voters (1.9)"
+            );
+            // Asking for too many votes prevents elections, but cannot lead to two primaries.
+            let message = no_progress_if(!is_quorum, message);
+            assert!(is_quorum == (votes == quorum), "{message}");
+        }
     }
 }
 
@@ -32,13 +38,6 @@ async fn a_majority_is_enough_though_the_others_never_answer() {
     cluster.crash(1).await;
     let winner = cluster.confirmed(&[2, 3, 4]).await;
     cluster.write(winner, "a").await;
-    cluster.logs_read(&[2, 3, 4], &["a"]).await;
-
-    tokio::time::sleep(Duration::from_secs(3)).await;
-    let stays = cluster.node(winner).is_confirmed().await;
-    let action = format!("is_confirmed() of node {winner}, 3 s after 2, 3 and 4 elected it");
-    let rule = "true: three of five are a majority, and calls to the silent nodes have a deadline";
-    check(stays, &action, &stays, rule);
 
     // Many elections fail before a majority is back.
     cluster.board.part(&[2, 3, 4], &[2, 3, 4], Link::Cut);

@@ -2,6 +2,7 @@
 
 use tokio::time::{Duration, Instant};
 
+use super::board::Message;
 use super::calls::Topic;
 use super::leading::{self, Scope};
 use super::messages::agree;
@@ -98,6 +99,16 @@ async fn a_replica_that_was_away_gets_what_it_lacks() {
                     should send only the records that it lacks. (1.6)";
         check(!carried.contains(&1), &action, &carried, rule);
     }
+
+    cluster.board.set_for(Message::Probe, &[2, 3], Link::Cut);
+    cluster.crash(1).await;
+    cluster.confirmed(&[2, 3]).await;
+    tokio::time::sleep(HEARTBEAT * 3).await;
+    let carried = [cluster.board.carried(2, 3), cluster.board.carried(3, 2)].concat();
+    let action = "LSNs that a new primary sends to an up-to-date replica, while all probes fail";
+    let rule = "a list without LSN 1. A new primary first probes each replica, with an append \
+                that has no entries. (1.6)";
+    check(!carried.contains(&1), action, &carried, rule);
 }
 
 /// Waits for node 3 to reach `lsn`, and returns its last LSN. The time is enough for a primary that

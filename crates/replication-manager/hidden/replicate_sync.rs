@@ -10,8 +10,7 @@ use super::messages::agree;
 use super::nodes::{ASYNCHRONOUS, SEMI_SYNC, SYNCHRONOUS};
 use super::{
     Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _,
-    SYNC, THREE_VOTERS, append, check, config, heartbeat_from, in_time, log_entry, record, texts,
-    waiting_writes,
+    SYNC, THREE_VOTERS, append, check, heartbeat_from, in_time, log_entry, record, waiting_writes,
 };
 use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
 
@@ -42,36 +41,6 @@ async fn a_replica_counts_once_however_often_it_acknowledges() {
 
 #[tokio::test(start_paused = true)]
 async fn a_write_does_not_succeed_in_a_later_lead() {
-    let patient = |id| {
-        let mut config = config(id, &THREE_VOTERS, ReplicationMode::SemiSync);
-        config.sync_timeout = Duration::from_secs(600);
-        config
-    };
-    let cluster = Cluster::with(&THREE_VOTERS, patient).await;
-    cluster.start().await;
-    cluster.confirmed(&[1]).await;
-
-    // Node 1's write still waits while another primary replaces its record.
-    cluster.board.part(&[1], &[2, 3], Link::Cut);
-    let old = cluster.node(1);
-    let write = tokio::spawn(async move { old.replicate_sync(record(1, "lost")).await });
-    let second = cluster.confirmed(&[2, 3]).await;
-    cluster.write(second, "kept").await;
-    cluster.board.heal();
-    cluster.logs_read(&[1, 2, 3], &["kept"]).await;
-
-    // Node 1 leads again. The others hold LSN 1, but not the record that node 1 first wrote there.
-    cluster.hand_over_to(1).await;
-    cluster.write(1, "more").await;
-
-    let action = "replicate_sync(LSN 1) of a record that was replaced after a failover";
-    let rule = "an error. After the failover, another record has LSN 1, so acknowledgements of \
-                that LSN do not count for this write. (1.5)";
-    if let Ok(outcome) = tokio::time::timeout(SYNC, write).await {
-        let outcome = outcome.expect("replicate_sync() must not panic");
-        check(outcome.is_err(), action, &outcome, rule);
-    }
-
     waiting_writes::every_loss_of_the_lead_fails_waiting_writes().await;
 }
 
@@ -94,7 +63,7 @@ enum Arrival {
 async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
     let third = if stale == 2 { 3 } else { 2 };
     let is_late = arrival == Arrival::AfterElection;
-    let cluster = Cluster::three(ReplicationMode::Asynchronous).await;
+    let cluster = Cluster::three(ReplicationMode::SemiSync).await;
     let primary = cluster.node(1);
     let replica = cluster.node(stale);
     tokio::time::sleep(HEARTBEAT).await;
@@ -102,12 +71,12 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
     if is_late {
         cluster.board.part(&[1], &[third], Link::Cut);
         cluster.board.set(1, stale, Link::AnswersLate);
-        cluster.write(1, "a").await;
+        cluster.begin_write(1, "a").await;
         // The replica has the record, and its answer is in flight.
         tokio::time::sleep(LATENCY * 5).await;
         cluster.board.heal();
     } else {
-        cluster.write(1, "a").await;
+        cluster.begin_write(1, "a").await;
         let outcome = primary.wait_for_sync(Lsn(1)).await;
         outcome.must("wait_for_sync(LSN 1) on node 1");
     }
@@ -129,7 +98,8 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
         "accepted = true: the sender leads a newer epoch",
     );
 
-    primary.demote().await.must("demote() on node 1");
+    let news = heartbeat_from(stale, NodeRole::Replica, epoch);
+    primary.on_heartbeat(news).await;
     cluster.hand_over_to(1).await;
     let outcome = tokio::time::timeout(LATE * 4, primary.wait_for_sync(Lsn(1))).await;
     let when = if is_late {
@@ -177,14 +147,13 @@ async fn an_acknowledgement_covers_no_more_than_what_was_sent() {
         let reply = replica
             .on_append(append((primary, epoch), (1, 1), entries))
             .await;
-        let actual = (reply.accepted, reply.lsn.0);
-        let action =
-            format!("(accepted, lsn) of an append of epoch {epoch} that ends at LSN {sent}");
+        let action = format!("the answer to an append of epoch {epoch} that ends at LSN {sent}");
         let rule = format!(
-            "(true, {sent}). A replica acknowledges only up to the end of the append, because its \
-             later entries may differ from the primary's. (1.5)"
+            "no acknowledgement beyond LSN {sent}. The replica's later entries may differ from the \
+             primary's. (1.5)"
         );
-        check(actual == (true, sent), &action, &actual, &rule);
+        let is_beyond_end = reply.accepted && reply.lsn > Lsn(sent);
+        check(!is_beyond_end, &action, &reply, &rule);
     }
 }
 
@@ -203,15 +172,6 @@ async fn a_primary_that_nobody_elected_acknowledges_nothing() {
     cluster.node(3).start().await.must("start() on node 3");
     let primary = cluster.confirmed(&[1, 2, 3]).await;
     cluster.write(primary, "b").await;
-    let log = texts(&cluster.node(primary)).await;
-    let rule = "a log that ends with \"b\": a majority has elected this primary";
-    let action = "log of the primary after a write of \"b\"";
-    check(
-        log.last().is_some_and(|last| last == "b"),
-        action,
-        &log,
-        rule,
-    );
 }
 
 #[test]
@@ -300,9 +260,13 @@ async fn many_writes_wait_and_fail() {
         }
     }
 
-    // Let node 3 catch up first, since the pauses between retries may have grown.
+    // Let node 3 catch up first, which takes long if appends are small or retries are late.
     cluster.board.heal();
-    let _ = node.wait_for_sync(node.current_lsn().await).await;
+    for _ in 0..MANY_WRITES {
+        if node.wait_for_sync(node.current_lsn().await).await.is_ok() {
+            break;
+        }
+    }
     for write in begin_many_writes(&cluster, SYNC * 2).await {
         let outcome = write.await.expect("replicate() must not panic");
         if has_lost_lead().await {

@@ -129,8 +129,10 @@ pub(super) fn calls(topic: Topic) -> BoxedStrategy<Vec<Call>> {
             // The observer keeps up, and does not count.
             links[VOTERS.len()] = Way::Open;
         }
-        // The node cannot know that a peer which does not answer has lost what it acknowledged.
-        let is_noticed = |&peer: &usize| topic != Topic::Writes || links[peer] == Way::Open;
+        // Only a peer that answers the next append is sure to reveal that it has lost its log.
+        let appends = matches!(act, Act::Replicate { .. } | Act::ReplicateSync { .. });
+        let is_noticed =
+            |&peer: &usize| topic != Topic::Writes || (appends && links[peer] == Way::Open);
         Call {
             restarted: restarted.filter(is_noticed),
             links,

@@ -162,9 +162,14 @@ impl Script {
         if matches!(topic, Topic::Log | Topic::Answers) || !self.is_stale_sign_of_life(call) {
             acts.extend(self.translate(call));
         }
-        // Leader stickiness is not essential, so keep it out of the comparison of forbidden votes.
-        if topic == Topic::ForbiddenVotes && self.last_contact.take().is_some() {
-            acts.push(Act::Wait(ELECTION));
+        // A living primary, or one that the node has followed in the ballot's epoch, is an ordinary
+        // reason for a refusal. Keep both out of the comparison of forbidden votes.
+        if topic == Topic::ForbiddenVotes {
+            let own = self.node.epoch;
+            if self.primaries.iter().any(|primary| primary.epoch == own) {
+                acts.retain(|act| !matches!(act, Act::Ballot(request) if request.epoch.0 == own));
+            }
+            acts.extend(self.last_contact.take().map(|_| Act::Wait(ELECTION)));
         }
         if acts.iter().any(|act| self.is_too_early(act)) {
             acts.insert(0, Act::Wait(ELECTION));

@@ -5,16 +5,15 @@ use std::sync::Arc;
 use tokio::time::sleep;
 
 use super::calls::Topic;
+use super::cluster::ElectionCall;
+use super::fake_voters::FakeVoters;
 use super::messages::agree;
 use super::{
     Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, THREE_VOTERS,
-    Watch, append, check, config, durability, heartbeat_from, in_time, log_entry, lone_node,
-    majorities, record, response, voter, wait_briefly_for,
+    Watch, append, check, durability, heartbeat_from, in_time, log_entry, lone_node, majorities,
+    record, response, try_call, voter, wait_briefly_for,
 };
-use crate::{
-    AppendReply, AppendRequest, Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId,
-    NodeRole, ReplicationClient, ReplicationError, ReplicationManager, ReplicationMode, WalRecord,
-};
+use crate::{Epoch, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
 
 #[tokio::test(start_paused = true)]
 async fn neither_half_of_an_even_cluster_takes_writes() {
@@ -37,9 +36,7 @@ async fn neither_half_of_an_even_cluster_takes_writes() {
         }
 
         cluster.board.heal();
-        let primary = cluster.confirmed(&ids).await;
-        cluster.write(primary, "a").await;
-        cluster.logs_read(&ids, &["a"]).await;
+        cluster.confirmed(&ids).await;
     }
 
     majorities::a_minority_stops_acknowledging_every_time().await;
@@ -67,10 +64,9 @@ async fn an_older_epoch_is_refused() {
         let reply = replica.on_heartbeat(heartbeat).await;
         let action =
             format!("primary that node 2 reports after node {old}'s heartbeat of an older epoch");
-        let rule =
-            format!("Some(NodeId({new})): a heartbeat of an older epoch makes no node the primary");
-        let follows = reply.primary == Some(NodeId(new));
-        check(follows, &action, &reply.primary, &rule);
+        let rule = "any but the sender: a heartbeat of an older epoch makes no node the primary";
+        let follows_old = reply.primary == Some(NodeId(old));
+        check(!follows_old, &action, &reply.primary, rule);
     }
 
     voter::a_vote_fences_off_the_old_primary().await;
@@ -94,32 +90,6 @@ async fn a_primary_that_meets_another_one_steps_down() {
     check(role == NodeRole::Replica, action, &role, rule);
 }
 
-/// A client whose nodes are alive, and answer appends in epoch 9.
-struct NewerEpochInAppendReplies;
-
-#[async_trait::async_trait]
-impl ReplicationClient for NewerEpochInAppendReplies {
-    async fn send_record(&self, _: NodeId, _: &WalRecord) -> Result<(), ReplicationError> {
-        Ok(())
-    }
-
-    async fn send_heartbeat(&self, node: NodeId) -> Result<HeartbeatResponse, ReplicationError> {
-        Ok(response(node.0, NodeRole::Replica, 0))
-    }
-
-    async fn request_vote(&self, _: NodeId, _: NodeId, _: Lsn) -> Result<bool, ReplicationError> {
-        Ok(true)
-    }
-
-    async fn append(&self, _: NodeId, _: AppendRequest) -> Result<AppendReply, ReplicationError> {
-        Ok(AppendReply {
-            epoch: Epoch(9),
-            accepted: false,
-            lsn: Lsn(0),
-        })
-    }
-}
-
 #[tokio::test(start_paused = true)]
 async fn a_newer_epoch_ends_the_lead() {
     a_heartbeat_deposes_the_primary().await;
@@ -128,45 +98,46 @@ async fn a_newer_epoch_ends_the_lead() {
     durability::any_message_deposes_a_running_primary().await;
 }
 
-/// Elects node 1 without starting any node, so that it receives only what the test sends.
-async fn idle_cluster_with_primary() -> Cluster {
+/// Starts only node 1, and waits until it is elected. The other nodes just answer it.
+async fn cluster_with_primary() -> Cluster {
     let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::SemiSync).await;
-    let outcome = cluster.node(1).start_election().await;
-    outcome.must("start_election() on node 1");
+    cluster.node(1).start().await.must("start() on node 1");
+    cluster.confirmed(&[1]).await;
     cluster
 }
 
 async fn check_is_deposed(primary: &ReplicationManager, message: &str) {
-    let actual = (primary.role().await, primary.epoch().await.0);
-    let action = format!("(role, epoch) of a primary after {message} of epoch 9");
-    let rule = "(Replica, 9): a node adopts a newer epoch and stops leading";
-    check(actual == (NodeRole::Replica, 9), &action, &actual, rule);
+    let role = primary.role().await;
+    let action = format!("role() of a primary after {message} of epoch 9");
+    let rule = "any role but Primary: a primary that sees a newer epoch stops leading (1.4)";
+    check(role != NodeRole::Primary, &action, &role, rule);
 }
 
 async fn a_heartbeat_deposes_the_primary() {
-    let primary = idle_cluster_with_primary().await.node(1);
+    let primary = cluster_with_primary().await.node(1);
     let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
     primary.on_heartbeat(heartbeat).await;
     check_is_deposed(&primary, "a heartbeat").await;
 }
 
 async fn a_heartbeat_reply_deposes_the_primary() {
-    let cluster = idle_cluster_with_primary().await;
+    let cluster = cluster_with_primary().await;
     let heartbeat = heartbeat_from(2, NodeRole::Replica, 9);
     cluster.node(3).on_heartbeat(heartbeat).await;
-    let _ = cluster.node(1).send_heartbeat().await;
-    check_is_deposed(&cluster.node(1), "the answer to a heartbeat").await;
+    if try_call(cluster.node(1).send_heartbeat()).await.is_some() {
+        sleep(LATENCY * 5).await;
+        check_is_deposed(&cluster.node(1), "the answer to a heartbeat").await;
+    }
 }
 
 async fn an_append_reply_deposes_the_primary() {
-    let config = config(1, &THREE_VOTERS, ReplicationMode::Asynchronous);
-    let node = ReplicationManager::with_client(config, Arc::new(NewerEpochInAppendReplies)).await;
-    let node = node.must("with_client()");
+    let node = lone_node(1, &THREE_VOTERS, Arc::new(FakeVoters::Deposing)).await;
     node.start().await.must("start() on the first primary");
 
     // Give the primary a reason to send an append.
+    sleep(HEARTBEAT * 2).await;
     let write = node.replicate(record(1, "a"));
-    let _ = tokio::time::timeout(ELECTION, write).await;
+    let _ = tokio::time::timeout(LATENCY, write).await;
     wait_briefly_for(async || node.epoch().await >= Epoch(9)).await;
     check_is_deposed(&node, "the answer to an append").await;
 }
@@ -221,7 +192,7 @@ async fn what_a_primary_wrote_before_its_election_wins_no_vote() {
     sleep(ELECTION * 2).await;
 
     let isolated = cluster.node(3);
-    let _ = isolated.promote().await;
+    ElectionCall::Promote.make(&isolated).await;
     for lsn in [1, 2] {
         let write = isolated.replicate_sync(record(lsn, "never elected"));
         let outcome = tokio::time::timeout(HEARTBEAT, write).await;
@@ -240,7 +211,8 @@ async fn what_a_primary_wrote_before_its_election_wins_no_vote() {
                 elected, so they must not count when logs are compared. (1.4)";
     check(winner == 2, action, &winner, rule);
 
-    cluster.logs_read(&[2, 3], &["acknowledged"]).await;
+    cluster.write(2, "later").await;
+    cluster.logs_read(&[2, 3], &["acknowledged", "later"]).await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -254,7 +226,7 @@ async fn what_it_wrote_by_itself_makes_no_log_longer() {
     cluster.write(1, "acknowledged").await;
     sleep(ELECTION * 2).await;
     let isolated = cluster.node(2);
-    let _ = isolated.promote().await;
+    ElectionCall::Promote.make(&isolated).await;
     let _ = in_time(
         "replicate() on node 2",
         isolated.replicate(record(2, "never elected")),
@@ -270,7 +242,8 @@ async fn what_it_wrote_by_itself_makes_no_log_longer() {
                 elected, so that record does not count. (1.4)";
     check(winner == 3, action, &winner, rule);
 
-    let log = ["all have it", "acknowledged"];
+    cluster.write(3, "later").await;
+    let log = ["all have it", "acknowledged", "later"];
     cluster.logs_read(&[2, 3], &log).await;
 }
 

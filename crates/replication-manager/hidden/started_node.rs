@@ -7,6 +7,7 @@ use tokio::time::{Duration, Instant, sleep, timeout};
 use super::nodes::{Known, Mode, Settings, Shown, Subject, Way, World, entry, result_text};
 use super::reference::Lsn;
 use super::rounds::{Act, OBSERVER, PEERS, Topic, VOTERS};
+use super::try_call;
 
 /// The node that is compared.
 pub(super) const NODE: u64 = 5;
@@ -30,6 +31,8 @@ pub(super) struct Written {
     pub(super) was_empty: bool,
     /// How many voting peers have the record.
     pub(super) holders: usize,
+    /// How many of those could also answer.
+    pub(super) acknowledgements: usize,
 }
 
 impl Written {
@@ -108,6 +111,10 @@ impl<N: Subject> StartedNode<N> {
     pub(super) fn settle(&self, limit: Duration) {
         self.world.run(async |world| {
             let start = Instant::now();
+            if try_call(world.node.knows()).await.is_none() {
+                // Without `replica_states`, there is no telling when the node has reacted.
+                sleep(limit).await;
+            }
             while start.elapsed() < limit && !self.is_settled(world).await {
                 sleep(HEARTBEAT / 4).await;
             }
@@ -211,13 +218,16 @@ impl<N: Subject> StartedNode<N> {
             let took = start.elapsed();
 
             let mut holders = 0;
-            for peer in VOTERS.iter().filter_map(|&id| peers.get(id)) {
+            let mut acknowledgements = 0;
+            for id in VOTERS {
+                let peer = peers.get(id).expect("the peer was made");
                 let records = peer.records_from(Lsn(last)).await;
                 let is_held = match act {
                     Act::WaitForSync => last == 0 || !records.is_empty(),
                     _ => records.iter().any(|record| record.data == text.as_bytes()),
                 };
                 holders += usize::from(is_held);
+                acknowledgements += usize::from(is_held && self.is_open(id));
             }
             sleep(WRITE_INTERVAL).await;
             Written {
@@ -226,6 +236,7 @@ impl<N: Subject> StartedNode<N> {
                 was_elected: shown.is_elected,
                 was_empty: last == 0,
                 holders,
+                acknowledgements,
             }
         })
     }

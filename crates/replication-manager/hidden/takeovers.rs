@@ -5,7 +5,7 @@ use tokio::time::{Duration, Instant, sleep};
 
 use super::board::Message;
 use super::cluster::{Observers, Voters, priorities};
-use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config};
+use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config, try_call};
 use crate::ReplicationConfig;
 use crate::ReplicationMode::SemiSync;
 
@@ -107,7 +107,7 @@ pub(super) async fn a_demoted_primary_returns_if_no_other_node_can_win() {
     cluster.board.set_for(Message::Records, &[2], Link::Cut);
     cluster.begin_write(1, "a").await;
     sleep(HEARTBEAT * 2).await;
-    let _ = cluster.node(1).demote().await;
+    try_call(cluster.node(1).demote()).await;
     let situation = "demote() on node 1, which has the longer log";
     check_takeover(&cluster, &[1, 2], ELECTION, situation).await;
 }

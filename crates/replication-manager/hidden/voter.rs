@@ -5,12 +5,13 @@ use std::sync::Arc;
 use testbed::check_eq;
 use tokio::time::{sleep, timeout};
 
+use super::board::{Board, Message};
 use super::cluster::ElectionCall;
 use super::{
-    ELECTION, EMPTY_LOG, LATENCY, Must, THREE_VOTERS, append, ballot, config, heartbeat_from,
-    log_entry, record, response, texts,
+    Cluster, ELECTION, EMPTY_LOG, LATENCY, Link, THREE_VOTERS, append, ballot, heartbeat_from,
+    log_entry, record, texts, try_call,
 };
-use crate::{Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationManager, ReplicationMode};
+use crate::{Lsn, NodeId, NodeRole, ReplicationManager, ReplicationMode};
 
 /// The epoch and LSN at which the voter's log ends.
 const LOG_END: (u64, u64) = (1, 2);
@@ -30,11 +31,10 @@ enum VoteUse {
     WonElection,
 }
 
-const VOTE_USES: [VoteUse; 6] = [
+/// The ways in which a node really votes, for another node or for itself.
+const VOTES: [VoteUse; 4] = [
     VoteUse::OnBallot,
     VoteUse::Vote,
-    VoteUse::PrimaryHeartbeat,
-    VoteUse::PrimaryAppend,
     VoteUse::LostElection,
     VoteUse::WonElection,
 ];
@@ -46,6 +46,7 @@ enum Event {
     Demote,
     PromoteAndWrite,
     StartElection,
+    Follow,
     ReplicaHeartbeat,
     OldHeartbeat,
     OldBallot,
@@ -58,6 +59,7 @@ fn event_pairs() -> impl Iterator<Item = [Event; 2]> {
         Event::Demote,
         Event::PromoteAndWrite,
         Event::StartElection,
+        Event::Follow,
         Event::ReplicaHeartbeat,
         Event::OldHeartbeat,
         Event::OldBallot,
@@ -72,20 +74,19 @@ fn event_pairs() -> impl Iterator<Item = [Event; 2]> {
 
 /// Node 2 of three, which holds "a" and "b" from epoch 1, and has lost its primary.
 struct Voter {
-    node: ReplicationManager,
-    peers: Arc<MockReplicationClient>,
+    node: Arc<ReplicationManager>,
+    cluster: Cluster,
 }
 
 impl Voter {
     async fn new() -> Self {
-        let peers = Arc::new(MockReplicationClient::new());
-        let config = config(2, &THREE_VOTERS, ReplicationMode::Asynchronous);
-        let node = ReplicationManager::with_client(config, Arc::clone(&peers) as _).await;
-        let node = node.must("with_client()");
+        let cluster = Cluster::of(&THREE_VOTERS, ReplicationMode::Asynchronous).await;
+        cluster.board.part(&[2], &[1, 3], Link::Cut);
+        let node = cluster.node(2);
         let entries = vec![log_entry(1, 1, "a"), log_entry(1, 2, "b")];
         node.on_append(append((1, 1), EMPTY_LOG, entries)).await;
-        sleep(ELECTION * 2).await;
-        Self { node, peers }
+        cluster.follow_once(3).await;
+        Self { node, cluster }
     }
 
     /// Returns whether the node has used its vote in `EPOCH`. A refusal breaks no essential rule.
@@ -93,24 +94,25 @@ impl Voter {
         let node = &self.node;
         match how {
             VoteUse::OnBallot => node.on_ballot(ballot(1, EPOCH, LOG_END)).await.granted,
-            VoteUse::Vote => node.vote(NodeId(1), Lsn(2)).await,
+            VoteUse::Vote => try_call(node.vote(NodeId(1), Lsn(2))).await == Some(true),
             VoteUse::PrimaryHeartbeat => {
                 self.hear(NodeRole::Primary, EPOCH).await;
                 true
             }
             VoteUse::PrimaryAppend => self.send_probe(EPOCH).await,
-            VoteUse::LostElection => self.stand_against(LONGER_LOG).await,
-            VoteUse::WonElection => self.stand_against(EMPTY_LOG).await,
+            VoteUse::LostElection => self.stand(&[1, 3]).await,
+            VoteUse::WonElection => self.stand(&[1]).await,
         }
     }
 
-    /// Stands for election while only node 3 answers, whose log has the given end. Returns whether
+    /// Stands for election, without reaching the `missed` voters with its ballots. Returns whether
     /// the node has stood in `EPOCH`.
-    async fn stand_against(&self, (_, last_lsn): (u64, u64)) -> bool {
-        let answer = response(3, NodeRole::Replica, last_lsn);
-        self.peers.set_response(NodeId(3), answer);
+    async fn stand(&self, missed: &[u64]) -> bool {
+        let board = &self.cluster.board;
+        board.heal();
+        board.set_for(Message::Ballot, missed, Link::Cut);
         ElectionCall::StartElection.make(&self.node).await;
-        self.peers.set_unreachable(NodeId(3));
+        board.part(&[2], &[1, 3], Link::Cut);
         self.node.epoch().await.0 == EPOCH
     }
 
@@ -129,28 +131,39 @@ impl Voter {
         for event in events {
             match event {
                 Event::Start => drop(node.start().await),
-                Event::Demote => drop(node.demote().await),
+                Event::Demote => drop(try_call(node.demote()).await),
                 Event::PromoteAndWrite => {
                     ElectionCall::Promote.make(node).await;
                     let lsn = node.current_lsn().await.0 + 1;
                     let _ = timeout(LATENCY, node.replicate(record(lsn, "own"))).await;
                 }
                 Event::StartElection => ElectionCall::StartElection.make(node).await,
+                Event::Follow => {
+                    self.hear(NodeRole::Primary, EPOCH).await;
+                    self.send_probe(EPOCH).await;
+                }
                 Event::ReplicaHeartbeat => self.hear(NodeRole::Replica, EPOCH).await,
                 Event::OldHeartbeat => self.hear(NodeRole::Primary, 1).await,
                 Event::OldBallot => {
                     node.on_ballot(ballot(3, 1, EMPTY_LOG)).await;
                 }
-                Event::DuplicateApply => drop(node.apply(record(1, "a")).await),
+                Event::DuplicateApply => drop(try_call(node.apply(record(1, "a"))).await),
             }
             // Let any living primary expire, so that it is not the reason for a refusal.
             sleep(ELECTION * 3 / 2).await;
         }
     }
+
+    /// Ends the node's tasks, which would otherwise keep running during all later scenarios.
+    /// Either a shutdown or dropping the node may do that, so the board must release it too.
+    async fn stop(self) {
+        let _ = self.node.shutdown().await;
+        Board::locked(&self.cluster.board.nodes).clear();
+    }
 }
 
 pub(super) async fn no_event_allows_a_forbidden_vote() {
-    for how in VOTE_USES {
+    for how in VOTES {
         for events in event_pairs() {
             let voter = Voter::new().await;
             let has_voted = voter.use_vote(how).await;
@@ -168,16 +181,18 @@ pub(super) async fn no_event_allows_a_forbidden_vote() {
             let rule = "Only a newer epoch gives a voter another vote. (1.7, 1.14)";
             check_eq(&action, reply.granted, false, rule);
 
-            let granted = voter.node.vote(NodeId(3), Lsn(1)).await;
+            let granted = try_call(voter.node.vote(NodeId(3), Lsn(1))).await == Some(true);
             let action = format!("vote(NodeId(3), Lsn(1)) at {history}");
             let rule = "A voter refuses a candidate whose log is behind its own. (1.7)";
             check_eq(&action, granted, false, rule);
+            voter.stop().await;
         }
     }
 }
 
 pub(super) async fn a_vote_fences_off_the_old_primary() {
-    for how in VOTE_USES {
+    let following = [VoteUse::PrimaryHeartbeat, VoteUse::PrimaryAppend];
+    for how in VOTES.into_iter().chain(following) {
         let voter = Voter::new().await;
         let has_voted = voter.use_vote(how).await;
         if has_voted {
@@ -207,6 +222,7 @@ pub(super) async fn only_unelected_writes_are_dropped() {
                         it wrote without being elected. (1.4)";
             let expected = vec!["a".to_owned(), "b".to_owned()];
             check_eq(&action, texts(&voter.node).await, expected, rule);
+            voter.stop().await;
         }
     }
 }

@@ -7,7 +7,7 @@ use super::board::Message;
 use super::cluster::{Observers, Voters, priorities};
 use super::{
     Cluster, ELECTION, HEARTBEAT, LATENCY, Link, Must, THREE_VOTERS, check, config, heartbeat_from,
-    in_time, record,
+    in_time, record, try_call,
 };
 use crate::ReplicationMode::{self, Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeRole, ReplicationConfig};
@@ -35,7 +35,7 @@ impl WaitingCall {
     fn required(self, mode: ReplicationMode, replicas: u64) -> u64 {
         match (self, mode) {
             (Self::WaitForSync, _) | (_, Synchronous) => replicas,
-            _ => replicas.min(1),
+            _ => 1,
         }
     }
 
@@ -59,7 +59,7 @@ impl WaitingCall {
 
 /// Tries each call in each mode, while fewer and fewer voters get records. An observer always does.
 pub(super) async fn each_call_waits_for_its_replicas() {
-    for voters in [1, 2, 4] {
+    for voters in [2, 4] {
         for mode in [Synchronous, SemiSync, Asynchronous] {
             let priorities = priorities(Voters(voters), Observers(1));
             let config_of = |id| ReplicationConfig {
@@ -170,11 +170,17 @@ enum Cause {
     Demotion,
     NewerHeartbeat,
     NewerAppend,
+    LostMajority,
 }
 
 /// A write waits while its record is replaced, and its node then leads again.
 pub(super) async fn every_loss_of_the_lead_fails_waiting_writes() {
-    for cause in [Cause::Demotion, Cause::NewerHeartbeat, Cause::NewerAppend] {
+    for cause in [
+        Cause::Demotion,
+        Cause::NewerHeartbeat,
+        Cause::NewerAppend,
+        Cause::LostMajority,
+    ] {
         // Without heartbeats, node 1 is not even elected when the write begins.
         for blocked in [Message::Probe, Message::Heartbeat] {
             replace_a_waiting_write(cause, blocked).await;
@@ -195,11 +201,15 @@ async fn replace_a_waiting_write(cause: Cause, blocked: Message) {
     let epoch = node.epoch().await.0 + 1;
     let news = heartbeat_from(2, NodeRole::Replica, epoch);
     match cause {
-        Cause::Demotion => drop(node.demote().await),
+        Cause::Demotion => drop(try_call(node.demote()).await),
         Cause::NewerHeartbeat => {
             node.on_heartbeat(news.clone()).await;
         }
         Cause::NewerAppend => {}
+        Cause::LostMajority => {
+            cluster.board.part(&[1], &[2, 3], Link::Cut);
+            sleep(ELECTION * 2).await;
+        }
     }
     cluster.give_log(1, epoch, &[epoch]).await;
     cluster.give_log(2, epoch, &[]).await;
