@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use testbed::{Random, check_eq};
 
-use super::backend::{EXPORTED_OR_COUNTED, NO_DUPLICATES};
+use super::backend::{EXPORTED_OR_COUNTED, NO_DUPLICATES, accounted_for};
 use super::doubles::submission_side::Backend;
 use super::numbered_spans::{end_all, end_varied, tracer};
 use crate::Tracer;
@@ -182,7 +182,7 @@ impl Service {
         );
         check_eq(
             &self.describe("exported spans plus dropped()"),
-            exported.len() + self.tracer.dropped() as usize,
+            accounted_for(exported.len(), self.tracer.dropped(), self.ended),
             self.ended,
             EXPORTED_OR_COUNTED,
         );

@@ -27,6 +27,12 @@ pub(super) const SHORTEST_PAUSE: Duration = Duration::from_micros(500);
 /// How many polls a test waits for an export that it can do without.
 const GRACE_POLLS: u32 = 25;
 
+/// Adds `dropped()` to the number of exported spans, but counts no more dropped spans than are
+/// missing. Counting too many breaks no essential rule.
+pub(super) fn accounted_for(exported: usize, dropped: u64, ended: usize) -> usize {
+    exported + ended.saturating_sub(exported).min(dropped as usize)
+}
+
 pub(super) struct Backend {
     state: Mutex<State>,
     changed: Condvar,

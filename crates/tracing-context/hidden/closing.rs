@@ -8,8 +8,10 @@ use std::time::{Duration, Instant, SystemTime};
 use testbed::check_eq;
 
 use super::accounting;
-use super::backend::{Backend, EXPORTED_OR_COUNTED, FAILED_SHUTDOWN, FLUSH, FULL_BATCH};
-use super::header_inputs::{context, parent_header};
+use super::backend::{
+    Backend, EXPORTED_OR_COUNTED, FAILED_SHUTDOWN, FLUSH, FULL_BATCH, accounted_for,
+};
+use super::if_implemented;
 use super::numbered_spans::{end_all, tracer};
 use super::scheduling::{ROUNDS, begin_call, join};
 use crate::{ActiveSpan, AlwaysOnSampler, Clock, Tracer};
@@ -25,13 +27,11 @@ fn what_ends_after_the_shutdown_is_counted() {
     let _ = tracer.shutdown();
 
     drop(open);
-    let unsampled = context(&parent_header("00"));
-    drop(tracer.span_with_parent("not sampled", &unsampled).start());
     end_all(&tracer, 0..2);
     tracer.flush();
     check_eq(
         "the number of exported spans and dropped(), after shutdown(), the end of 3 sampled spans \
-         and an unsampled one, and flush()",
+         and flush()",
         (backend.span_count(), tracer.dropped()),
         (0, 3),
         "A sampled span that ends after the shutdown must be counted in `dropped()`, and must not \
@@ -112,7 +112,7 @@ fn shut_down_while_a_span_ends(end_span: fn(ActiveSpan)) {
         clock.is_shut_down.store(true, Ordering::SeqCst);
     });
 
-    let sum = backend.span_count() as u64 + tracer.dropped();
+    let sum = accounted_for(backend.span_count(), tracer.dropped(), 1);
     let action = "exported spans plus dropped(), after a shutdown that ran while the only span \
         was reading the clock for its end time";
     check_eq(action, sum, 1, DURING_SHUTDOWN);
@@ -134,7 +134,7 @@ fn an_open_span_is_counted_when_it_ends() {
     drop(dropped);
     check_eq(
         "exported spans plus dropped(), when 2 spans start before a shutdown and end after it",
-        backend.span_count() as u64 + tracer.dropped(),
+        accounted_for(backend.span_count(), tracer.dropped(), 2),
         2,
         EXPORTED_OR_COUNTED,
     );
@@ -150,7 +150,10 @@ fn spans_race_with_a_shutdown() {
 
         let backend = Backend::new();
         let tracer = tracer(backend.clone());
-        let spans = [(); 4].map(|()| tracer.span("x").with_attribute("a", large.clone()).start());
+        let mut spans = [(); 4].map(|()| tracer.span("x").start());
+        for span in &mut spans {
+            if_implemented(|| span.set_attribute("a", large.clone()));
+        }
         let together = &Barrier::new(spans.len() + 1);
         let about_to_end = &AtomicUsize::new(0);
 
@@ -173,7 +176,7 @@ fn spans_race_with_a_shutdown() {
             let _ = tracer.shutdown();
         });
 
-        let sum = backend.span_count() as u64 + tracer.dropped();
+        let sum = accounted_for(backend.span_count(), tracer.dropped(), 4);
         let action = "exported spans plus dropped(), after 4 threads ended a span each while a \
             fifth called shutdown()";
         check_eq(action, sum, 4, DURING_SHUTDOWN);
@@ -266,7 +269,7 @@ fn shut_down_behind_an_export(spans: usize, outage: Outage) {
     );
     check_eq(
         &format!("exported spans plus dropped(), {situation}"),
-        backend.span_count() + tracer.dropped() as usize,
+        accounted_for(backend.span_count(), tracer.dropped(), spans + 1),
         spans + 1,
         EXPORTED_OR_COUNTED,
     );

@@ -10,7 +10,7 @@ use testbed::strategy::prop_oneof;
 use testbed::{MANY, check, check_eq};
 
 use super::accounting::{FOREVER, Shutdown, shut_down_after_outage};
-use super::backend::{Backend, EXPORTED_OR_COUNTED, FLUSH, NO_DUPLICATES};
+use super::backend::{Backend, EXPORTED_OR_COUNTED, FLUSH, NO_DUPLICATES, accounted_for};
 use super::exporting::{reference_side, submission_side, until_closed, with_outages};
 use super::jaeger_losses;
 use super::numbered_spans::{end_all, tracer};
@@ -84,13 +84,13 @@ fn a_failed_batch_is_exported(trigger: Trigger) {
     backend.set_down(false);
 
     // Dropping a failed batch breaks a lesser rule, as long as the batch is counted.
-    let dropped = tracer.dropped() as usize;
+    let dropped = tracer.dropped();
     check_eq(
         &format!(
             "exported spans plus dropped() after {trigger}, when a flush of 3 spans has \
             failed and one span is still open"
         ),
-        exported_after(trigger, tracer, &backend) + dropped,
+        accounted_for(exported_after(trigger, tracer, &backend), dropped, 3),
         3,
         EXPORTS_ALL,
     );
@@ -113,7 +113,7 @@ fn a_flush_works_after_a_pause(spans: usize) {
             "exported spans plus dropped(), after a failed flush of {spans} spans, a pause, \
             one more span and another flush"
         ),
-        backend.span_count() + tracer.dropped() as usize,
+        accounted_for(backend.span_count(), tracer.dropped(), spans + 1),
         spans + 1,
         FLUSH,
     );
@@ -154,7 +154,7 @@ fn a_batch_that_keeps_failing_does_not_vanish() {
             "exported spans plus dropped(), after {flushes} flushes that failed and one that \
             succeeded"
         ),
-        backend.span_count() as u64 + tracer.dropped(),
+        accounted_for(backend.span_count(), tracer.dropped(), 3),
         3,
         EXPORTED_OR_COUNTED,
     );

@@ -128,11 +128,13 @@ impl Service {
         let state = self.backend.state();
         let exported: HashSet<&String> = state.taken.iter().map(|span| &span.name).collect();
         if !self.has_overflowed && !self.is_closed {
-            // Retrying a refused batch is a separate rule.
+            // Keeping spans during an outage is a separate rule.
             let was_offered = |name| exported.contains(&name) || state.refused.contains(&name);
+            let dropped = self.tracer.as_ref().map_or(0, Tracer::dropped) as usize;
+            let is_counted = self.has_failed && exported.len() + dropped >= self.ended;
             view.holds(
                 "every span that has ended reached the exporter before the exporter's shutdown()",
-                (0..self.ended).all(|number| was_offered(number.to_string())),
+                is_counted || (0..self.ended).all(|number| was_offered(number.to_string())),
                 "Every sampled span that has ended must be exported by the next flush, shutdown \
                  or drop of the tracer. (1.12)",
             );

@@ -64,7 +64,9 @@ pub(super) fn digits(count: usize) -> BoxedStrategy<String> {
 
 /// Generates `tracestate` headers with distinct keys. About a third have a malformed member.
 pub(super) fn tracestates(max_members: usize) -> BoxedStrategy<String> {
-    let values = vec(select(vec!["1", "t61rcWkgMzE", "a:b/c;d"]), 1..=max_members);
+    // Each of these is the end of a key, and a value. Long lists may be cut, so they are short.
+    let ends = vec!["=1", "=t61rcWkgMzE", "=a:b/c;d", "@v=a b", "_-*/=%41+~"];
+    let values = vec(select(ends), 1..=max_members);
     let broken = select(vec![
         "b",
         "=2",
@@ -79,7 +81,7 @@ pub(super) fn tracestates(max_members: usize) -> BoxedStrategy<String> {
     (values, option::weighted(0.3, (broken, any::<Index>()))).prop_map(|(values, broken)| {
         let members = values.iter().enumerate();
         let mut members: Vec<String> = members
-            .map(|(number, value)| format!("m{number}={value}"))
+            .map(|(number, end)| format!("m{number}{end}"))
             .collect();
         if let Some((broken, at)) = broken {
             *at.get_mut(&mut members) = broken.to_string();

@@ -1,15 +1,23 @@
 //! Untrusted headers: none causes a panic, and only printable ASCII is sent.
 
 use std::panic::catch_unwind;
+use std::sync::LazyLock;
 
 use testbed::{check_eq, in_setup};
 
 use super::header_inputs::{Headers, parent_header, remote_context};
 use super::hostile_texts::for_each_text;
+use super::if_implemented;
 use crate::{
     Baggage, BaggagePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId, TraceState,
     W3CTraceContextPropagator,
 };
+
+/// Whether the submission can forward ordinary baggage. A solution without baggage may pass.
+static HAS_BAGGAGE: LazyLock<bool> = LazyLock::new(|| {
+    let request = Headers::of(&[("baggage", "a=1")]);
+    if_implemented(|| send(None, Some(&BaggagePropagator.extract(&request)))).is_some()
+});
 
 #[test]
 fn no_header_makes_a_service_panic() {
@@ -34,12 +42,14 @@ fn nothing_is_sent_that_could_be_another_header() {
         |text| {
             let mut context = remote_context(TraceFlags::SAMPLED);
             context.trace_state = text.to_string();
-            check_printable("`trace_state`", &send(Some(&context), &Baggage::new()))?;
+            check_printable("`trace_state`", &send(Some(&context), None))?;
 
             // Encoding a long text in every place would be slow.
             let start: String = text.chars().take(300).collect();
             for (place, baggage) in baggage_with(&start) {
-                check_printable(place, &send(None, &baggage))?;
+                if *HAS_BAGGAGE {
+                    check_printable(place, &send(None, baggage.as_ref()))?;
+                }
             }
             check_printable(
                 "an incoming `tracestate` and `baggage`",
@@ -52,7 +62,7 @@ fn nothing_is_sent_that_could_be_another_header() {
 
 /// A library that reads and sends nothing would be safe, but has not earned these points.
 fn check_that_headers_are_used() {
-    let request = send(Some(&remote_context(TraceFlags::SAMPLED)), &Baggage::new());
+    let request = send(Some(&remote_context(TraceFlags::SAMPLED)), None);
     check_eq(
         &in_setup("whether extract() finds a context after inject()"),
         W3CTraceContextPropagator.extract(&request).is_some(),
@@ -111,20 +121,20 @@ fn requests_with(text: &str) -> [(&'static str, Headers); 5] {
 }
 
 /// Puts `text` in each place of a baggage entry, and names that place.
-fn baggage_with(text: &str) -> [(&'static str, Baggage); 7] {
+fn baggage_with(text: &str) -> [(&'static str, Option<Baggage>); 7] {
     // The entry "old" is replaced, which may take another path than adding an entry.
     let plain = |key: &str, value: &str| {
-        let mut baggage = Baggage::from_header("old=1");
-        baggage.set(key, value);
+        let mut baggage = if_implemented(|| Baggage::from_header("old=1"))?;
+        if_implemented(|| baggage.set(key, value))?;
         baggage.set("old", value);
-        baggage
+        Some(baggage)
     };
     let with_property = |key: &str, value: &str, name: &str, detail: Option<&str>| {
         let properties = vec![(name.to_string(), detail.map(str::to_string))];
-        let mut baggage = Baggage::from_header("old=1");
-        baggage.set_with_properties(key, value, properties.clone());
-        baggage.set_with_properties("old", value, properties);
-        baggage
+        let mut baggage = if_implemented(|| Baggage::from_header("old=1"))?;
+        if_implemented(|| baggage.set_with_properties(key, value, properties.clone()))?;
+        if_implemented(|| baggage.set_with_properties("old", value, properties))?;
+        Some(baggage)
     };
     [
         ("the key in `Baggage::set`", plain(text, "v")),
@@ -153,12 +163,12 @@ fn baggage_with(text: &str) -> [(&'static str, Baggage); 7] {
 }
 
 fn parse(text: &str) {
-    let _ = TraceId::from_hex(text);
-    let _ = SpanId::from_hex(text);
+    // `forward` shows whether a header can reach a `todo!()` in these functions.
+    if_implemented(|| (TraceId::from_hex(text), SpanId::from_hex(text)));
     let _ = TraceContext::from_traceparent(text);
-    if let Some(mut state) = TraceState::from_header(text) {
-        state.insert("own", "1");
-        let _ = state.to_header();
+    if let Some(Some(mut state)) = if_implemented(|| TraceState::from_header(text)) {
+        if_implemented(|| state.insert("own", "1"));
+        if_implemented(|| state.to_header());
     }
 }
 
@@ -167,14 +177,17 @@ fn forward(request: &Headers) -> Headers {
     let context = W3CTraceContextPropagator
         .extract(request)
         .map(|parent| parent.child());
-    send(context.as_ref(), &BaggagePropagator.extract(request))
+    let baggage = HAS_BAGGAGE.then(|| BaggagePropagator.extract(request));
+    send(context.as_ref(), baggage.as_ref())
 }
 
-fn send(context: Option<&TraceContext>, baggage: &Baggage) -> Headers {
+fn send(context: Option<&TraceContext>, baggage: Option<&Baggage>) -> Headers {
     let mut headers = Headers(Vec::new());
     if let Some(context) = context {
         W3CTraceContextPropagator.inject(context, &mut headers);
     }
-    BaggagePropagator.inject(baggage, &mut headers);
+    if let Some(baggage) = baggage {
+        BaggagePropagator.inject(baggage, &mut headers);
+    }
     headers
 }

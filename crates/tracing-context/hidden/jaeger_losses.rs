@@ -1,7 +1,7 @@
 //! Checks that `JaegerExporter` neither loses spans nor causes duplicates. A tracer forgets a batch
 //! after `Ok` and sends it again after `Err`, so the result of `export` must be right.
 //!
-//! Redirects and huge or stalled bodies only cost points, so `answers` tests them.
+//! Redirects and bodies that cannot be read only cost points, so `answers` tests them.
 
 use std::net::TcpStream;
 use std::panic::catch_unwind;
@@ -10,9 +10,10 @@ use std::thread;
 
 use testbed::{check_eq, ms};
 
-use super::backend::{Backend, EXPORTED_OR_COUNTED};
+use super::backend::{Backend, EXPORTED_OR_COUNTED, accounted_for};
+use super::if_implemented;
 use super::numbered_spans::{end_all, end_varied, tracer};
-use super::receiver::{DISCONNECT, OK, REPEATS, Request, listen, raw_receiver, receiver};
+use super::receiver::{DISCONNECT, OK, REPEATS, Request, listen, receiver};
 use crate::{JaegerExporter, Span, SpanBuilder, SpanExporter};
 
 const RESULT: &str = "`export` must return `Ok` if the receiver has answered 2xx, and `Err` \
@@ -26,7 +27,6 @@ pub(super) fn check_all() {
         return;
     }
     a_success_is_sent_once();
-    a_truncated_body_does_not_undo_a_success();
     no_span_is_left_out();
     an_error_status_is_a_failure();
     a_missing_answer_is_a_failure();
@@ -93,18 +93,6 @@ fn a_success_is_sent_once() {
     check_success("204 No Content", "", two_spans());
 }
 
-fn a_truncated_body_does_not_undo_a_success() {
-    let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n{}";
-    let stalls = false;
-    let jaeger = JaegerExporter::new(raw_receiver(answer.to_vec(), stalls));
-    check_eq(
-        "whether export() is Ok if the receiver answers 200 with a truncated body",
-        jaeger.export(two_spans()).is_ok(),
-        true,
-        RESULT,
-    );
-}
-
 /// Exports spans of all sorts, and more than a default batch holds.
 fn no_span_is_left_out() {
     let backend = Backend::new();
@@ -152,8 +140,9 @@ fn a_missing_answer_is_a_failure() {
         thread::sleep(ms(500));
         drop(listener);
     });
-    let impatient = JaegerExporter::new(endpoint).with_timeout(ms(30));
-    check_failure(impatient, "does not answer within the timeout");
+    if let Some(impatient) = if_implemented(|| JaegerExporter::new(endpoint).with_timeout(ms(30))) {
+        check_failure(impatient, "does not answer within the timeout");
+    }
 }
 
 fn a_shutdown_counts_a_refused_batch() {
@@ -165,7 +154,7 @@ fn a_shutdown_counts_a_refused_batch() {
         let _ = tracer.shutdown();
         check_eq(
             &format!("dropped() when Jaeger answers {status} to the 2 spans of a shutdown"),
-            tracer.dropped(),
+            accounted_for(0, tracer.dropped(), 2),
             2,
             EXPORTED_OR_COUNTED,
         );

@@ -7,7 +7,7 @@ use testbed::{Random, check_eq, check_text};
 
 use super::backend::Backend;
 use super::header_inputs::{ALL_FLAGS, remote_context};
-use super::numbered_spans::ALL_KINDS;
+use super::numbered_spans::{ALL_KINDS, HAS_DETAILS};
 use super::otlp_json::{id, spans};
 use super::receiver::{OK, REPEATS, receiver};
 use crate::{
@@ -122,20 +122,23 @@ impl Tree<'_> {
                 "span_with_parent(parent)",
                 self.tracer.span_with_parent(name, &parent),
             ),
-            1 => (
-                "span().with_parent(parent)",
-                self.tracer.span(name).with_parent(&parent),
-            ),
-            _ => (
+            1 if *HAS_DETAILS => (
                 "SpanBuilder::new().with_parent(parent)",
                 SpanBuilder::new(name).with_parent(&parent),
             ),
+            _ => (
+                "span().with_parent(parent)",
+                self.tracer.span(name).with_parent(&parent),
+            ),
         };
 
-        let kind = self.random.pick(&ALL_KINDS);
-        let mut origin = format!("the span from {call}.with_kind({kind:?})");
-        builder = builder.with_kind(kind);
-        if self.random.pick(&[false, true]) {
+        let mut origin = format!("the span from {call}");
+        if *HAS_DETAILS {
+            let kind = self.random.pick(&ALL_KINDS);
+            origin += &format!(".with_kind({kind:?})");
+            builder = builder.with_kind(kind);
+        }
+        if *HAS_DETAILS && self.random.pick(&[false, true]) {
             origin += ".with_link(other).with_attribute(..)";
             builder = builder.with_link(other).with_attribute("items", 3);
         }
@@ -148,7 +151,7 @@ impl Tree<'_> {
         let mut span = builder.start();
         let context = span.context().clone();
         (self.check)(&origin, &context, &parent);
-        if self.random.pick(&[false, true]) {
+        if *HAS_DETAILS && self.random.pick(&[false, true]) {
             span.set_error("broken");
             let origin = format!("{origin}, after set_error() and end()");
             (self.check)(&origin, &span.end().context, &parent);
@@ -166,11 +169,9 @@ pub(super) fn check_parents_reach_jaeger() {
     let mut chain = Vec::new();
     let mut context = remote_context(TraceFlags::SAMPLED);
     for (depth, kind) in ALL_KINDS.repeat(2).into_iter().enumerate() {
-        let span = SpanBuilder::new(depth.to_string())
-            .with_kind(kind)
-            .start()
-            .end();
+        let span = SpanBuilder::new(depth.to_string()).start().end();
         chain.push(Span {
+            kind,
             context: context.clone(),
             ..span
         });

@@ -49,9 +49,26 @@ mod traceparent;
 mod unusual_success;
 // end generated
 
+use std::panic;
+
 use ::tracing_context as reference;
 
 // The reference and the submission each have their own `SpanKind` and `Severity`, so a generated
 // call selects a variant by its index in these lists.
 const KINDS: [&str; 5] = ["Internal", "Server", "Client", "Producer", "Consumer"];
 const SEVERITIES: [&str; 6] = ["Trace", "Debug", "Info", "Warn", "Error", "Fatal"];
+
+/// Returns `None` if `call` reaches a `todo!()` or an `unimplemented!()`. Essential tests use this
+/// for the functions that a passing solution may lack.
+fn if_implemented<T>(call: impl FnOnce() -> T) -> Option<T> {
+    let payload = match panic::catch_unwind(panic::AssertUnwindSafe(call)) {
+        Ok(output) => return Some(output),
+        Err(payload) => payload,
+    };
+    let text = payload.downcast_ref::<String>().map(String::as_str);
+    match text.or(payload.downcast_ref::<&str>().copied()) {
+        Some(text) if text.starts_with("not yet implemented") => None,
+        Some(text) if text.starts_with("not implemented") => None,
+        _ => panic::resume_unwind(payload),
+    }
+}

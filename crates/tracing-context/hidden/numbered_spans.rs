@@ -1,10 +1,13 @@
 //! Spans that have numbers as their names, so that a message can say which ones are missing.
 
 use std::ops::Range;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 use super::header_inputs::remote_context;
-use crate::{AlwaysOnSampler, Severity, SpanExporter, SpanKind, SpanStatus, TraceFlags, Tracer};
+use super::if_implemented;
+use crate::{
+    AlwaysOnSampler, Severity, SpanBuilder, SpanExporter, SpanKind, SpanStatus, TraceFlags, Tracer,
+};
 
 pub(super) const ALL_KINDS: [SpanKind; 5] = [
     SpanKind::Internal,
@@ -13,6 +16,24 @@ pub(super) const ALL_KINDS: [SpanKind; 5] = [
     SpanKind::Producer,
     SpanKind::Consumer,
 ];
+
+/// Whether the submission has the methods that describe a span, and spans without a tracer. Tests
+/// of other rules use them only if it does.
+pub(super) static HAS_DETAILS: LazyLock<bool> = LazyLock::new(|| {
+    let use_all = || {
+        let mut span = SpanBuilder::new("x")
+            .with_kind(SpanKind::Client)
+            .with_link(remote_context(0))
+            .with_attribute("text", String::new())
+            .start();
+        span.set_attribute("items", 3);
+        span.add_event("retry");
+        span.add_event_with_severity("crash", Severity::Fatal);
+        span.set_error("broken");
+        span.set_status(SpanStatus::Ok);
+    };
+    if_implemented(use_all).is_some()
+});
 
 /// A tracer that samples everything.
 pub(super) fn tracer(exporter: Arc<dyn SpanExporter>) -> Tracer {
@@ -29,6 +50,9 @@ pub(super) fn end_all(tracer: &Tracer, names: Range<usize>) {
 /// Like `end_all`, but varies everything that a tracer might wrongly treat as a special case. The
 /// periods are coprime, so that all combinations occur.
 pub(super) fn end_varied(tracer: &Tracer, numbers: Range<usize>) {
+    if !*HAS_DETAILS {
+        return end_all(tracer, numbers);
+    }
     for number in numbers {
         let builder = tracer
             .span(number.to_string())

@@ -8,7 +8,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, 
 use super::header_inputs::{
     ALL_FLAGS, Headers, damaged, digits, parent_header, remote_context, tracestates,
 };
-use super::reference;
+use super::{if_implemented, reference};
 use crate::{
     Carrier, CompositePropagator, Propagator, SpanId, TraceContext, TraceFlags, TraceId,
     W3CTraceContextPropagator,
@@ -31,12 +31,14 @@ impl Propagator for Unused {
 #[test]
 fn what_is_injected_is_extracted() {
     contexts_survive_a_round_trip("W3CTraceContextPropagator", &W3CTraceContextPropagator);
-    let composite = CompositePropagator::new(vec![
-        Arc::new(Unused),
-        Arc::new(W3CTraceContextPropagator),
-        Arc::new(Unused),
-    ]);
-    contexts_survive_a_round_trip("a composite of W3C between two other formats", &composite);
+    if_implemented(|| {
+        let composite = CompositePropagator::new(vec![
+            Arc::new(Unused),
+            Arc::new(W3CTraceContextPropagator),
+            Arc::new(Unused),
+        ]);
+        contexts_survive_a_round_trip("a composite of W3C between two other formats", &composite);
+    });
     a_malformed_state_does_not_end_the_trace();
 }
 
@@ -220,8 +222,12 @@ fn injections() -> BoxedStrategy<Call> {
 
 /// Generates two `traceparent` values, which may be damaged or equal.
 fn traceparent_pairs() -> BoxedStrategy<Vec<String>> {
-    let parent = (digits(32), digits(16), select(vec!["00", "01", "02", "03"]));
-    let parent = parent.prop_map(|(trace, span, flags)| format!("00-{trace}-{span}-{flags}"));
+    let version_and_end = prop_oneof![
+        4 => (Just("00"), select(vec!["00", "01", "02", "03", "09"])),
+        1 => (Just("01"), select(vec!["00", "01-more"])),
+    ];
+    let parent = (digits(32), digits(16), version_and_end)
+        .prop_map(|(trace, span, (version, end))| format!("{version}-{trace}-{span}-{end}"));
     let parents = vec(damaged(parent, &["", "x"]), 2);
     (parents, any::<bool>()).prop_map(|(mut parents, are_equal)| {
         if are_equal {

@@ -76,7 +76,8 @@ fn extract(headers: &Headers, view: &mut View) {
         let span_id = format!("{:016x}", context.span_id.0);
         // A space may follow the comma that joins two headers.
         let state = context.trace_state.replace(", ", ",");
-        (trace_id, span_id, context.flags.bits(), state)
+        // Unknown flags may be kept or cleared.
+        (trace_id, span_id, context.flags.bits() & 0x03, state)
     });
     view.equal(
         "extract(), as (trace id, span id, flags, state),",

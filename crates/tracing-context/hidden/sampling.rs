@@ -7,7 +7,8 @@ use testbed::check_eq;
 use testbed::strategy::{BoxedStrategy, Strategy, any, bool, prop_oneof, select, vec};
 
 use super::backend::Backend;
-use super::header_inputs::{context, parent_header};
+use super::header_inputs::{context, parent_header, remote_context};
+use super::if_implemented;
 use super::lineage::for_each_child;
 use crate::{AlwaysOffSampler, AlwaysOnSampler, Sampler, Tracer};
 
@@ -129,7 +130,7 @@ fn agree_with_the_reference(name: &str, focus: Focus) {
 #[test]
 fn traces_are_sampled_as_by_the_reference_and_links_do_not_override_the_sampler() {
     agree_with_the_reference("sampling", Focus::Decisions);
-    a_link_does_not_override_the_sampler();
+    if_implemented(a_link_does_not_override_the_sampler);
 }
 
 fn a_link_does_not_override_the_sampler() {
@@ -150,6 +151,16 @@ fn a_link_does_not_override_the_sampler() {
 #[test]
 fn what_is_not_sampled_is_neither_exported_nor_lost() {
     agree_with_the_reference("what is not sampled", Focus::Exports);
+
+    let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), Backend::new());
+    let _ = tracer.shutdown();
+    drop(tracer.span_with_parent("late", &remote_context(0)).start());
+    check_eq(
+        "dropped(), after shutdown() and the end of a span that is not sampled",
+        tracer.dropped(),
+        0,
+        "`dropped()` counts only sampled spans. (1.10, 1.13)",
+    );
 }
 
 /// The inputs of one decision of a `RatioSampler`.

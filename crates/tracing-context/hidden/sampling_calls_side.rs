@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use testbed::{Side, View};
 
+use super::super::if_implemented;
 use super::{Call, Decision, Focus};
 use api::{RatioSampler, Sampler, SpanId, TraceContext, TraceFlags, TraceId, Tracer};
 use doubles::{Backend, ByName};
@@ -64,7 +65,7 @@ impl Side<Call> for Service {
 
         let mut span = span.start();
         // An error does not change the decision.
-        span.set_error("failed");
+        if_implemented(|| span.set_error("failed"));
         let context = span.context().clone();
         match (self.focus, call) {
             (Focus::Decisions, _) => self.observe_decision(&context, view),

@@ -12,10 +12,10 @@ use testbed::{MANY, check_eq};
 
 use super::backend::{Backend, FLUSH};
 use super::doubles::submission_side::Wall;
-use super::header_inputs::{context, parent_header};
+use super::header_inputs::{context, parent_header, remote_context};
 use super::jaeger_losses::can_export;
 use super::lineage::{check_parents_reach_jaeger, for_each_child};
-use super::numbered_spans::tracer;
+use super::numbered_spans::{HAS_DETAILS, tracer};
 use super::scheduling::drop_in_a_panic;
 use super::{KINDS, SEVERITIES};
 use crate::{AlwaysOnSampler, AttributeValue, TraceFlags, Tracer};
@@ -39,13 +39,12 @@ fn each_way_of_ending_exports_once() {
         .expect("dropping a span on another thread should not panic");
     drop_in_a_panic(tracer.span("3").start());
 
-    let mut parent = context(&parent_header("01"));
-    parent.flags = TraceFlags::from_bits(TraceFlags::SAMPLED | TraceFlags::RANDOM);
-    let mut failed = tracer
-        .span_with_parent("4", &parent)
-        .with_attribute("body", "x".repeat(5 << 20))
-        .start();
-    failed.set_error("");
+    let parent = remote_context(TraceFlags::SAMPLED | TraceFlags::RANDOM);
+    let mut failed = tracer.span_with_parent("4", &parent).start();
+    if *HAS_DETAILS {
+        failed.set_attribute("body", "x".repeat(5 << 20));
+        failed.set_error("");
+    }
     drop(failed);
 
     tracer.flush();

@@ -14,6 +14,7 @@ fn each_flag_is_a_bit_of_its_own() {
         (0x01, (true, false)),
         (0x02, (false, true)),
         (0x03, (true, true)),
+        (0x09, (true, false)),
     ] {
         let flags = TraceFlags::from_bits(bits);
         assert_eq!(
@@ -21,6 +22,13 @@ fn each_flag_is_a_bit_of_its_own() {
             expected,
             "for the flags {bits:02x}, `is_sampled` should test only bit 0x01, and `is_random` \
              only bit 0x02"
+        );
+
+        let header = format!("{}{bits:02x}", &HEADER[..53]);
+        assert_eq!(
+            TraceContext::from_traceparent(&header).map(|context| context.flags.is_sampled()),
+            Some(expected.0),
+            "{header} should be accepted, and only bit 0x01 should decide whether it is sampled"
         );
     }
 }
