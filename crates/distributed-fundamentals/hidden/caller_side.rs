@@ -88,6 +88,26 @@ impl Side<Action> for Caller {
     }
 }
 
+/// Runs the calls of a script, and reports only the pauses between their tries.
+pub struct Pauses(Caller);
+
+impl Pauses {
+    pub fn new() -> Self {
+        Self(Caller::new(Focus::Everything))
+    }
+}
+
+impl Side<Action> for Pauses {
+    fn apply(&mut self, action: &Action, view: &mut View) {
+        let Action::Call { tries } = action else {
+            return self.0.apply(action, view);
+        };
+        let setup = self.0.client.setup;
+        let call = self.0.client.call(tries, ms(setup.time_ms) * 2);
+        show_backoff(&call, &setup, view);
+    }
+}
+
 impl Caller {
     pub fn new(focus: Focus) -> Self {
         Self {

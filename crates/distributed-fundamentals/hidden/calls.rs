@@ -85,6 +85,11 @@ pub(super) fn agree_on_long_calls(tries: usize) {
     testbed::compare_sides!("long calls", 1, calls, Caller::new(Focus::Everything));
 }
 
+pub(super) fn pauses_do_not_overflow() {
+    let calls = || long_calls(OVERFLOWING_TRIES);
+    testbed::compare_sides!("long calls", 1, calls, Pauses::new());
+}
+
 #[test]
 fn a_broken_service_is_not_drowned() {
     testbed::compare_sides!(
@@ -105,6 +110,7 @@ fn a_question_is_known_after_others_too() {
 #[test]
 fn receivers_agree_with_the_reference() {
     receivers::agree_on_random_requests();
+    agree_on_the_last_keys();
 }
 
 pub(super) fn agree_on_the_last_keys() {

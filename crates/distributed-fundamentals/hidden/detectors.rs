@@ -54,6 +54,7 @@ where
     testbed::compare_sides!(name, 200, calls, Node::default());
 }
 
+/// Generates waits, and heartbeats that are recorded in order.
 fn heartbeats() -> BoxedStrategy<Call> {
     // Most of these times are at or next to a multiple of the initial interval of 100 ms.
     let ms = select(vec![
@@ -68,11 +69,9 @@ fn heartbeats() -> BoxedStrategy<Call> {
         3_600_000,
         1 << 32,
     ]);
-    let ms_ago = select(vec![0, 0, 1, 100, 299, 3_600_000]);
     prop_oneof![
-        2 => ms.prop_map(|ms| Call::Wait { ms }),
-        2 => ms_ago.prop_map(|ms_ago| Call::Heartbeat { ms_ago }),
-        1 => Just(Call::AskLate),
+        ms.prop_map(|ms| Call::Wait { ms }),
+        Just(Call::Heartbeat { ms_ago: 0 })
     ]
 }
 
@@ -80,8 +79,11 @@ fn heartbeats() -> BoxedStrategy<Call> {
 fn three_missed_heartbeats_are_a_suspicion_and_the_next_one_ends_it() {
     agree("heartbeats", || {
         let timeout_ms = select(vec![3, 300, 3_000, 3_600_000, 3 << 32]);
+        let ms_ago = select(vec![1, 100, 299, 3_600_000]);
         prop_oneof![
-            6 => heartbeats(),
+            4 => heartbeats(),
+            2 => ms_ago.prop_map(|ms_ago| Call::Heartbeat { ms_ago }),
+            1 => Just(Call::AskLate),
             1 => timeout_ms.prop_map(|timeout_ms| Call::New { timeout_ms }),
         ]
     });

@@ -37,6 +37,10 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 fn the_mildest_explanation_counts() {
     testbed::compare_sides!("failures", 500, calls, Machine::default());
     no_observations_mean_no_failure();
+}
+
+#[test]
+fn a_long_history_is_read_to_its_end() {
     a_contradiction_is_found_in_a_long_history();
     an_omission_is_found_in_a_long_history();
 }
@@ -63,9 +67,10 @@ fn a_contradiction_is_found_in_a_long_history() {
 
 fn an_omission_is_found_in_a_long_history() {
     let rule =
-        "An answer after an `Announced` means `Omission`, however many observations follow. (1.7)";
+        "An answer after a silence means `Omission`, however many observations follow. (1.7)";
     let mode = FailureMode::Omission;
-    check_long_history(Observation::Announced, 1_100, answer(0, 0), mode, rule);
+    let silence = Observation::Silent { question: 0 };
+    check_long_history(silence, 1_100, answer(0, 0), mode, rule);
 }
 
 fn answer(question: u32, answer: u32) -> Observation {

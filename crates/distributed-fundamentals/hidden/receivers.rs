@@ -73,22 +73,24 @@ pub(super) fn carry_out_each_key_once() {
     );
 }
 
-/// Repeats each request after enough others to evict it from a small cache.
+/// Repeats requests after enough others to evict them from a small cache. It repeats only some,
+/// because a receiver may search all its keys for each request.
 pub(super) fn never_forget_a_key() {
     let requests = || {
         let first = Requests::One {
             key: 1,
             body_len: 1,
         };
-        let others = Requests::Many {
-            first_key: 10,
-            count: 17_000,
-        };
+        let many = |first_key, count| Requests::Many { first_key, count };
         let reworded = Requests::One {
             key: 1,
             body_len: 2,
         };
-        Just(vec![first.clone(), others.clone(), first, reworded, others]).boxed()
+        let mut requests = vec![first.clone()];
+        requests.extend((0..17).map(|batch| many(10 + batch * 1_000, 1_000)));
+        requests.extend([first, reworded]);
+        requests.extend((0..=17).map(|batch| many(batch * 1_000, 20)));
+        Just(requests).boxed()
     };
     testbed::compare_bounds!(
         "receivers' memory",
