@@ -17,6 +17,8 @@ pub struct Machine {
     client: NTPClient,
     /// The value of `World::is_majority_right` at the last successful `sync`.
     is_majority_right: bool,
+    /// Whether to leave out `synchronized_time`, which no essential rule needs.
+    shows_only_bounds: bool,
 }
 
 impl Default for Machine {
@@ -26,6 +28,13 @@ impl Default for Machine {
 }
 
 impl Machine {
+    pub fn showing_only_bounds() -> Self {
+        Self {
+            shows_only_bounds: true,
+            ..Self::default()
+        }
+    }
+
     fn new(servers: usize, ahead: f64) -> Self {
         let world = World::new(ahead);
         let names = (0..servers).map(|server| server.to_string()).collect();
@@ -33,6 +42,7 @@ impl Machine {
             client: NTPClient::new(names, world.clone(), world.clone()),
             world,
             is_majority_right: false,
+            shows_only_bounds: false,
         }
     }
 
@@ -118,7 +128,12 @@ impl Machine {
 impl Side<Call> for Machine {
     fn apply(&mut self, call: &Call, view: &mut View) {
         match call {
-            Call::NewMachine { servers, ahead } => *self = Self::new(*servers, *ahead),
+            Call::NewMachine { servers, ahead } => {
+                *self = Self {
+                    shows_only_bounds: self.shows_only_bounds,
+                    ..Self::new(*servers, *ahead)
+                };
+            }
             Call::Pass(seconds) => self.world.pass(*seconds),
             Call::Drift(ppm) => self.world.now().drift_ppm = *ppm,
             Call::Sync { times, replies } => {
@@ -136,7 +151,9 @@ impl Side<Call> for Machine {
                 return;
             }
         }
-        self.show_time(view);
+        if !self.shows_only_bounds {
+            self.show_time(view);
+        }
         self.show_bounds(view);
     }
 }

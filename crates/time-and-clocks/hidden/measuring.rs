@@ -82,7 +82,7 @@ fn sample(starts: Vec<f64>, offsets: Vec<f64>, reply_delays: Vec<f64>) -> BoxedS
     })
 }
 
-fn calls() -> BoxedStrategy<Vec<Call>> {
+fn best_samples() -> BoxedStrategy<Vec<Call>> {
     let delay = || (0..640_u16).prop_map(|ticks| f64::from(ticks) * TICK);
     let delays = prop_oneof![
         1 => vec(delay(), 0..9),
@@ -91,7 +91,10 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         3 => vec(delay(), 9..16),
         1 => vec(delay(), 60..70),
     ];
+    vec(delays.prop_map(Call::BestSample), 1..4)
+}
 
+fn calls() -> BoxedStrategy<Vec<Call>> {
     // The two timestamps are up to 68 years apart, in either direction.
     let since = (any::<u64>(), any::<i64>(), 0..64_u32);
     let since = since.prop_map(|(earlier, by, shift)| Call::Since {
@@ -108,7 +111,6 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
     let call = prop_oneof![
         4 => sample(starts, offsets, reply_delays),
-        2 => delays.prop_map(Call::BestSample),
         1 => seconds.prop_map(Call::TimestampOf),
         1 => since,
     ];
@@ -118,6 +120,11 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn measurements_agree_with_the_reference() {
     testbed::compare_sides!("measuring", 300, calls, Samples);
+}
+
+#[test]
+fn the_best_sample_is_the_quickest_of_the_last_eight() {
+    testbed::compare_sides!("best samples", 150, best_samples, Samples);
 }
 
 #[test]

@@ -27,7 +27,7 @@ fn the_client_agrees_with_the_reference() {
 
 /// Checks only that the true time stays within the bounds.
 fn check_random_bounds(name: &str, runs: u32, calls: fn() -> BoxedStrategy<Vec<Call>>) {
-    testbed::compare_bounds!(name, runs, calls, Machine::default());
+    testbed::compare_bounds!(name, runs, calls, Machine::showing_only_bounds());
 }
 
 fn new_client(servers: usize) -> (Arc<World>, NTPClient) {

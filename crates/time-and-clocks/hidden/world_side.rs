@@ -20,10 +20,12 @@ impl TimeSource for World {
 impl NtpTransport for World {
     fn query(&self, server: &str, transmit: NtpTimestamp) -> Option<NtpReply> {
         let packet = self.round_trip(server, transmit.0)?;
+        // A server writes its times as the protocol says, whatever the submission's `of` does.
+        let stamp = |time| NtpTimestamp(super::NtpTimestamp::of(time).0);
         Some(NtpReply {
             origin: NtpTimestamp(packet.origin),
-            receive: NtpTimestamp::of(packet.receive),
-            transmit: NtpTimestamp::of(packet.transmit),
+            receive: stamp(packet.receive),
+            transmit: stamp(packet.transmit),
         })
     }
 }

@@ -25,10 +25,12 @@ impl TimeSource for Late {
 
 impl NtpTransport for Late {
     fn query(&self, _server: &str, transmit: NtpTimestamp) -> Option<NtpReply> {
+        // Servers send the seconds since 1900, multiplied by 2^32.
+        let noon = NtpTimestamp(4_008_988_800 << 32);
         Some(NtpReply {
             origin: transmit,
-            receive: NtpTimestamp::of(noon()),
-            transmit: NtpTimestamp::of(noon()),
+            receive: noon,
+            transmit: noon,
         })
     }
 }
@@ -44,7 +46,7 @@ async fn a_client_finds_out_that_its_clock_is_late() {
         .expect("`sync` should succeed, because both servers reply");
     assert!(
         (offset - 7.0).abs() < 0.001,
-        "`sync` should return an offset of 7 s, by which the clock is behind the servers; got \
-         {offset}"
+        "`sync` should return an offset of 7 s, by which the clock is behind the servers, whose \
+         timestamps count from 1900; got {offset}"
     );
 }
