@@ -1,34 +1,38 @@
 //! Criterion "commit and apply": the majority stays available, and all nodes apply the same events.
 
-use std::cell::Cell;
-
 use testbed::{check_eq, ms, no_progress};
-use tokio::time::{Duration, Instant, sleep};
+use tokio::time::{Duration, Instant, sleep, timeout};
 
 use super::answer::{THROWAWAY, in_background};
 use super::check;
 use super::checks::{check_in_time, check_kept, check_served};
-use super::cluster::{LIMIT, TestCluster, concurrently, id_of};
+use super::cluster::{Answer, LIMIT, TestCluster, concurrently, id_of};
 
 #[tokio::test(start_paused = true)]
 async fn all_nodes_list_the_same_products_in_the_same_order() {
     let cluster = TestCluster::new(3).await;
+    let leader = cluster.leader().await;
     let requests = (0..30).map(|n| cluster.create(n % 3, &format!("product {n}")));
-    for answer in concurrently(requests.collect()).await {
-        check_served(
-            "POST /api/products, one of 30 concurrent requests",
-            &answer,
-            201,
-        );
-    }
+    let answers = concurrently(requests.collect()).await;
+    let action = "POST /api/products, one of 30 concurrent requests";
+    check_served(action, &answers[leader], 201);
+
+    // The order of a list is an ordinary rule, but the last price shows the order of events too.
+    let id = id_of(&answers[leader]);
+    let changes = (2..20).map(|price| cluster.set_price(price % 3, &id, price as u64));
+    concurrently(changes.collect()).await;
 
     let (took, names) = cluster.agreement().await;
-    check(
-        names.len() == 30,
-        "the list of products after 30 creations",
-        &names,
-        "30 products, each once",
-    );
+    for (n, answer) in answers.iter().enumerate() {
+        let name = format!("product {n}");
+        let count = names.iter().filter(|listed| **listed == name).count();
+        check(
+            count == 1 || (count == 0 && answer.status() != 201),
+            &format!("the list of products after the answer {answer:?} for {name:?}"),
+            &names,
+            "each acknowledged product exactly once, and no product twice (1.4)",
+        );
+    }
     check_in_time(&no_progress("the time until all lists are equal"), took);
 }
 
@@ -41,6 +45,24 @@ async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
 
     let followers = cluster.others(cluster.leader().await);
     only_the_majority_creates(&cluster, &followers[..2], "coffee").await;
+}
+
+/// Checks that a leader among `nodes` creates a product within the time limit, and returns it.
+async fn check_service_returns(cluster: &TestCluster, nodes: &[usize], after: &str) -> usize {
+    let start = Instant::now();
+    let leader = loop {
+        let attempt = cluster.leader_among(nodes);
+        if start.elapsed() > LIMIT {
+            break attempt.await;
+        }
+        // A request may wait in vain at a leader that is being replaced, so try again meanwhile.
+        if let Ok(leader) = timeout(LIMIT / 4, attempt).await {
+            break leader;
+        }
+    };
+    let action = format!("the time until a product is created after {after}");
+    check_in_time(&no_progress(action), start.elapsed());
+    leader
 }
 
 /// Cuts `minority` off, tries to create `product` on both sides, and heals the partition.
@@ -61,20 +83,10 @@ async fn only_the_majority_creates(cluster: &TestCluster, minority: &[usize], pr
         );
     }
 
-    // An attempt that ends with 504 may create a product too, so each has a name of its own.
-    let attempts = Cell::new(0);
-    let name = || format!("majority's {product}, attempt {}", attempts.get());
-    let took = cluster
-        .until("a product is created", async |cluster| {
-            attempts.set(attempts.get() + 1);
-            cluster.create(majority[0], &name()).await.status() == 201
-        })
-        .await;
-    check_in_time(
-        &no_progress("the time until the majority creates a product"),
-        took,
-    );
-    let created = name();
+    let leader = check_service_returns(cluster, &majority, "the minority was cut off").await;
+    let created = format!("majority's {product}");
+    let answer = cluster.create(leader, &created).await;
+    check_served("POST /api/products at the majority's leader", &answer, 201);
 
     cluster.heal();
     let (took, names) = cluster.agreement().await;
@@ -101,13 +113,9 @@ async fn nobody_hears_created_because_of_somebody_elses_product() {
         .collect();
 
     // The next leader commits other events at the indices for which those clients are waiting.
-    cluster
-        .until("the other nodes create a product", async |cluster| {
-            cluster.create(others[0], "by others").await.status() == 201
-        })
-        .await;
+    let new = cluster.leader_among(&others).await;
     for n in 0..5 {
-        cluster.create(others[0], &format!("by others {n}")).await;
+        cluster.create(new, &format!("by others {n}")).await;
     }
     cluster.heal();
 
@@ -158,14 +166,13 @@ async fn the_next_product_is_created_two_seconds_after_the_leader_died_at_the_la
             Failure::CutOff => cluster.isolate(leader),
         }
 
-        let follower = cluster.others(leader)[0];
-        cluster.create_in_time(follower, "the leader failed").await;
+        check_service_returns(&cluster, &cluster.others(leader), "the leader failed").await;
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_it() {
-    let mut cluster = TestCluster::new(5).await;
+/// Crashes three of five nodes, sends three POSTs to the others, and starts the three again.
+/// Returns each product's name, with the answer and the time that it took.
+async fn create_without_a_majority(cluster: &mut TestCluster) -> Vec<(String, Answer, Duration)> {
     let leader = cluster.leader().await;
     let followers = cluster.others(leader);
     let dead = &followers[..3];
@@ -173,51 +180,48 @@ async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_i
         cluster.crash(node);
     }
 
-    let mut refused = Vec::new();
+    let mut answers = Vec::new();
     for (n, node) in [leader, followers[3], leader].into_iter().enumerate() {
         let name = format!("refused {n}");
         let start = Instant::now();
         let answer = cluster.create(node, &name).await;
-        let action = "POST /api/products with 3 of 5 nodes down";
-        check(
-            answer.is_unavailable(),
-            action,
-            &answer,
-            "503 or 504, since there is no majority",
-        );
-        let took = start.elapsed();
+        answers.push((name, answer, start.elapsed()));
+    }
+
+    for &node in dead {
+        cluster.machines.start(node);
+    }
+    answers
+}
+
+#[tokio::test(start_paused = true)]
+async fn without_a_majority_each_client_has_an_answer_and_service_returns_with_it() {
+    let mut cluster = TestCluster::new(5).await;
+    for (_, _, took) in create_without_a_majority(&mut cluster).await {
         check(
             took <= LIMIT + ms(50),
             "the time until a POST with 3 of 5 nodes down is answered",
             &took,
             "at most 2 s, since a node must answer every request within `request_timeout_ms` (1.8)",
         );
-        if answer.status() == 503 {
-            refused.push(name);
-        }
     }
+    check_service_returns(&cluster, &[0, 1, 2, 3, 4], "the majority came back").await;
+}
 
-    for &node in dead {
-        cluster.machines.start(node);
+#[tokio::test(start_paused = true)]
+async fn a_minority_promises_neither_success_nor_failure_falsely() {
+    let mut cluster = TestCluster::new(5).await;
+    let answers = create_without_a_majority(&mut cluster).await;
+    let names = cluster.acknowledged().await;
+    for (name, answer, _) in answers {
+        check(
+            answer.status() != 201 && !(answer.status() == 503 && names.contains(&name)),
+            &format!("POST of {name:?} with 3 of 5 nodes down, if the list is later {names:?}"),
+            &answer,
+            "no 201, since there is no majority, and 503 only if the product never appears (1.4, \
+             1.7)",
+        );
     }
-    let took = cluster
-        .until("a product is created", async |cluster| {
-            cluster.create(leader, "with a majority").await.status() == 201
-        })
-        .await;
-    check_in_time(
-        "the time until the next creation after the majority is back",
-        took,
-    );
-
-    let (_, names) = cluster.agreement().await;
-    let wrong: Vec<_> = refused.iter().filter(|name| names.contains(name)).collect();
-    check(
-        wrong.is_empty(),
-        "products in the list whose creation was answered with 503",
-        &wrong,
-        "none, since 503 promises that the request has changed nothing (1.7, 1.8)",
-    );
 }
 
 #[tokio::test(start_paused = true)]
@@ -243,7 +247,7 @@ async fn any_majority_that_returns_serves_again() {
 
         cluster.machines.start(others[returning]);
         let failure = "one of two crashed followers was restarted";
-        cluster.create_in_time(leader, failure).await;
+        check_service_returns(&cluster, &[0, 1, 2], failure).await;
         let names = cluster.acknowledged().await;
         check(
             names.contains(&"at two nodes".to_owned()),
@@ -389,7 +393,6 @@ async fn service_returns_each_time_that_the_disks_work_again() {
     cluster.leader().await;
     let (_, mut names) = cluster.agreement().await;
     names.retain(|name| created.contains(name));
-    names.sort();
     created.sort();
     let action = "the acknowledged products in the list after all disks have failed three times";
     check_eq(

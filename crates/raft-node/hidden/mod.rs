@@ -4,6 +4,8 @@
 //!
 //! A test of safety needs a cluster that works. If it is merely slow or refuses a request, the
 //! failure is marked with `no_progress`, so that the report does not call a safety rule broken.
+//! Essential tests expect service only from the leader, and rely on no metric except
+//! `current_term` and `current_leader`.
 //!
 //! These modules are helpers, and each of the others tests one criterion:
 //!

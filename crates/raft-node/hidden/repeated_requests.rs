@@ -173,12 +173,11 @@ pub(crate) async fn create_while_leader_dies(
     cluster.agreement().await;
 
     let before: Vec<_> = cluster.nodes().map(|node| cluster.log_size(node)).collect();
-    let asked = in_background(cluster.create(followers[0], "in doubt"));
+    let asked = tokio::spawn(cluster.create(followers[0], "in doubt"));
     cluster
         .until("both followers have the event", async |cluster| {
-            followers
-                .iter()
-                .all(|&node| cluster.log_size(node) > before[node])
+            let has_event = |&node: &usize| cluster.log_size(node) > before[node];
+            followers.iter().all(has_event) || asked.is_finished()
         })
         .await;
 
@@ -187,7 +186,7 @@ pub(crate) async fn create_while_leader_dies(
     // flight when the request times out.
     cluster.set_delay(Duration::ZERO);
     then(&cluster, &followers);
-    let answer = asked.await;
+    let answer = asked.await.expect("a request does not panic");
 
     cluster.heal();
     cluster.machines.start(leader);

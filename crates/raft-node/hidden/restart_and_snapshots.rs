@@ -1,13 +1,14 @@
 //! Criterion "restart and snapshots": snapshots keep the log short without losing any state.
 
 use http::Method;
+use serde_json::Value;
 use testbed::{check_eq, ms};
 use tokio::time::sleep;
 
 use super::answer::THROWAWAY;
 use super::check;
 use super::checks::{check_in_time, check_kept, check_served};
-use super::cluster::{LIMIT, Leaders, TestCluster, id_of};
+use super::cluster::{Answer, LIMIT, Leaders, TestCluster, id_of};
 
 /// The smallest whole number that an `f32` cannot hold.
 const PRICE_BEYOND_F32: u64 = (1 << 24) + 1;
@@ -23,10 +24,12 @@ async fn snapshot_and_rest_are_the_whole_at_every_point() {
         let name = format!("product {n}");
         cluster
             .until("a product is created", async |cluster| {
-                cluster.create(n % 3, &name).await.status() == 201
+                let node = cluster.latest_leader().unwrap_or(0);
+                cluster.create(node, &name).await.status() == 201
             })
             .await;
         created.push(name);
+        created.sort();
 
         let node = (n * 2) % 3;
         cluster.machines.kill(node, n as u64);
@@ -64,12 +67,14 @@ async fn snapshot_and_rest_are_the_whole_at_every_point() {
 /// Creates a product whose price and stock a snapshot with narrow types would change, and returns
 /// its path once all nodes have it.
 async fn create_product_with_large_values(cluster: &TestCluster) -> String {
-    let id = id_of(&cluster.create(cluster.leader().await, THROWAWAY).await);
+    let leader = cluster.leader().await;
+    let id = id_of(&cluster.create(leader, THROWAWAY).await);
     let path = format!("/api/products/{id}");
-    cluster.set_price(0, &id, PRICE_BEYOND_F32).await;
+    cluster.set_price(leader, &id, PRICE_BEYOND_F32).await;
+    let stock = format!("{path}/stock");
     let beyond_u16 = r#"{"stock": 70000}"#;
     cluster
-        .ask(0, Method::PUT, &format!("{path}/stock"), None, beyond_u16)
+        .ask(leader, Method::PUT, &stock, None, beyond_u16)
         .await;
     cluster.agreement().await;
     path
@@ -136,40 +141,31 @@ async fn a_node_that_is_far_behind_gets_the_snapshot() {
     // Each of these control characters takes 6 bytes in JSON. With the remembered answers, the
     // snapshot then exceeds 2 MB, the default body limit of many servers.
     let long = "\u{1}".repeat(10_000);
+    let mut last = String::new();
     for n in 0..4 {
         let created = cluster.create(leader, &format!("{n} {long}")).await;
         if created.status() != 201 {
             // Refusing a long name is a mistake, but the tests of section 1.8 already grade it.
             return;
         }
+        last = id_of(&created);
         for price in 2..10 {
-            let changed = cluster.set_price(leader, &id_of(&created), price).await;
-            let expected = "200, since a majority is running";
-            check(
-                changed.status() == 200,
-                "PUT …/price",
-                &changed.status(),
-                expected,
-            );
+            let changed = cluster.set_price(leader, &last, price).await;
+            check_served("PUT …/price", &Answer(changed.status(), Value::Null), 200);
         }
     }
 
     cluster.machines.start(away);
     let goal = "a node that was down gets a snapshot of more than 2 MB (1.6) and all later entries";
-    let took = cluster
-        .until(goal, async |cluster| {
-            cluster.last_applied(away) == cluster.last_applied(leader)
-        })
-        .await;
+    let path = format!("/api/products/{last}");
+    let has_all = async |cluster: &TestCluster| cluster.get(away, &path).await.price() == Some(9.0);
+    let took = cluster.until(goal, has_all).await;
     let action = "the time until a node that was down has all events";
     check_in_time(action, took);
 
     cluster.restart(away);
-    let lists =
-        async |cluster: &TestCluster| cluster.get(away, "/api/products").await.status() == 200;
-    cluster
-        .until("that node answers after another restart", lists)
-        .await;
+    let goal = "that node has all events again after another restart";
+    cluster.until(goal, has_all).await;
     let count = cluster.names(away).await.len();
     let action = "the number of products at that node";
     check(count == 4, action, &count, "4, since 4 were created");

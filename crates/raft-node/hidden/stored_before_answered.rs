@@ -61,16 +61,7 @@ async fn a_leader_whose_disk_is_full_acknowledges_nothing() {
         check(!names.is_empty(), action, &answer, expected);
     }
 
-    let goal = "another node leads and creates a product when the leader's disk is full";
-    let follower = cluster.others(leader)[0];
-    cluster
-        .until(goal, async |cluster| {
-            if cluster.latest_leader().is_none_or(|node| node == leader) {
-                return false;
-            }
-            cluster.create(follower, "elsewhere").await.status() == 201
-        })
-        .await;
+    cluster.leader_among(&cluster.others(leader)).await;
     cluster.free_disks();
     cluster.agreement().await;
 }
@@ -79,10 +70,11 @@ async fn a_leader_whose_disk_is_full_acknowledges_nothing() {
 async fn what_was_acknowledged_survives_a_power_cut_at_all_nodes() {
     for round in 0..2 {
         let mut cluster = TestCluster::new(3).await;
+        let leader = cluster.leader().await;
         let mut created = Vec::new();
         for n in 0..5 + round {
             let name = format!("product {n}");
-            let answer = cluster.create(n % 3, &name).await;
+            let answer = cluster.create(leader, &name).await;
             check_served("POST /api/products", &answer, 201);
             created.push(name);
         }
@@ -101,7 +93,7 @@ async fn what_was_acknowledged_survives_a_power_cut_at_all_nodes() {
             names == created,
             action,
             &names,
-            &format!("all acknowledged products in order, {created:?}"),
+            &format!("all acknowledged products, {created:?}"),
         );
     }
 }
@@ -389,7 +381,7 @@ async fn a_node_can_restart_after_each_of_its_commits() {
         let found = metrics_after_open(&cluster, store).await;
         let has_entries = found
             .as_ref()
-            .is_ok_and(|it| it.log_size_entries + it.commit_index > 0);
+            .is_ok_and(|it| it.log_size_entries + it.commit_index + it.last_applied_index > 0);
         check(
             found.is_ok() && (has_entries || !had_entries),
             &action,

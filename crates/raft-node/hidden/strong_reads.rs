@@ -17,13 +17,20 @@ use crate::ReadConsistency;
 const MONOTONIC_READS: &str = "a node must never return an older state than it has returned \
     before, even after a restart (1.5)";
 
-/// Changes a product's price from 1 to 2, and retries until that is acknowledged.
-async fn set_new_price(cluster: &TestCluster, node: usize, id: &str) {
+/// Creates a product at the leader, and returns its id.
+async fn create_tea(cluster: &TestCluster) -> String {
+    id_of(&cluster.create(cluster.leader().await, "tea").await)
+}
+
+/// Lets a leader among `nodes` change a product's price from 1 to 2, and returns that leader.
+async fn set_new_price(cluster: &TestCluster, nodes: &[usize], id: &str) -> usize {
+    let node = cluster.leader_among(nodes).await;
     cluster
         .until("the other nodes set a new price", async |cluster| {
             cluster.set_price(node, id, 2).await.status() == 200
         })
         .await;
+    node
 }
 
 /// Checks a strong read that began after price 2 was acknowledged.
@@ -37,13 +44,18 @@ fn check_not_stale(action: &str, read: &Answer, reason: &str) {
 #[tokio::test(start_paused = true)]
 async fn a_strong_read_at_any_node_shows_the_last_acknowledged_price() {
     let cluster = TestCluster::new(3).await;
-    let id = id_of(&cluster.create(0, "tea").await);
+    let id = create_tea(&cluster).await;
+    let leader = cluster.leader().await;
     for price in 2..8 {
-        let written = cluster.set_price(price % 3, &id, price as u64).await;
+        let written = cluster.set_price(leader, &id, price as u64).await;
         check_served("PUT …/price", &written, 200);
 
         let node = (price + 1) % 3;
         let read = cluster.strong_read(node, &id).await;
+        // A follower that does not forward reads loses points elsewhere.
+        if node != leader && !matches!(read.status(), 200 | 404) {
+            continue;
+        }
         let action = format!("the price in a strong read at node {}", node + 1);
         check(
             read.price() == Some(price as f64),
@@ -84,8 +96,8 @@ async fn the_minority_refuses_strong_reads(nodes: usize, default: ReadConsistenc
         cluster.restart(node);
     }
     cluster.machines.part(&minority, &majority);
-    set_new_price(&cluster, majority[0], &id).await;
-    let new = id_of(&cluster.create(majority[0], "coffee").await);
+    let successor = set_new_price(&cluster, &majority, &id).await;
+    let new = id_of(&cluster.create(successor, "coffee").await);
 
     let query = match default {
         ReadConsistency::Strong => "",
@@ -118,7 +130,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
     // The leader is suspended at five moments between two heartbeats.
     for phase in 0..5 {
         let cluster = TestCluster::new(3).await;
-        let id = id_of(&cluster.create(0, "tea").await);
+        let id = create_tea(&cluster).await;
         let old = cluster.leader().await;
         let others = cluster.others(old);
         // Slow the network down, so that there is almost always a reply in flight.
@@ -135,7 +147,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
         cluster.suspend(old);
         sleep(delay * 3).await;
         cluster.isolate(old);
-        set_new_price(&cluster, others[0], &id).await;
+        set_new_price(&cluster, &others, &id).await;
 
         let read = in_background(cluster.strong_read(old, &id));
         sleep(delay * 2).await;
@@ -152,7 +164,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
 #[tokio::test(start_paused = true)]
 async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
     let cluster = TestCluster::new(3).await;
-    let id = id_of(&cluster.create(0, "tea").await);
+    let id = create_tea(&cluster).await;
     let leader = cluster.leader().await;
     let others = cluster.others(leader);
     let delay = ms(20);
@@ -186,16 +198,19 @@ async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_slept_shows_no_old_price() {
     let cluster = TestCluster::new(3).await;
-    let id = id_of(&cluster.create(0, "tea").await);
+    let id = create_tea(&cluster).await;
     let old = cluster.leader().await;
     let others = cluster.others(old);
     cluster.suspend(old);
-    set_new_price(&cluster, others[0], &id).await;
+    // Suspending a node does not stop the tasks that it has spawned.
+    cluster.isolate(old);
+    set_new_price(&cluster, &others, &id).await;
 
     let reads: Vec<_> = (0..5)
         .map(|_| in_background(cluster.strong_read(old, &id)))
         .collect();
     sleep(ms(20)).await;
+    cluster.heal();
     cluster.resume(old);
     for read in reads {
         check_not_stale(
@@ -214,19 +229,18 @@ async fn a_new_leader_knows_what_the_old_one_has_acknowledged() {
         // Messages can arrive out of order.
         let delay = ms(20);
         cluster.machines.network().delay(delay / 4..delay * 4);
-        let id = id_of(&cluster.create(0, "tea").await);
+        let id = create_tea(&cluster).await;
         let old = cluster.leader().await;
         sleep(delay * 5).await;
 
         let commit_index = || cluster.metrics(old).unwrap_or_default().commit_index;
         let before = commit_index();
-        let write = in_background(cluster.set_price(old, &id, 2));
-        cluster
-            .until("the price is committed", async |_| commit_index() > before)
-            .await;
+        let write = tokio::spawn(cluster.set_price(old, &id, 2));
+        let is_committed = async |_: &TestCluster| commit_index() > before || write.is_finished();
+        cluster.until("the price is committed", is_committed).await;
         // The followers have the entry, but never learn from this leader that it is committed.
         cluster.isolate(old);
-        let written = write.await;
+        let written = write.await.expect("a request does not panic");
         check_served("PUT …/price at the leader", &written, 200);
         cluster.machines.kill(old, round);
 
