@@ -1,6 +1,6 @@
 //! Criterion "replication": what a follower accepts, and when a leader sends and commits.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, VecDeque};
 
 use testbed::{MANY, check, check_eq, check_items};
 
@@ -9,8 +9,7 @@ use super::log_calls::{log_calls, logs_differ};
 use super::rules::{Broken, Rule, expect_ok};
 use super::steering::{Cluster, receiver};
 use crate::{
-    AppendEntries, AppendEntriesResponse, Disk, Effect, LogEntry, Message, RaftMember, RaftState,
-    Write,
+    AppendEntries, AppendEntriesResponse, Disk, Effect, LogEntry, Message, RaftMember, Write,
 };
 
 #[test]
@@ -170,9 +169,9 @@ fn commands_are_applied_as_they_were_proposed() {
         &[3; 33],
         &[0xff; 70_000],
     ] {
-        let applied = applied_by_sole_member(command);
+        let applied = applied_by_leader(command);
         let action = format!(
-            "a command of {} bytes is proposed to the leader of a cluster of one",
+            "a command of {} bytes is proposed to the leader of a cluster of two",
             command.len()
         );
         let rule = "A member must apply each committed command exactly once, with the same bytes \
@@ -181,8 +180,7 @@ fn commands_are_applied_as_they_were_proposed() {
             !applied.is_empty(),
             &testbed::no_progress(&action),
             &applied,
-            "an `Apply` effect, because a leader without other members commits a command on its \
-             own (1.3)",
+            "an `Apply` effect, because both members answer all messages (1.3)",
         );
         check_eq(
             &format!("{action}: the number of commands that it applies"),
@@ -199,22 +197,29 @@ fn commands_are_applied_as_they_were_proposed() {
     }
 }
 
-/// Proposes a command to the leader of a cluster of one, and returns what it applies within 50 ms.
-fn applied_by_sole_member(command: &[u8]) -> Vec<Vec<u8>> {
-    let mut member = RaftMember::start(1, Disk::new([1].into()));
-    for _ in 0..100 {
-        if member.state() != RaftState::Leader {
-            member.tick();
+/// Lets server 1 of two win an election, proposes a command, and returns what that server applies.
+fn applied_by_leader(command: &[u8]) -> Vec<Vec<u8>> {
+    let mut members = [1, 2].map(|id| RaftMember::start(id, Disk::new([1, 2].into())));
+    let mut applied = Vec::new();
+    for tick in 0..200 {
+        let mut effects = members[0].tick();
+        if tick == 100 {
+            effects.extend(members[0].propose(command.to_vec()));
+        }
+        let mut pending = VecDeque::from([(1, effects)]);
+        while let Some((from, effects)) = pending.pop_front() {
+            for effect in effects {
+                match effect {
+                    Effect::Send { to, message } => {
+                        pending.push_back((to, members[to as usize - 1].receive(from, message)));
+                    }
+                    Effect::Apply { command, .. } if from == 1 => applied.push(command),
+                    _ => {}
+                }
+            }
         }
     }
-
-    let mut effects = member.propose(command.to_vec());
-    effects.extend((0..5).flat_map(|_| member.tick()));
-    let applied = effects.into_iter().filter_map(|effect| match effect {
-        Effect::Apply { command, .. } => Some(command),
-        _ => None,
-    });
-    applied.collect()
+    applied
 }
 
 /// Gives server 3 more commands than a typical batch holds: first some from the leader, and then

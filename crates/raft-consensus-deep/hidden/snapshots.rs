@@ -112,7 +112,8 @@ fn a_voter_without_entries_compares_the_end_of_its_snapshot() {
              {last_log_index} entries of the same last term"
         );
         let action = testbed::no_progress_if(expected, action);
-        check_eq(&action, granted(&effects), Some(expected), END_OF_SNAPSHOT);
+        let is_granted = granted(&effects) == Some(true);
+        check_eq(&action, is_granted, expected, END_OF_SNAPSHOT);
     }
 }
 

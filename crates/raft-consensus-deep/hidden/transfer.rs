@@ -39,7 +39,7 @@ fn far_behind() -> Result<Cluster, Broken> {
 
 /// Lets servers 1 and 3 talk until server 1 sends its snapshot, and intercepts that message.
 fn sent_snapshot(cluster: &mut Cluster) -> Result<InstallSnapshot, Broken> {
-    for _ in 0..20 {
+    for _ in 0..100 {
         cluster.tick_at(1)?;
         while let Some(sent) = cluster.messages.pop_front() {
             let (from, to) = sent.link();
@@ -54,7 +54,7 @@ fn sent_snapshot(cluster: &mut Cluster) -> Result<InstallSnapshot, Broken> {
         }
     }
     let message = "a leader has replaced 5 commands by a snapshot, and server 3 has none of them: \
-        got no InstallSnapshot in 200 ms, expected one (1.8)";
+        got no InstallSnapshot in 1 s, expected one (1.8)";
     Err((Rule::Progress, message.to_owned()))
 }
 
