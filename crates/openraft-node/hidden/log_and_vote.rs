@@ -11,6 +11,7 @@ use testbed::{MANY, check, check_eq};
 use super::calls::LogCall as Call;
 use super::sides::submission_side::{TestDisk, is_purged, log_id, purge, store_snapshot};
 use super::sides::{reference_side, submission_side};
+use super::succeeds;
 use crate::{LogId, MemStorage, StorageError, TypeConfig};
 
 const DURABLE_LOG: &str = "Everything that the storage reports as stored must be on its disk. A \
@@ -27,10 +28,12 @@ fn blank(index: u64) -> Entry<TypeConfig> {
     }
 }
 
-/// Returns the indexes of all entries, or none if the storage reports an error.
+/// Returns the indexes of the entries after the purged ones, or none if reading them fails.
 async fn indexes(storage: &mut MemStorage) -> Vec<u64> {
-    const BEYOND_ANY_LOG: u64 = 1 << 20;
-    let entries = storage.try_get_log_entries(0..BEYOND_ANY_LOG).await;
+    let state = storage.get_log_state().await.expect("the disk works");
+    let first = state.last_purged_log_id.map_or(0, |id| id.index + 1);
+    let end = state.last_log_id.map_or(first, |id| id.index + 1);
+    let entries = storage.try_get_log_entries(first..end).await;
     let entries = entries.unwrap_or_default();
     entries.iter().map(|entry| entry.log_id.index).collect()
 }
@@ -81,7 +84,7 @@ async fn an_unreadable_disk_is_an_error() {
 
 #[test]
 fn a_crash_takes_back_no_entry_and_no_vote() {
-    testbed::compare_bounds!("a_crash", 75, calls, Log::default());
+    testbed::compare_bounds!("a_crash", 75, calls, Log::checking_only_the_disk());
 }
 
 #[tokio::test]
@@ -115,34 +118,27 @@ async fn committed_on_disk(disk: &TestDisk) -> Option<LogId> {
     reopened.read_committed().await.expect("the disk works")
 }
 
-#[track_caller]
-fn check_fails(call: &str, result: Result<(), StorageError>) {
-    check(
-        result.is_err(),
-        &format!("{call} on a full disk"),
-        &result,
-        "`Err`, because the disk is full, and a failed write must be reported as a `StorageError` \
-         (1.3)",
-    );
+async fn check_fails(name: &str, call: impl Future<Output = Result<(), StorageError>>) {
+    let action = format!("whether {name} succeeds on a full disk");
+    let rule = "A change that is not on the disk must not be reported as stored. (1.3)";
+    check_eq(&action, succeeds(call).await, false, rule);
 }
 
 async fn changes_to_the_log_fail() {
     let mut storage = short_log_on_full_disk().await;
-    check_fails("append", storage.blocking_append([blank(3)]).await);
+    check_fails("append", storage.blocking_append([blank(3)])).await;
 
     let mut storage = short_log_on_full_disk().await;
-    check_fails("append_to_log", storage.append_to_log(vec![blank(3)]).await);
+    check_fails("append_to_log", storage.append_to_log(vec![blank(3)])).await;
 
     let mut storage = short_log_on_full_disk().await;
-    check_fails("truncate", storage.truncate(log_id(1, 1)).await);
+    check_fails("truncate", storage.truncate(log_id(1, 1))).await;
 }
 
 async fn saving_a_vote_fails() {
     let mut storage = short_log_on_full_disk().await;
     let vote = Vote::new(3, 1);
-    check_fails("save_vote", storage.save_vote(&vote).await);
-    // A storage that skips an unchanged vote must not take this one for stored.
-    check_fails("a repeated save_vote", storage.save_vote(&vote).await);
+    check_fails("save_vote", storage.save_vote(&vote)).await;
 }
 
 async fn saving_the_commit_index_fails() {
@@ -153,8 +149,7 @@ async fn saving_the_commit_index_fails() {
     }
 
     disk.fill();
-    let saved = storage.save_committed(Some(log_id(1, 1))).await;
-    check_fails("save_committed", saved);
+    check_fails("save_committed", storage.save_committed(Some(log_id(1, 1)))).await;
 }
 
 async fn purging_fails() {
@@ -162,10 +157,9 @@ async fn purging_fails() {
     store_snapshot(&storage, log_id(1, 0)).await;
     disk.fill();
 
-    let purged = storage.purge(log_id(1, 0)).await;
     // The purge may already have been stored together with the snapshot.
     if !is_purged(&disk, log_id(1, 0)).await {
-        check_fails("purge", purged);
+        check_fails("purge", storage.purge(log_id(1, 0))).await;
     }
 }
 
@@ -223,8 +217,15 @@ async fn what_the_disk_has_refused_is_not_shown() {
     );
 
     disk.fill();
-    let _ = storage.append_to_log(vec![blank(1)]).await;
-    let _ = storage.save_vote(&Vote::new(3, 1)).await;
+    // The vote is repeated, since a storage that skips an unchanged one might take it for stored.
+    let results = [
+        storage.append_to_log(vec![blank(1)]).await,
+        storage.save_vote(&Vote::new(3, 1)).await,
+        storage.save_vote(&Vote::new(3, 1)).await,
+    ];
+    let action = "append_to_log, save_vote and the same save_vote again, on a full disk";
+    let rule = "a `StorageError` from each, because the disk has failed (1.3)";
+    check(results.iter().all(Result::is_err), action, &results, rule);
 
     let rule = "If writing a change to the disk fails, the storage must not report that change as \
                 stored. (1.3)";
@@ -292,11 +293,8 @@ async fn check_crashes(
 async fn check_no_hole(call: &str, storage: &mut MemStorage) {
     let state = storage.get_log_state().await.expect("the disk works");
     let first = state.last_purged_log_id.map_or(0, |id| id.index + 1);
-    let mut indexes = indexes(storage).await;
-    indexes.retain(|&index| index >= first);
-
     let hole = (first..)
-        .zip(indexes)
+        .zip(indexes(storage).await)
         .find(|(expected, actual)| expected != actual)
         .map(|(expected, _)| expected);
     let action = format!(

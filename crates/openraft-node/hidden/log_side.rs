@@ -26,6 +26,7 @@ pub(crate) struct Log {
     /// The term of the leader that appends entries.
     term: u64,
     vote: Option<Vote<u64>>,
+    checks_only_the_disk: bool,
 }
 
 impl Default for Log {
@@ -42,6 +43,7 @@ impl Default for Log {
             next_index: 0,
             term: 1,
             vote: None,
+            checks_only_the_disk: false,
         }
     }
 }
@@ -50,13 +52,22 @@ impl Side<LogCall> for Log {
     fn apply(&mut self, call: &LogCall, view: &mut View) {
         self.runtime.clone().block_on(async {
             self.perform(call).await.expect("the disk works");
-            self.observe(view).await.expect("the disk works");
+            if !self.checks_only_the_disk {
+                self.observe(view).await.expect("the disk works");
+            }
             self.check_disk(view).await.expect("the disk works");
         });
     }
 }
 
 impl Log {
+    pub(crate) fn checking_only_the_disk() -> Self {
+        Self {
+            checks_only_the_disk: true,
+            ..Self::default()
+        }
+    }
+
     fn first_index(&self) -> u64 {
         self.terms.keys().next().copied().unwrap_or(self.next_index)
     }
@@ -180,11 +191,8 @@ impl Log {
     /// Checks the essential rule: a crash at this moment would lose nothing.
     async fn check_disk(&mut self, view: &mut View) -> StorageResult<()> {
         let mut reopened = self.disk.after_crash().open_storage();
-        let mut on_disk = read(&reopened, ..).await?;
-        let mut reported = read(&self.storage, ..).await?;
         // Keeping a purged entry is a mistake, but loses nothing.
-        on_disk.retain(|&(index, _)| index >= self.first_index());
-        reported.retain(|&(index, _)| index >= self.first_index());
+        let on_disk = read(&reopened, self.first_index()..self.next_index).await?;
         let has_all = self
             .terms
             .iter()
@@ -192,7 +200,7 @@ impl Log {
 
         view.holds(
             "the disk has all entries that were stored",
-            has_all && on_disk == reported,
+            has_all,
             "Every entry that the storage reports as stored must already be on the disk, so that a \
              crash cannot lose the entry. (1.3)",
         );

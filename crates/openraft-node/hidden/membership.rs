@@ -280,7 +280,7 @@ async fn a_leader_that_is_removed_makes_way() {
         CHANGE_SUCCEEDS,
     );
 
-    let follows = || !cluster.node(leader).is_leader();
+    let follows = || cluster.leader_among(&[leader]).is_none();
     cluster
         .until_true("the removed leader stops leading", follows)
         .await;

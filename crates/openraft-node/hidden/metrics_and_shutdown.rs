@@ -8,7 +8,7 @@ use tokio::io::duplex;
 use tokio::runtime::Handle;
 use tokio::time::{sleep, timeout};
 
-use super::cluster::{Cluster, info, set, settle};
+use super::cluster::{Cluster, acknowledges, info, set, settle};
 use crate::{Config, RaftError, RaftNode, RaftState, Response};
 
 /// How long a node may take to stop, on the paused clock.
@@ -75,7 +75,7 @@ async fn isolated_nodes_report_their_own_view(cluster: &Cluster, leader: u64) {
     let before = cluster.node(leader).metrics();
     cluster.cut(&[1, 2, 3]);
     // While this write waits for its timeout, the followers start elections.
-    let _ = cluster.node(leader).client_write(set("key", "value")).await;
+    acknowledges(cluster.node(leader), set("key", "value")).await;
 
     let after = cluster.node(leader).metrics();
     check_eq(

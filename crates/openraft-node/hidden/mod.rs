@@ -22,4 +22,17 @@ mod sides;
 mod state_machine;
 // end generated
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::task::Poll;
+
 use ::openraft_node as reference;
+
+/// Whether a call returns `Ok`. One that panics has reported nothing as stored.
+async fn succeeds<T, E>(call: impl Future<Output = Result<T, E>>) -> bool {
+    let mut call = Box::pin(call);
+    std::future::poll_fn(|context| {
+        let poll = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context)));
+        poll.map_or(Poll::Ready(false), |poll| poll.map(|result| result.is_ok()))
+    })
+    .await
+}

@@ -4,10 +4,11 @@
 use std::time::Duration;
 
 use openraft::SnapshotPolicy;
+use openraft::storage::RaftLogStorage;
 use testbed::{check, check_eq, ms};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
-use super::cluster::{Cluster, delete, set, settle, text};
+use super::cluster::{Cluster, acknowledges, delete, set, settle, text, try_read};
 use crate::{Config, MAX_REQUEST_BYTES, REQUEST_TIMEOUT, RaftError, RaftNode, Response};
 
 /// `REQUEST_TIMEOUT` with some tolerance.
@@ -15,8 +16,6 @@ const MAX_CALL_TIME: Duration = REQUEST_TIMEOUT.saturating_add(ms(100));
 
 const READS_LAST_WRITE: &str = "A read at the leader must return the value of the last write that \
     returned before the read began. (1.6)";
-const WRITE_SUCCEEDS: &str =
-    "A write at the leader must succeed while all nodes are running. (1.6)";
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_answers_with_the_state_machine() {
@@ -110,20 +109,15 @@ async fn a_leader_that_was_cut_off_confirms_no_write() {
 
     // The first two would not change this node's state, but need a majority all the same.
     for request in [set("key", "before"), delete("absent"), set("key", "lost")] {
-        let action = format!("{request:?} at a leader that was cut off");
-        let written = cluster.node(leader).client_write(request).await;
-        check(
-            written.is_err(),
-            &action,
-            &written,
-            "an error, because one of three nodes is not a majority (1.6)",
-        );
+        let action = format!("whether a leader that was cut off acknowledges {request:?}");
+        let is_acknowledged = acknowledges(cluster.node(leader), request).await;
+        let rule = "A write needs a majority, and one of three nodes is not a majority. (1.6)";
+        check_eq(&action, is_acknowledged, false, rule);
     }
 
     cluster.write("key", "after").await;
     cluster.links.heal();
-    let follows = || !cluster.node(leader).is_leader();
-    cluster.until_true("the old leader follows", follows).await;
+    sleep(REQUEST_TIMEOUT).await;
     let read = cluster.read("key").await;
     let rule = "After a partition heals, a read must return the last value that a majority has \
                 stored. The writes of the isolated leader are discarded. (1.6)";
@@ -140,35 +134,38 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
     let cluster = Cluster::new(3).await;
     let leader = cluster.leader().await;
     cluster.write("key", "old").await;
-    let read = cluster.node(leader).client_read("key").await;
+    let read = cluster.read("key").await;
     check_eq(
         "a read at the leader",
-        read,
-        Ok(Some(b"old".to_vec())),
+        read.as_deref(),
+        Some("old"),
         READS_LAST_WRITE,
     );
 
+    // The old leader is asked only for reads, since a failed write might warn it.
     cluster.cut(&[leader]);
-    let replaced = async |cluster: &Cluster| cluster.leader_among(&cluster.others(leader));
-    let next = cluster.until("the others elect a leader", replaced).await;
-    let written = cluster.node(next).client_write(set("key", "new")).await;
-    check_eq(
-        "a write at the next leader",
-        written,
-        Ok(Response::Ok),
-        "The new leader reaches two of three nodes, which are a majority, so its write must \
-         succeed. (1.6)",
-    );
+    for key in ["key", "new key"] {
+        let write = async |cluster: &Cluster| {
+            for id in cluster.others(leader) {
+                if acknowledges(cluster.node(id), set(key, "new")).await {
+                    return Some(());
+                }
+            }
+            None
+        };
+        cluster
+            .until("the other nodes accept a write (1.7)", write)
+            .await;
+    }
 
-    let _ = cluster.node(next).client_write(set("new key", "new")).await;
     // The first read is repeated, since a failed confirmation must not count for a later read.
     for key in ["key", "new key", "key"] {
-        let read = cluster.node(leader).client_read(key).await;
+        let read = try_read(cluster.node(leader), key).await;
         let action = format!(
             "a read of {key:?} at a leader that was cut off, after another one has written it"
         );
         check(
-            read.is_err(),
+            read.is_none(),
             &action,
             &read,
             "an error, because a leader must confirm with a majority that it still leads before it \
@@ -177,12 +174,12 @@ async fn a_leader_that_was_cut_off_shows_no_old_value() {
     }
 
     // An empty value is a write like any other, and must not read as a missing key.
-    let next = cluster.node(next);
-    let _ = next.client_write(set("key", "")).await;
+    cluster.write("key", "").await;
+    let read = cluster.read("key").await;
     check_eq(
         "a read of an empty value",
-        next.client_read("key").await,
-        Ok(Some(Vec::new())),
+        read.as_deref(),
+        Some(""),
         READS_LAST_WRITE,
     );
 }
@@ -193,13 +190,7 @@ async fn a_new_leader_shows_what_the_old_one_acknowledged() {
     for round in 0..4 {
         let leader = cluster.leader().await;
         let value = round.to_string();
-        let written = cluster.node(leader).client_write(set("key", &value)).await;
-        check_eq(
-            "a write at the leader",
-            written,
-            Ok(Response::Ok),
-            WRITE_SUCCEEDS,
-        );
+        cluster.write("key", &value).await;
 
         cluster.kill(leader).await;
         let read = cluster.read("key").await;
@@ -221,36 +212,21 @@ async fn a_new_leader_shows_what_the_old_one_acknowledged() {
 async fn a_leader_waits_until_it_has_applied_what_was_acknowledged() {
     let mut cluster = Cluster::new(3).await;
     cluster.write("key", "old").await;
-    cluster.agreement().await;
     let leader = cluster.leader().await;
+    sleep(ms(100)).await;
 
     // When the write returns, the followers have the entry but do not know that it is committed.
     cluster.links.delay(ms(5));
-    let written = cluster.node(leader).client_write(set("key", "new")).await;
-    check_eq(
-        "a write at the leader",
-        written,
-        Ok(Response::Ok),
-        WRITE_SUCCEEDS,
-    );
+    cluster.write("key", "new").await;
 
+    // Reads are tried so often that one reaches the new leader before its first round trip ends.
     cluster.kill(leader).await;
-    let next = loop {
-        if let Some(id) = cluster.leader_among(&cluster.running()) {
-            break id;
-        }
-        sleep(ms(1)).await;
-    };
-    let read = cluster.node(next).client_read("key").await;
-    let is_allowed = read == Ok(Some(b"new".to_vec())) || read.is_err();
-    let action = "a read at a new leader in its first millisecond, after the old one acknowledged \
-                  \"new\"";
-    check(
-        is_allowed,
-        action,
-        &read.map(|value| value.map(text)),
-        "\"new\", or an error. A new leader must apply everything that was acknowledged before it \
-         serves a read. (1.6)",
+    let read = cluster.read("key").await;
+    check_eq(
+        "the first read at a new leader, after the old one acknowledged \"new\"",
+        read.as_deref(),
+        Some("new"),
+        "A new leader must apply everything that was acknowledged before it serves a read. (1.6)",
     );
 }
 
@@ -276,12 +252,11 @@ async fn read_after_restart(restart: Restart, snapshot_policy: SnapshotPolicy) {
         ..Config::default()
     };
     let mut cluster = Cluster::with(3, config).await;
+    let leader = cluster.leader().await;
     for n in 1..=WRITES {
         cluster.write("key", &n.to_string()).await;
     }
 
-    let leads = async |cluster: &Cluster| cluster.leader_among(&cluster.running());
-    let leader = cluster.until("a node leads (1.7)", leads).await;
     let restarted = match restart {
         Restart::Leader => vec![leader],
         Restart::AllNodes => cluster.running(),
@@ -295,9 +270,9 @@ async fn read_after_restart(restart: Restart, snapshot_policy: SnapshotPolicy) {
     }
 
     // A node may refuse reads until it has caught up.
-    let read = match cluster.node(leader).client_read("key").await {
-        Ok(value) => value.map(text),
-        Err(_) => cluster.read("key").await,
+    let read = match try_read(cluster.node(leader), "key").await {
+        Some(value) => value,
+        None => cluster.read("key").await,
     };
     let action = format!(
         "the first read after leader {leader} acknowledged the values 1 to {WRITES}, and the nodes \
@@ -339,9 +314,9 @@ async fn isolate_leader(heartbeat_interval: Duration) -> (Cluster, RaftNode) {
 
 async fn a_write_times_out(leader: &RaftNode) {
     let start = Instant::now();
-    let written = leader.client_write(set("key", "value")).await;
+    let written = timeout(MAX_CALL_TIME * 2, leader.client_write(set("key", "value"))).await;
     check(
-        matches!(written, Err(RaftError::Network(_))),
+        matches!(written, Ok(Err(RaftError::Network(_)))),
         "a write without a majority",
         &written,
         "`Network` (1.6)",
@@ -444,6 +419,16 @@ async fn a_request_that_is_too_large_is_refused() {
 async fn no_request_blocks_later_ones() {
     let cluster = Cluster::new(1).await;
     let node = cluster.node(1);
+    let last_entry = async || {
+        settle().await;
+        let state = cluster
+            .disk(1)
+            .after_crash()
+            .open_storage()
+            .get_log_state()
+            .await;
+        state.expect("the disk works").last_log_id
+    };
 
     // This fits in no message. Enforcing the exact limit of 1 MiB is not essential.
     let huge = "x".repeat(5 << 20);
@@ -452,13 +437,11 @@ async fn no_request_blocks_later_ones() {
         (set(&huge, ""), "a write of a key of 5 MiB"),
         (delete(&huge), "a deletion of a key of 5 MiB"),
     ] {
-        settle().await;
-        let before = node.metrics().last_log_index;
+        let before = last_entry().await;
         let _ = node.client_write(request).await;
-        settle().await;
         check_eq(
-            &format!("the last index after {action}"),
-            node.metrics().last_log_index,
+            &format!("the last entry of the log after {action}"),
+            last_entry().await,
             before,
             "An oversized request must not be added to the log, because an entry that fits in no \
              message would block all later ones. (1.6)",

@@ -30,7 +30,7 @@ pub(crate) struct State {
     disk: Arc<TestDisk>,
     machine: api::KvStateMachine,
     log: Vec<Entry<api::TypeConfig>>,
-    /// The state after each batch of entries, by its `last_applied`.
+    /// The state after each batch of entries, by the `LogId` of its last entry.
     history: BTreeMap<String, Observed>,
 }
 
@@ -109,7 +109,8 @@ impl State {
         let responses = responses.expect("each entry can be applied");
 
         let state = observe(&self.machine).await;
-        self.history.insert(state.last_applied.clone(), state);
+        let last = self.log.last().map(|entry| entry.log_id);
+        self.history.insert(describe(last), state);
         responses.iter().map(describe_response).collect()
     }
 
@@ -186,9 +187,13 @@ impl State {
         for machine in [clone, disk.after_crash().open_machine()] {
             let passed_on = pass_snapshot_on(machine).await;
             view.holds(
-                "the receiver can pass the snapshot on with `get_current_snapshot`, even after a \
-                 restart",
-                passed_on.as_ref() == Some(&sent),
+                "a snapshot that the receiver passes on has the state of the sender",
+                passed_on.as_ref().is_none_or(|state| *state == sent),
+                "A snapshot holds the whole state that its entries have produced. (1.4)",
+            );
+            view.equal(
+                "whether the receiver can pass the snapshot on, even after a restart",
+                passed_on.is_some(),
                 "`get_current_snapshot` must return the newest snapshot, even if that snapshot was \
                  installed from another node and the receiver has restarted since. (1.4)",
             );
