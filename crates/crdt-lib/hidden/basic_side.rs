@@ -94,8 +94,7 @@ impl Subject for GSet<u8> {
     }
 
     fn show(&self) -> String {
-        let items = elements(self.iter(), |item| self.contains(item));
-        format!("{items} with `len` {}", self.len())
+        elements(self.iter(), |item| self.contains(item))
     }
 }
 

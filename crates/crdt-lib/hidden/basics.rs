@@ -4,7 +4,7 @@ use testbed::check_eq;
 
 use super::replicas::{actor_id, agree};
 use super::sides::{reference_side, submission_side};
-use crate::VectorClock;
+use crate::{GSet, StateCrdt, VectorClock};
 
 /// The counts of three actors.
 type Counts = [u64; 3];
@@ -86,4 +86,10 @@ fn growing_counters_agree_with_the_reference() {
 #[test]
 fn growing_sets_agree_with_the_reference() {
     agree::<reference_side::GrowingSet, submission_side::GrowingSet>("growing_sets");
+
+    let mut set = GSet::new();
+    [1, 2, 1].into_iter().for_each(|item| set.add(item));
+    set.merge(&set.clone());
+    let action = "`len` of a `GSet` that got 1, 2 and 1, and merged its clone";
+    check_eq(action, set.len(), 2, "Each element counts once. (1.4)");
 }

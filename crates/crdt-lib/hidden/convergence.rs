@@ -4,8 +4,8 @@ use testbed::{MANY, check_eq};
 
 use super::replicas::{CONVERGENCE, converge};
 use super::sides::submission_side::{
-    Document, Growing, GrowingSet, MapOfCounters, MapOfMaps, MapOfRegisters, MapOfSets, Register,
-    Set,
+    Content, Growing, GrowingSet, MapOfCounters, MapOfMaps, MapOfRegisters, MapOfSets, Puts,
+    Register, Set,
 };
 use crate::{GCounter, GSet, StateCrdt};
 
@@ -29,10 +29,10 @@ fn large_states_are_merged_whole() {
     other_counter.merge(&counter);
     other_set.merge(&set);
     check_eq(
-        "`read` and `len` of new replicas that merged 4,200 increments of 1,101 actors, and 4,200 \
-         elements",
-        (other_counter.read(), other_set.len()),
-        (counter.read(), set.len()),
+        "the value and the number of elements of new replicas that merged 4,200 increments of \
+         1,101 actors, and 4,200 elements",
+        (other_counter.read(), other_set.iter().count()),
+        (counter.read(), set.iter().count()),
         CONVERGENCE,
     );
 }
@@ -40,7 +40,7 @@ fn large_states_are_merged_whole() {
 #[test]
 fn registers_and_documents_converge() {
     converge::<Register>("registers_converge");
-    converge::<Document>("documents_converge");
+    converge::<Puts<true>>("documents_converge");
 }
 
 #[test]
@@ -50,8 +50,8 @@ fn sets_converge() {
 
 #[test]
 fn maps_converge() {
-    converge::<MapOfSets>("maps_of_sets_converge");
-    converge::<MapOfCounters>("maps_of_counters_converge");
-    converge::<MapOfRegisters>("maps_of_registers_converge");
-    converge::<MapOfMaps>("maps_of_maps_converge");
+    converge::<Content<MapOfSets>>("maps_of_sets_converge");
+    converge::<Content<MapOfCounters>>("maps_of_counters_converge");
+    converge::<Content<MapOfRegisters>>("maps_of_registers_converge");
+    converge::<Content<MapOfMaps>>("maps_of_maps_converge");
 }

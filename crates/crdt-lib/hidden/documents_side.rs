@@ -80,11 +80,11 @@ impl Subject for AutoCommit {
 }
 
 /// A document that is compared only by its values, so that a wrong winner does not break the
-/// essential rule.
+/// essential rule. `WITH_WINNER` is for comparing replicas, which must agree on some winner.
 #[derive(Clone)]
-pub struct Puts(AutoCommit);
+pub struct Puts<const WITH_WINNER: bool = false>(AutoCommit);
 
-impl Subject for Puts {
+impl<const WITH_WINNER: bool> Subject for Puts<WITH_WINNER> {
     const RULE: &'static str = "A put replaces only the puts to its key that its replica had \
         already seen. A document must show each remaining put exactly once. (1.3, 1.10)";
     const CHANGES: &'static [fn(u8) -> Change] = AutoCommit::CHANGES;
@@ -106,9 +106,16 @@ impl Subject for Puts {
     }
 
     fn show(&self) -> String {
-        braces(KEYS.iter().flat_map(|key| {
+        let values = braces(KEYS.iter().flat_map(|key| {
             let values = self.0.get_all(key).into_iter();
             values.map(move |value| format!("{value:?} under {key:?}"))
-        }))
+        }));
+        if !WITH_WINNER {
+            return values;
+        }
+        format!(
+            "{values} with the winners {:?}",
+            KEYS.map(|key| self.0.get(key))
+        )
     }
 }

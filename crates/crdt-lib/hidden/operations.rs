@@ -95,21 +95,17 @@ impl Replicas {
         match call {
             Call::Edit(Edit::Insert { replica, index }) => {
                 let list = &self.replicas[replica].list;
+                let index = index.min(list.iter().count());
                 let operation = list.prepare_insert(index, number, actor_id(replica as u64 + 1));
                 self.left.insert(number);
                 self.originate(replica, number, operation)
             }
             Call::Edit(Edit::Delete { replica, index }) => {
                 let list = &self.replicas[replica].list;
-                let item = list.iter().nth(index);
-                let operation = list.prepare_delete(index);
-                if item.is_none() && operation.is_some() {
-                    return Err(format!(
-                        "`prepare_delete({index})` at replica {replica}: got an operation, \
-                         expected `None`, because there is no item at that index (1.11)"
-                    ));
-                }
-                let (Some(item), Some(operation)) = (item, operation) else {
+                let Some(item) = list.iter().nth(index) else {
+                    return Ok(());
+                };
+                let Some(operation) = list.prepare_delete(index) else {
                     return Ok(());
                 };
                 self.left.remove(item);
@@ -340,16 +336,20 @@ fn a_long_text_is_in_order() {
 
 #[test]
 fn the_greatest_index_is_past_the_end() {
-    let mut list = CrdtList::new();
-    list.insert(usize::MAX, 1, 1);
-    list.apply(list.prepare_insert(usize::MAX, 2, 1));
-    list.delete(usize::MAX);
-    check_eq(
-        "the items after insert(usize::MAX, 1, 1), prepare_insert(usize::MAX, 2, 1) with its \
-         `apply`, and delete(usize::MAX)",
-        items(&list),
-        vec![1, 2],
-        "If there is no item at the index, an insertion appends to the list, and `delete` does \
-         nothing. (1.8)",
-    );
+    for index in [2, usize::MAX] {
+        let mut list = CrdtList::new();
+        list.insert(index, 1, 1);
+        list.apply(list.prepare_insert(index, 2, 1));
+        list.delete(index);
+        check_eq(
+            &format!(
+                "the items after insert({index}, 1, 1), prepare_insert({index}, 2, 1) with its \
+                 `apply`, and delete({index}), and whether prepare_delete({index}) is `None`"
+            ),
+            (items(&list), list.prepare_delete(index).is_none()),
+            (vec![1, 2], true),
+            "If there is no item at the index, an insertion appends to the list, `delete` does \
+             nothing, and `prepare_delete` returns `None`. (1.11)",
+        );
+    }
 }
