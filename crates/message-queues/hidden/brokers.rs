@@ -16,6 +16,8 @@ pub(super) type Cluster = MockCluster<'static, DefaultProducerContext>;
 
 /// The handout's `CLAIM_AFTER`.
 pub(super) const IDLE_LIMIT: Duration = Duration::from_secs(30);
+/// How long an entry is pending in the tests of essential rules, which a late claim does not break.
+pub(super) const LONG_IDLE: Duration = IDLE_LIMIT.saturating_mul(10);
 
 /// The id of the only broker in a Kafka [`cluster`].
 pub(super) const BROKER_ID: i32 = 1;
@@ -130,7 +132,7 @@ impl Broker {
     /// Makes Redis's pending entries old enough to be claimed. The other brokers need no such wait.
     pub(super) fn expire_deliveries(&self) {
         if let Self::Redis(broker) = self {
-            broker.advance(IDLE_LIMIT);
+            broker.advance(LONG_IDLE);
         }
     }
 

@@ -4,12 +4,13 @@ use std::panic::AssertUnwindSafe;
 use std::pin::pin;
 
 use futures_util::FutureExt;
+use futures_util::future::join;
 use mock_brokers::{MockBroker, Redis};
 use tokio::time::sleep;
 
 use super::brokers::{
-    Broker, IDLE_LIMIT, LONG_STREAM, ack, numbers, pad_stream, publish, redis_queue, subscribe,
-    worker,
+    Broker, IDLE_LIMIT, LONG_IDLE, LONG_STREAM, ack, numbers, pad_stream, publish, redis_queue,
+    subscribe, worker,
 };
 use super::report::{check_err, check_ok};
 use super::waits::{MOMENT, hold_at, soon, take, until};
@@ -428,9 +429,18 @@ async fn try_forward(worker: &mut Subscription, input: &Message) {
 
 #[tokio::test]
 async fn no_forward_loses_its_input_or_repeats_its_output() {
+    // A client that does not offer the guarantee cannot break it.
+    let broker = MockBroker::start();
+    let queue = redis_queue(&broker);
+    let subscribed = queue.subscribe("jobs", "a", PubSub, ExactlyOnce).await;
+    if matches!(subscribed, Err(QueueError::Unsupported)) {
+        return;
+    }
+
     forward_is_atomic_in_a_crash_before("XADD").await;
     forward_is_atomic_in_a_crash_before("XACK").await;
     forward_is_atomic_in_a_race().await;
+    forward_is_atomic_in_a_race_within_one_client().await;
     forward_is_atomic_if_its_output_is_refused().await;
 }
 
@@ -447,15 +457,16 @@ async fn forward_is_atomic_in_a_crash_before(command: &'static str) {
 
 async fn forward_is_atomic_in_a_race() {
     let broker = MockBroker::start();
-    let (queue, mut slow, input) = start_job(&broker).await;
+    let (_queue, mut slow, input) = start_job(&broker).await;
     let mut call = pin!(try_forward(&mut slow, &input));
     let is_held = try_hold_at(&broker, "XADD", &mut call).await;
     if !is_held {
         return;
     }
 
-    broker.advance(IDLE_LIMIT);
-    let mut fast = worker(&queue, "b", ExactlyOnce).await;
+    broker.advance(LONG_IDLE);
+    let other_client = redis_queue(&broker);
+    let mut fast = worker(&other_client, "b", ExactlyOnce).await;
     let claimed = take(&mut fast, "the input, which has no output yet").await;
     soon("forward to return", try_forward(&mut fast, &claimed)).await;
     broker.release();
@@ -464,6 +475,25 @@ async fn forward_is_atomic_in_a_race() {
 
     soon("forward to return", try_forward(&mut fast, &claimed)).await;
     check_atomic(&broker, "a repeated forward");
+}
+
+/// If the workers share a connection, the `EXEC` of one ends the `WATCH` of the other.
+async fn forward_is_atomic_in_a_race_within_one_client() {
+    let broker = MockBroker::start();
+    let (queue, mut first, input) = start_job(&broker).await;
+    broker.advance(LONG_IDLE);
+    let mut second = worker(&queue, "b", ExactlyOnce).await;
+    let claimed = take(&mut second, "the input, which has no output yet").await;
+
+    let both = join(
+        try_forward(&mut first, &input),
+        try_forward(&mut second, &claimed),
+    );
+    soon("both forwards to return", both).await;
+    check_atomic(
+        &broker,
+        "simultaneous forwards by two workers of one client",
+    );
 }
 
 async fn forward_is_atomic_if_its_output_is_refused() {

@@ -53,6 +53,8 @@ async fn clients_outlive_two_restarts(broker: Broker) {
         broker.crash();
         poll_during_outage(&mut worker, MOMENT).await;
         broker.restart();
+        // The client's next attempt to reconnect may be far away.
+        skip(LONG_OUTAGE).await;
         check_delivery(&publisher, &mut worker, payload).await;
     }
 }
@@ -100,6 +102,7 @@ async fn clients_outlive_failed_attempts_to_reconnect() {
 
         broker.restart();
         broker.expire_deliveries();
+        skip(LONG_OUTAGE).await;
         take_all_of(
             &mut worker,
             &["stored"],

@@ -84,6 +84,7 @@ async fn each_message_goes_to_one_member(
             for member in &mut members {
                 if let Ok(Some(message)) = try_take(member).await {
                     taken.push(text(&message));
+                    let _ = member.ack(&message).await;
                 }
             }
         }
@@ -193,6 +194,7 @@ async fn check_receives(subscription: &mut Subscription, topic: &str, payloads: 
                 first_bytes(payload)
             ),
         );
+        let _ = subscription.ack(&message).await;
     }
 }
 

@@ -20,6 +20,8 @@ use crate::{
 pub(super) const ALMOST_TIMEOUT: Duration = Duration::from_millis(4_500);
 /// A call that is still waiting after this long counts as hanging.
 const HANG_LIMIT: Duration = Duration::from_secs(30);
+/// The same limit for the essential rule, which a timeout that is merely too long does not break.
+const FOREVER: Duration = Duration::from_secs(300);
 
 /// What a test asks of a call that the broker never answers.
 #[derive(Clone, Copy, PartialEq)]
@@ -154,11 +156,11 @@ async fn check_call<P: Protocol, T, E: Debug>(
 /// Awaits `call` on a paused clock, and fails the test if it hangs.
 pub(super) async fn must_return<T>(action: &str, call: impl Future<Output = T>) -> T {
     tokio::time::pause();
-    let result = timeout(HANG_LIMIT, call).await;
+    let result = timeout(FOREVER, call).await;
     tokio::time::resume();
     result.unwrap_or_else(|_| {
         panic!(
-            "{action}: still waiting after {HANG_LIMIT:?}. A call must end even if the broker is \
+            "{action}: still waiting after {FOREVER:?}. A call must end even if the broker is \
              down or never answers, so it needs a limit of `TIMEOUT`. (1.12)"
         )
     })

@@ -120,6 +120,13 @@ pub(super) async fn take(subscription: &mut Subscription, expected: &str) -> Mes
     take_after(async || Ok(()), subscription, expected).await
 }
 
+/// Returns the next message for a subscriber that holds unacknowledged ones, or `None` if the
+/// client hands out no more of them.
+pub(super) async fn take_another(subscription: &mut Subscription) -> Option<Message> {
+    let another = take(subscription, "another message");
+    timeout(LIMIT / 3, another).await.ok()
+}
+
 /// Publishes `payload` again and again until `subscription` returns any message.
 pub(super) async fn publish_until_taken(
     queue: &MessageQueue,
