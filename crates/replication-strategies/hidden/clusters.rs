@@ -180,3 +180,15 @@ pub(crate) fn calls(
         std::iter::once(Call::New(shape)).chain(calls).collect()
     })
 }
+
+/// Like `calls`, but without `read` and `write`, which belong to the criterion "quorums".
+pub(crate) fn basic_calls(
+    shapes: Vec<Shape>,
+    weights: Weights,
+    limit: usize,
+) -> BoxedStrategy<Vec<Call>> {
+    calls(shapes, weights, &KEYS, limit).prop_map(|mut calls| {
+        calls.retain(|call| !matches!(call, Call::Read(_) | Call::Write(..)));
+        calls
+    })
+}

@@ -2,9 +2,9 @@
 
 use testbed::{MANY, block_on, check, check_eq};
 
-use super::clusters::{KEYS, Shape, Weights, calls, reference_side, submission_side};
+use super::clusters::{Shape, Weights, basic_calls, reference_side, submission_side};
 use super::history::{Rule, check_histories};
-use super::{keys, subsets, time, values_of, with_nodes};
+use super::{MISSED_WRITES, keys, subsets, time, try_sloppy, values_of, with_nodes};
 use crate::{LeaderlessCluster, VersionVector};
 
 const HOME_NODES: [&str; 3] = ["a", "b", "c"];
@@ -33,7 +33,7 @@ fn stand_ins_agree_with_the_reference_and_deliver_any_number_of_hints() {
     testbed::compare_sides!(
         "handoff",
         150,
-        move || calls(shapes(), weights, &KEYS, 25),
+        move || basic_calls(shapes(), weights, 25),
         Cluster::default()
     );
 }
@@ -41,14 +41,14 @@ fn stand_ins_agree_with_the_reference_and_deliver_any_number_of_hints() {
 fn one_call_delivers_many_hints() {
     let cluster = cluster();
     cluster.set_available("c", false);
-    for key in keys(1_100) {
-        let _ = block_on(cluster.write(key, "1".to_owned()));
+    for key in keys(MANY) {
+        let _ = block_on(cluster.put(&key, Some("1"), &VersionVector::new(), time(0)));
     }
     cluster.set_available("c", true);
     block_on(cluster.deliver_hints());
 
     let action =
-        "c misses 1,100 writes and returns, then deliver_hints(): the number of hints at d";
+        "c misses 4,200 writes and returns, then deliver_hints(): the number of hints at d";
     check_eq(
         action,
         cluster.inspect("d", |node| node.hints.len()),
@@ -57,9 +57,22 @@ fn one_call_delivers_many_hints() {
     );
 }
 
+/// Creates a sloppy cluster with W = 3. It acknowledges a write only if each home node has either
+/// the write or a hint.
 fn cluster() -> LeaderlessCluster {
-    let cluster = LeaderlessCluster::new(3, 2, 2).with_sloppy_quorum();
-    with_nodes(cluster, &[&HOME_NODES[..], &STAND_INS].concat())
+    with_nodes(try_sloppy(3), &[&HOME_NODES[..], &STAND_INS].concat())
+}
+
+/// Calls `deliver_hints` for as long as the stand-ins get rid of hints.
+fn deliver_all(cluster: &LeaderlessCluster) {
+    let count = || STAND_INS.map(|id| cluster.inspect(id, |node| node.hints.len()));
+    loop {
+        let before = count();
+        block_on(cluster.deliver_hints());
+        if count() >= before {
+            return;
+        }
+    }
 }
 
 fn set_available(cluster: &LeaderlessCluster, nodes: &[&str], available: bool) {
@@ -84,7 +97,7 @@ fn an_acknowledged_write_reaches_its_home_nodes() {
         }
     }
     each_of_several_hints_reaches_its_target();
-    hints_outlast_a_long_absence(MANY, 1);
+    hints_outlast_a_long_absence(MISSED_WRITES, 1);
     hints_outlast_a_long_absence(10, MANY);
     check_histories(Rule::HintsAreKept);
 }
@@ -102,7 +115,7 @@ fn hints_survive_a_partial_delivery(away: &[&str], back: &[&str]) {
     set_available(&cluster, back, true);
     block_on(cluster.deliver_hints());
     set_available(&cluster, away, true);
-    block_on(cluster.deliver_hints());
+    deliver_all(&cluster);
 
     for node in away {
         let found = values(&cluster, node, "tea");
@@ -119,37 +132,35 @@ fn hints_survive_a_partial_delivery(away: &[&str], back: &[&str]) {
 /// Node c misses a delete, one write a day for `count` days, and `attempts` deliveries.
 fn hints_outlast_a_long_absence(count: usize, attempts: usize) {
     let cluster = cluster();
-    let keys = keys(count);
     let _ = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
     let seen = block_on(cluster.get("tea")).unwrap_or_default().seen;
 
     cluster.set_available("c", false);
-    let _ = block_on(cluster.put("tea", None, &seen, time(0)));
-    for (key, day) in keys.iter().zip(0..) {
-        let _ = block_on(cluster.put(key, Some(key), &VersionVector::new(), time(day * 86_400)));
+    let is_deleted = block_on(cluster.put("tea", None, &seen, time(0))).is_ok();
+    let mut acknowledged = Vec::new();
+    for (key, day) in keys(count).into_iter().zip(0..) {
+        let now = time(day * 86_400);
+        if block_on(cluster.put(&key, Some(&key), &VersionVector::new(), now)).is_ok() {
+            acknowledged.push(key);
+        }
     }
     for _ in 0..attempts {
         block_on(cluster.deliver_hints());
     }
 
     cluster.set_available("c", true);
-    // Call it repeatedly, since delivering only some hints per call does not break this rule.
-    for _ in 0..count {
-        block_on(cluster.deliver_hints());
-    }
+    deliver_all(&cluster);
 
     let action = format!(
         "c misses the delete of tea, {count} writes and {attempts} deliver_hints(), then gets its \
          hints"
     );
     let rule = "A stand-in must keep a hint until its target has the write. (1.7)";
-    check_eq(
-        &format!("{action}: its tea"),
-        values(&cluster, "c", "tea"),
-        vec![],
-        rule,
-    );
-    for key in keys {
+    if is_deleted {
+        let found = values(&cluster, "c", "tea");
+        check_eq(&format!("{action}: its tea"), found, vec![], rule);
+    }
+    for key in acknowledged {
         check_eq(
             &format!("{action}: its {key:?}"),
             values(&cluster, "c", &key),
@@ -177,7 +188,7 @@ fn each_of_several_hints_reaches_its_target() {
             continue;
         }
         set_available(&cluster, &HOME_NODES, true);
-        block_on(cluster.deliver_hints());
+        deliver_all(&cluster);
 
         for node in HOME_NODES {
             for (checked, value) in [("tea", "1"), (key, "2")] {

@@ -23,6 +23,8 @@ mod trees;
 mod versions;
 // end generated
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use ::replication_strategies as reference;
 use chrono::{DateTime, TimeDelta, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge};
@@ -35,6 +37,17 @@ fn with_nodes(cluster: LeaderlessCluster, nodes: &[&str]) -> LeaderlessCluster {
         cluster.add_node(node);
     }
     cluster
+}
+
+/// Makes a call that a student need not implement to pass, and returns `None` if it panics.
+fn try_call<T>(call: impl Future<Output = T>) -> Option<T> {
+    catch_unwind(AssertUnwindSafe(|| testbed::block_on(call))).ok()
+}
+
+/// Creates a cluster with three home nodes and R = 2, whose quorum is sloppy if that is implemented.
+fn try_sloppy(w: usize) -> LeaderlessCluster {
+    let strict = || LeaderlessCluster::new(3, 2, w);
+    catch_unwind(|| strict().with_sloppy_quorum()).unwrap_or_else(|_| strict())
 }
 
 fn values_of(record: &Record) -> Vec<String> {
@@ -78,3 +91,7 @@ pub(crate) fn keys(count: usize) -> Vec<String> {
 /// The number of keys in large tests that involve hash trees. It is below `MANY` because a
 /// submission may recompute each hash from all its keys.
 pub(crate) const DIFFERING_KEYS: usize = 1_100;
+
+/// The number of writes in the large tests of essential rules. It is below `MANY` because a
+/// submission may copy all its data for each write.
+const MISSED_WRITES: usize = 2_100;

@@ -125,8 +125,8 @@ fn siblings(leader: &LeaderNode, key: &str) -> Vec<String> {
 struct Write {
     key: &'static str,
     value: String,
-    /// Whether a leader that had the value got another write of its key.
-    is_replaced: bool,
+    /// Each leader that had the value when it got another write of its key, and the new value.
+    replacements: Vec<(&'static str, String)>,
 }
 
 /// Makes the calls, except those that name an unknown leader, and then lets all leaders exchange.
@@ -137,23 +137,23 @@ fn run_to_convergence(cluster: &MultiLeaderCluster, calls: &[Call]) -> Vec<Write
         match *call {
             Call::Write { leader, key, at } => {
                 number += 1;
+                let value = format!("v{number}");
                 let leaders = cluster.leaders();
                 if let Some(node) = leaders.iter().find(|node| node.id == leader) {
                     let replaced = siblings(node, key);
-                    for write in &mut writes {
-                        write.is_replaced |= replaced.contains(&write.value);
+                    for write in writes.iter_mut().filter(|it| replaced.contains(&it.value)) {
+                        write.replacements.push((leader, value.clone()));
                     }
                 }
                 if !LEADERS.contains(&leader) {
                     continue;
                 }
 
-                let value = format!("v{number}");
                 if block_on(cluster.write(leader, key, &value, at)).is_ok() {
                     writes.push(Write {
                         key,
                         value,
-                        is_replaced: false,
+                        replacements: Vec::new(),
                     });
                 }
             }
@@ -200,17 +200,22 @@ fn check_final_values(seed_label: &str, rule: &'static str, forbidden: Forbidden
         for Write {
             key,
             value,
-            is_replaced,
+            replacements,
         } in writes
         {
             let found: Vec<_> = leaders
                 .iter()
                 .flat_map(|leader| siblings(leader, key))
                 .collect();
-            let is_left = found.contains(&value);
+            // A leader that has not heard of the replacement may still show the value.
+            let is_back = leaders.iter().any(|leader| {
+                let shown = siblings(leader, key);
+                let knows = |(at, new): &(&str, String)| leader.id == *at || shown.contains(new);
+                shown.contains(&value) && replacements.iter().any(knows)
+            });
             let expected = match forbidden {
-                Forbidden::Loss if !is_left && !is_replaced => "with",
-                Forbidden::Return if is_left && is_replaced => "without",
+                Forbidden::Loss if !found.contains(&value) && replacements.is_empty() => "with",
+                Forbidden::Return if is_back => "without",
                 _ => continue,
             };
             let message = format!(

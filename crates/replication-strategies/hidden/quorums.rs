@@ -7,7 +7,7 @@ use testbed::{block_on, check, check_eq};
 
 use super::clusters::{KEYS, NODES, Shape, Weights, calls, reference_side, submission_side};
 use super::history::{Rule, check_histories};
-use super::{subsets, time, values_of, with_nodes};
+use super::{subsets, time, try_sloppy, values_of, with_nodes};
 use crate::{LeaderlessCluster, ReplicationError, VersionVector};
 
 /// Yields a cluster of `n` nodes for every R and W whose quorums overlap.
@@ -66,7 +66,7 @@ fn reads_meet_writes(shape: Shape) {
 
 fn a_sloppy_write_needs_w_nodes() {
     for w in [2, 3] {
-        let cluster = with_nodes(LeaderlessCluster::new(3, 2, w).with_sloppy_quorum(), &NODES);
+        let cluster = with_nodes(try_sloppy(w), &NODES);
         for answering in subsets(&NODES).iter().filter(|set| set.len() < w) {
             only(&cluster, NODES.len(), answering);
             let written = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
@@ -95,17 +95,19 @@ fn a_large_cluster_repairs_what_it_reads() {
     };
     let read = |nodes| {
         only(nodes);
-        block_on(cluster.read("tea")).map(|value| value.len())
+        get_values(&cluster)?.iter().map(String::len).max()
     };
+    let put = |value| block_on(cluster.put("tea", Some(value), &VersionVector::new(), time(0)));
 
     let long = "é".repeat(40_000);
-    let _ = block_on(cluster.write("tea".to_owned(), "old".to_owned()));
+    let longer = "é".repeat(40_001);
+    let _ = put("old");
     only(70..71);
-    let _ = block_on(cluster.write("tea".to_owned(), long.clone()));
+    let _ = put(&long);
     let first = read(35..71);
     let second = read(0..36);
-    let action = "n = 71, r = w = 36: a write reaches node 70, `read` from 35 to 70, then from 0 \
-        to 35: the value's length";
+    let action = "n = 71, r = w = 36: a write reaches node 70, `get` from 35 to 70, then from 0 \
+        to 35: the longest value's length";
     check_eq(
         action,
         second,
@@ -114,13 +116,13 @@ fn a_large_cluster_repairs_what_it_reads() {
          read did. (1.6)",
     );
 
-    if block_on(cluster.write("tea".to_owned(), long.clone())).is_ok() {
-        let action = "n = 71, r = w = 36: `write` at nodes 0 to 35, `read` from 35 to 70: the \
-            value's length";
+    if put(&longer).is_ok() {
+        let action = "n = 71, r = w = 36: `put` at nodes 0 to 35, `get` from 35 to 70: the \
+            longest value's length";
         check_eq(
             action,
             read(35..71),
-            Some(long.len()),
+            Some(longer.len()),
             "A read must find every acknowledged write, unless it finds a later write that \
              replaced it. (1.6)",
         );

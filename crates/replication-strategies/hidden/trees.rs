@@ -1,9 +1,10 @@
 //! Criterion "trees": nodes find their differences by comparing only a few hashes.
 
-use testbed::{block_on, check, check_eq};
+use testbed::{block_on, check, check_eq, in_setup};
 
-use super::clusters::{KEYS, Shape, Weights, calls, reference_side, submission_side};
-use super::{DIFFERING_KEYS, keys, time, with_nodes};
+use super::clusters::{Shape, Weights, basic_calls, reference_side, submission_side};
+use super::history::{Rule, check_histories_with_anti_entropy};
+use super::{DIFFERING_KEYS, keys, time, try_call, with_nodes};
 use crate::{LeaderlessCluster, QuorumNode, Record, VersionVector};
 
 #[test]
@@ -22,9 +23,24 @@ fn anti_entropy_agrees_with_the_reference() {
     testbed::compare_sides!(
         "trees",
         110,
-        move || calls(shapes(), weights, &KEYS, 25),
+        move || basic_calls(shapes(), weights, 25),
         Cluster::default()
     );
+}
+
+#[test]
+fn anti_entropy_loses_no_value() {
+    check_histories_with_anti_entropy(Rule::NothingIsLost, 5);
+}
+
+#[test]
+fn anti_entropy_brings_back_no_replaced_value() {
+    check_histories_with_anti_entropy(Rule::NothingReturns, 5);
+
+    // A node that stores nothing would keep the rule trivially.
+    let record = QuorumNode::new("a").put("tea", Some("1"), &VersionVector::new(), time(0));
+    let action = in_setup("the number of values after a node's first `put`");
+    check_eq(&action, record.values.len(), 1, "`put` adds a value. (1.3)");
 }
 
 #[test]
@@ -93,7 +109,10 @@ fn hashes_follow_the_records_and_not_their_history() {
 fn a_purged_key_leaves_no_trace() {
     let cluster = with_nodes(LeaderlessCluster::new(1, 1, 1), &["a"]);
     let _ = block_on(cluster.put("tea", None, &VersionVector::new(), time(0)));
-    block_on(cluster.purge());
+    // If nothing is purged, the mistake belongs to the criterion "deletes".
+    if try_call(cluster.purge()) != Some(1) {
+        return;
+    }
 
     let action =
         "a node's only key is deleted and purged: its hash(1), compared with that of a new node";
