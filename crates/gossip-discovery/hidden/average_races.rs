@@ -4,7 +4,7 @@ use testbed::{Random, check};
 use tokio::task::yield_now;
 
 use super::overlaps::{Access, Overlap, Race, Schedule, pairs, race_sizes};
-use super::poll::now;
+use super::poll::{attempt, now};
 use crate::AggregateGossip;
 
 const RANDOM_RACES: usize = 3_000;
@@ -62,14 +62,30 @@ pub(super) fn all_calls_return() {
 }
 
 pub(super) fn the_sum_is_kept() {
-    // A `set_value` that is wrong even without a race breaks another rule, which has its own test.
-    let skips_set_value = !WEIGHTS.into_iter().all(set_value_adds_the_difference);
+    // If `set_value` is wrong by itself, it is not an exchange that changes the sum.
+    let skips_set_value =
+        !WEIGHTS.into_iter().all(set_value_adds_the_difference) || !set_value_is_atomic();
     for mut case in cases() {
         if skips_set_value {
             case.calls.retain(|call| !matches!(call, Call::SetValue(_)));
         }
         case.check_sum();
     }
+}
+
+pub(super) fn set_value_keeps_the_sum() {
+    cases().iter().for_each(Case::check_sum);
+}
+
+/// Whether `set_value` keeps a change of the estimate that has queued up behind it.
+fn set_value_is_atomic() -> bool {
+    let node = AggregateGossip::with_weight("a".into(), 0.0, 1.0);
+    let mut race = Race::default();
+    race.hold("estimate", &node.estimate, Access::Write);
+    race.add("set_value", node.set_value(1.0));
+    race.add("add 2", async { *node.estimate.write().await += 2.0 });
+    race.run(Schedule::RoundRobin);
+    *now(node.estimate.read()) == 3.0
 }
 
 fn set_value_adds_the_difference(weight: f64) -> bool {
@@ -80,7 +96,7 @@ fn set_value_adds_the_difference(weight: f64) -> bool {
     let offset = *now(node.estimate.read()) - initial;
 
     for value in [4.0, 4.0, -9.0, 0.0, 1.0] {
-        now(node.set_value(value));
+        attempt(node.set_value(value));
         let is_right = (*now(node.estimate.read()) - offset - value).abs() < 1e-9;
         if !is_right {
             return false;

@@ -218,6 +218,12 @@ fn an_exchange_that_was_given_up_changes_nothing() {
 }
 
 #[test]
+fn a_new_value_does_not_undo_an_exchange() {
+    an_exchange_has_an_effect();
+    average_races::set_value_keeps_the_sum();
+}
+
+#[test]
 fn exchanges_that_cross_end() {
     average_races::all_calls_return();
 }

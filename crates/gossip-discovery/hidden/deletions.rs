@@ -9,7 +9,7 @@ use super::explore::Event::{Delete, ForgetTombstones, Set};
 use super::key_nodes::{
     ask, catch_up, copied_keys, count_changes, pull, set, set_keys, snapshot, start,
 };
-use super::poll::now;
+use super::poll::{attempt, now};
 use super::rules::{Guarantee, STAYS_DELETED};
 use super::{key_races, late_deltas, random_runs};
 use crate::{ChitchatCluster, Delta, Digest};
@@ -55,7 +55,7 @@ fn merging_an_old_state_does_not_undo_a_deletion() {
     now(owner.delete("x", 1));
     catch_up(&copy, &owner, ALL);
 
-    now(copy.merge(&old_state));
+    attempt(copy.merge(&old_state));
 
     check_eq(
         "x in a copy that has its deletion, after a `merge` of a state from before the deletion",
@@ -101,7 +101,7 @@ fn deletions_pass_through_a_relay(count: usize, purge_before: u64) {
         }
         now(owner.delete(&format!("key {number}"), time));
     }
-    now(owner.purge(purge_before));
+    attempt(owner.purge(purge_before));
     spread();
 
     check_eq(

@@ -4,7 +4,7 @@ use testbed::check;
 
 use super::explore::ALL;
 use super::key_nodes::{ask, catch_up, count_changes, set, set_keys, snapshot, start};
-use super::poll::now;
+use super::poll::{attempt, now};
 use crate::ChitchatCluster;
 
 /// The size from which a delta counts as repeating the state. A few needless changes do not.
@@ -28,8 +28,8 @@ pub(super) fn after_catching_up() {
 
 pub(super) fn after_merging() {
     let chain = Chain::new(KEYS, "a set 200 keys, and b and c merged them");
-    now(chain.relay.merge(&snapshot(&chain.owner)));
-    now(chain.copy.merge(&snapshot(&chain.relay)));
+    attempt(chain.relay.merge(&snapshot(&chain.owner)));
+    attempt(chain.copy.merge(&snapshot(&chain.relay)));
     chain.spread();
     chain.check_each_kind_of_change();
 }
@@ -47,7 +47,7 @@ pub(super) fn after_a_reset() {
     let chain = Chain::new(KEYS, "a set 200 keys, and b and c have completed a reset");
     chain.spread();
     now(chain.owner.delete("key 9", 0));
-    now(chain.owner.purge(1));
+    attempt(chain.owner.purge(1));
     chain.spread();
     chain.check_each_kind_of_change();
 }
@@ -80,7 +80,7 @@ impl Chain {
         for time in [10, 20] {
             now(owner.delete("key 0", time));
             self.check_spreading("deleted a key");
-            now(owner.purge(time + 1));
+            attempt(owner.purge(time + 1));
             self.check_spreading("purged a tombstone that all copies have");
             set(owner, "key 0", "back");
             self.check_spreading("set a purged key again");
@@ -93,9 +93,9 @@ impl Chain {
         }
         self.check_spreading("overwritten one key 20 times");
         set(owner, "port", "82");
-        now(owner.purge(31));
+        attempt(owner.purge(31));
         self.check_spreading("set a key, and purged a tombstone that all copies have");
-        now(owner.purge(32));
+        attempt(owner.purge(32));
         self.check_spreading("called `purge` without any tombstone");
     }
 

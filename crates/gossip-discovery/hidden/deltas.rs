@@ -9,7 +9,7 @@ use super::explore::Event::{self, Restart, Set};
 use super::key_nodes::{
     ask, catch_up, copied_keys, count_changes, pull, set, set_keys, snapshot, start,
 };
-use super::poll::now;
+use super::poll::{attempt, now};
 use super::rules::{Guarantee, NOTHING_SKIPPED};
 use super::{delta_sizes, key_races, late_deltas, random_runs};
 use crate::{ChitchatCluster, Digest};
@@ -115,7 +115,7 @@ fn four_owners_share_each_delta(max_changes: usize) {
     });
     change_and_check("deleted and purged a key, which forces a reset", |owner| {
         now(owner.delete("key 2", 2));
-        now(owner.purge(3));
+        attempt(owner.purge(3));
     });
     change_and_check("restarted and set three keys", |owner| {
         *owner = ChitchatCluster::with_generation(owner.node_id.clone(), 2);
@@ -131,7 +131,7 @@ fn an_ignored_part_does_not_hide_the_rest_of_a_delta() {
         set_keys(&stopped, 3);
         pull(&owner, &stopped, ALL);
         now(stopped.delete("key 2", 1));
-        now(stopped.purge(2));
+        attempt(stopped.purge(2));
         pull(&copy, &stopped, 1);
         set(&owner, "x", "value");
 
@@ -155,7 +155,7 @@ fn a_key_that_was_set_again_survives_a_purge() {
     set(&owner, "x", "old");
     now(owner.delete("x", 1));
     set(&owner, "x", "new");
-    now(owner.purge(2));
+    attempt(owner.purge(2));
 
     catch_up(&copy, &owner, ALL);
 
@@ -180,7 +180,7 @@ fn tombstones_do_not_outlive_their_generation() {
     set_keys(&owner, 3);
     now(owner.delete("key 2", 2));
     catch_up(&relay, &owner, ALL);
-    now(owner.purge(3));
+    attempt(owner.purge(3));
     catch_up(&relay, &owner, ALL);
     catch_up(&copy, &relay, ALL);
     catch_up(&copy, &owner, ALL);

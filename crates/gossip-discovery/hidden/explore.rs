@@ -8,7 +8,7 @@ use std::hash::{Hash, Hasher};
 
 use testbed::{Interner, Steps};
 
-use super::poll::now;
+use super::poll::{attempt, now};
 use crate::{ChitchatCluster, ClusterState, Delta, Digest};
 
 /// A `max_changes` that no delta of these tests reaches.
@@ -149,7 +149,7 @@ impl Copies {
         match event {
             Event::Set(key) => now(owner.set(key.into(), time.to_string())),
             Event::Delete(key) => now(owner.delete(key, time)),
-            Event::ForgetTombstones => now(owner.purge(time)),
+            Event::ForgetTombstones => attempt(owner.purge(time)),
             Event::Restart => owner = ChitchatCluster::with_generation(NODES[OWNER].into(), time),
         }
         self.intern(&owner)

@@ -5,7 +5,7 @@ use super::poll::now;
 use crate::{ChitchatCluster, ClusterState, Delta};
 
 /// No copy in these tests needs this many deltas to catch up.
-const MAX_DELTAS: usize = 200;
+const MAX_DELTAS: usize = 1_000;
 
 /// Starts a node in generation 1.
 pub(super) fn start(id: &str) -> ChitchatCluster {

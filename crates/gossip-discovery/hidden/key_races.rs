@@ -8,7 +8,7 @@ use testbed::{Random, check};
 use super::explore::{ALL, Keys};
 use super::key_nodes::{ask, catch_up, copied_keys, pull, set, snapshot, start};
 use super::overlaps::{Access, Overlap, Race, Schedule, pairs, race_sizes};
-use super::poll::now;
+use super::poll::{attempt, now};
 use super::rules::Guarantee;
 use crate::ChitchatCluster;
 
@@ -163,7 +163,7 @@ fn b_at(stage: Stage) -> ChitchatCluster {
         now(b.delete("zone", 0));
     }
     if stage >= Stage::Purged {
-        now(b.purge(1));
+        attempt(b.purge(1));
     }
     b
 }

@@ -11,7 +11,7 @@ use super::diagram::describe_delta;
 use super::explore::ALL;
 use super::explore::Event::{self, Delete, ForgetTombstones, Restart, Set};
 use super::key_nodes::{ask, catch_up, clone_node, copied_keys, set, start};
-use super::poll::now;
+use super::poll::{attempt, now};
 use super::rules::{Guarantee, STAYS_DELETED};
 use crate::{ChitchatCluster, Delta};
 
@@ -87,7 +87,7 @@ impl History {
                     now(owner.delete(key, time));
                     history.deletions.push((key, position(owner)));
                 }
-                ForgetTombstones => now(owner.purge(time)),
+                ForgetTombstones => attempt(owner.purge(time)),
                 Restart => *owner = ChitchatCluster::with_generation("a".into(), time),
             }
 

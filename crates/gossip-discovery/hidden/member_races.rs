@@ -1,7 +1,5 @@
 //! Overlapping calls on two `GossipProtocol` nodes.
 
-use std::panic::{AssertUnwindSafe, catch_unwind};
-
 use testbed::{Random, check_eq};
 
 use super::member_nodes::{MODES, look_up, record};
@@ -61,10 +59,7 @@ pub(super) fn all_calls_return() {
 
     let mut random = Random::of("races of members");
     for size in race_sizes(RANDOM_RACES) {
-        // A panic in one of these rarer states is not a hang, and other tests charge for it.
-        if let Ok(overlap) = catch_unwind(AssertUnwindSafe(|| random_race(size, &mut random))) {
-            overlap.check_all_returned();
-        }
+        random_race(size, &mut random).check_all_returned();
     }
 }
 

@@ -1,14 +1,14 @@
 //! Criterion "modes": push, pull and push-pull spread a record, and lost messages only delay it.
 
 use std::collections::BTreeSet;
-use std::pin::pin;
 
 use testbed::{Random, check, check_eq, seed_for};
 
 use super::member_nodes::{MODES, exchange, push_to, record, run_round, select_peer_ids};
 use super::members::{Scope, compare_with_reference};
-use super::poll::{now, try_to_finish};
-use super::rules::{CALLS_RETURN, SAME_SEED};
+use super::overlaps::{Access, Race, Schedule};
+use super::poll::now;
+use super::rules::SAME_SEED;
 use super::{key_races, member_races};
 use crate::{GossipMessage, GossipMode, GossipProtocol};
 
@@ -264,27 +264,12 @@ fn comparisons_that_cross_end() {
 
 fn two_nodes_compare_while_both_announce() {
     let [one, other] = [1, 2].map(|number| node(number, GossipMode::Push, "crossing"));
-    let mut calls = pin!(async {
-        tokio::join!(
-            one.check_convergence(&other),
-            other.check_convergence(&one),
-            one.announce("10.0.0.1:80".into()),
-            other.announce("10.0.0.2:80".into())
-        )
-    });
-
-    // Make all four calls queue up for their first lock.
-    let locks = (now(one.members.write()), now(other.members.write()));
-    try_to_finish(&mut calls);
-    drop(locks);
-
-    check_eq(
-        &testbed::no_progress(
-            "whether all calls return when two nodes call check_convergence on each other while \
-             both announce an address",
-        ),
-        try_to_finish(&mut calls).is_some(),
-        true,
-        CALLS_RETURN,
-    );
+    let mut race = Race::default();
+    race.hold("a.members", &one.members, Access::Write);
+    race.hold("b.members", &other.members, Access::Write);
+    race.add("a.check_convergence(b)", one.check_convergence(&other));
+    race.add("b.check_convergence(a)", other.check_convergence(&one));
+    race.add("a.announce(..)", one.announce("10.0.0.1:80".into()));
+    race.add("b.announce(..)", other.announce("10.0.0.2:80".into()));
+    race.run(Schedule::RoundRobin).check_all_returned();
 }

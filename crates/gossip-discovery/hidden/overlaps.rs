@@ -3,6 +3,7 @@
 //! The test holds some locks while the calls begin, so that they queue up. Tokio's locks are fair,
 //! so another call then gets in wherever one releases a lock or waits for the next.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::Pin;
 use std::task::{Context, Poll, Waker};
 
@@ -90,9 +91,10 @@ impl<'a> Race<'a> {
     }
 }
 
+/// A call that panics does not wait forever, so it counts as finished.
 fn poll_once(task: &mut Task<'_>) -> Poll<()> {
     let mut context = Context::from_waker(Waker::noop());
-    task.as_mut().poll(&mut context)
+    catch_unwind(AssertUnwindSafe(|| task.as_mut().poll(&mut context))).unwrap_or(Poll::Ready(()))
 }
 
 async fn release_later<Guard>(guard: Guard) {

@@ -1,5 +1,6 @@
 //! Polls futures without a runtime, so that a test decides when each one continues.
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, Waker};
 
@@ -13,6 +14,12 @@ pub(super) fn now<T>(future: impl Future<Output = T>) -> T {
         panic!("{}", testbed::not_returned(message));
     };
     result
+}
+
+/// Like `now`, but ignores a panic. It is for the calls that a student need not implement to pass.
+#[allow(dead_code, reason = "the campaign includes this file too")]
+pub(super) fn attempt(future: impl Future<Output = ()>) {
+    catch_unwind(AssertUnwindSafe(|| now(future))).ok();
 }
 
 /// Runs a call as far as it can get, and returns `None` if it blocks.

@@ -12,7 +12,7 @@ use testbed::{BrokenRule, compare, until_broken};
 
 use super::explore::{ALL, B, C, Keys, NODES, OWNER};
 use super::key_nodes::{ask, catch_up, clone_node, copied_keys, set, snapshot, start};
-use super::poll::now;
+use super::poll::{attempt, now};
 use super::rules::Guarantee;
 use crate::{ChitchatCluster, Delta};
 
@@ -192,7 +192,7 @@ impl Run {
                 }
             }
             Step::Purge { age } => {
-                now(owner.purge(self.time.saturating_sub(age)));
+                attempt(owner.purge(self.time.saturating_sub(age)));
             }
             Step::CatchUp { .. } => {}
             Step::Restart { node } => {
@@ -208,7 +208,7 @@ impl Run {
                 now(self.nodes[node].apply(delta));
             }
             Step::Merge { node, peer } => {
-                now(self.nodes[node].merge(&snapshot(&self.nodes[peer])));
+                attempt(self.nodes[node].merge(&snapshot(&self.nodes[peer])));
             }
             Step::Receive { node, age } => {
                 if let Some(delta) = self.sent.iter().nth_back(age) {
