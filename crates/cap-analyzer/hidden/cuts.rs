@@ -1,4 +1,5 @@
-//! Criterion "cuts": which operations are served during a partition.
+//! Criterion "cuts": which operations are served during a partition. The spec assigns the two tests
+//! of errors to "strong".
 
 use testbed::strategy::{BoxedStrategy, prop_oneof};
 use testbed::{BrokenRule, MANY, View, block_on, check_eq, check_items};
@@ -9,9 +10,10 @@ use super::calls::{
 use super::observed::{Observed, Outcome, record_at, records_of};
 use super::reference::{
     CapClassification::{AP, CA, CP},
-    ConsistencyLevel::{Eventual, Linearizable, Sequential},
+    CapError::{PartitionUnavailable, QuorumNotMet},
+    ConsistencyLevel::{Linearizable, Sequential},
 };
-use super::rules::{AP_ACCEPTS_WRITES, EVENTUAL_READS_ARE_LOCAL};
+use super::rules::AP_ACCEPTS_WRITES;
 use super::systems::{check_rule, compare};
 use super::{name, preload};
 use crate::{CapClassification, CapSimulator};
@@ -38,9 +40,62 @@ const HEALING: &str = "`heal_partition` must make every replica store the newest
 
 #[test]
 fn partitions_agree_with_the_reference_and_work_with_300_nodes() {
-    compare("partitions", 300, partition_calls, show);
+    compare(
+        "partitions",
+        300,
+        || partition_calls(vec![Call::Reconnect]),
+        show,
+    );
     compare("ties", 20, tied_writes_then_healing, show);
     a_write_reaches_its_whole_side_of_a_large_cluster();
+}
+
+#[test]
+fn a_system_reports_what_it_reaches_and_gives_up() {
+    let mut queries = for_each_node(Call::ReachableFrom);
+    queries.extend([CP, AP, CA].map(Call::GivesUp));
+    compare("reachable", 100, || partition_calls(queries), show_query);
+
+    let (mut system, side) = large_cluster_without_its_first_node();
+    check_items(
+        "node-1 is cut off: reachable_from(node-300)",
+        &block_on(system.reachable_from("node-300")),
+        &side,
+        REACHABLE_FROM,
+    );
+}
+
+#[test]
+fn check_consistency_agrees_with_the_reference() {
+    let calls = || partition_calls(KEYS.map(Call::CheckConsistency).into());
+    compare("consistency", 150, calls, show_query);
+}
+
+#[test]
+fn a_refused_operation_returns_the_right_error() {
+    compare("errors", 200, operations_under_cuts, |step, view| {
+        let variant = match step.outcome.error() {
+            Some(QuorumNotMet { .. }) => "QuorumNotMet",
+            Some(PartitionUnavailable) => "PartitionUnavailable",
+            None => return view.open("the error"),
+        };
+        view.text("the error", variant.to_owned(), step.strong_rule());
+    });
+}
+
+#[test]
+fn quorum_not_met_has_the_right_numbers() {
+    compare(
+        "numbers",
+        200,
+        operations_under_cuts,
+        |step, view| match step.outcome.error() {
+            Some(QuorumNotMet { .. }) => {
+                view.text("the error", step.outcome.text(), step.strong_rule())
+            }
+            _ => view.open("the error"),
+        },
+    );
 }
 
 #[test]
@@ -50,20 +105,15 @@ fn each_system_serves_what_its_classification_allows() {
     healing_copies_any_number_of_keys();
 }
 
-fn partition_calls() -> BoxedStrategy<Vec<Call>> {
-    let operations = [
-        writes(NEW),
-        writes(NEW),
-        reads(NEW, &[Linearizable, Eventual]),
-    ];
+/// Generates writes and strong reads under partitions, mixed with the `extra` calls.
+fn partition_calls(extra: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
+    let operations = [writes(NEW), writes(NEW), reads(NEW, &[Linearizable])];
     let kinds = [
         (5, partitions(Call::CreatePartition, &Call::HealPartition)),
         (1, vec![Call::Reconnect]),
         (4, for_each_node(Call::ClientAt)),
         (7, operations.concat()),
-        (2, for_each_node(Call::ReachableFrom)),
-        (2, KEYS.map(Call::CheckConsistency).into()),
-        (1, [CP, AP, CA].map(Call::GivesUp).into()),
+        (3, extra),
     ];
     rounds(&[AP, CP, CA], kinds, 10)
 }
@@ -72,19 +122,31 @@ fn tied_writes_then_healing() -> BoxedStrategy<Vec<Call>> {
     tied_writes(AP, Call::Cut(vec![1]), Call::HealPartition)
 }
 
-fn show(step: &Observed<'_>, view: &mut View) {
-    let is_ap = step.before.classification == AP;
+fn show_query(step: &Observed<'_>, view: &mut View) {
     let rule = match step.call {
         Call::ReachableFrom(_) => REACHABLE_FROM,
         Call::GivesUp(_) => GIVES_UP,
         Call::CheckConsistency(_) => CHECK_CONSISTENCY,
-        Call::Read {
-            level: Eventual, ..
-        } => EVENTUAL_READS_ARE_LOCAL,
-        Call::Write { .. } if is_ap => AP_ACCEPTS_WRITES,
-        _ => step.strong_rule(),
+        _ => return,
     };
     view.text("the result", step.outcome.text(), rule);
+}
+
+fn show(step: &Observed<'_>, view: &mut View) {
+    let is_ap = step.before.classification == AP;
+    let rule = match step.call {
+        Call::Write { .. } if is_ap => AP_ACCEPTS_WRITES,
+        _ if is_ap => AP_STRONG_READS,
+        _ => CA_NEEDS_ALL,
+    };
+    // The criterion "strong" checks the quorums of a CP system.
+    if step.before.classification != CP {
+        view.equal(
+            "whether it is refused",
+            step.outcome.error().is_some(),
+            rule,
+        );
+    }
 
     // Only for these calls does the handout say exactly which nodes store a record.
     match step.call {
@@ -107,24 +169,24 @@ fn show_replicas(step: &Observed<'_>, view: &mut View, rule: &'static str) {
 }
 
 /// With 300 nodes, a node's number does not fit into a byte, and names do not sort like numbers.
-fn a_write_reaches_its_whole_side_of_a_large_cluster() {
+fn large_cluster_without_its_first_node() -> (CapSimulator, Vec<String>) {
     let mut system = CapSimulator::new(300, CapClassification::AP);
     let side: Vec<_> = (2..=300).map(name).collect();
     block_on(system.create_partition(side.clone()));
-    let reached = block_on(system.reachable_from("node-300"));
-    check_items(
-        "node-1 is cut off: reachable_from(node-300)",
-        &reached,
-        &side,
-        REACHABLE_FROM,
-    );
+    (system, side)
+}
 
+fn a_write_reaches_its_whole_side_of_a_large_cluster() {
+    let (mut system, side) = large_cluster_without_its_first_node();
     system.client_at("node-100");
     let _ = block_on(system.write("tea", vec![1]));
-    let versions = block_on(system.check_consistency("tea")).versions;
+    let network = system.network();
     check_eq(
-        "a write that reaches 299 nodes: the versions in check_consistency()",
-        versions.into_values().flatten().count(),
+        "a write that reaches 299 nodes: the number of nodes that have stored it",
+        network
+            .nodes()
+            .filter_map(|node| network.look(node, "tea"))
+            .count(),
         side.len(),
         AP_SPREADS_WRITES,
     );
@@ -135,9 +197,13 @@ fn a_write_reaches_its_whole_side_of_a_large_cluster() {
 fn availability_calls() -> BoxedStrategy<Vec<Call>> {
     let isolate_first = |nodes: Vec<u32>| Call::CreatePartition(vec![nodes[0]]);
     prop_oneof![
-        operations_under(partitions(Call::Cut, &Call::Reconnect)),
+        operations_under_cuts(),
         operations_under(partitions(isolate_first, &Call::HealPartition))
     ]
+}
+
+fn operations_under_cuts() -> BoxedStrategy<Vec<Call>> {
+    operations_under(partitions(Call::Cut, &Call::Reconnect))
 }
 
 fn operations_under(partitions: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
@@ -173,7 +239,7 @@ fn find_wrong_availability((): &mut (), step: &Observed<'_>) -> Option<BrokenRul
         // A read may also have to write its result back to W nodes.
         (CP, _) => (w.max(state.needed_to_read()), CP_SERVES_QUORUMS),
         (AP, Call::Write { .. }) => (0, AP_ACCEPTS_WRITES),
-        (AP, _) => (state.nodes, AP_STRONG_READS),
+        (AP, _) => return None,
         (CA, _) => (state.nodes, CA_NEEDS_ALL),
     };
     let reaches_enough = state.reachable().len() >= needed as usize;

@@ -39,6 +39,12 @@ fn latencies_agree_with_the_reference() {
     compare("latency", 300, latency_calls, show);
 }
 
+#[test]
+fn behavior_agrees_with_the_reference() {
+    let calls = || rounds(&[CP, AP, CA], [(8, vec![Call::Behavior])], 2);
+    compare("behavior", 200, calls, show);
+}
+
 fn latency_calls() -> BoxedStrategy<Vec<Call>> {
     let ada = &[Client::Ada];
     let levels = [Linearizable, Sequential, Causal, Session, Eventual];
@@ -47,7 +53,6 @@ fn latency_calls() -> BoxedStrategy<Vec<Call>> {
         (5, delays()),
         (3, for_each_node(Call::ClientAt)),
         (8, [writes(ada), reads(ada, &levels)].concat()),
-        (1, vec![Call::Behavior]),
     ];
     rounds(&[CP, AP, CA], kinds, 12)
 }

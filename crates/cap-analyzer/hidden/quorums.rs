@@ -68,12 +68,13 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         w: w.in_cluster(n),
         r: r.in_cluster(n),
     });
-    let call = prop_oneof![
-        6 => is_consistent,
-        1 => nodes().prop_map(Call::Strong),
-        1 => nodes().prop_map(Call::Available),
-    ];
-    vec(call, 1..10)
+    vec(is_consistent, 1..10)
+}
+
+fn constructor_calls() -> BoxedStrategy<Vec<Call>> {
+    let strong = nodes().prop_map(Call::Strong);
+    let available = nodes().prop_map(Call::Available);
+    vec(prop_oneof![strong, available], 1..10)
 }
 
 fn call_both_sides(call: &Call, expected: &mut View, actual: &mut View) -> Step {
@@ -100,6 +101,13 @@ fn call_both_sides(call: &Call, expected: &mut View, actual: &mut View) -> Step 
 #[test]
 fn quorums_agree_with_the_reference() {
     testbed::compare("quorums", 500, calls, |calls| {
+        lockstep_with(calls, call_both_sides)
+    });
+}
+
+#[test]
+fn strong_and_available_quorums_agree_with_the_reference() {
+    testbed::compare("constructors", 100, constructor_calls, |calls| {
         lockstep_with(calls, call_both_sides)
     });
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use testbed::BrokenRule;
 
 use super::calls::{Call, Client};
-use super::observed::{Observed, version_text};
+use super::observed::{Observed, records_of, version_text};
 use super::reference::ConsistencyLevel::{
     self, Causal, Eventual, Linearizable, Sequential, Session,
 };
@@ -56,6 +56,13 @@ pub(crate) fn no_needless_refusal(
     let violation = clients.find_needless_refusal(step);
     clients.record(step);
     violation
+}
+
+/// Returns the version under which the value of a read is stored. The read may report a wrong one.
+fn version_read(step: &Observed<'_>, key: &str) -> Option<Version> {
+    let value = step.outcome.success()?.value.as_ref()?;
+    let record = records_of(&step.before.replicas, key).find(|record| record.value == *value)?;
+    Some(record.version)
 }
 
 /// The newest known version of each key.
@@ -189,15 +196,15 @@ impl Clients {
         if let Some(version) = step.stored_version() {
             writer.stored.raise(key, version);
             self.values.insert((key, version), step.value.to_owned());
-        }
-        if let Some(version) = step.outcome.version() {
-            writer.written.raise(key, version);
+            if step.outcome.success().is_some() {
+                writer.written.raise(key, version);
+            }
         }
     }
 
     fn record_read(&mut self, step: &Observed<'_>, client: Client, key: &'static str) {
         if let Some(result) = step.outcome.success()
-            && let Some(version) = result.version
+            && let Some(version) = version_read(step, key)
             && let Some(value) = &result.value
         {
             let reader = self.known.entry(client).or_default();
@@ -213,7 +220,8 @@ impl Clients {
         let Call::Read { client, key, level } = *step.call else {
             return None;
         };
-        let version = step.outcome.success()?.version;
+        step.outcome.success()?;
+        let version = version_read(step, key);
         let reader = self.known.get(&client)?;
         let floor = reader.read_floor(key, level);
         if version >= floor {

@@ -11,10 +11,10 @@ use super::calls::{
 use super::observed::{Observed, Outcome, records_of};
 use super::reference::{
     CapClassification::{AP, CA, CP},
-    CapError,
     ConsistencyLevel::{self, Linearizable, Sequential},
 };
 use super::register::Registers;
+use super::submission::new_session;
 use super::systems::{check_rule, compare};
 use super::{name, preload};
 use crate::CapSimulator;
@@ -69,11 +69,10 @@ fn show(step: &Observed<'_>, view: &mut View) {
         return;
     };
 
-    // This criterion is all or nothing, so the fields of `QuorumNotMet` are left to "cuts".
+    // Other tests check which error it is.
     let text = match result {
         Ok(_) => step.outcome.text(),
-        Err(CapError::QuorumNotMet { .. }) => "QuorumNotMet".to_owned(),
-        Err(CapError::PartitionUnavailable) => "PartitionUnavailable".to_owned(),
+        Err(_) => "an error".to_owned(),
     };
     let name = format!("{}, the result", step.before.quorums_text());
     view.text(name, text, step.strong_rule());
@@ -149,7 +148,7 @@ fn overwrite_and_read_back(system: &mut CapSimulator, nodes: u32, key: &str, val
     system.network().heal();
     system.network().cut(shared_node + 1..=nodes);
     system.client_at("node-1");
-    let mut session = crate::ClientSession::default();
+    let mut session = new_session();
     let found = block_on(system.read_in(&mut session, key, crate::ConsistencyLevel::Linearizable));
 
     // A refusal does not break this rule. The criterion "cuts" checks what must be served.
