@@ -221,7 +221,7 @@ fn heartbeat_records_the_present_time() {
 
 #[test]
 fn the_same_silence_is_suspicious_only_after_short_intervals() {
-    for (interval, is_suspected) in [(1, true), (10, false)] {
+    for (interval, is_suspected) in [(1, true), (100, false)] {
         let mut detector = PhiAccrualDetector::new(8.0, 100);
         let mut last = Instant::now();
         for _ in 0..50 {
@@ -231,9 +231,9 @@ fn the_same_silence_is_suspicious_only_after_short_intervals() {
         testbed::check_eq(
             &format!(
                 "`is_suspected` with threshold 8, after 50 heartbeats {interval} s apart and then \
-                 3 s of silence"
+                 30 s of silence"
             ),
-            detector.is_suspected(last + Duration::from_secs(3), last),
+            detector.is_suspected(last + Duration::from_secs(30), last),
             is_suspected,
             "A detector must judge a silence by the intervals that it has seen from this node, \
              and not by a fixed timeout. (1.3)",

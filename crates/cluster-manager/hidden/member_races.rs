@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Wake, Waker};
 use std::time::{Duration, Instant};
 
-use super::{at_once, ids, manager_with_shards};
+use super::{at_once, ids, manager_with_shards, or_closed};
 use crate::{ClusterManager, NodeId};
 
 /// Enough shards that other calls arrive during a rebalance.
@@ -117,7 +117,7 @@ fn join_during<T>(manager: &ClusterManager, now: Instant, change: impl FnOnce() 
     let interruption = Arc::new(Interruption(Mutex::new(Some(other_call))));
 
     // Polling once registers the waker.
-    let mut subscriber = manager.subscribe();
+    let mut subscriber = or_closed(|| manager.subscribe());
     subscriber.borrow_and_update();
     let mut changed = pin!(subscriber.changed());
     let _ = changed

@@ -7,7 +7,7 @@ use testbed::{check_eq, check_items};
 
 use super::member_calls::{Call, NODES, calls};
 use super::member_races::{LONG_SILENCE, SHARDS, change_on_threads};
-use super::{EQUAL_SHARES, SERVING, check, ids, manager_with_shards};
+use super::{EQUAL_SHARES, SERVING, check, ids, manager_with_shards, or_closed};
 use crate::{ClusterConfig, ClusterManager, HealthProbes, NodeId, NodeState};
 
 testbed::sides!("members_side.rs");
@@ -121,6 +121,8 @@ fn large_cluster(start: Instant) -> ClusterManager {
 fn live_members_own_all_shards() {
     let start = Instant::now();
     testbed::compare_bounds!("live members", 100, calls, Members::new(start));
+    a_silent_node_loses_its_shards(start, 1);
+    a_silent_node_loses_its_shards(start, 200);
 
     let manager = large_cluster(start);
     check_eq(
@@ -131,6 +133,30 @@ fn live_members_own_all_shards() {
         vec![16; 10],
         EQUAL_SHARES,
     );
+}
+
+/// Node 1 falls silent twice, for so long that the details of its detector do not matter.
+fn a_silent_node_loses_its_shards(mut now: Instant, heartbeats: u32) {
+    let manager = manager_with_shards(2);
+    manager.join(NodeId(1), "", now);
+    for (newcomer, hours) in [(NodeId(2), 1), (NodeId(3), 1_000)] {
+        for _ in 0..heartbeats {
+            now += Duration::from_secs(1);
+            _ = manager.on_heartbeat(NodeId(1), now);
+        }
+        now += Duration::from_secs(hours * 3_600);
+        manager.join(newcomer, "", now);
+        manager.check_members(now);
+        check_eq(
+            &format!(
+                "the number of shards of {newcomer:?}, which has just joined, after \
+                 `check_members` when all others have been silent for {hours} h"
+            ),
+            manager.shards_of(newcomer).len(),
+            2,
+            EQUAL_SHARES,
+        );
+    }
 }
 
 /// Something that can change whether a member serves requests.
@@ -256,6 +282,16 @@ fn joins_and_leaves_hold_while_another_thread_calls() {
     let later = now + LONG_SILENCE;
     manager.join(NodeId(0), "", later);
 
+    // If a node does not stay `Left` even without a race, another test charges for that.
+    manager.join(node, "", now);
+    _ = manager.leave(node);
+    _ = manager.check_members(later);
+    _ = manager.on_heartbeat(node, later);
+    let stays_left = manager
+        .members()
+        .iter()
+        .any(|it| it.state == NodeState::Left);
+
     let rule = "The healthy members must own all shards, even when several threads change the \
                 members at the same time. (1.6)";
     testbed::race(
@@ -263,7 +299,7 @@ fn joins_and_leaves_hold_while_another_thread_calls() {
         500,
         rule,
         move |thread, round| match thread {
-            0 => join_and_leave(&manager, node, now, later),
+            0 => join_and_leave(&manager, node, now, later, stays_left),
             _ => call_another_method(&manager, node, later, round),
         },
     );
@@ -271,7 +307,13 @@ fn joins_and_leaves_hold_while_another_thread_calls() {
 
 /// Each change follows a `join` at the earlier time, so that the other thread may be just about to
 /// suspect the node.
-fn join_and_leave(manager: &ClusterManager, node: NodeId, now: Instant, later: Instant) {
+fn join_and_leave(
+    manager: &ClusterManager,
+    node: NodeId,
+    now: Instant,
+    later: Instant,
+    stays_left: bool,
+) {
     manager.join(node, "", now);
     manager.join(node, "", later);
     check_eq(
@@ -284,6 +326,9 @@ fn join_and_leave(manager: &ClusterManager, node: NodeId, now: Instant, later: I
 
     manager.join(node, "", now);
     _ = manager.leave(node);
+    if !stays_left {
+        return;
+    }
     _ = manager.check_members(later);
     _ = manager.on_heartbeat(node, later);
     check_eq(
@@ -307,7 +352,7 @@ fn call_another_method(manager: &ClusterManager, node: NodeId, now: Instant, rou
         _ => {
             _ = manager.members();
             _ = manager.serving();
-            _ = manager.subscribe();
+            _ = or_closed(|| manager.subscribe());
             _ = manager.shards_of(node);
         }
     }

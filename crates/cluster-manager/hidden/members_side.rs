@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use testbed::{Side, View};
 use tokio::sync::watch;
 
-use super::super::{EQUAL_SHARES, SERVING};
+use super::super::{EQUAL_SHARES, SERVING, or_closed};
 use super::{Call, NODES};
 use api::{
     ClusterConfig, ClusterError, ClusterManager, HealthProbes, NodeId, NodeState, ShardMove,
@@ -45,7 +45,7 @@ pub struct Members {
 /// Subscribes and marks the first list as seen, since the handout does not say whether that counts
 /// as a change.
 fn subscriber_of(manager: &ClusterManager) -> watch::Receiver<Vec<NodeId>> {
-    let mut subscriber = manager.subscribe();
+    let mut subscriber = or_closed(|| manager.subscribe());
     subscriber.borrow_and_update();
     subscriber
 }
@@ -265,26 +265,10 @@ impl Members {
             "A subscriber sees the current healthy members, sorted by id. (1.6)",
         );
 
-        let seen = self.manager.subscribe().borrow().clone();
+        let seen = subscriber_of(&self.manager).borrow().clone();
         let rule = "A new subscriber must see the current healthy members at once, without \
                     waiting for a change. (1.6)";
         view.equal(format!("list that a new subscriber sees{when}"), seen, rule);
-    }
-
-    /// Reports the shards that no live node owns. Call it only after `check_members`, because until
-    /// then the manager cannot know that a node is silent.
-    fn show_ownerless(&self, view: &mut View) {
-        let live = self.live_nodes();
-        if !live.is_empty() {
-            let owned: usize = live
-                .iter()
-                .map(|id| self.manager.shards_of(NodeId(*id)).len())
-                .sum();
-            let name = format!("number of shards that none of the live members {live:?} owns");
-            let rule = "After `check_members`, all shards must belong to members that are still \
-                        sending heartbeats. (1.6)";
-            view.at_most(name, self.shards as f64 - owned as f64, rule);
-        }
     }
 }
 
@@ -354,11 +338,7 @@ impl Side<Call> for Members {
                     .on_probes(NodeId(node), probes)
                     .map(|()| Vec::new())
             }
-            Call::Heartbeats { count, ref silent } => {
-                let moves = self.heartbeats(count, silent);
-                self.show_ownerless(view);
-                Ok(moves)
-            }
+            Call::Heartbeats { count, ref silent } => Ok(self.heartbeats(count, silent)),
             Call::Silence { late_ms } => {
                 self.check_when_late(call, late_ms, view);
                 self.now += TEN_HOURS;

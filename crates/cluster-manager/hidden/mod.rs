@@ -22,9 +22,12 @@ mod shards;
 mod threads;
 // end generated
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use ::cluster_manager as reference;
 pub(crate) use testbed::check;
 pub(crate) use threads::{at_once, repeat_race};
+use tokio::sync::watch;
 
 use crate::{ClusterConfig, ClusterManager, NodeId};
 
@@ -34,6 +37,11 @@ const SERVING: &str = "`serving` must list exactly the healthy members whose lat
 
 pub(crate) fn ids(numbers: impl IntoIterator<Item = u64>) -> Vec<NodeId> {
     numbers.into_iter().map(NodeId).collect()
+}
+
+/// Returns a closed channel if `subscribe` panics, since a student need not implement it to pass.
+fn or_closed<T: Default>(subscribe: impl FnOnce() -> watch::Receiver<T>) -> watch::Receiver<T> {
+    catch_unwind(AssertUnwindSafe(subscribe)).unwrap_or_else(|_| watch::channel(T::default()).1)
 }
 
 fn manager_with_shards(num_shards: u32) -> ClusterManager {

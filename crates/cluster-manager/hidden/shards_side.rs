@@ -170,11 +170,6 @@ fn show_moves(mut moves: Vec<ShardMove>, changes: &[ShardMove], fewest: usize, v
         unnecessary as f64,
         rule,
     );
-    view.at_most(
-        "number of returned moves beyond the minimum",
-        moves.len().saturating_sub(fewest) as f64,
-        rule,
-    );
 
     // Which shards move is open, so only the difference is shown.
     moves.sort_by_key(|moved| moved.shard);

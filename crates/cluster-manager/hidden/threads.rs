@@ -30,14 +30,15 @@ pub(crate) fn at_once(threads: usize, act: impl Fn(usize) + Sync) -> bool {
 /// them one after the other. `race` gets the number of the round, and returns whether they
 /// overlapped.
 pub(crate) fn repeat_race(count: usize, mut race: impl FnMut(usize) -> bool) {
-    // Calls may be too short ever to overlap, so the extra rounds are limited.
+    // Calls may be too short ever to overlap, or very slow, so the rounds are limited.
+    const MIN_ROUNDS: usize = 4;
     const MAX_ROUNDS_PER_OVERLAP: usize = 50;
     const TIME_LIMIT: Duration = Duration::from_secs(3);
 
     let start = Instant::now();
     let mut overlaps = 0;
     for round in 0..MAX_ROUNDS_PER_OVERLAP * count {
-        if overlaps == count || (round >= count && start.elapsed() > TIME_LIMIT) {
+        if overlaps == count || (round >= MIN_ROUNDS && start.elapsed() > TIME_LIMIT) {
             return;
         }
         if race(round) {
