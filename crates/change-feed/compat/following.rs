@@ -6,7 +6,8 @@ impl<N: Replica> Following<N> {
     }
 
     pub(crate) fn look(&self, is_wanted: impl Fn(u64) -> bool) -> (Records, Progress) {
-        self.read_some(is_wanted)
+        let records = self.read_some(is_wanted);
+        (records, self.runtime.run(self.node.progress()))
     }
 
     pub(crate) fn look_closely(&self) -> (Records, Progress) {

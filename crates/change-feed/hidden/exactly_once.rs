@@ -69,7 +69,7 @@ async fn what_the_disk_refuses_is_not_confirmed() {
         let action = format!("{method} {path} while the disk is full");
         let (status, answer) = nodes.ask(LEADER, method, path, body).await;
         check(
-            status >= 400,
+            !(200..300).contains(&status),
             &action,
             &(status, answer),
             "an error status such as 503, because nothing was stored (1.3)",

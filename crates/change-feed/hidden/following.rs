@@ -92,7 +92,7 @@ pub(crate) struct Following<N> {
     machine: Machine,
     _leader: Machine,
     pub(crate) node: N,
-    settings: Settings,
+    pub(super) settings: Settings,
     pub(crate) script: Arc<Mutex<Script>>,
     /// How many of the follower's requests have been compared.
     compared: usize,
@@ -218,13 +218,14 @@ impl<N: Replica> Following<N> {
         found
     }
 
-    /// Reads all records and the progress of the running follower.
+    /// Reads all records and the progress of the running follower, but not its health.
     pub(super) fn read_all(&self) -> (Records, Progress) {
-        self.read_some(|_| true)
+        let records = self.read_some(|_| true);
+        (records, self.runtime.run(self.node.state()))
     }
 
-    /// Reads the follower's progress, its customers, and those of its orders whose id is wanted.
-    fn read_some(&self, is_wanted: impl Fn(u64) -> bool) -> (Records, Progress) {
+    /// Reads the follower's customers, and those of its orders whose id is wanted.
+    fn read_some(&self, is_wanted: impl Fn(u64) -> bool) -> Records {
         let (orders, customers) = {
             let script = lock(&self.script);
             (script.orders, script.customers)
@@ -243,7 +244,7 @@ impl<N: Replica> Following<N> {
                     records.insert(("customers".to_owned(), name), value);
                 }
             }
-            (records, self.node.progress().await)
+            records
         })
     }
 
@@ -282,7 +283,8 @@ impl<N: Replica> Following<N> {
 
         // Reading all orders would take too long, so read the oldest, the newest and a sample.
         let last = lock(&self.script).orders;
-        let (records, progress) = self.read_some(|id| id < 12 || id + 3 > last || id % 50 == 0);
+        let records = self.read_some(|id| id < 12 || id + 3 > last || id % 50 == 0);
+        let progress = self.runtime.run(self.node.progress());
         report_orders(records, view);
         report_progress(&progress, view);
 

@@ -12,7 +12,7 @@ use tokio::time::{Duration, sleep};
 
 use super::Run as _;
 use super::gaps_follower::{self, NO_GAP};
-use super::nodes::{CRASH_SEED, Customer, FOLLOWER, LEADER, Nodes, pretend_to_lead};
+use super::nodes::{CRASH_SEED, Customer, FOLLOWER, LEADER, Nodes, PATIENCE, pretend_to_lead};
 use super::{check, fake_leaders, gaps_leader};
 
 /// Restarts the follower with the collection of customers registered.
@@ -78,15 +78,7 @@ async fn a_leader_that_keeps_no_changes_counts_on_after_a_restart() {
     // A leader that counted from 1 again would now reach exactly the follower's position.
     nodes.put_all(5..10).await;
     nodes.machines.start(FOLLOWER);
-    sleep(Duration::from_secs(10)).await;
-    let found: Vec<_> = nodes.orders(FOLLOWER, 0..10).await.into_keys().collect();
-    check(
-        found.iter().copied().eq(0..10),
-        "orders of a follower that was away while a leader with `with_outbox_limit(0)` restarted \
-         and accepted 5 more",
-        &found,
-        "all 10 orders, because no change may be skipped (1.4)",
-    );
+    nodes.until_equal(FOLLOWER, 0..10).await;
 }
 
 #[tokio::test(start_paused = true)]
@@ -94,16 +86,7 @@ async fn an_unknown_collection_stops_a_follower() {
     let mut nodes = Nodes::with_unregistered_change().await;
     sleep(testbed::LONG).await;
 
-    // Stopping too early, or with the wrong error, skips nothing. `asking` checks for those
-    // mistakes.
-    let later: Vec<_> = nodes.orders(FOLLOWER, 3..6).await.into_keys().collect();
-    check(
-        later.is_empty(),
-        "the orders that a follower has from after a change whose collection it has not registered",
-        &later,
-        "none, because the follower must stop before that change (1.4)",
-    );
-
+    // A follower that stores the change and goes on skips nothing. `asking` checks that it stops.
     register_customers(&mut nodes);
     nodes.until_equal(FOLLOWER, 0..6).await;
     check_follower_has_customer(&nodes).await;
@@ -200,17 +183,7 @@ async fn half_a_copy_is_thrown_away() {
 #[tokio::test(start_paused = true)]
 async fn a_copy_with_an_unknown_collection_stops_a_follower_too() {
     let mut nodes = Nodes::with_unregistered_snapshot().await;
-    sleep(Duration::from_secs(10)).await;
-
-    // Any sign that the follower has stopped will do. `asking` checks the kind of error.
-    let state = nodes.state(FOLLOWER).await;
-    let orders = nodes.orders(FOLLOWER, 0..50).await;
-    check(
-        state.last_error.is_some() || orders.is_empty(),
-        "state of a follower that has not registered all collections of a snapshot",
-        &state,
-        "a follower that has stopped with an error, instead of installing the snapshot (1.4)",
-    );
+    sleep(PATIENCE).await;
 
     register_customers(&mut nodes);
     nodes.until_equal(FOLLOWER, 0..50).await;
@@ -230,6 +203,7 @@ fn a_follower_skips_no_change() {
 #[test]
 fn a_leader_answers_followers_as_that_of_the_reference_does() {
     gaps_leader::answers_match_the_reference();
+    testbed::paused_runtime!().run(gaps_leader::a_position_in_the_future_is_refused());
     // An outbox that is too long skips nothing, so it must fail only this test, which is the
     // criterion's only one that is not essential.
     testbed::paused_runtime!().run(gaps_leader::the_outbox_does_not_grow_forever());
@@ -264,7 +238,6 @@ async fn replicate_unusual_keys(nodes: Nodes, count: u64, way: &str) {
     nodes.delete_customer("a").await;
     nodes.delete(1).await;
 
-    sleep(Duration::from_secs(5)).await;
     nodes.until_equal(FOLLOWER, 0..count).await;
     nodes.until_equal(FOLLOWER, u64::MAX - 1..u64::MAX).await;
     for name in &names {
@@ -288,10 +261,10 @@ async fn a_delete_in_an_unknown_collection_is_not_skipped() {
     nodes.plan(|plan| plan.customers = false);
     restart_both(&mut nodes);
     nodes.delete_customer("Ada").await;
-    sleep(Duration::from_secs(5)).await;
+    sleep(PATIENCE).await;
 
     register_customers(&mut nodes);
-    sleep(Duration::from_secs(5)).await;
+    sleep(PATIENCE).await;
     check_customer_is_gone(&nodes, "while the collection was not registered").await;
 }
 
@@ -301,11 +274,11 @@ async fn an_empty_snapshot_replaces_all_records() {
     restart_both(&mut nodes);
     nodes.delete_customer("Ada").await;
     nodes.delete(0).await;
-    sleep(Duration::from_secs(5)).await;
+    sleep(PATIENCE).await;
 
     // The records must be gone from the follower's disk too.
     nodes.restart(FOLLOWER, CRASH_SEED);
-    sleep(Duration::from_secs(5)).await;
+    sleep(PATIENCE).await;
     check_customer_is_gone(&nodes, "in a snapshot without records").await;
 }
 

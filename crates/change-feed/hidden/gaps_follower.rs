@@ -71,6 +71,10 @@ fn check_no_gap(
 ) -> Result<Position, BrokenRule> {
     let (records, _) = follower.read_while_stopped();
     let script = lock(&follower.script);
+    if script.customers > 0 && !follower.settings.customers {
+        // The follower may have stored customers that it cannot show yet.
+        return Ok(reached);
+    }
     let positions = script.positions_with(&records);
     let position = positions.into_iter().find(|position| *position >= reached);
     let expected = "the records that a leader had after one of its changes, and not an older state \
@@ -90,7 +94,10 @@ fn check_recovery(follower: &mut Following<SubmittedNode>) -> Result<(), BrokenR
         return Ok(());
     }
     Err(BrokenRule {
-        what: "what the follower has 150 s after all faults have ended".to_owned(),
+        what: testbed::no_progress_if(
+            !lock(&follower.script).positions_with(&records).is_empty(),
+            "what the follower has 150 s after all faults have ended",
+        ),
         found: describe_difference(&records, &leaders),
         expected: format!("the {} records of the leader", leaders.len()),
         rule: NO_GAP,

@@ -5,7 +5,7 @@ use tokio::time::sleep;
 
 use super::check;
 use super::leading::{After, Call, READER, compare_leaders};
-use super::nodes::{CHANGES, CRASH_SEED, FOLLOWER, LEADER, Nodes, PATIENCE};
+use super::nodes::{CHANGES, CRASH_SEED, FOLLOWER, LEADER, Nodes, PATIENCE, split_id};
 
 const LAST_CHANGE: u64 = 120;
 const KEPT_CHANGES: u64 = 50;
@@ -27,7 +27,6 @@ pub(super) async fn start_with_trimmed_outbox() -> (Nodes, String) {
 
 pub(super) async fn unknown_positions_are_refused(nodes: &Nodes, feed: &str) {
     for after in [
-        format!("{feed}-{:020}", LAST_CHANGE + 1),
         format!("{feed}0-{:020}", 100),
         format!("other-{LAST_CHANGE:020}"),
         format!("other-{:020}", 0),
@@ -47,6 +46,18 @@ pub(super) async fn unknown_positions_are_refused(nodes: &Nodes, feed: &str) {
     }
 }
 
+/// No follower can have such a position, so a leader that accepts it makes none skip a change.
+pub(super) async fn a_position_in_the_future_is_refused() {
+    let (nodes, feed) = start_with_trimmed_outbox().await;
+    let path = format!("{CHANGES}&after={feed}-{:020}", LAST_CHANGE + 1);
+    testbed::check_eq(
+        &format!("the status of GET {path} at a leader with {LAST_CHANGE} changes"),
+        nodes.get(LEADER, &path).await.0,
+        410,
+        "A leader answers 410 to a position that does not belong to its history. (1.7)",
+    );
+}
+
 /// Tries positions on both sides of the oldest change that the outbox keeps.
 pub(super) async fn no_answer_skips_a_change(nodes: &Nodes, feed: &str) {
     for after in LAST_CHANGE - KEPT_CHANGES - 10..=LAST_CHANGE {
@@ -54,11 +65,10 @@ pub(super) async fn no_answer_skips_a_change(nodes: &Nodes, feed: &str) {
         let (status, answer) = nodes.get(LEADER, &path).await;
         let next = answer["changes"][0]["id"].as_str().unwrap_or_default();
         let is_right = match status {
-            // An early 410 skips nothing. The comparison with the reference checks the limit.
-            410 => after < LAST_CHANGE,
             200 if after == LAST_CHANGE => next.is_empty(),
-            200 => next == format!("{feed}-{:020}", after + 1),
-            _ => false,
+            200 => split_id(next) == Some((feed, after as usize + 1)),
+            // A refusal skips nothing. The comparison with the reference checks when it is 410.
+            _ => after < LAST_CHANGE,
         };
         let action = format!(
             "(status, first change) of GET {path} at a leader that keeps the last {KEPT_CHANGES} \

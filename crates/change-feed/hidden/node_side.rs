@@ -115,20 +115,27 @@ impl Replica for Node {
             .map_err(|error| error.to_string())
     }
 
-    async fn progress(&self) -> Progress {
+    async fn state(&self) -> Progress {
         let state = self.manager.get_state().await;
-        let health = self.manager.get_health().await;
         Progress {
             last_change_id: state.last_change_id,
             changes_applied: state.changes_applied,
             connected: state.connected,
             error_count: state.error_count,
             last_error: state.last_error,
+            ..Progress::default()
+        }
+    }
+
+    async fn progress(&self) -> Progress {
+        let health = self.manager.get_health().await;
+        Progress {
             last_sync: health.last_sync,
             is_healthy: health.healthy,
             lag_seconds: health.lag_seconds,
             error: health.error,
             drift: health.outbox_drift,
+            ..self.state().await
         }
     }
 }

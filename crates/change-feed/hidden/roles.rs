@@ -36,9 +36,7 @@ async fn a_collection_that_is_not_registered_takes_no_record() {
 #[tokio::test(start_paused = true)]
 async fn a_follower_keeps_no_record_that_its_leader_lacks() {
     let nodes = Nodes::new(2);
-    nodes
-        .ask(LEADER, Method::POST, "/collections/orders", ORDER)
-        .await;
+    nodes.put_all(1..2).await;
     nodes.until_equal(FOLLOWER, 0..5).await;
 
     nodes.put(FOLLOWER, 2, "coffee").await;
@@ -223,15 +221,8 @@ async fn a_leader_without_writes_passes_on_and_gives_up_its_records() {
     nodes.machines.start(0);
     nodes.put_all(10..13).await;
     nodes.machines.start(1);
-    sleep(Duration::from_secs(10)).await;
-    let found: Vec<_> = nodes.orders(1, 0..20).await.into_keys().collect();
-    check(
-        found == [10, 11, 12],
-        "orders of an old leader that accepted no write, 10 s after it returned as a follower",
-        &found,
-        "[10, 11, 12], because an old leader that returns as a follower must end up with the same \
-         data as the new leader (1.7)",
-    );
+    let expected = nodes.orders(0, 0..20).await;
+    nodes.until_has(1, 0..20, &expected, SAME_DATA).await;
 }
 
 async fn a_leader_with_one_unreplicated_write_gives_it_up() {

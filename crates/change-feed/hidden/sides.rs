@@ -52,6 +52,8 @@ pub(crate) trait Replica: Clone + Send + Sync + 'static {
     /// The item of an order.
     async fn order(&self, id: u64) -> Result<Option<String>, String>;
     async fn has_customer(&self, name: &str) -> Result<bool, String>;
+    /// The part of the progress that `get_state` reports.
+    async fn state(&self) -> Progress;
     async fn progress(&self) -> Progress;
 }
 

@@ -9,7 +9,7 @@ use testbed::{check, check_eq};
 use tokio::time::{Duration, sleep};
 
 use super::Run as _;
-use super::nodes::{LEADER, Node, address, snapshot_position, split_id};
+use super::nodes::{LEADER, Node, PATIENCE, address, snapshot_position, split_id};
 use super::stores::Write::Put;
 use super::stores::{Hook, LONG_OUTBOX, boot, never_fails, two_machines};
 
@@ -94,7 +94,7 @@ fn check_snapshots(snapshots: &[Snapshot]) {
 
 async fn a_new_follower_gets_all_orders(machine: &mut Machine) {
     let follower = boot(machine, Some(LEADER), LONG_OUTBOX, &never_fails()).await;
-    sleep(Duration::from_secs(5)).await;
+    sleep(PATIENCE).await;
     check_eq(
         &format!("the follower's orders after two threads have put {ORDERS} in total"),
         follower.ids(ORDERS).await,
