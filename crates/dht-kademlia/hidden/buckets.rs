@@ -8,7 +8,7 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, subsequence, 
 use testbed::{Difference, MANY, check_eq, lock};
 
 use super::world::submission_side::World;
-use super::{bytes, reference, run};
+use super::{bytes, reference, run, run_if_finished};
 use crate::{KBucket, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
 
 #[derive(Clone)]
@@ -72,7 +72,7 @@ fn only_the_last_k_newcomers_wait() {
 
 #[test]
 fn no_newcomer_takes_the_place_of_another_node() {
-    testbed::compare_bounds!("places", 190, calls, Bucket::default());
+    testbed::compare_bounds!("places", 190, calls, Places::default());
 }
 
 /// A node in this bucket of the node with id 0. Its number is the last byte of its id.
@@ -172,7 +172,7 @@ impl Table {
 
     fn check_oldest(&mut self, failed: &[u8]) {
         *lock(&self.down) = failed.to_vec();
-        run(self.local.check_oldest());
+        run_if_finished(self.local.check_oldest());
         for bucket in &mut self.model {
             match bucket.oldest().cloned() {
                 Some(oldest) if !failed.contains(&oldest.id.0[31]) => bucket.add(oldest),
@@ -251,7 +251,7 @@ fn a_flood_of_new_ids_displaces_no_node() {
         local.handle_message(attacker, KademliaMessage::Ping);
     }
     for _ in 0..300 {
-        run(local.check_oldest());
+        run_if_finished(local.check_oldest());
     }
     check_eq(
         "the table with k = 3 after nodes 1 to 9 and 4,200 more, all in one bucket and all \

@@ -32,6 +32,14 @@ impl Bucket {
             .collect()
     }
 
+    fn perform(&mut self, call: &Call, view: &mut View) {
+        match *call {
+            Call::New(k) => *self = Self::new(k),
+            Call::Add { id, port } => self.add(id, port, view),
+            Call::ReplaceOldest => self.bucket.replace_oldest(),
+        }
+    }
+
     /// Adds a node with this many addresses, and checks that it displaces no other.
     fn add(&mut self, id: u8, addresses: u8, view: &mut View) {
         let before = self.ids();
@@ -43,7 +51,8 @@ impl Bucket {
         });
 
         let after = self.ids();
-        let all_stay = !after.is_empty() && before.iter().all(|id| after.contains(id));
+        let has_a_node = self.k == 0 || !after.is_empty();
+        let all_stay = has_a_node && before.iter().all(|id| after.contains(id));
         view.holds(
             format!(
                 "after `add`, the bucket with k = {} is not empty, and still has all its nodes",
@@ -60,13 +69,19 @@ fn node_text(node: &NodeAddr) -> String {
     format!("node {} at {}", node.id.0[31], node.addresses.concat())
 }
 
+/// A bucket that shows only what the essential rule is about.
+#[derive(Default)]
+pub struct Places(Bucket);
+
+impl Side<Call> for Places {
+    fn apply(&mut self, call: &Call, view: &mut View) {
+        self.0.perform(call, view);
+    }
+}
+
 impl Side<Call> for Bucket {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        match *call {
-            Call::New(k) => *self = Self::new(k),
-            Call::Add { id, port } => self.add(id, port, view),
-            Call::ReplaceOldest => self.bucket.replace_oldest(),
-        }
+        self.perform(call, view);
 
         let nodes: Vec<String> = self.bucket.nodes().iter().map(node_text).collect();
         view.text(

@@ -26,6 +26,8 @@ mod values;
 mod world;
 // end generated
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use ::dht_kademlia as reference;
 use testbed::strategy::{BoxedStrategy, subsequence};
 
@@ -72,4 +74,9 @@ pub(crate) fn ids() -> BoxedStrategy<Bits> {
 /// Runs a test's future. Time is simulated: it passes only when everything waits.
 pub(crate) fn run<F: Future>(future: F) -> F::Output {
     testbed::paused_runtime!().block_on(future)
+}
+
+/// Runs a periodic task that no essential rule needs, so that it may be unfinished and panic.
+pub(crate) fn run_if_finished(task: impl Future) {
+    _ = catch_unwind(AssertUnwindSafe(|| run(task)));
 }

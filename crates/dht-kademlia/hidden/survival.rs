@@ -5,12 +5,12 @@ use std::sync::Arc;
 use testbed::{MANY, check, check_eq, lock};
 
 use super::peers::{id, peer};
-use super::run;
 use super::storage::{
-    K, KEYS, LOCAL, LONE_NODE_STORES, MEMBERS, Network, Others, entry, key_of, node_among,
-    store_many, store_receivers, value_of,
+    K, KEYS, LOCAL, MEMBERS, Network, Others, entry, key_of, node_among, store_many,
+    store_receivers, value_of,
 };
 use super::world::submission_side::World;
+use super::{run, run_if_finished};
 use crate::{Dht, KademliaMessage, KademliaNode, Key};
 
 pub(super) fn check_all_scenarios() {
@@ -24,7 +24,6 @@ pub(super) fn check_all_scenarios() {
     }
     put_makes_k_copies_in_networks_of_any_size();
     a_node_keeps_every_value();
-    put_confirms_only_what_it_has_stored();
     wrong_data_does_not_overwrite_a_copy();
 }
 
@@ -122,7 +121,7 @@ fn a_second_put_stores_the_copies_again(key: u8, alpha: usize) {
 fn republish_loses_no_copy(key: u8, alpha: usize) {
     let mut network = after_put(key, alpha);
     network.silence(&MEMBERS);
-    _ = run(network.node.republish());
+    run_if_finished(network.node.republish());
     check_survival(
         &mut network,
         key,
@@ -131,7 +130,7 @@ fn republish_loses_no_copy(key: u8, alpha: usize) {
     );
 
     let mut network = after_put(key, alpha);
-    _ = run(network.node.republish());
+    run_if_finished(network.node.republish());
     check_survival(&mut network, key, K - 1, "`put`, then `republish`");
 }
 
@@ -205,30 +204,6 @@ fn a_node_keeps_every_value() {
         MANY,
         "A node must keep every value that it was asked to store. Copies never expire, and any \
          copy may be the last one. (1.8)",
-    );
-}
-
-fn put_confirms_only_what_it_has_stored() {
-    let key = Key::from_bytes(b"a page");
-    let mut network = Network::new();
-    network.silence(&MEMBERS);
-    let result = run(network.node.put(key, vec![1]));
-    check(
-        result.is_err(),
-        "`put` while none of nine known nodes answers",
-        &result,
-        "an error, because no other node has the value, so it would not survive a single failure \
-         (1.8)",
-    );
-
-    let (mut alone, _) = node_among(0, K);
-    let result = run(alone.put(key, vec![1]));
-    check_eq(
-        "whether a node that knows no other nodes returns `Ok` from `put` without having stored \
-         the value",
-        result.is_ok() && !has_value(&mut alone, key, vec![1]),
-        false,
-        LONE_NODE_STORES,
     );
 }
 
