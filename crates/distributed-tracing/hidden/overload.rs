@@ -108,7 +108,6 @@ fn ending_a_span_does_not_wait_for_a_flush_or_a_shutdown() {
 fn each_span_is_exported_once_or_counted_as_lost() {
     let fixture = Fixture::new(limits(32, 1), 1);
     let probe = &fixture.probes[0];
-    // Each batch has one span, so a span's position at the exporter tells its outcome.
     let outcome = |call: usize| match call {
         7 => Outcome::Panic,
         _ if call % 3 == 1 => Outcome::Fail,
@@ -134,8 +133,10 @@ fn each_span_is_exported_once_or_counted_as_lost() {
     }
     let counts = fixture.shutdown(HOUR);
 
-    let calls = probe.names().into_iter().enumerate();
+    let sizes = probe.batch_sizes().into_iter().enumerate();
+    let calls = sizes.flat_map(|(call, size)| std::iter::repeat_n(call, size));
     let confirmed: Vec<_> = calls
+        .zip(probe.names())
         .filter(|(call, _)| matches!(outcome(*call), Outcome::Confirm))
         .map(|(_, name)| name)
         .collect();

@@ -65,18 +65,17 @@ fn sampled_and_unsampled_contexts_travel_with_their_state() {
 fn other_flags_do_not_hide_the_sampled_bit() {
     let mut headers = HashMap::new();
     TraceContextPropagator::new().inject(&context(3, ""), &mut headers);
-    let later = carrier(&[("traceparent", &format!("01-{TRACE}-{SPAN}-ab"))]);
-    for headers in [headers, later] {
-        let sampled = TraceContextPropagator::new()
-            .extract(&headers)
-            .map(|it| it.trace_flags & 1);
-        check_eq(
-            &format!("the sampled bit of a sampled context with further flags, from {headers:?}"),
-            sampled,
-            Some(1),
-            "The sampled bit must be preserved, even if other flags are set too. (1.4)",
-        );
-    }
+    check_is_sampled(&headers);
+}
+
+fn check_is_sampled(headers: &HashMap<String, String>) {
+    let extracted = TraceContextPropagator::new().extract(headers);
+    check_eq(
+        &format!("the sampled bit of a sampled context with further flags, from {headers:?}"),
+        extracted.map(|context| context.trace_flags & 1),
+        Some(1),
+        "The sampled bit must be preserved, even if other flags are set too. (1.4)",
+    );
 }
 
 #[test]
@@ -139,6 +138,8 @@ fn well_formed_headers_are_accepted() {
         check_accepted(&header, "", rule);
         check_accepted(&header, malformed_state, rule);
     }
+    let header = format!("01-{TRACE}-{SPAN}-ab");
+    check_is_sampled(&carrier(&[("traceparent", &header)]));
 }
 
 fn malformed_headers_are_refused() {
