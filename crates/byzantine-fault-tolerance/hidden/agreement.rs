@@ -6,12 +6,12 @@ use std::ops::Range;
 use testbed::Cluster;
 
 use super::diagram::picture;
+use super::drafts::{STATE, checkpoints, commit};
 use super::faulty::{FaultyReplica, NAMES, Report, VIEWS, X, Y, new_view, report_of};
 use super::node::{Node, TWIN};
 use super::one_of;
 use super::pbft_runs::Simulation;
 use super::pbft_states::{Move, Pbft, State};
-use super::replica_calls::{Call, submission_side};
 use crate::{Checkpoint, PbftMessage, PbftReplica};
 
 // Indices of `VIEWS`.
@@ -37,13 +37,13 @@ fn view_4_with_x() -> PbftMessage {
     new_view(VIEW_4, &reports, Some(X))
 }
 
-/// Delivers a request's pre-prepare, and the prepares of all backups.
-fn prepare(replica: &mut PbftReplica, view: usize, request: usize) {
+/// Delivers a request's pre-prepare, and the prepares of all backups. Returns whether the replica
+/// answers with a `Commit`.
+fn prepare(replica: &mut PbftReplica, view: usize, request: usize) -> bool {
     let faulty = FaultyReplica::new();
     replica.on_pre_prepare(&faulty.pre_prepares[view][request]);
-    for id in [1, 2, 3] {
-        replica.on_prepare(&faulty.prepares[view][request][id]);
-    }
+    let answers = [1, 2, 3].map(|id| replica.on_prepare(&faulty.prepares[view][request][id]));
+    answers.iter().any(Option::is_some)
 }
 
 /// Makes the replica ask for view 8, and returns the `prepared` list of its `ViewChange`.
@@ -67,7 +67,7 @@ fn describe(report: Report) -> String {
 }
 
 /// A valid `NewView` for view 4 that repeats nothing, and in which replica 0 reports `proof`.
-fn view_4_with_checkpoint(proof: Vec<Checkpoint>) -> PbftMessage {
+pub(super) fn view_4_with_checkpoint(proof: Vec<Checkpoint>) -> PbftMessage {
     let mut message = new_view(VIEW_4, &EMPTY_REPORTS, None);
     if let PbftMessage::NewView { view_changes, .. } = &mut message
         && let PbftMessage::ViewChange { checkpoints, .. } = &mut view_changes[0]
@@ -188,7 +188,12 @@ fn a_report_has_what_was_prepared_last() {
     let mut replica = PbftReplica::new(1, 4);
     prepare(&mut replica, VIEW_0, Y);
     replica.on_new_view(&new_view(VIEW_4, &EMPTY_REPORTS, None));
-    prepare(&mut replica, VIEW_4, X);
+    // A replica that sends no `Commit` for x stalls, but need not report x.
+    let last = if prepare(&mut replica, VIEW_4, X) {
+        Report::Prepared(VIEW_4, X)
+    } else {
+        Report::Prepared(VIEW_0, Y)
+    };
 
     // Reporting y as well would be safe, so this test of an essential rule allows it.
     let report = report_of(&prepared_for_view_8(&mut replica));
@@ -196,47 +201,40 @@ fn a_report_has_what_was_prepared_last() {
                   x in view 4";
     let rule = "For each sequence number, a `ViewChange` reports the request that was prepared in \
                 the latest view. Here x may have been committed, and y cannot have been. (1.5)";
-    testbed::check_text(
-        action,
-        describe(report),
-        describe(Report::Prepared(VIEW_4, X)),
-        rule,
-    );
+    testbed::check_text(action, describe(report), describe(last), rule);
 }
 
 #[test]
 fn a_report_proves_the_last_stable_checkpoint() {
-    let mut replica = submission_side::OneReplica::default();
-    let start = Call::Start {
-        id: 1,
-        total_nodes: 4,
-    };
-    replica.answers(&start);
+    let mut replica = PbftReplica::new(1, 4);
     for seq in [1, 2] {
-        replica.answers(&Call::Commit { seq, request: seq });
-        replica.answers(&Call::Execute);
-        replica.answers(&Call::Checkpoint {
-            from: vec![0, 2, 3],
-            is_same: true,
-        });
+        commit(&mut replica, seq);
+        replica.execute();
+        replica.on_checkpoint(&replica.checkpoint(STATE));
+        for checkpoint in checkpoints(seq, [0, 2, 3].into_iter()) {
+            replica.on_checkpoint(&checkpoint);
+        }
     }
 
-    let report = replica
-        .answers(&Call::StartViewChange(1))
-        .into_iter()
-        .next();
-    let expected = "ViewChange(view 1, of replica 1, checkpoint 2, prepared nothing)";
-    let action =
-        "the ViewChange of a replica with stable checkpoints after the sequence numbers 1 and 2";
+    // Reporting a request instead of the checkpoint that covers it would be safe.
+    let mut forgotten = vec![1, 2];
+    if let Some(PbftMessage::ViewChange {
+        checkpoints,
+        prepared,
+        ..
+    }) = replica.start_view_change(1)
+    {
+        forgotten.retain(|&seq| checkpoints.iter().all(|proof| proof.seq < seq));
+        for (_, reported, _) in prepared.iter().filter_map(PbftMessage::ballot) {
+            forgotten.retain(|&seq| seq != reported);
+        }
+    }
+    let action = "the sequence numbers that a ViewChange neither reports nor covers with its \
+                  checkpoint, after stable checkpoints at 1 and 2";
     let rule = "A `ViewChange` must include the proof of the replica's last stable checkpoint. \
                 The replica has discarded its log up to that checkpoint. With the proof of an \
                 older checkpoint, the new view would reuse the discarded sequence numbers. (1.5)";
-    testbed::check_text(
-        action,
-        report.as_deref().unwrap_or("no ViewChange"),
-        expected,
-        rule,
-    );
+    testbed::check_eq(action, forgotten, vec![], rule);
 }
 
 #[test]

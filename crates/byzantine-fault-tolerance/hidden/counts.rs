@@ -5,7 +5,8 @@ use std::fmt::{self, Debug, Formatter};
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select, vec};
 use testbed::{check, check_eq};
 
-use super::drafts::{STATE, checkpoints, commit};
+use super::agreement::view_4_with_checkpoint;
+use super::drafts::{Draft, Kind, STATE, checkpoints, commit, propose};
 use crate::{
     Checkpoint, PbftMessage, PbftReplica, ViewChangeManager, accepted_result, max_faults_for_nodes,
     minimum_nodes_for_faults,
@@ -80,6 +81,16 @@ fn any_two_quorums_share_a_correct_replica() {
             ),
         );
     }
+
+    let mut replica = PbftReplica::new(1, 4);
+    propose(&mut replica, 1);
+    for (kind, from) in [(Kind::Prepare, 2), (Kind::Commit, 0), (Kind::Commit, 2)] {
+        Draft::new(kind, 0, 1, from).deliver(&mut replica);
+    }
+    let action = "the number of requests that a backup executes if replica 3 of 4 is silent";
+    let rule = "The correct replicas alone are enough for a quorum. The primary's pre-prepare is \
+                its vote, so two prepares suffice. (1.3, 1.4)";
+    check_eq(action, replica.execute().len(), 1, rule);
 }
 
 #[test]
@@ -160,6 +171,15 @@ fn stray_checkpoints_are_not_stable() {
                 checkpoints. Each replica counts once, and an id outside the group does not \
                 count. (1.4)";
     check_eq(action, is_stable, false, rule);
+
+    let mut proof = checkpoints(1, 0..2);
+    proof.push(Checkpoint::signed(1, [2; 32], 3));
+    let mut replica = PbftReplica::new(1, 4);
+    replica.on_new_view(&view_4_with_checkpoint(proof));
+    let is_open = Draft::new(Kind::PrePrepare, 4, 1, 0).deliver(&mut replica);
+    let action = "whether a backup skips sequence number 1 after a NewView that claims a stable \
+                  checkpoint there, with two equal checkpoints and a different one";
+    check_eq(action, replica.view() == 4 && !is_open, false, rule);
 }
 
 #[test]

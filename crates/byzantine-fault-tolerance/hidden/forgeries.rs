@@ -242,12 +242,9 @@ fn forged_view_changes_are_refused(group: Group) {
 
 fn forged_checkpoints_are_refused(group: Group) {
     let mut new_view = NewView::new(group);
-    let changes: [Change<'_, Checkpoint>; 4] = [
+    let changes: [Change<'_, Checkpoint>; 3] = [
         ("another sequence number", &|it| {
             *it = Checkpoint::signed(9, it.digest, it.replica_id)
-        }),
-        ("another digest", &|it| {
-            *it = Checkpoint::signed(10, [2; 32], it.replica_id)
         }),
         ("an id that does not exist", &|it| {
             *it = Checkpoint::signed(10, it.digest, group.total)

@@ -56,7 +56,9 @@ fn execute_two_out_of_order() -> PbftReplica {
     commit(&mut replica, 1);
     let action = "execute() when the sequence numbers 2 and then 1 are committed";
     let expected = vec![(1, request(1)), (2, request(2))];
-    check_eq(action, replica.execute(), expected, IN_ORDER);
+    // Returning one request at a time would skip none.
+    let executed = [replica.execute(), replica.execute()].concat();
+    check_eq(action, executed, expected, IN_ORDER);
     replica
 }
 

@@ -18,6 +18,31 @@ fn replicas_agree_with_the_reference_when_the_primary_changes() {
     );
     a_newer_proof_replaces_an_older_one();
     a_primary_sends_its_new_view_once();
+    a_report_begins_after_the_stable_checkpoint();
+}
+
+fn a_report_begins_after_the_stable_checkpoint() {
+    let mut replica = PbftReplica::new(1, 4);
+    for seq in [1, 2] {
+        commit(&mut replica, seq);
+        replica.execute();
+        replica.on_checkpoint(&replica.checkpoint(STATE));
+        for checkpoint in checkpoints(seq, [0, 2, 3].into_iter()) {
+            replica.on_checkpoint(&checkpoint);
+        }
+    }
+
+    let reported = match replica.start_view_change(1) {
+        Some(PbftMessage::ViewChange { prepared, .. }) => Some(prepared.len()),
+        _ => None,
+    };
+    check_eq(
+        "the length of `prepared` in the ViewChange of a replica whose stable checkpoint covers \
+         all its requests",
+        reported,
+        Some(0),
+        "A `ViewChange` reports only the sequence numbers after the last stable checkpoint. (1.5)",
+    );
 }
 
 fn a_newer_proof_replaces_an_older_one() {
@@ -32,15 +57,15 @@ fn a_newer_proof_replaces_an_older_one() {
         Some(PbftMessage::ViewChange { prepared, .. }) => prepared,
         _ => Vec::new(),
     };
-    let count = prepared
-        .iter()
-        .filter(|message| matches!(message, PbftMessage::PrePrepare { .. }))
-        .count();
+    let views = prepared.iter().filter_map(|message| match message {
+        PbftMessage::PrePrepare { view, .. } => Some(*view),
+        _ => None,
+    });
     check_eq(
-        "the number of pre-prepares in the ViewChange of a replica that has prepared sequence \
-         number 1 in two views",
-        count,
-        1,
+        "the views of the pre-prepares in the ViewChange of a replica that has prepared sequence \
+         number 1 in the views 0 and 1",
+        views.collect(),
+        vec![1],
         "A `ViewChange` holds one pre-prepare for each prepared sequence number, namely the one \
          from the latest view. (1.5)",
     );
