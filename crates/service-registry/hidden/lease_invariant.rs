@@ -39,7 +39,9 @@ impl LeaseModel {
 
         for Change { key, value } in step.after.changes_since(step.before) {
             if value.is_some() {
-                let owner = self.new_owner(step.call, &key);
+                let lease = step.after.keys[&key].lease;
+                let reported = caller.leases.iter().position(|id| Some(*id) == lease);
+                let owner = self.new_owner(step.call, &key, reported);
                 self.owners.insert(key, owner);
             } else if !may_delete(step.call, &key) && !self.may_have_expired(&key, now) {
                 return Err(format!(
@@ -64,15 +66,17 @@ impl LeaseModel {
 
     async fn update_leases(&mut self, caller: &Caller, step: Step<'_>, now: Instant) {
         for (grant, id) in caller.leases.iter().enumerate() {
-            let info = caller.registry.lease_info(*id).await;
+            // Only the leases of services need `lease_info`, since their TTL is not essential.
+            let info = async || caller.registry.lease_info(*id).await;
             if grant == self.leases.len() {
-                let ttl = info
-                    .as_ref()
-                    .map_or(Duration::ZERO, |info| info.granted_ttl);
+                let ttl = match *step.call {
+                    Call::Grant(ttl) => Duration::from_secs(ttl),
+                    _ => info().await.map_or(Duration::ZERO, |info| info.granted_ttl),
+                };
                 self.leases.push(Lease {
                     ttl,
                     deadline: now + ttl,
-                    has_ended: info.is_err(),
+                    has_ended: false,
                 });
             }
 
@@ -89,7 +93,7 @@ impl LeaseModel {
                     lease.deadline = now + lease.ttl;
                 }
                 // Other tests check which lease these calls end.
-                Call::Register { .. } | Call::Deregister if info.is_err() && is_in_time => {
+                Call::Register { .. } | Call::Deregister if is_in_time && info().await.is_err() => {
                     lease.has_ended = true;
                 }
                 _ => {}
@@ -97,15 +101,19 @@ impl LeaseModel {
         }
     }
 
-    /// Returns the grant that `call` has written `key` with, if any.
-    fn new_owner(&self, call: &Call, key: &str) -> Option<usize> {
+    /// Returns the grant that `call` has written `key` with, if any. What `ignore_lease` does is
+    /// not essential, so with that option the grant that the registry has `reported` counts.
+    fn new_owner(&self, call: &Call, key: &str, reported: Option<usize>) -> Option<usize> {
         for operation in call.operations().iter().rev() {
             if let Op::Put {
-                key: named, lease, ..
+                key: named,
+                lease,
+                ignore_lease,
+                ..
             } = *operation
                 && named == key
             {
-                return lease;
+                return if ignore_lease { reported } else { lease };
             }
         }
         // The call is a registration, which has granted the latest lease.

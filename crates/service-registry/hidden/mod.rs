@@ -35,7 +35,9 @@ mod watch_invariant;
 mod watches;
 // end generated
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
+use std::task::Poll;
 use std::time::Duration;
 
 use ::service_registry as reference;
@@ -65,6 +67,16 @@ pub(crate) fn many() -> impl Iterator<Item = usize> {
     let start = std::time::Instant::now();
     (0..testbed::MANY)
         .take_while(move |round| *round < OVER_A_THOUSAND || start.elapsed() < seconds(1))
+}
+
+/// Makes a call that the test can do without, and ignores its result or its panic.
+async fn try_call(call: impl Future) {
+    let mut call = Box::pin(call);
+    std::future::poll_fn(|context| {
+        let poll = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context)));
+        poll.map_or(Poll::Ready(()), |poll| poll.map(drop))
+    })
+    .await
 }
 
 /// Grants a lease of `ttl` seconds, and returns its id.

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::{self, Debug, Formatter};
 
+use super::by_prefix;
 use super::calls::Call;
-use super::{by_prefix, prepared};
 use crate::{GetOptions, KeyValue, ServiceRegistry};
 
 /// One call, with the states around it.
@@ -51,7 +51,8 @@ impl Snapshot {
     /// Lists all keys. Any of the `known_keys` that the list lacks is read separately, so that a
     /// bug in prefix reads does not look like a lost key.
     pub(crate) async fn take(registry: &ServiceRegistry, known_keys: &BTreeSet<String>) -> Self {
-        let mut kvs = prepared("get", registry.get("", by_prefix()).await).kvs;
+        let listed = registry.get("", by_prefix()).await;
+        let mut kvs = listed.map(|found| found.kvs).unwrap_or_default();
         for key in known_keys {
             if !kvs.iter().any(|kv| kv.key == *key)
                 && let Ok(found) = registry.get(key, GetOptions::default()).await

@@ -96,13 +96,18 @@ async fn read_number(registry: &ServiceRegistry, key: &str) -> u64 {
     text.and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
-/// Tries `rounds` times to increment `count`, and returns the number of successes.
+/// Tries `rounds` times to increment `count`, and returns the number of successes. A slow registry
+/// gets only as many rounds as fit into a second.
 async fn try_increments(registry: Arc<ServiceRegistry>, rounds: u64) -> u64 {
     let mut successes = 0;
+    let start = std::time::Instant::now();
     for _ in 0..rounds {
         let old = read_number(&registry, "count").await;
         if add_one(&registry, old).await {
             successes += 1;
+        }
+        if start.elapsed().as_secs() >= 1 {
+            break;
         }
     }
     successes

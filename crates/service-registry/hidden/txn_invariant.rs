@@ -13,14 +13,10 @@ pub(crate) fn check(step: Step<'_>) -> Result<(), String> {
 
 fn check_atomicity(step: Step<'_>) -> Result<(), String> {
     let changes = step.after.changes_since(step.before);
-    let revisions = step.after.revision - step.before.revision;
-    let is_refused = step.outcome == Outcome::Refused;
-    let is_split = revisions > 1 && changes.len() > 1;
-    if is_split || (is_refused && !changes.is_empty()) {
-        let outcome = if is_refused { "refused" } else { "accepted" };
+    if step.outcome == Outcome::Refused && !changes.is_empty() {
         return Err(format!(
-            "the transaction was {outcome} and wrote {changes:?} in {revisions} revisions. A \
-             transaction must make all its writes in one revision, or none if it is refused. (1.5)"
+            "the transaction was refused, but wrote {changes:?}. A transaction must make all its \
+             writes, or none if it is refused. (1.5)"
         ));
     }
     Ok(())

@@ -50,6 +50,10 @@ impl WatcherModel {
             if response.revision > last_revision {
                 break;
             }
+            // Changes from before the start are unwanted, but leave no gap.
+            if response.revision < self.first_revision {
+                continue;
+            }
             revisions.push(response.revision);
             actual.extend(response.events.into_iter().map(|event| match event {
                 WatchEvent::Put(kv) => Change {

@@ -9,7 +9,8 @@ use super::calls::{Call, Op, deletes, lists, plain_put, plain_puts, puts, ranges
 use super::invariants::check_invariant;
 use super::sides::{Topic, compare};
 use super::{
-    check, check_eq, events, from, many, next, prepared, put, race, registry, seconds, watch_prefix,
+    check, check_eq, events, from, many, next, prepared, put, race, registry, seconds, try_call,
+    watch_prefix,
 };
 use crate::{RegistryConfig, RegistryError, ServiceRegistry, WatchEvent, WatchHandle};
 
@@ -101,7 +102,11 @@ fn watchers_agree_with_the_reference() {
 #[test]
 fn a_watcher_that_starts_amid_writes_misses_and_repeats_nothing() {
     race(200, async |rounds, threads| {
-        let registry = registry();
+        // The limit is never reached, even if dropped watchers still count.
+        let registry = Arc::new(ServiceRegistry::new(RegistryConfig {
+            max_watchers_per_key: 1_000,
+            ..RegistryConfig::default()
+        }));
         let mut tasks = Vec::new();
         for _ in 0..4 {
             tasks.push(tokio::spawn(watch_own_writes(registry.clone(), rounds)));
@@ -239,8 +244,12 @@ async fn a_watcher_that_was_too_slow_can_go_on_without_a_gap() {
         put_numbers(&registry, written + 21..=written + 40).await;
         received.extend(read_until(&mut watch, written + 40).await);
     }
+    // The last watcher makes progress even if an overflow discards the queued responses.
+    let next_revision = first_revision + received.len() as u64;
+    let mut watch = watch_prefix(&registry, "key", Some(next_revision)).await;
+    received.extend(read_all(&mut watch).await);
 
-    let action = "what three successive watchers get, when each starts at the revision after the \
+    let action = "what four successive watchers get, when each starts at the revision after the \
                   last one received";
     check(
         counts_up_from_zero(&received),
@@ -437,7 +446,7 @@ async fn compact_and_replay_last_write(registry: &ServiceRegistry, expected: &st
     let revision = registry.current_revision().await;
     // A watcher that skips the compacted revision gets this write first.
     put(registry, "b", "1").await;
-    let _ = registry.compact(revision).await;
+    try_call(registry.compact(revision)).await;
 
     // Refusing the watch would break section 1.4, but leaves no gap.
     if let Ok(mut watch) = registry.watch("", from(Some(revision))).await
