@@ -13,7 +13,8 @@ use super::check;
 use super::methods::{Call, METHODS, Method, answering, instant_service, user};
 use super::network::{Network, call_with_bytes, field, free_address};
 use crate::{
-    CreateUserRequest, GetUserRequest, Request, Response, Server, Status, User, UserServiceClient,
+    Code, CreateUserRequest, GetUserRequest, Request, Response, Server, Status, User,
+    UserServiceClient,
 };
 
 /// A field number that the `.proto` file does not define, as a newer peer might send it.
@@ -58,12 +59,12 @@ async fn unusual_texts_arrive_unchanged(network: &Network) {
     }));
     let client = network.client();
 
-    // This text just fits into a message of 4 MiB, and so it cannot be the email too.
-    let large = "x".repeat((4 << 20) - 100);
+    // This text needs several frames. The limit of a message's size has a test of its own.
+    let large = "x".repeat(100_000);
     for text in edge::TEXTS.into_iter().chain([large.as_str()]) {
         for method in METHODS {
             let mut call = Call::new(method, text);
-            if method == Method::CreateUser && text != large {
+            if method == Method::CreateUser {
                 call.email = text.to_owned();
             }
             let expected = User {
@@ -92,7 +93,7 @@ async fn earlier_calls_do_not_affect_later_ones(network: &Network) {
         let answers = answers.clone();
         async move {
             match call.text.as_str() {
-                "refuse" => Err(Status::internal("refused")),
+                "refuse" => Err(Status::new(Code::Internal, "refused")),
                 "hang" => std::future::pending().await,
                 _ => {
                     let number = answers.fetch_add(1, Ordering::Relaxed);

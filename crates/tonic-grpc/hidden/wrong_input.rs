@@ -139,12 +139,12 @@ async fn a_message_over_the_limit_is_out_of_range() {
             "`OutOfRange` (1.8)",
         );
 
-        let answer = Call::new(method, "next").make(&client).await;
+        let answer = Call::new(method, &too_long[100..]).make(&client).await;
         check(
             answer.is_ok(),
-            &format!("{method:?} after a message that was too long"),
+            &format!("{method:?} with just under 4 MiB, after a message that was too long"),
             &answer,
-            "an answer, because a message that is too large must not end the connection (1.8)",
+            "an answer, because the message fits, and the connection must keep working (1.8)",
         );
     }
 }
