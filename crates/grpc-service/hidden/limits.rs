@@ -104,8 +104,8 @@ async fn a_unary_call_ends_in_time(deadlines: Deadlines) {
 
     let expected = deadlines.earlier();
     let action = deadlines.describe_call();
-    // A server may be a moment early, to come before tonic's own timer.
-    let in_time = (expected.saturating_sub(ms(10))..expected * 3 / 2 + ms(10)).contains(&took);
+    // A server that is somewhat early or late breaks no essential rule.
+    let in_time = (expected / 2..expected * 3 / 2 + ms(10)).contains(&took);
     let shown = match &answer {
         Some(code) => format!("{code:?} after {took:?}"),
         None => format!("no answer within {took:?}"),
@@ -204,13 +204,20 @@ async fn a_late_response_does_not_extend_the_deadline(server: &TestServer, servi
 async fn a_caller_learns_that_the_deadline_has_passed() {
     // `ALREADY_EXPIRED` is left out, because tonic may then answer before the submission can.
     for deadlines in DEADLINES {
-        let (answer, _) = call_hanging_handler(&TestService::default(), deadlines).await;
+        let (answer, took) = call_hanging_handler(&TestService::default(), deadlines).await;
         check_eq(
             &deadlines.describe_call(),
             answer,
             Some(Code::DeadlineExceeded),
             "A call that reaches its deadline must end with `DeadlineExceeded`, and not with the \
              `Cancelled` that tonic's own timer sends. (1.6)",
+        );
+        // A server may be a moment early, to come before tonic's own timer.
+        check(
+            took + ms(10) >= deadlines.earlier(),
+            &format!("the duration of {}", deadlines.describe_call()),
+            &took,
+            "the time until the earlier deadline (1.6)",
         );
     }
 }

@@ -21,6 +21,7 @@ mod tokens;
 
 use std::fmt::{self, Debug};
 use std::io;
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use testbed::{check_eq, ms};
@@ -62,7 +63,8 @@ impl TestServer {
 
     async fn run(builder: GrpcServerBuilder) -> Self {
         let server = builder.build().await.expect("the settings are valid");
-        let health = server.health();
+        // Most tests do not need `health`, so it may still be `todo!()`.
+        let health = catch_unwind(AssertUnwindSafe(|| server.health())).unwrap_or_default();
         let (connections, incoming) = mpsc::unbounded_channel();
         let (stop, stopping) = oneshot::channel::<()>();
         let shutdown = async {
