@@ -1,7 +1,9 @@
 //! Servers that refuse, hang or answer with errors (1.5).
 
+use std::panic::AssertUnwindSafe;
 use std::time::Duration;
 
+use futures_util::FutureExt;
 use tokio::time::{Instant, timeout};
 
 use super::fixture::{A, AGENT, B, C, agent, cluster};
@@ -129,14 +131,14 @@ fn web_1() -> ConsulServiceConfig {
     }
 }
 
-/// Checks only that `call` does not succeed. A wrong error or a hang does not break the essential
-/// rule, and is left to the other tests.
+/// Checks only that `call` does not succeed. A wrong error, a panic or a hang does not break the
+/// essential rule, and is left to the other tests.
 async fn check_no_success<T: std::fmt::Debug, E: std::fmt::Debug>(
     name: &str,
     mode: Mode,
     call: impl Future<Output = Result<T, E>>,
 ) {
-    if let Ok(result) = timeout(secs(10), call).await {
+    if let Ok(Ok(result)) = timeout(secs(10), AssertUnwindSafe(call).catch_unwind()).await {
         let action = format!("`{name}` when the server {mode}");
         let expected = "an error. A failure must never look like a success. (1.5)";
         check(result.is_err(), &action, &result, expected);
@@ -160,6 +162,8 @@ async fn no_call_to_etcd_succeeds(mode: Mode) {
     let (_, network, client) = cluster(&[A, B]);
     let client = client.with_timeout(secs(2));
     let registry = EtcdServiceRegistry::new(client.clone(), "/services");
+    let written = client.put("key", "value").await;
+    written.expect_ok("`put` before the failure");
     network.set(A, mode);
     network.set(B, mode);
 

@@ -107,7 +107,8 @@ async fn backends_that_hang_hide_no_other() {
     // The other scenarios expect no answer from a real socket.
     tokio::time::pause();
     only_consul_answers().await;
-    a_backend_gets_its_whole_timeout().await;
+    check_finds(Mode::Up, Mode::BodyStalls, IN_ETCD).await;
+    check_finds(Mode::BodyStalls, Mode::Up, IN_CONSUL).await;
 }
 
 async fn only_dns_answers() {
@@ -128,21 +129,15 @@ async fn only_consul_answers() {
     check_includes(action, &found, IN_CONSUL);
 }
 
-async fn a_backend_gets_its_whole_timeout() {
-    for (etcd, consul, address) in [
-        (Mode::Late(80), Mode::Silent, IN_ETCD),
-        (Mode::BodyStalls, Mode::Late(80), IN_CONSUL),
-        (Mode::Up, Mode::BodyStalls, IN_ETCD),
-    ] {
-        let discovery = UnifiedDiscovery::new()
-            .with_etcd_client(etcd_backend(etcd).with_timeout(secs(90)))
-            .with_consul_client(consul_backend(consul).with_timeout(secs(90)));
+/// Checks that `discover` finds `address` when the two backends have long timeouts.
+async fn check_finds(etcd: Mode, consul: Mode, address: &str) {
+    let discovery = UnifiedDiscovery::new()
+        .with_etcd_client(etcd_backend(etcd).with_timeout(secs(90)))
+        .with_consul_client(consul_backend(consul).with_timeout(secs(90)));
 
-        let action =
-            format!("`discover` with timeouts of 90 s, when etcd {etcd} and Consul {consul}");
-        let found = within(600, &action, discovery.discover("web")).await;
-        check_includes(&action, &found, address);
-    }
+    let action = format!("`discover` with timeouts of 90 s, when etcd {etcd} and Consul {consul}");
+    let found = within(600, &action, discovery.discover("web")).await;
+    check_includes(&action, &found, address);
 }
 
 #[tokio::test(start_paused = true)]
@@ -172,6 +167,9 @@ async fn all_backends_are_asked_at_the_same_time_and_each_gets_its_time() {
         "`report` must ask all backends at the same time, and wait for each until it answers or \
          reaches its own timeout. (1.11)",
     );
+
+    check_finds(Mode::Late(80), Mode::Silent, IN_ETCD).await;
+    check_finds(Mode::BodyStalls, Mode::Late(80), IN_CONSUL).await;
 }
 
 #[tokio::test]

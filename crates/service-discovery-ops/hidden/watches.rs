@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use testbed::{LONG, MANY, Random};
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout, timeout_at};
 
 use super::etcd_server::Etcd;
 use super::fixture::{A, B, cluster};
@@ -84,13 +84,18 @@ struct Mirror {
 }
 
 impl Mirror {
-    /// Applies events until there is none for 100 s, and returns the resulting pairs.
+    /// Applies events until there has been no `Put` or `Delete` for five minutes, and returns the
+    /// resulting pairs. Errors and needless snapshots may go on forever, so they prolong nothing.
     async fn follow(&mut self, watch: &mut WatchStream) -> Vec<(String, String)> {
+        let mut last_change = Instant::now();
         // The bound stops a watch that repeats events forever.
         for _ in 0..3 * MANY {
-            let Ok(event) = timeout(secs(100), watch.next()).await else {
+            let Ok(event) = timeout_at(last_change + secs(300), watch.next()).await else {
                 break;
             };
+            if let Ok(WatchEvent::Put { .. } | WatchEvent::Delete { .. }) = event {
+                last_change = Instant::now();
+            }
             match event {
                 Ok(WatchEvent::Snapshot(pairs)) => self.pairs = pairs.into_iter().collect(),
                 Ok(WatchEvent::Put { key, value }) => {
