@@ -174,9 +174,15 @@ fn exercise_files(course: &Course, exercise: &Exercise) -> Result<Vec<Generated>
     let mut files = Vec::new();
     files.extend(fill_file(course, &exercise.handout_path(), part));
     for suite in ["hidden", "public"] {
-        let folder = exercise.folder.join(suite);
+        let folder = exercise.version_folder().join(suite);
         let part = |kind: &str| (kind == "modules").then(|| modules(&folder));
         files.extend(fill_file(course, &folder.join("mod.rs"), part));
+    }
+    if !exercise.is_of_syllabus() && course.syllabus_version(&exercise.name)?.is_some() {
+        let course = course
+            .clone()
+            .with_syllabus(std::slice::from_ref(&exercise.name))?;
+        files.extend(exercise_files(&course, &course.exercise(&exercise.name)?)?);
     }
     Ok(files)
 }

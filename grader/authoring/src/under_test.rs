@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
-use verdict::course::{Course, CourseError, Exercise};
+use verdict::course::{Course, CourseError, Exercise, SyllabusVersion};
 use verdict::grade::{
     self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, PreparedError, Stopped,
     TestBinary, admit,
@@ -217,9 +217,23 @@ impl ExerciseUnderTest {
         let names = Names::fresh();
         check_module_cycles(&tree, report);
         let mut named = BTreeSet::new();
-        let applicable = load_mutants(&prepared, &complete, &mut named, report);
         let mut numbers = 1..;
-        let mutants = prepare_mutants(&tree, applicable, &mut numbers);
+        let mutants = match prepared.kit.exercise.syllabus_version() {
+            Some(version) => {
+                load_listed_mutants(&prepared, &complete, version, &mut numbers, report)
+            }
+            None => {
+                let applicable = load_mutants(&prepared, &complete, &mut named, report);
+                prepare_mutants(&tree, applicable, &mut numbers)
+            }
+        };
+        let starter_source = match starter::export::starter_source(&prepared.kit.exercise) {
+            Ok(source) => source.without_tests(),
+            Err(error) => {
+                report.breach(Law::Nothing, "the starter", error.to_string());
+                return None;
+            }
+        };
         let variants = prepare_mutants(
             &tree,
             load_variants(&prepared, &complete, report),
@@ -229,7 +243,7 @@ impl ExerciseUnderTest {
         report.counts.public_tests = public.tests.len();
         Some(Self {
             reference: admit(&prepared, &tree.texts(), &options.grading),
-            derived: derive_empty_solutions(&prepared, &tree, &names, options, report),
+            derived: derive_empty_solutions(&prepared, &starter_source, &names, options, report),
             kit: prepared.kit,
             options: options.clone(),
             is_strict,
@@ -340,7 +354,7 @@ fn load_public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option
             return None;
         }
     };
-    match Suite::read(&files, &exercise.folder.join(PUBLIC)) {
+    match Suite::read(&files, &exercise.version_folder().join(PUBLIC)) {
         Ok(suite) => Some(suite),
         Err(errors) => {
             for error in errors {
@@ -382,6 +396,36 @@ fn load_mutants(
         }
     }
     fit_all(mutants, reference, Law::Mutants, report)
+}
+
+/// Loads the mutants that a syllabus `version` lists, each with the test that it names there.
+fn load_listed_mutants(
+    prepared: &Prepared,
+    reference: &SourceTree,
+    version: &SyllabusVersion,
+    numbers: &mut impl Iterator<Item = u32>,
+    report: &mut ExerciseReport,
+) -> Vec<PreparedMutant> {
+    // The checks of the full exercise report faulty files.
+    let (mut mutants, _) = mutant::load_folder(&prepared.kit.exercise.folder.join("mutants"));
+    mutants.retain(|mutant| version.mutants.contains_key(&mutant.name));
+    report.counts.mutants = version.mutants.len();
+    for (name, test) in &version.mutants {
+        let has_test = prepared.kit.hidden.names().any(|known| known == test);
+        if !has_test || mutants.iter().all(|mutant| mutant.name != *name) {
+            let message = format!("lists `{name}` with `{test}`; expected a mutant and a test");
+            report.breach(Law::Agreement, "syllabus.json", message);
+        }
+    }
+
+    let applicable = fit_all(mutants, reference, Law::Mutants, report);
+    let mut mutants = prepare_mutants(&reference.without_tests(), applicable, numbers);
+    for mutant in &mut mutants {
+        mutant.killed_by = vec![version.mutants[&mutant.name].clone()];
+        mutant.costs = None;
+        mutant.breaks = None;
+    }
+    mutants
 }
 
 /// Returns the mutants that apply to the reference, and reports the others under `law`.

@@ -39,6 +39,7 @@ mod starter_warnings;
 mod static_checks;
 mod stories;
 mod stub_values;
+mod syllabus;
 mod tasks;
 mod update;
 mod uses;
@@ -77,7 +78,9 @@ fn open_all(
     parallel::map(threads, names, |name| {
         let mut report = ExerciseReport::new(name);
         let exercise = open(course, name, options, &mut report);
-        requirements::check(course, name, &mut report);
+        if !course.uses_syllabus(name) {
+            requirements::check(course, name, &mut report);
+        }
         (report, exercise)
     })
 }
@@ -89,6 +92,39 @@ fn open_all(
 /// Fails if a name is unknown. All other problems are in the report.
 pub fn verify(course: &Course, names: &[String], options: &Options) -> Result<Report, CourseError> {
     run(course, names, options, false)
+}
+
+/// Like [`verify`], but also checks the syllabus version of each exercise that has one.
+///
+/// # Errors
+///
+/// Fails if a name is unknown, or a `syllabus.json` is invalid.
+#[doc(hidden)]
+pub fn verify_both_versions(
+    course: &Course,
+    names: &[String],
+    options: &Options,
+) -> Result<Report, CourseError> {
+    run_both_versions(course, names, options, false)
+}
+
+fn run_both_versions(
+    course: &Course,
+    names: &[String],
+    options: &Options,
+    write: bool,
+) -> Result<Report, CourseError> {
+    let mut report = run(course, names, options, write)?;
+    let mut remaining = resolve_names(course, names)?;
+    let with_version = course.syllabus_exercises();
+    remaining.retain(|name| with_version.contains(name) && !course.uses_syllabus(name));
+    if !remaining.is_empty() {
+        let course = course.clone().with_syllabus(&remaining)?;
+        let second = run(&course, &remaining, options, false)?;
+        report.exercises.extend(second.exercises);
+        report.elapsed += second.elapsed;
+    }
+    Ok(report)
 }
 
 /// Runs every check. With `write`, it updates the stories' recordings and the generated texts
@@ -124,8 +160,12 @@ fn run(
     for (index, exercise) in &exercises {
         let report = &mut reports[*index];
         let observed = &mut observations[*index];
-        mutants::check_idle_tests(exercise, &observed.vacuous_tests, report);
         nested_tests::check(&exercise.kit.hidden, report);
+        if exercise.kit.exercise.is_of_syllabus() {
+            essential::check_caught(exercise, observed, report);
+            continue;
+        }
+        mutants::check_idle_tests(exercise, &observed.vacuous_tests, report);
         let required = essential::must_be_caught(exercise);
         stories::add_rejected(exercise, required, &mut observed.caught_publicly, report);
         essential::check(exercise, observed, report);
@@ -139,10 +179,18 @@ fn run(
         // The tasks finish in any order, so sort to make the report repeatable.
         report.breaches.sort();
         report.tell_from(course.root());
+        if course.uses_syllabus(&report.exercise) {
+            report.exercise += " --syllabus";
+        }
+    }
+    // The course's own files describe the full exercises.
+    let mut course_breaches = Vec::new();
+    if !names.iter().any(|name| course.uses_syllabus(name)) {
+        course_breaches = course_files::check(course);
     }
     Ok(Report {
         exercises: reports,
-        course: course_files::check(course),
+        course: course_breaches,
         elapsed: began.elapsed(),
     })
 }

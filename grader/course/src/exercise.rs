@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use rules::source::{Files, SourceTree, names_of_tests};
 use rules::spec::Spec;
 
-use super::{CourseError, Features, overlay, read, rust_files, spec_files};
+use super::{
+    CourseError, Features, SyllabusVersion, overlay, read, rust_files, spec_files, syllabus,
+};
 
 /// An exercise whose spec has been loaded and checked.
 #[derive(Debug, Clone)]
@@ -21,9 +23,35 @@ pub struct Exercise {
     /// The folder with an instructor's own tests and specs.
     pub(super) overlay: Option<overlay::Folder>,
     pub(super) has_diagnosis: bool,
+    /// The exercise's syllabus version, if that is in use.
+    pub(super) syllabus: Option<SyllabusVersion>,
 }
 
 impl Exercise {
+    /// Returns the exercise's syllabus version, if that is in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn syllabus_version(&self) -> Option<&SyllabusVersion> {
+        self.syllabus.as_ref()
+    }
+
+    /// Whether this is the exercise as the syllabus prints it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_of_syllabus(&self) -> bool {
+        self.syllabus.is_some()
+    }
+
+    /// Returns the folder with the texts, tests and stories of the version that is in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn version_folder(&self) -> PathBuf {
+        match self.syllabus {
+            Some(_) => self.folder.join(syllabus::FOLDER),
+            None => self.folder.clone(),
+        }
+    }
+
     /// Whether reports on this exercise name known mistakes.
     #[must_use]
     pub fn has_diagnosis(&self) -> bool {
@@ -33,7 +61,10 @@ impl Exercise {
     /// Returns the path of the exercise's contract.
     #[must_use]
     pub fn contract_path(&self) -> PathBuf {
-        spec_files::CONTRACT.path(&self.spec_folder, &self.name)
+        match self.syllabus {
+            Some(_) => self.syllabus_path(),
+            None => spec_files::CONTRACT.path(&self.spec_folder, &self.name),
+        }
     }
 
     /// Returns the path of the syllabus's prototype for this exercise.
@@ -45,13 +76,17 @@ impl Exercise {
     /// Returns the path of the exercise's spec, preferring the overlay's if it has one.
     #[must_use]
     pub fn spec_path(&self) -> PathBuf {
-        overlay::spec_path(&self.name, &self.spec_folder, self.overlay.as_ref())
+        let path = overlay::spec_path(&self.name, &self.spec_folder, self.overlay.as_ref());
+        if self.is_of_syllabus() && path.starts_with(&self.spec_folder) {
+            return syllabus::path(&self.spec_folder, &self.name);
+        }
+        path
     }
 
     /// Returns the path of the exercise's handout.
     #[must_use]
     pub fn handout_path(&self) -> PathBuf {
-        self.folder.join("README.md")
+        self.version_folder().join("README.md")
     }
 
     /// Returns the crate's name as Rust code spells it, such as `raft_core`.
@@ -66,7 +101,7 @@ impl Exercise {
     ///
     /// Fails if the folder or a file in it cannot be read.
     pub fn hidden_files(&self) -> Result<Files, CourseError> {
-        overlay::hidden_files(&self.name, &self.folder, self.overlay.as_ref())
+        overlay::hidden_files(&self.name, &self.version_folder(), self.overlay.as_ref())
     }
 
     /// Reads the public tests. Paths are relative to `public/`.
@@ -75,7 +110,7 @@ impl Exercise {
     ///
     /// Fails if the folder or a file in it cannot be read.
     pub fn public_files(&self) -> Result<Files, CourseError> {
-        rust_files(&self.folder.join("public"))
+        rust_files(&self.version_folder().join("public"))
     }
 
     /// Reads and parses the reference solution.
@@ -108,8 +143,12 @@ impl Exercise {
     ///
     /// Fails if the spec or a hidden test file cannot be read.
     pub fn spec_without_overlay(&self) -> Result<Spec, CourseError> {
-        let spec = Spec::load(&overlay::spec_path(&self.name, &self.spec_folder, None))?;
-        let hidden = overlay::hidden_files(&self.name, &self.folder, None)?;
+        let path = overlay::spec_path(&self.name, &self.spec_folder, None);
+        let mut spec = Spec::load(&path)?;
+        if let Some(version) = self.syllabus.clone() {
+            spec = version.spec(&spec, &syllabus::path(&self.spec_folder, &self.name))?;
+        }
+        let hidden = overlay::hidden_files(&self.name, &self.version_folder(), None)?;
         Ok(spec.with_tests(&names_of_tests(&hidden)))
     }
 
@@ -128,7 +167,7 @@ impl Exercise {
     #[doc(hidden)]
     pub fn features(&self) -> Result<Features, CourseError> {
         let path = self.features_path();
-        if !path.exists() {
+        if !path.exists() || self.is_of_syllabus() {
             return Ok(Features::default());
         }
         rules::json::from_str(&read(&path)?).map_err(|error| CourseError::Unreadable {
@@ -194,6 +233,7 @@ impl Exercise {
             Some(overlay) if overlay.path.join(&inner).is_file() => {
                 overlay.origin.join(inner).display().to_string()
             }
+            _ if self.is_of_syllabus() => format!("crates/{}/syllabus/hidden/{file}", self.name),
             _ => format!("crates/{}/hidden/{file}", self.name),
         }
     }

@@ -47,8 +47,12 @@ enum Problem {
 }
 
 /// Loads an instructor's spec for `package` from `path`. Whatever the file leaves out comes from
-/// the course's spec at `course_path`.
-pub(super) fn load(package: &str, path: &Path, course_path: &Path) -> Result<Spec, CourseError> {
+/// the spec that `of_course` returns.
+pub(super) fn load(
+    package: &str,
+    path: &Path,
+    of_course: impl FnOnce() -> Result<Spec, CourseError>,
+) -> Result<Spec, CourseError> {
     let invalid = |faults| SpecError {
         path: path.to_owned(),
         faults,
@@ -60,7 +64,7 @@ pub(super) fn load(package: &str, path: &Path, course_path: &Path) -> Result<Spe
     let cap = fields.remove(Spec::CAP_FIELD);
     let mut complete = json!(fields);
     if serde_json::from_value::<Spec>(complete.clone()).is_err() {
-        complete = merge(&Spec::load(course_path)?, fields).map_err(refuse)?;
+        complete = merge(&of_course()?, fields).map_err(refuse)?;
     }
     if let Some(cap) = cap {
         complete[Spec::CAP_FIELD] = cap;

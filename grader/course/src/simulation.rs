@@ -1,4 +1,5 @@
-//! Adds an exercise's simulation or public model to its hidden tests, which use it as a module.
+//! Adds an exercise's simulation, public model or public tests to its hidden tests, which use them
+//! as modules.
 
 use std::path::Path;
 
@@ -9,7 +10,11 @@ use super::{CourseError, rust_files};
 /// The name of the simulation's folder inside an exercise.
 pub const FOLDER: &str = "simulation";
 /// The folders that `hidden/mod.rs` may declare with `#[path]`, each with its module's name.
-const SHARED: [(&str, &str); 2] = [(FOLDER, FOLDER), ("public/model", "model")];
+const SHARED: [(&str, &str); 3] = [
+    (FOLDER, FOLDER),
+    ("public/model", "model"),
+    ("public", "public"),
+];
 /// The paths that belong only to the simulation's program, and not to the module.
 const PROGRAM: [&str; 3] = ["main.rs", "play.rs", "play/"];
 

@@ -123,15 +123,17 @@ impl Gradebook {
                    result USING (fingerprint) WHERE +attempt.exercise = ? ORDER BY student, \
                    number, content";
         let mut shared: HashMap<String, Verdict> = HashMap::new();
-        let rows: Vec<Result<Attempt, GradebookError>> = self.select(sql, [exercise], |row| {
+        let is_syllabus = self.chosen_version(exercise)? == Some(true);
+        let rows: Vec<_> = self.select(sql, [exercise], |row| {
             let statuses: Option<String> = row.get("statuses")?;
             if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
-                return read_attempt(row, verdict.clone()).map(Ok);
+                return read_attempt(row, verdict.clone()).map(|it| Some(Ok(it)));
             }
 
             let stored = match self.verdict(&row.get::<_, String>("report")?) {
+                Ok(verdict) if verdict.is_of_syllabus() != is_syllabus => return Ok(None),
                 Ok(verdict) => verdict,
-                Err(damaged) => return Ok(Err(damaged)),
+                Err(damaged) => return Ok(Some(Err(damaged))),
             };
             let scored = score(&stored);
             let is_rescored = scored.is_some();
@@ -144,9 +146,9 @@ impl Gradebook {
             if is_rescored && let Some(statuses) = statuses {
                 shared.insert(statuses, verdict.clone());
             }
-            read_attempt(row, verdict).map(Ok)
+            read_attempt(row, verdict).map(|it| Some(Ok(it)))
         })?;
-        by_student(rows)
+        by_student(rows.into_iter().flatten().collect())
     }
 
     fn attempts_between(
@@ -159,14 +161,15 @@ impl Gradebook {
         // row.
         let sql = "SELECT * FROM attempt JOIN result USING (fingerprint) WHERE +attempt.exercise \
                    = ? AND student BETWEEN ? AND ? ORDER BY student, number, content";
-        let rows: Vec<Result<Attempt, GradebookError>> =
-            self.select(sql, params![exercise, first, last], |row| {
-                match self.verdict(&row.get::<_, String>("report")?) {
-                    Ok(verdict) => read_attempt(row, verdict).map(Ok),
-                    Err(damaged) => Ok(Err(damaged)),
-                }
-            })?;
-        by_student(rows)
+        let is_syllabus = self.chosen_version(exercise)? == Some(true);
+        let rows: Vec<_> = self.select(sql, params![exercise, first, last], |row| {
+            match self.verdict(&row.get::<_, String>("report")?) {
+                Ok(verdict) if verdict.is_of_syllabus() != is_syllabus => Ok(None),
+                Ok(verdict) => read_attempt(row, verdict).map(|it| Some(Ok(it))),
+                Err(damaged) => Ok(Some(Err(damaged))),
+            }
+        })?;
+        by_student(rows.into_iter().flatten().collect())
     }
 
     /// Returns the sorted names of the exercises that have an attempt or a correction.

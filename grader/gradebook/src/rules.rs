@@ -125,6 +125,7 @@ impl Rules {
                 step: file.step,
                 late: file.late,
                 spec: None,
+                syllabus: None,
             },
             exercises: file.exercises,
             extensions: file.extensions,
@@ -164,6 +165,16 @@ impl Rules {
             .iter()
             .filter_map(|extension| extension.exercise.as_deref());
         self.exercises.keys().map(String::as_str).chain(extended)
+    }
+
+    /// Returns whether the class takes the syllabus version, for each exercise whose rules say so.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn versions(&self) -> BTreeMap<String, bool> {
+        let exercises = self.exercises.iter();
+        exercises
+            .filter_map(|(name, terms)| Some((name.clone(), terms.syllabus?)))
+            .collect()
     }
 
     /// Returns the path of each spec that the rules name, by exercise. `path` is the rules' own

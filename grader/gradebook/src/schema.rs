@@ -174,4 +174,11 @@ CREATE TABLE seed (
     text     TEXT NOT NULL
 ) STRICT;
 ",
+    "
+-- The version of an exercise that the class takes. Without a row, it is the full one.
+CREATE TABLE version (
+    exercise    TEXT PRIMARY KEY,
+    is_syllabus INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+",
 ];

@@ -46,6 +46,8 @@ pub const FOREIGN_CRATE: &Rule = rule::FOREIGN_CRATE;
 
 /// The spec tag that makes the policy refuse `static`.
 const SHARED_NOTHING: &str = "shared-nothing";
+/// The spec tag that lets code read the name of its thread.
+const THREAD_NAMES: &str = "thread-names";
 
 /// A violation of the policy, and its position in the submission.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
@@ -155,6 +157,9 @@ fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> 
         findings.extend(modules::inspect(file, tree));
         if tags.iter().any(|tag| tag == SHARED_NOTHING) {
             findings.extend(shared_memory::inspect(tokens));
+        }
+        if tags.iter().any(|tag| tag == THREAD_NAMES) {
+            findings.retain(|finding| finding.rule != rule::THREAD_NAME);
         }
         refusals.extend(findings.into_iter().map(|finding| Refusal {
             path: file.path.clone(),

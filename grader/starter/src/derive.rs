@@ -34,6 +34,7 @@ mod prototype;
 mod reach;
 mod regions;
 mod retention;
+mod skeleton;
 mod tidy;
 mod type_index;
 mod unread;
@@ -44,6 +45,7 @@ pub(crate) use marker::Marker;
 #[doc(hidden)]
 pub use marker::is_marker;
 pub use prototype::contract_text;
+pub(crate) use skeleton::skeleton;
 
 use bodies::Filling;
 

@@ -26,6 +26,7 @@ mod prepared;
 mod provenance;
 mod reference_times;
 mod stopped;
+mod syllabus_notes;
 mod syntax_hints;
 mod verdict;
 mod wording;

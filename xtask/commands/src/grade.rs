@@ -26,6 +26,7 @@ pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
 
     let session = Session::new(host)?
+        .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .with_overlay_or_spec(arguments.overlay_or_spec(), &arguments.exercises)?
         .with_diagnosis(!arguments.no_diagnosis);
     let mut files = FileRoles::default();
@@ -70,7 +71,8 @@ fn grade_solutions(
         .unwrap_or_default();
 
     let submission = arguments.submission.as_deref();
-    if submission.is_none() && arguments.exercises.is_empty() {
+    let grades_all = submission.is_none() && arguments.exercises.is_empty();
+    if grades_all && !arguments.syllabus {
         anstream::eprintln!(
             "note: grading the reference solution of every exercise, which takes a long time.\n\
              To grade just one, add its name, which `{0} list` shows.\n\
@@ -80,7 +82,10 @@ fn grade_solutions(
             host.name()
         );
     }
-    let (profile, exercises) = sandboxing::profile_and_exercises(session.course(), arguments)?;
+    let (profile, mut exercises) = sandboxing::profile_and_exercises(session.course(), arguments)?;
+    if grades_all && arguments.syllabus {
+        exercises = session.course().syllabus_exercises();
+    }
     if cfg!(not(feature = "authoring"))
         && submission.is_some()
         && grades_student_tests(session.course(), &arguments.exercises)
@@ -137,7 +142,7 @@ fn grade_solutions(
 /// workspace reads that file to record the grade.
 pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Result<u8, Failure> {
     let outlet = Outlet::open(json).map_err(Failure::setup)?;
-    let session = Session::new(host)?;
+    let session = session_for_own(folder, host)?;
     let names = [name.to_owned()];
     let exercise = session.exercise(name)?;
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
@@ -185,7 +190,7 @@ pub fn build_own(
     json: &Path,
     host: &dyn Host,
 ) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+    let session = session_for_own(folder, host)?;
     let course = session.course();
     let exercise = session.exercise(name)?;
     let test = DebugBuild::full_name(&exercise, test).map_err(Failure::usage)?;
@@ -205,6 +210,12 @@ pub fn build_own(
         }
         Err(error) => Err(Failure::setup(error)),
     }
+}
+
+/// Opens the course with the versions of the workspace that contains an exercise's `folder`.
+fn session_for_own(folder: &Path, host: &dyn Host) -> Result<Session, Failure> {
+    let workspace = folder.join("../..");
+    Session::new(host)?.map(|course| course.with_versions_of(&workspace).map_err(Failure::setup))
 }
 
 /// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its

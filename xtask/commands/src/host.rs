@@ -54,12 +54,8 @@ pub trait Host {
         self.hand_over(Feature::Authoring)
     }
 
-    /// Reads the `class.toml` at `path`, and returns the specs that it names, by exercise.
-    fn class_specs(
-        &self,
-        path: &Path,
-        _course: &Course,
-    ) -> Result<BTreeMap<String, PathBuf>, Failure> {
+    /// Reads the `class.toml` at `path`, and returns the versions and specs that it names.
+    fn class_specs(&self, path: &Path, _course: &Course) -> Result<ClassSpecs, Failure> {
         Err(Failure::usage(format!(
             "this program was built without the code that reads {}",
             path.display()
@@ -96,4 +92,13 @@ pub(crate) fn find_checkout(here: &Path) -> Result<Course, Failure> {
         CourseError::NoCourse { .. } => Failure::usage(error),
         _ => Failure::setup(error),
     })
+}
+
+/// What a `class.toml` says about each exercise's rubric.
+#[derive(Debug, Default)]
+pub struct ClassSpecs {
+    /// Whether the class takes the syllabus version, by exercise.
+    pub versions: BTreeMap<String, bool>,
+    /// The path of the instructor's spec, by exercise.
+    pub specs: BTreeMap<String, PathBuf>,
 }

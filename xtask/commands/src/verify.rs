@@ -13,7 +13,7 @@ use crate::output;
 use crate::session::Session;
 
 pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+    let session = Session::new(host)?.with_syllabus(arguments.syllabus, &arguments.exercises)?;
     let options = |grading| verify::Options {
         grading,
         repeat: arguments.repeat,
@@ -32,7 +32,11 @@ pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
             .with_progress(arguments.jobs, work)
             .map_err(Failure::usage);
     }
-    let work = |grading| verify::verify(session.course(), &arguments.exercises, &options(grading));
+    let mut names = arguments.exercises.clone();
+    if arguments.syllabus && names.is_empty() {
+        names = session.course().syllabus_exercises();
+    }
+    let work = |grading| verify::verify_both_versions(session.course(), &names, &options(grading));
     let report = session
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;

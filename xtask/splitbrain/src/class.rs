@@ -22,7 +22,7 @@ use grader::grade::Options;
 
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
-use crate::{retest, specs, upload};
+use crate::{retest, specs, upload, versions};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -84,7 +84,10 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let maximum = maximum_of_grades(flags)?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
-    let session = Session::new(host)?.with_diagnosis(!arguments.no_diagnosis);
+    let session = Session::new(host)?
+        .with_diagnosis(!arguments.no_diagnosis)
+        .with_syllabus(arguments.syllabus, &arguments.exercises)?
+        .map(|course| versions::choose(course, &rules, &rules_path, &gradebook_path, flags))?;
     let mut request = Request {
         arguments,
         class,
@@ -112,7 +115,8 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         request.rules = request.rules.with_maximum(&exercise.name, maximum);
     }
     let rules = &request.rules;
-    let seed_notes = seeds.remember(&run, &course, &mut gradebook)?;
+    let mut remembered = seeds.remember(&run, &course, &mut gradebook)?;
+    remembered.extend(versions::remember(&run, &course, &mut gradebook)?);
     let (course, mut overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
@@ -130,6 +134,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let graded: Vec<String> = run.exercises.iter().map(|it| it.name.clone()).collect();
     ineffective.extend(specs::unused(&course, &rules_path, &graded));
     ineffective.extend(seeds.discarded_shards(&run));
+    ineffective.extend(versions::warnings(&course, rules, &gradebook)?);
     output::print(&classroom::summary_with_settings(
         &run,
         &without_leavers(&standings, &leavers),
@@ -142,7 +147,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     for note in overlay_notes
         .into_iter()
         .chain(spec_notes)
-        .chain(seed_notes)
+        .chain(remembered)
     {
         output::print(&format!("\n{note}\n"))?;
     }

@@ -16,14 +16,14 @@ mod similar;
 mod simulate;
 mod specs;
 mod upload;
+mod versions;
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::ExitCode;
 
 use commands::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
 use commands::exit::Failure;
-use commands::host::Host;
+use commands::host::{ClassSpecs, Host};
 use grader::course::{Course, CourseError};
 
 /// False if `cargo xtask` has built this program, to hand commands over to it.
@@ -61,13 +61,12 @@ impl Host for Splitbrain {
         }
     }
 
-    fn class_specs(
-        &self,
-        path: &Path,
-        course: &Course,
-    ) -> Result<BTreeMap<String, PathBuf>, Failure> {
+    fn class_specs(&self, path: &Path, course: &Course) -> Result<ClassSpecs, Failure> {
         let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
-        specs::named_in(&rules, path, course)
+        Ok(ClassSpecs {
+            specs: specs::named_in(&rules, path, course)?,
+            versions: rules.versions(),
+        })
     }
 
     fn correct(&self, arguments: &CorrectArgs) -> Result<u8, Failure> {

@@ -18,7 +18,7 @@ use crate::class::{self, beside, overlay_failure};
 use crate::outputs::{
     OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };
-use crate::{correct, specs, upload};
+use crate::{correct, specs, upload, versions};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
 pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Failure> {
@@ -29,19 +29,19 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     let mut gradebook = correct::open_existing_gradebook(&gradebook_path)?;
     let (rules, rules_path) = read_rules(arguments, &gradebook_path)?;
 
-    // Use the overlays that the exercises were graded with.
-    let session = Session::new(host)?;
+    // Use the versions and overlays that the exercises were graded with.
+    let session = Session::new(host)?.map(|course| versions::recall(course, &gradebook))?;
     let mut overlays =
         Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
 
     // A spec that has changed since then is reported, and is applied only by grading again.
     let class_specs = specs::named_in(&rules, &rules_path, &course)?;
-    let checked = session
-        .course()
-        .clone()
-        .with_class_specs(&rules_path, &class_specs);
-    checked.map_err(Failure::usage)?;
+    let of_rules = Session::new(host)?.course().clone();
+    let of_rules = of_rules.with_versions(&rules_path, rules.versions());
+    versions::recall(of_rules.map_err(Failure::usage)?, &gradebook)?
+        .with_class_specs(&rules_path, &class_specs)
+        .map_err(Failure::usage)?;
     overlays
         .add_class_specs(&class_specs)
         .map_err(overlay_failure)?;
@@ -50,6 +50,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     unnamed.retain(|name| !class_specs.contains_key(name));
     let mut warnings = overlays.changed_since_grading();
     warnings.extend(specs::unused(&course, &rules_path, &unnamed));
+    warnings.extend(versions::warnings(&course, &rules, &gradebook)?);
 
     let mut files = file_roles(arguments, &gradebook_path, &rules_path, &rules);
     files.reads_course(&course);

@@ -31,6 +31,9 @@ mod rubrics;
 #[path = "installed/school.rs"]
 mod school;
 #[cfg(target_os = "linux")]
+#[path = "installed/syllabus.rs"]
+mod syllabus;
+#[cfg(target_os = "linux")]
 #[path = "installed/term.rs"]
 mod term;
 

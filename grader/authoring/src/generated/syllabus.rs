@@ -3,6 +3,7 @@
 //!
 //! Both pages are optional. A course gets them by creating the files with the right markers.
 
+use rules::outline::Hours;
 use serde::Deserialize;
 use verdict::course::{Course, CourseError, Exercise};
 
@@ -28,6 +29,8 @@ struct Row<'a> {
     exercise: &'a Exercise,
     listing: Option<&'a Listing>,
     errata: Vec<Erratum>,
+    /// The working time of the exercise's syllabus version, if it has one.
+    syllabus_hours: Option<Hours>,
 }
 
 /// Returns the path and the up-to-date text of each page that the course has.
@@ -85,6 +88,7 @@ fn rows<'a>(
             exercise,
             listing,
             errata,
+            syllabus_hours: course.syllabus_version(&exercise.name)?.map(|it| it.hours),
         });
     }
     rows.sort_by_key(|row| position(row.exercise).unwrap_or(usize::MAX));
@@ -98,13 +102,18 @@ impl Row<'_> {
 }
 
 fn table(rows: &[Row<'_>]) -> String {
-    let mut text = String::from(
+    let has_versions = rows.iter().any(|row| row.syllabus_hours.is_some());
+    let (last_title, last_rule) = match has_versions {
+        true => (" Syllabus version |", "---|"),
+        false => ("", ""),
+    };
+    let mut text = format!(
         "| No. | Title in the syllabus | Crate | What the student builds | Hidden tests | Mutants \
-         | Corrections |\n|---|---|---|---|--:|--:|--:|\n",
+         | Corrections |{last_title}\n|---|---|---|---|--:|--:|--:|{last_rule}\n",
     );
     for row in rows {
         let Exercise { name, spec, .. } = row.exercise;
-        let cells = [
+        let mut cells = vec![
             spec.id.clone(),
             row.title()
                 .unwrap_or_else(|| "(not in the syllabus)".to_owned()),
@@ -118,6 +127,12 @@ fn table(rows: &[Row<'_>]) -> String {
                 count => format!("[{count} corrections](../{}#{name})", errata::PAGE),
             },
         ];
+        if has_versions {
+            cells.push(match row.syllabus_hours {
+                Some(hours) => format!("[{hours}]({name}/syllabus/README.md)"),
+                None => "none".to_owned(),
+            });
+        }
         text += &format!("| {} |\n", cells.join(" | "));
     }
     text

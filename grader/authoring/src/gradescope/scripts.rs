@@ -30,7 +30,7 @@ pub(super) fn render(
          seconds={}\n\
          rust={}\n",
         exercise.name,
-        grade_options(course, has_overlay, settings.presentation).join(" "),
+        grade_options(course, exercise, has_overlay, settings.presentation).join(" "),
         (u32::from(settings.timeout_minutes) * 60).saturating_sub(MARGIN_SECONDS),
         rust_version(course),
     );
@@ -44,9 +44,17 @@ pub(super) fn render(
 
 /// Returns the flags for `grade`. Defaults are omitted, since a course of version 0.1.0 lacks these
 /// flags.
-fn grade_options(course: &Course, has_overlay: bool, presentation: Presentation) -> Vec<String> {
+fn grade_options(
+    course: &Course,
+    exercise: &Exercise,
+    has_overlay: bool,
+    presentation: Presentation,
+) -> Vec<String> {
     let default = Presentation::default();
     let mut options = vec!["--format gradescope".to_owned()];
+    if exercise.is_of_syllabus() {
+        options.push("--syllabus".to_owned());
+    }
     if !course.has_diagnosis() {
         options.push("--no-diagnosis".to_owned());
     }

@@ -30,6 +30,33 @@ pub(super) fn must_be_caught(exercise: &ExerciseUnderTest) -> Vec<&PreparedMutan
     exercise.mutants.iter().filter(fails).collect()
 }
 
+/// Reports the mutants that [must be caught](must_be_caught), but were not.
+pub(super) fn check_caught(
+    exercise: &ExerciseUnderTest,
+    observed: &Observations,
+    report: &mut ExerciseReport,
+) {
+    if report.fault.is_some() || report.counts.tried == 0 {
+        return;
+    }
+    let mut missed = must_be_caught(exercise);
+    missed.retain(|mutant| !observed.caught_publicly.contains(&mutant.name));
+    for mutant in missed {
+        let mut message = "would fail this exercise, but passes `check`; add a public test or a \
+                           story that rejects it"
+            .to_owned();
+        if !exercise.kit.exercise.is_of_syllabus() {
+            message += &format!(". {}", advice(exercise));
+        }
+        report.breach(Law::Agreement, &mutant.file, message);
+    }
+}
+
+fn advice(exercise: &ExerciseUnderTest) -> String {
+    let name = exercise.name();
+    format!("`cargo xtask mutants {name} --public` shows what they find")
+}
+
 pub(super) fn check(
     exercise: &ExerciseUnderTest,
     observed: &Observations,
@@ -45,10 +72,7 @@ pub(super) fn check(
     }
     let caught = &observed.caught_publicly;
     let has_lesson = exercise.kit.exercise.folder.join(LESSON).exists();
-    let advice = format!(
-        "`cargo xtask mutants {} --public` shows what they find",
-        exercise.name()
-    );
+    let advice = advice(exercise);
     for rule in &exercise.kit.spec().essential_rules {
         if has_lesson && !mutants_of(exercise, rule).any(|it| caught.contains(&it.name)) {
             let message = format!(
@@ -59,14 +83,8 @@ pub(super) fn check(
             report.breach(Law::Agreement, "the public tests", message);
         }
     }
+    check_caught(exercise, observed, report);
     let required = must_be_caught(exercise);
-    for mutant in required.iter().filter(|it| !caught.contains(&it.name)) {
-        let message = format!(
-            "would fail this exercise, but passes `check`; add a public test or a story that \
-             rejects it. {advice}"
-        );
-        report.breach(Law::Agreement, &mutant.file, message);
-    }
 
     // Enough of the other mutants must get past the public tests.
     let in_ten = if has_lesson {

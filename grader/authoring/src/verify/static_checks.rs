@@ -20,6 +20,10 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     let Ok(exercise) = course.exercise(name) else {
         return;
     };
+    if exercise.is_of_syllabus() {
+        super::syllabus::check(course, &exercise, report);
+        return check_errata(course, &exercise, report);
+    }
     check_handout(course, &exercise, report);
     check_lesson(course, &exercise, report);
     check_errata(course, &exercise, report);
@@ -129,7 +133,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     if !names_items && !exercise.syllabus_path().exists() {
         return;
     }
-    let syllabus = match Contract::load(&exercise.syllabus_path()) {
+    let mut syllabus = match Contract::load(&exercise.syllabus_path()) {
         Ok(syllabus) => syllabus,
         Err(error) => {
             let culprit = relative_path(&exercise.syllabus_path(), course);
@@ -137,15 +141,34 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         }
     };
     // Preparing the exercise reports a contract that cannot be read.
-    let Ok(contract) = Contract::load(&exercise.contract_path()) else {
+    let Ok(mut contract) = Contract::load(&course.contract_path_of(&exercise.name)) else {
         return;
     };
-    let differences = contract::differences(&syllabus, &contract);
+    if course.syllabus_exercises().contains(&exercise.name) {
+        // The syllabus's bodies are there for the starter, and are not part of the API.
+        remove_bodies(&mut syllabus);
+        remove_bodies(&mut contract);
+    }
+    let mut differences = contract::differences(&syllabus, &contract);
+    // The full exercise may leave `Send` and `Sync` to a test.
+    let of_contract = contract.paths();
+    differences.retain(|item| {
+        let is_auto_trait = item.starts_with("impl Send for") || item.starts_with("impl Sync for");
+        !is_auto_trait || of_contract.contains(item)
+    });
     let files = errata::files_of(course, &exercise.name);
     let own = course.errata_path_of(&exercise.name);
     let culprit = relative_path(files.first().unwrap_or(&own), course);
-    for message in errata::check(&differences, &syllabus.paths(), &contract.paths(), &entries) {
+    for message in errata::check(&differences, &syllabus.paths(), &of_contract, &entries) {
         report.breach(Law::Errata, &culprit, message);
+    }
+}
+
+fn remove_bodies(contract: &mut Contract) {
+    for item in &mut contract.items {
+        if let contract::Item::Implementation(block) = item {
+            block.functions.iter_mut().for_each(|it| it.body = None);
+        }
     }
 }
 

@@ -17,7 +17,7 @@ use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 /// instead of reporting them.
 pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
     let mut outcome = Outcome::default();
-    if exercise.kit.exercise.folder.join(FOLDER).is_dir()
+    if exercise.kit.exercise.version_folder().join(FOLDER).is_dir()
         && let Err(error) = check_all(exercise, write, &mut outcome)
     {
         report_error(&error, &mut outcome);

@@ -257,7 +257,8 @@ impl Update<'_> {
     }
 
     fn verify(&self) -> StepResult {
-        let report = super::run(self.course, &[self.name.to_owned()], self.options, true)?;
+        let report =
+            super::run_both_versions(self.course, &[self.name.to_owned()], self.options, true)?;
         let message = render::render(&report);
         match report.exit_code() {
             0 => Ok(render::render_counts(&report.exercises[0].counts)),

@@ -43,6 +43,8 @@ pub(super) struct Terms {
     pub(super) late: Option<Late>,
     /// The instructor's spec, relative to the file's folder. It has no default.
     pub(super) spec: Option<PathBuf>,
+    /// Whether the class takes the exercise's syllabus version.
+    pub(super) syllabus: Option<bool>,
 }
 
 /// Which attempt counts.

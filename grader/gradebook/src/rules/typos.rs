@@ -137,7 +137,7 @@ impl Typo {
             _ if value.ends_with('%') => Some(Self::Number),
             "maximum" | "step" | "per-day" | "at-most" | "weight" | "at-least" | "bonus-needs"
             | "bonus-points" => value.parse::<f64>().is_err().then_some(Self::Number),
-            "of-earned" | "bonus" | "blank-is-missing" => {
+            "of-earned" | "bonus" | "blank-is-missing" | "syllabus" => {
                 value.parse::<bool>().is_err().then_some(Self::Boolean)
             }
             "time-zone" | "attempt" | "student" | "exercise" | "reason" | "rounding" | "name"

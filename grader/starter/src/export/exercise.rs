@@ -23,8 +23,9 @@ pub(super) fn files(
 ) -> Result<Files, ExportError> {
     let mut files = Files::new();
     files.insert("README.md".to_owned(), handout(course, exercise)?);
-    if exercise.folder.join(LESSON).is_file() {
-        files.insert(LESSON.to_owned(), read(&exercise.folder.join(LESSON))?);
+    let lesson = exercise.version_folder().join(LESSON);
+    if lesson.is_file() {
+        files.insert(LESSON.to_owned(), read(&lesson)?);
     }
     files.extend(rust_files(exercise, "public")?);
     files.extend(rust_files(exercise, "examples")?);
@@ -38,13 +39,14 @@ pub(super) fn files(
     files.insert("Cargo.toml".to_owned(), manifest);
 
     let withheld = leak::Withheld {
-        reference: exercise.reference()?,
+        reference: super::starter_source(exercise)?,
         hidden: rust_files(exercise, "hidden")?,
         mutants: mutants(exercise)?,
         tests: exercise
             .spec
             .tests()
             .into_iter()
+            .filter(|test| !test.starts_with("public::"))
             .map(str::to_owned)
             .collect(),
     };
@@ -66,7 +68,7 @@ fn handout(course: &Course, exercise: &Exercise) -> Result<String, ExportError> 
 
 /// Returns the path of the exercise's lesson in the workspace, or of its handout if it has none.
 pub(super) fn first_page(exercise: &Exercise) -> String {
-    let page = if exercise.folder.join(LESSON).is_file() {
+    let page = if exercise.version_folder().join(LESSON).is_file() {
         LESSON
     } else {
         "README.md"
@@ -76,7 +78,10 @@ pub(super) fn first_page(exercise: &Exercise) -> String {
 
 /// The package that replays the exercise's simulations, if it has one.
 pub(super) fn simulation_package(exercise: &Exercise) -> Option<String> {
-    let manifest = exercise.folder.join(SIMULATION).join("Cargo.toml");
+    let manifest = exercise
+        .version_folder()
+        .join(SIMULATION)
+        .join("Cargo.toml");
     manifest
         .is_file()
         .then(|| format!("{}-{SIMULATION}", exercise.name))
@@ -98,11 +103,12 @@ fn rust_files(exercise: &Exercise, subfolder: &str) -> Result<Files, ExportError
 }
 
 fn files_in(exercise: &Exercise, subfolder: &str, extension: &str) -> Result<Files, ExportError> {
-    let folder = exercise.folder.join(subfolder);
+    let base = exercise.version_folder();
+    let folder = base.join(subfolder);
     if !folder.is_dir() {
         return Ok(Files::new());
     }
-    read_below(&exercise.folder, &folder, |entry| {
+    read_below(&base, &folder, |entry| {
         entry.file_type().is_dir() || entry.path().extension().is_some_and(|end| end == extension)
     })
 }

@@ -33,6 +33,11 @@ pub(super) fn text(
     if files.contains_key(GLOSSARY) {
         reading += &format!("\nThe [glossary]({GLOSSARY}) explains the terms.");
     }
+    if exercises.iter().any(Exercise::is_of_syllabus) {
+        reading += "\nA *syllabus version* asks only for what the syllabus prints, which is the \
+                    description that this course was written from. It has no lesson and no \
+                    stories, so `why` and `play` do not apply to it.";
+    }
     let rules: String = RULES.iter().map(|rule| rule_row(rule)).collect();
     let commands = if has_commands {
         commands_section(example, is_learners)

@@ -155,7 +155,7 @@ fn data_files(
             Ok::<_, std::convert::Infallible>(starter.get(path).cloned())
         });
         let mut tests = public_tests::list(&exercise.public_files()?, &handout);
-        let lesson = exercise.folder.join(super::exercise::LESSON);
+        let lesson = exercise.version_folder().join(super::exercise::LESSON);
         if lesson.exists() {
             public_tests::sort_by_lesson(&mut tests, &read(&lesson)?);
         }
@@ -198,7 +198,7 @@ fn hint_files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportEr
     let mut files = Files::new();
     for exercise in exercises {
         let path = course.hints_path_of(&exercise.name);
-        if !path.exists() {
+        if !path.exists() || exercise.is_of_syllabus() {
             continue;
         }
         let by_name: HintsByTest = rules::json::from_str(&read(&path)?)

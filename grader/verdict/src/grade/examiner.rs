@@ -14,6 +14,7 @@ use super::overlay_control;
 use super::pipeline::grade_within;
 use super::prepared::{Prepared, PreparedError};
 use super::stopped::Stopped;
+use super::syllabus_notes;
 use super::verdict::stopped;
 use crate::compile::digest::Digest;
 use crate::course::{Course, Exercise};
@@ -215,8 +216,15 @@ impl<'a> Examiner<'a> {
             None => failure_findings::findings(&verdict, &submission.files),
         };
         verdict.findings.extend(findings);
-        let stories = advice::stories_of_broken_rules(&verdict, &exercise.folder);
+        let stories = advice::stories_of_broken_rules(&verdict, &exercise.version_folder());
         verdict.findings.extend(stories);
+        syllabus_notes::add(
+            &mut verdict,
+            self.course,
+            exercise,
+            origin,
+            &submission.files,
+        );
         verdict.folder = Some(submission.folder.display().to_string());
         verdict
     }

@@ -106,7 +106,7 @@ impl Prepared {
 }
 
 fn read_hidden_tests(exercise: &Exercise) -> Result<Suite, PreparedError> {
-    let folder = exercise.folder.join("hidden");
+    let folder = exercise.version_folder().join("hidden");
     Suite::read(&exercise.hidden_files()?, &folder).map_err(|mut errors| {
         // The suite assumes that all files are in `folder`, but some may come from an overlay.
         for error in &mut errors {

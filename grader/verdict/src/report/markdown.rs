@@ -94,7 +94,7 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
         blocks.push(text);
     }
     blocks.extend(words::cap_explanation(verdict));
-    if !verdict.findings.is_empty() {
+    if !verdict.shown_findings().is_empty() {
         blocks.push(fenced(&terminal::listing(&verdict.shown_findings()), ""));
     }
     let rows = words::rows_to_show(verdict);

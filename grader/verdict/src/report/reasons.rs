@@ -11,7 +11,7 @@ use crate::score::{TestResult, Verdict};
 /// first.
 pub(super) fn of_verdict(verdict: &Verdict) -> String {
     let mut paragraphs = without_findings(verdict);
-    if !verdict.findings.is_empty() {
+    if !verdict.shown_findings().is_empty() {
         paragraphs.push(terminal::listing(&verdict.shown_findings()));
     }
     paragraphs.join("\n\n")
@@ -29,7 +29,7 @@ pub(super) fn without_findings(verdict: &Verdict) -> Vec<String> {
         paragraphs.push(text);
     }
     paragraphs.extend(words::cap_explanation(verdict));
-    let summary = sanitize::line(&words::summary(verdict));
+    let summary = sanitize::long_line(&words::summary(verdict));
     if !summary.is_empty() {
         paragraphs.push(summary);
     }

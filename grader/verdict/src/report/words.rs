@@ -132,10 +132,19 @@ pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
 pub fn summary(verdict: &Verdict) -> String {
     let mut letters = verdict.summary.chars();
     match (verdict.outcome, letters.next()) {
-        (Outcome::Graded, _) => student_tests(verdict).unwrap_or_default(),
+        (Outcome::Graded, _) => student_tests(verdict)
+            .or_else(|| not_shown(verdict))
+            .unwrap_or_default(),
         (_, None) => String::new(),
         (_, Some(first)) => first.to_uppercase().chain(letters).collect(),
     }
+}
+
+/// Says what a pass in a syllabus version does not show.
+fn not_shown(verdict: &Verdict) -> Option<String> {
+    let mut findings = verdict.findings.iter();
+    let note = findings.find(|it| it.subject == crate::score::Finding::NOT_SHOWN)?;
+    verdict.passed.then(|| sanitize::long_line(&note.message))
 }
 
 /// Explains how the student's own tests affect the points.

@@ -19,12 +19,13 @@ impl Verdict {
     /// Returns whether it is worth comparing the submission's failures with those of the mutants.
     ///
     /// The submission must have some points and fail several tests, all of them by assertions. A
-    /// panic or a timeout leaves no value to compare.
+    /// panic or a timeout leaves no value to compare. The mutants name only the full exercise's tests.
     #[must_use]
     pub fn is_diagnosable(&self) -> bool {
         let tests = self.graded_criteria().flat_map(|row| &row.tests);
         let mut failed = tests.filter(|test| !test.passed());
         self.outcome == Outcome::Graded
+            && !self.is_of_syllabus()
             && self.points > Some(Points::ZERO)
             && failed.clone().count() > 1
             && failed.all(|test| test.status == Status::Failed && test.place.is_none())

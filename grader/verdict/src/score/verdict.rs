@@ -87,11 +87,20 @@ impl Verdict {
     }
 
     /// Returns the findings that reports for people show. This omits the finding about broken
-    /// essential rules, because those reports already list the rules at the top.
+    /// essential rules, because those reports already list the rules at the top. What a pass does
+    /// not show is part of their summary instead.
     pub(crate) fn shown_findings(&self) -> Vec<Finding> {
         let mut findings = self.findings.clone();
         findings.retain(|finding| finding.kind() != FindingKind::EssentialRule);
+        findings.retain(|finding| finding.subject != Finding::NOT_SHOWN);
         findings
+    }
+
+    /// Whether the submission was graded with the exercise's syllabus version.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_of_syllabus(&self) -> bool {
+        self.title.ends_with(rules::spec::Spec::SYLLABUS_TITLE)
     }
 
     /// Returns the criteria that count. One with 0 points is left out, although its results are
@@ -227,6 +236,11 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// The subject of the note on what the tests of a syllabus version cannot show.
+    pub(crate) const NOT_SHOWN: &str = "What a pass does not show";
+    /// The subject of the note that a submission lacks only what the course has added.
+    pub(crate) const BEYOND_SYLLABUS: &str = "The course asks for more than the syllabus";
+
     /// Creates a finding that has no location in the submission.
     #[must_use]
     pub fn new(subject: &str, message: impl Into<String>, remedy: Option<&str>) -> Self {

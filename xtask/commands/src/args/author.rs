@@ -20,6 +20,9 @@ pub struct VerifyArgs {
     /// run clippy, rustdoc and its Cargo tests. Steps whose inputs have not changed are skipped
     #[arg(long, conflicts_with_all = ["repeat", "counts"])]
     pub update: bool,
+    /// Check only the syllabus versions, which are otherwise checked after the full exercises
+    #[arg(long, conflicts_with = "update")]
+    pub syllabus: bool,
     /// Run every hidden test N times, each repetition with a fresh seed
     #[arg(long, default_value_t = 1, value_name = "N")]
     pub repeat: u32,

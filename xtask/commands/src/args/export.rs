@@ -27,6 +27,10 @@ pub struct ExportArgs {
         requires = "exercises"
     )]
     pub gradescope: Option<PathBuf>,
+    /// Export the exercises as the syllabus prints them. If none is named, these are all that have
+    /// such a version. A workspace keeps its version
+    #[arg(long)]
+    pub syllabus: bool,
     /// Use the specs that this class.toml names [default: that of the earlier export, or class.toml
     /// in the current folder]
     #[arg(long, value_name = "FILE")]

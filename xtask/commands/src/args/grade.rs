@@ -26,6 +26,10 @@ pub struct GradeArgs {
         conflicts_with_all = ["submission", "max_points", "visibility"]
     )]
     pub tests: Option<PathBuf>,
+    /// Grade the exercise as the syllabus prints it, without what the course has added. Ten
+    /// exercises have such a version. The gradebook of a class remembers it
+    #[arg(long, conflicts_with = "tests")]
+    pub syllabus: bool,
     /// Use your own pass mark or weights. The file needs only what differs from the course's spec,
     /// as in {"passing_score": 80}. The gradebook of a class remembers it
     #[arg(long, value_name = "FILE", conflicts_with = "overlay")]
@@ -188,6 +192,7 @@ const ONLY_FOR_GRADING: &[&str] = &[
     "exercises",
     "submission",
     "tests",
+    "syllabus",
     "spec",
     "overlay",
     "format",

@@ -10,14 +10,15 @@ use verdict::course::Course;
 
 use crate::args::ExportArgs;
 use crate::exit::Failure;
-use crate::host::Host;
+use crate::host::{ClassSpecs, Host};
+use crate::session::Session;
 
 const DEFAULT_RULES: &str = "class.toml";
 
-/// Adds the specs that the class's rules name for the `exercises`, and for those that the workspace
-/// has already.
-pub(super) fn with_class_specs(
-    course: Course,
+/// Returns the course with the versions and specs that the workspace, the class's rules and the
+/// flags choose for the `exercises`, and for those that the workspace has already.
+pub(super) fn apply(
+    session: Session,
     exercises: &[String],
     arguments: &ExportArgs,
     host: &dyn Host,
@@ -26,32 +27,23 @@ pub(super) fn with_class_specs(
         .to
         .as_deref()
         .filter(|to| authoring::export::is_workspace(to));
-    let (path, mut specs) = if let Some(path) = &arguments.rules {
-        (path.clone(), host.class_specs(path, &course)?)
-    } else if let Some(path) = workspace.and_then(remembered_rules) {
-        let path = path.canonicalize().map_err(|error| {
-            Failure::usage(format!(
-                "{} has the rules of this workspace, but cannot be read ({error}), so nothing was \
-                 changed; pass its new location with `--rules`",
-                path.display()
-            ))
-        })?;
-        let specs = host.class_specs(&path, &course)?;
-        (path, specs)
-    } else {
-        // The user has not asked for this file, so it must not stop the export.
-        let path = Path::new(DEFAULT_RULES);
-        match path.is_file().then(|| host.class_specs(path, &course)) {
-            Some(Ok(specs)) if !specs.is_empty() => (path.to_owned(), specs),
-            Some(Err(failure)) => {
-                anstream::eprintln!(
-                    "warning: no spec from {DEFAULT_RULES} is used: {}",
-                    failure.message
-                );
-                return Ok(course);
-            }
-            _ => return Ok(course),
+    let rules = read_rules(session.course(), workspace, arguments, host)?;
+
+    // A spec is checked against its exercise's version, so the versions come first.
+    let session = session.map(|mut course| {
+        if let Some((path, chosen)) = &rules {
+            let with_versions = course.with_versions(path, chosen.versions.clone());
+            course = with_versions.map_err(Failure::usage)?;
         }
+        match workspace {
+            Some(workspace) => course.with_versions_of(workspace).map_err(Failure::usage),
+            None => Ok(course),
+        }
+    })?;
+    let session = session.with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
+    let course = session.course().clone();
+    let Some((path, ClassSpecs { mut specs, .. })) = rules else {
+        return Ok(course);
     };
 
     let named: Vec<&str> = exercises
@@ -65,6 +57,45 @@ pub(super) fn with_class_specs(
     course
         .with_class_specs(&path, &specs)
         .map_err(Failure::usage)
+}
+
+/// Finds and reads the class's rules, if there are any.
+fn read_rules(
+    course: &Course,
+    workspace: Option<&Path>,
+    arguments: &ExportArgs,
+    host: &dyn Host,
+) -> Result<Option<(PathBuf, ClassSpecs)>, Failure> {
+    if let Some(path) = &arguments.rules {
+        return Ok(Some((path.clone(), host.class_specs(path, course)?)));
+    }
+    if let Some(path) = workspace.and_then(remembered_rules) {
+        let path = path.canonicalize().map_err(|error| {
+            Failure::usage(format!(
+                "{} has the rules of this workspace, but cannot be read ({error}), so nothing was \
+                 changed; pass its new location with `--rules`",
+                path.display()
+            ))
+        })?;
+        let chosen = host.class_specs(&path, course)?;
+        return Ok(Some((path, chosen)));
+    }
+
+    // The user has not asked for this file, so it must not stop the export.
+    let path = Path::new(DEFAULT_RULES);
+    match path.is_file().then(|| host.class_specs(path, course)) {
+        Some(Ok(chosen)) if !chosen.specs.is_empty() || !chosen.versions.is_empty() => {
+            Ok(Some((path.to_owned(), chosen)))
+        }
+        Some(Err(failure)) => {
+            anstream::eprintln!(
+                "warning: no spec from {DEFAULT_RULES} is used: {}",
+                failure.message
+            );
+            Ok(None)
+        }
+        _ => Ok(None),
+    }
 }
 
 fn remembered_rules(workspace: &Path) -> Option<PathBuf> {

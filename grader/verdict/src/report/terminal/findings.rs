@@ -57,7 +57,7 @@ pub(super) fn add_finding(page: &mut Page, finding: &Finding) {
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
         // A command stays on one line, so that it can be copied.
-        if finding.suggests_replay() {
+        if finding.suggests_replay() || finding.subject == Finding::BEYOND_SYLLABUS {
             page.line(&format!("{arrow}{}", sanitize::line(remedy)));
         } else {
             page.paragraph(&arrow, "      ", Tone::Plain, remedy);
