@@ -1,8 +1,13 @@
+//! A framework for chaos testing. `README.md` describes the task.
+
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+// starter: #[allow(unused_imports)]
 use tokio::sync::{RwLock, mpsc, broadcast};
+// starter: #[allow(unused_imports)]
 use rand::{Rng, SeedableRng};
+// starter: #[allow(unused_imports)]
 use rand::rngs::StdRng;
 
 #[derive(Debug, Clone)]
@@ -27,7 +32,7 @@ pub struct Failpoint {
     pub count: Option<u32>,
 }
 
-#[derive(Debug, Clone)]
+#[derive(Clone)]
 pub enum FailpointAction {
     Off,
     Return(String),
@@ -37,6 +42,10 @@ pub enum FailpointAction {
     CountedAction { remaining: u32, action: Box<FailpointAction> },
     Sequence(Vec<FailpointAction>),
     Callback(Arc<dyn Fn() -> Result<(), String> + Send + Sync>),
+}
+
+impl std::fmt::Debug for FailpointAction {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result;
 }
 
 #[derive(Debug, Clone)]
@@ -49,10 +58,10 @@ pub enum FailpointCondition {
     TimeWindow { start: Instant, end: Instant },
 }
 
-pub struct FailpointRegistry {
-    failpoints: Arc<RwLock<HashMap<String, Failpoint>>>,
-    hit_counts: Arc<RwLock<HashMap<String, u64>>>,
-}
+pub struct FailpointRegistry {/* private fields of your choice */}
+
+impl Send for FailpointRegistry {}
+impl Sync for FailpointRegistry {}
 
 impl FailpointRegistry {
     pub fn new() -> Self;
@@ -80,24 +89,30 @@ pub enum FailpointError {
     Panic(String),
 }
 
-pub struct NetworkSimulator {
-    config: NetworkConfig,
-    partitions: Arc<RwLock<Vec<NetworkPartition>>>,
-    latency_rules: Arc<RwLock<Vec<LatencyRule>>>,
-    drop_rules: Arc<RwLock<Vec<DropRule>>>,
-    rng: Arc<RwLock<StdRng>>,
-}
+pub struct NetworkSimulator {/* private fields of your choice */}
+
+impl Send for NetworkSimulator {}
+impl Sync for NetworkSimulator {}
 
 #[derive(Debug, Clone)]
 pub struct NetworkConfig {
     pub base_latency: Duration,
     pub jitter: Duration,
     pub base_drop_rate: f64,
+    /// In bytes per second.
     pub bandwidth: Option<u64>,
 }
 
+// given
 impl Default for NetworkConfig {
-    fn default() -> Self;
+    fn default() -> Self {
+        Self {
+            base_latency: Duration::from_millis(1),
+            jitter: Duration::from_micros(100),
+            base_drop_rate: 0.0,
+            bandwidth: None,
+        }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -105,6 +120,7 @@ pub struct NetworkPartition {
     pub group_a: HashSet<NodeId>,
     pub group_b: HashSet<NodeId>,
     pub partition_type: PartitionType,
+    /// `None` makes the partition permanent.
     pub duration: Option<Duration>,
     pub created_at: Instant,
 }
@@ -179,12 +195,10 @@ pub enum NetworkError {
     Timeout,
 }
 
-pub struct ClockSimulator {
-    real_start: Instant,
-    simulated_now: Arc<RwLock<Duration>>,
-    skews: Arc<RwLock<HashMap<NodeId, i64>>>,
-    time_scale: f64,
-}
+pub struct ClockSimulator {/* private fields of your choice */}
+
+impl Send for ClockSimulator {}
+impl Sync for ClockSimulator {}
 
 impl ClockSimulator {
     pub fn new(time_scale: f64) -> Self;
@@ -249,14 +263,10 @@ pub enum FaultTarget {
     All,
 }
 
-pub struct ChaosRunner {
-    config: ChaosConfig,
-    network: Arc<NetworkSimulator>,
-    clock: Arc<ClockSimulator>,
-    failpoints: Arc<FailpointRegistry>,
-    invariants: Arc<RwLock<HashMap<String, Box<dyn Invariant>>>>,
-    event_log: Arc<RwLock<Vec<ChaosEvent>>>,
-}
+pub struct ChaosRunner {/* private fields of your choice */}
+
+impl Send for ChaosRunner {}
+impl Sync for ChaosRunner {}
 
 impl ChaosRunner {
     pub fn new(
@@ -327,10 +337,7 @@ pub enum ChaosError {
     Internal(String),
 }
 
-pub struct ScenarioBuilder {
-    name: String,
-    steps: Vec<ChaosStep>,
-}
+pub struct ScenarioBuilder {/* private fields of your choice */}
 
 impl ScenarioBuilder {
     pub fn new(name: impl Into<String>) -> Self;

@@ -1,13 +1,18 @@
-use std::collections::{BTreeMap, HashSet};
+//! A consistent hash ring. `README.md` describes the task.
+
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::hash::{Hash, Hasher};
 
 #[derive(Debug, Clone)]
 pub struct ConsistentHashConfig {
+    /// The number of virtual nodes of a physical node of weight 1.
     pub virtual_nodes: usize,
+    /// The number of copies of each key, including the one on the primary.
     pub replication_factor: usize,
 }
 
 impl Default for ConsistentHashConfig {
+    /// Returns 150 virtual nodes and a replication factor of 3.
     fn default() -> Self;
 }
 
@@ -18,13 +23,14 @@ pub struct PhysicalNode {
     pub weight: u32,
 }
 
-pub struct ConsistentHashRing {
-}
+pub struct ConsistentHashRing {/* private fields of your choice */}
 
 #[derive(Debug, Clone)]
 pub struct LookupResult {
     pub primary: PhysicalNode,
+    /// The nodes that hold the other copies.
     pub replicas: Vec<PhysicalNode>,
+    /// The position on the ring, from 0.0 to 1.0.
     pub ring_position: f64,
 }
 
@@ -38,8 +44,10 @@ pub struct DistributionStats {
 impl ConsistentHashRing {
     pub fn new(config: ConsistentHashConfig) -> Self;
 
+    /// Returns hashes that stand for the keys which must move to the new node.
     pub fn add_node(&mut self, node: PhysicalNode) -> HashSet<u64>;
 
+    /// Returns hashes that stand for the keys which must move to other nodes.
     pub fn remove_node(&mut self, node_id: &str) -> HashSet<u64>;
 
     pub fn lookup(&self, key: &str) -> Option<LookupResult>;
@@ -52,12 +60,17 @@ impl ConsistentHashRing {
 
     pub fn distribution_stats(&self, keys: &[String]) -> DistributionStats;
 
+    /// Returns the fraction of the keys that would move, from 0.0 to 1.0.
     pub fn simulate_add(&self, node: &PhysicalNode, sample_keys: &[String]) -> f64;
 
+    /// Returns the fraction of the keys that would move, from 0.0 to 1.0.
     pub fn simulate_remove(&self, node_id: &str, sample_keys: &[String]) -> f64;
 
     pub fn ring_debug(&self) -> Vec<(u64, String)>;
 }
+
+impl Send for ConsistentHashRing {}
+impl Sync for ConsistentHashRing {}
 
 pub fn hash_key(key: &str) -> u64;
 

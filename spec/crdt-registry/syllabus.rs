@@ -1,3 +1,5 @@
+//! Conflict-free replicated data types. `README.md` describes the task.
+
 use std::collections::{HashMap, HashSet};
 use std::hash::Hash;
 use std::time::SystemTime;
@@ -20,8 +22,7 @@ impl Timestamp {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct GCounter {
-}
+pub struct GCounter {/* private fields of your choice */}
 
 impl GCounter {
     pub fn new() -> Self;
@@ -40,8 +41,7 @@ impl CRDT for GCounter {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct PNCounter {
-}
+pub struct PNCounter {/* private fields of your choice */}
 
 impl PNCounter {
     pub fn new() -> Self;
@@ -60,6 +60,8 @@ impl CRDT for PNCounter {
 
 #[derive(Debug, Clone)]
 pub struct LWWRegister<T: Clone> {
+    /* private fields of your choice */
+    // starter: placeholder: std::marker::PhantomData<T>,
 }
 
 impl<T: Clone> LWWRegister<T> {
@@ -69,6 +71,7 @@ impl<T: Clone> LWWRegister<T> {
 
     pub fn get(&self) -> Option<&T>;
 
+    /// Returns the timestamp of the last write.
     pub fn timestamp(&self) -> &Timestamp;
 }
 
@@ -79,11 +82,14 @@ impl<T: Clone> CRDT for LWWRegister<T> {
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Tagged<T> {
     pub value: T,
+    /// Identifies one insertion.
     pub tag: Timestamp,
 }
 
 #[derive(Debug, Clone)]
 pub struct ORSet<T: Clone + Eq + Hash> {
+    /* private fields of your choice */
+    // starter: placeholder: std::marker::PhantomData<T>,
 }
 
 impl<T: Clone + Eq + Hash> ORSet<T> {
@@ -91,6 +97,7 @@ impl<T: Clone + Eq + Hash> ORSet<T> {
 
     pub fn insert(&mut self, value: T);
 
+    /// Returns whether the value was in the set.
     pub fn remove(&mut self, value: &T) -> bool;
 
     pub fn contains(&self, value: &T) -> bool;
@@ -108,6 +115,8 @@ impl<T: Clone + Eq + Hash> CRDT for ORSet<T> {
 
 #[derive(Debug, Clone)]
 pub struct LWWMap<K: Clone + Eq + Hash, V: Clone> {
+    /* private fields of your choice */
+    // starter: placeholder: std::marker::PhantomData<(K, V)>,
 }
 
 impl<K: Clone + Eq + Hash, V: Clone> LWWMap<K, V> {

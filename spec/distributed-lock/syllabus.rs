@@ -1,3 +1,5 @@
+//! A lock service with leases and fencing tokens. `README.md` describes the task.
+
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 use thiserror::Error;
@@ -9,16 +11,26 @@ pub type ClientId = String;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FencingToken(pub u64);
 
+/// The settings of a service. Times are in milliseconds.
 #[derive(Debug, Clone)]
 pub struct LockServiceConfig {
     pub default_lease_duration: u64,
     pub max_lease_duration: u64,
     pub cleanup_interval: u64,
+    /// The safety margin for renewals, as a fraction of a lease's length.
     pub renewal_margin: f64,
 }
 
+// given
 impl Default for LockServiceConfig {
-    fn default() -> Self;
+    fn default() -> Self {
+        Self {
+            default_lease_duration: 30000,
+            max_lease_duration: 300000,
+            cleanup_interval: 5000,
+            renewal_margin: 0.5,
+        }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -37,10 +49,12 @@ pub enum AcquireResult {
         fencing_token: FencingToken,
         expires_at: Instant,
     },
+    /// Another client holds the lock.
     AlreadyHeld {
         holder: ClientId,
         expires_at: Instant,
     },
+    /// For a blocking mode, which this exercise does not have.
     Waiting { position_in_queue: usize },
 }
 
@@ -60,8 +74,10 @@ pub enum LockError {
     Timeout,
 }
 
-pub struct LockService {
-}
+pub struct LockService {/* private fields of your choice */}
+
+impl Send for LockService {}
+impl Sync for LockService {}
 
 pub struct LockHandle {
     pub lock_id: LockId,
@@ -107,6 +123,7 @@ impl LockService {
 
     pub fn list_client_locks(&self, client_id: &ClientId) -> Vec<LockInfo>;
 
+    /// Removes the expired locks, and returns their ids.
     pub fn cleanup_expired(&mut self) -> Vec<LockId>;
 
     pub fn tick(&mut self) -> Vec<LockServiceEvent>;
@@ -118,9 +135,7 @@ pub enum LockServiceEvent {
     LockExpiringSoon { lock_id: LockId, holder: ClientId, remaining: Duration },
 }
 
-pub struct LockClient {
-    client_id: ClientId,
-}
+pub struct LockClient {/* private fields of your choice */}
 
 impl LockClient {
     pub fn new(client_id: ClientId) -> Self;
@@ -133,8 +148,8 @@ impl LockClient {
     ) -> Result<LockGuard, LockError>;
 }
 
-pub struct LockGuard {
-}
+/// Releases its lock when it is dropped.
+pub struct LockGuard {/* private fields of your choice */}
 
 impl LockGuard {
     pub fn fencing_token(&self) -> FencingToken;

@@ -1,3 +1,6 @@
+//! Cluster membership by SWIM. `README.md` describes the task.
+
+// starter: #[allow(unused_imports)]
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
@@ -10,6 +13,7 @@ pub enum MemberState {
     Alive,
     Suspect,
     Dead,
+    /// The member has left of its own accord.
     Left,
 }
 
@@ -27,25 +31,45 @@ pub struct Member {
 
 #[derive(Debug, Clone)]
 pub struct GossipConfig {
+    /// The time between two ticks, in milliseconds.
     pub probe_interval: u64,
+    /// How long to wait for the answer to a `Ping`, in milliseconds.
     pub probe_timeout: u64,
+    /// How many helpers are asked to ping a member that did not answer.
     pub indirect_probes: usize,
+    /// Scales the time that a suspect has to refute the suspicion.
     pub suspicion_multiplier: u32,
+    /// The maximum number of members to contact in a round.
     pub fanout: usize,
+    /// The maximum number of updates that travel together.
     pub max_piggyback: usize,
+    /// How long a dead member stays in the list, in milliseconds.
     pub dead_retention: u64,
 }
 
+// given
 impl Default for GossipConfig {
-    fn default() -> Self;
+    fn default() -> Self {
+        Self {
+            probe_interval: 1000,
+            probe_timeout: 500,
+            indirect_probes: 3,
+            suspicion_multiplier: 5,
+            fanout: 3,
+            max_piggyback: 10,
+            dead_retention: 30000,
+        }
+    }
 }
 
 #[derive(Debug, Clone)]
 pub enum GossipMessage {
     Ping { seq: u64, from: MemberId },
     Ack { seq: u64, from: MemberId },
+    /// Asks the receiver to ping `target` for the sender.
     PingReq { seq: u64, from: MemberId, target: MemberId },
     Gossip { updates: Vec<MemberUpdate> },
+    /// Carries the sender's whole member list (anti-entropy).
     Sync { members: Vec<Member> },
     SyncRequest { from: MemberId },
 }
@@ -66,14 +90,14 @@ pub enum GossipAction {
     MembershipChange { member: MemberId, old_state: MemberState, new_state: MemberState },
 }
 
-pub struct GossipProtocol {
-}
+pub struct GossipProtocol {/* private fields of your choice */}
 
 impl GossipProtocol {
     pub fn new(self_id: MemberId, self_addr: SocketAddr, config: GossipConfig) -> Self;
 
     pub fn bootstrap(&mut self, seeds: Vec<SocketAddr>) -> Vec<GossipAction>;
 
+    /// Runs one round. The driver calls it every `probe_interval`.
     pub fn tick(&mut self) -> Vec<GossipAction>;
 
     pub fn handle_message(
@@ -92,6 +116,7 @@ impl GossipProtocol {
 
     pub fn all_members(&self) -> Vec<&Member>;
 
+    /// The number of members that are alive.
     pub fn cluster_size(&self) -> usize;
 
     pub fn is_alive(&self, id: &MemberId) -> bool;
@@ -99,6 +124,7 @@ impl GossipProtocol {
     pub fn get_metadata(&self, id: &MemberId) -> Option<&HashMap<String, String>>;
 }
 
+/// Chooses random members for the fanout.
 pub trait MemberSelector {
     fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId>;
 }

@@ -1,3 +1,6 @@
+//! A message broker with consumer groups. `README.md` describes the task.
+
+// starter: #[allow(unused_imports)]
 use std::collections::{HashMap, VecDeque};
 use std::time::{Duration, Instant};
 use thiserror::Error;
@@ -13,11 +16,15 @@ pub type MessageId = String;
 pub struct BrokerConfig {
     pub default_partitions: u32,
     pub retention_ms: u64,
+    /// The limit in bytes.
     pub max_message_size: usize,
     pub ack_timeout_ms: u64,
+    /// The limit for each consumer.
     pub max_unacked_messages: usize,
+    /* private fields are allowed too, but these five settings are all that you need */
 }
 
+// given
 impl Default for BrokerConfig {
     fn default() -> Self {
         Self {
@@ -40,6 +47,7 @@ pub enum DeliverySemantics {
 #[derive(Debug, Clone)]
 pub struct Message {
     pub id: MessageId,
+    /// Decides the partition.
     pub key: Option<Vec<u8>>,
     pub payload: Vec<u8>,
     pub headers: HashMap<String, String>,
@@ -90,8 +98,7 @@ pub enum BrokerError {
     TooManyUnacked,
 }
 
-pub struct MessageBroker {
-}
+pub struct MessageBroker {/* private fields of your choice */}
 
 impl MessageBroker {
     pub fn new(config: BrokerConfig) -> Self;

@@ -1,3 +1,5 @@
+//! The core of Raft. `README.md` describes the task.
+
 use std::collections::HashMap;
 use std::time::Duration;
 
@@ -24,9 +26,13 @@ pub struct LogEntry<C: Clone> {
 #[derive(Debug, Clone)]
 pub struct RaftConfig {
     pub node_id: NodeId,
+    /// The ids of all nodes, including this one.
     pub cluster: Vec<NodeId>,
+    /// The shortest election timeout, in milliseconds.
     pub election_timeout_min: u64,
+    /// The longest election timeout, in milliseconds.
     pub election_timeout_max: u64,
+    /// The time between two heartbeats, in milliseconds.
     pub heartbeat_interval: u64,
 }
 
@@ -58,6 +64,7 @@ pub struct AppendEntriesRequest<C: Clone> {
 pub struct AppendEntriesResponse {
     pub term: Term,
     pub success: bool,
+    /// A hint that lets the leader go back faster after a refusal.
     pub conflict_index: Option<LogIndex>,
     pub conflict_term: Option<Term>,
 }
@@ -66,12 +73,15 @@ pub struct AppendEntriesResponse {
 pub enum RaftOutput<C: Clone> {
     SendRequestVote { target: NodeId, request: RequestVoteRequest },
     SendAppendEntries { target: NodeId, request: AppendEntriesRequest<C> },
+    /// Committed entries, which the caller applies to its state machine.
     ApplyCommands(Vec<LogEntry<C>>),
     ScheduleElectionTimeout(Duration),
     ScheduleHeartbeat(Duration),
 }
 
 pub struct RaftCore<C: Clone> {
+    /* private fields of your choice */
+    // starter: log: Vec<LogEntry<C>>,
 }
 
 impl<C: Clone + PartialEq> RaftCore<C> {
@@ -111,6 +121,7 @@ impl<C: Clone + PartialEq> RaftCore<C> {
         response: AppendEntriesResponse,
     ) -> Vec<RaftOutput<C>>;
 
+    /// Returns the command's index in the log, or `None` if this node is not the leader.
     pub fn propose(&mut self, command: C) -> Option<LogIndex>;
 
     pub fn is_committed(&self, index: LogIndex) -> bool;

@@ -1,3 +1,5 @@
+//! A replication manager. `README.md` describes the task.
+
 use std::sync::Arc;
 use tokio::sync::{mpsc, RwLock, broadcast};
 use std::collections::HashMap;
@@ -10,7 +12,9 @@ pub struct NodeId(pub u64);
 pub enum NodeRole {
     Primary,
     Replica,
+    /// A node during its election.
     Candidate,
+    /// A read-only node without a vote.
     Observer,
 }
 
@@ -24,8 +28,11 @@ pub enum NodeHealth {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplicationMode {
+    /// A write waits for all replicas.
     Synchronous,
+    /// A write waits for at least one replica.
     SemiSync,
+    /// A write does not wait.
     Asynchronous,
 }
 
@@ -44,6 +51,7 @@ pub struct ReplicationConfig {
 pub struct NodeConfig {
     pub id: NodeId,
     pub address: String,
+    /// The node's priority in elections.
     pub priority: u32,
 }
 
@@ -59,6 +67,7 @@ pub struct ReplicaState {
     pub last_heartbeat: Instant,
 }
 
+/// A log sequence number.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lsn(pub u64);
 
@@ -109,15 +118,11 @@ pub struct ReplicationStats {
     pub max_lag_seen: u64,
 }
 
+// starter: #[allow(dead_code)] // Until your code reads its fields.
 pub struct ReplicationManager {
-    config: ReplicationConfig,
     role: RwLock<NodeRole>,
     replicas: RwLock<HashMap<NodeId, ReplicaState>>,
-    current_lsn: RwLock<Lsn>,
-    stats: RwLock<ReplicationStats>,
-    wal_sender: mpsc::Sender<WalRecord>,
-    wal_receiver: mpsc::Receiver<WalRecord>,
-    shutdown: broadcast::Sender<()>,
+    /* private fields of your choice */
 }
 
 impl ReplicationManager {
@@ -139,6 +144,7 @@ impl ReplicationManager {
 
     pub async fn apply(&self, record: WalRecord) -> Result<(), ReplicationError>;
 
+    /// Sends a heartbeat to the primary.
     pub async fn send_heartbeat(&self) -> Result<(), ReplicationError>;
 
     pub async fn replica_states(&self) -> Vec<ReplicaState>;
@@ -157,12 +163,10 @@ impl ReplicationManager {
 
     pub async fn auto_failover(&self) -> Result<NodeId, ReplicationError>;
 
-    async fn heartbeat_loop(&self);
-
-    async fn wal_sender_loop(&self);
-
+    // starter: #[allow(dead_code)] // Until your code calls it.
     async fn failure_detection(&self) -> Option<NodeId>;
 
+    // starter: #[allow(dead_code)] // Until your code calls it.
     fn has_quorum(&self, votes: usize) -> bool;
 }
 
@@ -173,9 +177,7 @@ pub trait ReplicationClient: Send + Sync {
     async fn request_vote(&self, node: NodeId, candidate: NodeId, lsn: Lsn) -> Result<bool, ReplicationError>;
 }
 
-pub struct MockReplicationClient {
-    responses: RwLock<HashMap<NodeId, Vec<HeartbeatResponse>>>,
-}
+pub struct MockReplicationClient {/* private fields of your choice */}
 
 impl MockReplicationClient {
     pub fn new() -> Self;

@@ -1,6 +1,8 @@
+//! Distributed tracing. `README.md` describes the task.
+
 use std::collections::HashMap;
-use std::time::{Duration, Instant, SystemTime};
 use std::sync::Arc;
+use std::time::{Duration, Instant, SystemTime};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub struct TraceId(pub u128);
@@ -21,7 +23,7 @@ impl SpanId {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub struct TraceFlags(u8);
+pub struct TraceFlags {/* private fields of your choice */}
 
 impl TraceFlags {
     pub const SAMPLED: u8 = 0x01;
@@ -37,6 +39,7 @@ pub struct TraceContext {
     pub span_id: SpanId,
     pub parent_span_id: Option<SpanId>,
     pub flags: TraceFlags,
+    /// The value of the W3C header `tracestate`.
     pub trace_state: String,
 }
 
@@ -78,6 +81,10 @@ pub enum AttributeValue {
     IntArray(Vec<i64>),
 }
 
+impl From<&str> for AttributeValue {
+    fn from(value: &str) -> Self;
+}
+
 #[derive(Debug, Clone)]
 pub enum SpanStatus {
     Unset,
@@ -107,13 +114,14 @@ pub struct Span {
     pub links: Vec<SpanLink>,
 }
 
+/// A link to another span, such as one of the messages in a batch.
 #[derive(Debug, Clone)]
 pub struct SpanLink {
     pub context: TraceContext,
     pub attributes: HashMap<String, AttributeValue>,
 }
 
-pub struct SpanBuilder {}
+pub struct SpanBuilder {/* private fields of your choice */}
 
 impl SpanBuilder {
     pub fn new(name: impl Into<String>) -> Self;
@@ -126,7 +134,8 @@ impl SpanBuilder {
     pub fn start(self) -> ActiveSpan;
 }
 
-pub struct ActiveSpan {}
+/// A span that has started. It ends when it is dropped.
+pub struct ActiveSpan {/* private fields of your choice */}
 
 impl ActiveSpan {
     pub fn context(&self) -> &TraceContext;
@@ -145,14 +154,24 @@ pub trait Sampler: Send + Sync {
 
 pub struct AlwaysOnSampler;
 
+impl Sampler for AlwaysOnSampler {
+    fn should_sample(&self, context: &TraceContext, name: &str) -> bool;
+}
+
 pub struct AlwaysOffSampler;
 
-pub struct RatioSampler {
-    ratio: f64,
+impl Sampler for AlwaysOffSampler {
+    fn should_sample(&self, context: &TraceContext, name: &str) -> bool;
 }
+
+pub struct RatioSampler {/* private fields of your choice */}
 
 impl RatioSampler {
     pub fn new(ratio: f64) -> Self;
+}
+
+impl Sampler for RatioSampler {
+    fn should_sample(&self, context: &TraceContext, name: &str) -> bool;
 }
 
 pub trait SpanExporter: Send + Sync {
@@ -167,12 +186,18 @@ pub enum ExportError {
 
 pub struct StdoutExporter;
 
-pub struct JaegerExporter {
-    endpoint: String,
+impl SpanExporter for StdoutExporter {
+    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError>;
 }
+
+pub struct JaegerExporter {/* private fields of your choice */}
 
 impl JaegerExporter {
     pub fn new(endpoint: impl Into<String>) -> Self;
+}
+
+impl SpanExporter for JaegerExporter {
+    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError>;
 }
 
 pub trait Propagator: Send + Sync {
@@ -188,14 +213,15 @@ pub trait Carrier {
 
 pub struct W3CTraceContextPropagator;
 
-pub struct CompositePropagator {
-    propagators: Vec<Arc<dyn Propagator>>,
+impl Propagator for W3CTraceContextPropagator {
+    fn inject(&self, context: &TraceContext, carrier: &mut dyn Carrier);
+    fn extract(&self, carrier: &dyn Carrier) -> Option<TraceContext>;
 }
 
+pub struct CompositePropagator {/* private fields of your choice */}
+
 #[derive(Debug, Clone, Default)]
-pub struct Baggage {
-    items: HashMap<String, String>,
-}
+pub struct Baggage {/* private fields of your choice */}
 
 impl Baggage {
     pub fn new() -> Self;
@@ -205,7 +231,7 @@ impl Baggage {
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)>;
 }
 
-pub struct Tracer {}
+pub struct Tracer {/* private fields of your choice */}
 
 impl Tracer {
     pub fn new(
@@ -220,3 +246,6 @@ impl Tracer {
 
     pub fn flush(&self);
 }
+
+impl Send for Tracer {}
+impl Sync for Tracer {}

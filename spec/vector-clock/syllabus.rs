@@ -1,3 +1,5 @@
+//! Vector clocks. `README.md` describes the task.
+
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::HashMap;
@@ -5,8 +7,7 @@ use std::collections::HashMap;
 pub type NodeId = String;
 
 #[derive(Debug, Clone, Default, Serialize, Deserialize, PartialEq, Eq)]
-pub struct VectorClock {
-}
+pub struct VectorClock {/* private fields of your choice */}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CausalOrder {
@@ -44,6 +45,9 @@ impl VectorClock {
 
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, ClockError>;
 }
+
+impl Send for VectorClock {}
+impl Sync for VectorClock {}
 
 impl<T: Clone> TimestampedEvent<T> {
     pub fn new(clock: &mut VectorClock, origin: NodeId, payload: T) -> Self;

@@ -1,0 +1,6 @@
+//! The graded tests of the syllabus version: its public tests, and the rules that they leave out.
+
+#[path = "../public/mod.rs"]
+mod public;
+
+mod rules;

@@ -1,0 +1,6 @@
+//! The graded tests of the syllabus version: its public tests, and one test for each other rule.
+
+#[path = "../public/mod.rs"]
+mod public;
+
+mod rules;

@@ -1,0 +1,83 @@
+//! The syllabus's scenarios, and the essential rules. Member `n` is `node<n>` at port 8000 + n.
+
+use std::net::SocketAddr;
+use std::time::Instant;
+
+use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
+use crate::{Member, MemberId, MemberState, MemberUpdate};
+
+pub(super) mod cluster;
+pub(super) mod scenarios;
+
+pub(super) fn id(n: u16) -> MemberId {
+    MemberId(format!("node{n}"))
+}
+
+pub(super) fn address(n: u16) -> SocketAddr {
+    ([127, 0, 0, 1], 8000 + n).into()
+}
+
+/// Returns the default settings, with this `probe_interval` and a fifth of it as `probe_timeout`.
+pub(super) fn config(probe_interval: u64) -> GossipConfig {
+    GossipConfig {
+        probe_interval,
+        probe_timeout: probe_interval / 5,
+        ..GossipConfig::default()
+    }
+}
+
+/// Returns a `Sync` that lists all the `members` as `Alive` at this `incarnation`.
+pub(super) fn sync(members: impl IntoIterator<Item = u16>, incarnation: u64) -> GossipMessage {
+    let member = |n| Member {
+        id: id(n),
+        address: address(n),
+        state: MemberState::Alive,
+        incarnation,
+        metadata: Default::default(),
+        last_update: Instant::now(),
+    };
+    let members = members.into_iter().map(member).collect();
+    GossipMessage::Sync { members }
+}
+
+pub(super) fn gossip(about: u16, (state, incarnation): (MemberState, u64)) -> GossipMessage {
+    let updates = vec![MemberUpdate {
+        id: id(about),
+        state,
+        incarnation,
+        address: (state == MemberState::Alive).then(|| address(about)),
+        metadata: None,
+    }];
+    GossipMessage::Gossip { updates }
+}
+
+/// Returns node1, after a `Sync` has introduced the rest of a cluster of this `size`.
+pub(super) fn node1(size: u16, config: GossipConfig) -> GossipProtocol {
+    let mut node = GossipProtocol::new(id(1), address(1), config);
+    node.handle_message(address(2), sync(2..=size, 0));
+    node
+}
+
+pub(super) fn listed(node: &GossipProtocol, n: u16) -> Option<(MemberState, u64)> {
+    let member = node.all_members().into_iter().find(|it| it.id == id(n))?;
+    Some((member.state, member.incarnation))
+}
+
+pub(super) fn role(node: &GossipProtocol, n: u16) -> Option<&str> {
+    Some(node.get_metadata(&id(n))?.get("role")?)
+}
+
+/// Returns the messages among the `actions`, each with the number of its receiver.
+pub(super) fn sent(actions: &[GossipAction]) -> impl Iterator<Item = (u16, &GossipMessage)> {
+    actions.iter().filter_map(|action| match action {
+        GossipAction::Send { to, message } => Some((to.port().wrapping_sub(8000), message)),
+        _ => None,
+    })
+}
+
+pub(super) fn updates(message: &GossipMessage) -> &[MemberUpdate] {
+    match message {
+        GossipMessage::Gossip { updates } => updates,
+        _ => &[],
+    }
+}

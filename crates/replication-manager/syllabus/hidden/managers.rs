@@ -1,0 +1,161 @@
+use std::{fmt::Debug, time::Instant};
+
+use testbed::check;
+use tokio::time::{sleep, timeout};
+
+use super::public::{HEARTBEAT, after_crash, alone, create, is_acknowledged, living};
+use super::public::{has_mock_voters, record, set_states, shows, silent, start, uses_a_mock};
+use crate::NodeHealth::{Failed, Healthy};
+use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
+use crate::{Lsn, NodeId, ReplicationError::NoQuorum, ReplicationError::NotPrimary};
+
+/// Repeats `probe`, which returns a verdict and what it saw, for two election timeouts.
+async fn eventually<T: Debug>(action: &str, expected: &str, probe: impl AsyncFn() -> (bool, T)) {
+    for attempts_left in (0..40).rev() {
+        let (holds, actual) = probe().await;
+        if holds || attempts_left == 0 {
+            return check(holds, action, &actual, expected);
+        }
+        sleep(HEARTBEAT).await;
+    }
+}
+
+#[tokio::test]
+async fn a_replica_refuses_writes() {
+    let result = alone(2, Asynchronous).await.replicate(record(1)).await;
+    let holds = matches!(result, Err(NotPrimary(_)));
+    check(holds, "replicate on a replica", &result, "NotPrimary (1.3)");
+}
+
+#[tokio::test]
+async fn a_write_succeeds_with_enough_replicas() {
+    for (mode, alive, third_lsn) in [(SemiSync, &[1, 2][..], 0), (Synchronous, &[1, 2, 3], 1)] {
+        let nodes = start(create(3, alive, mode).await).await;
+        set_states(&nodes[0], [living(2, 1), living(3, third_lsn)]).await;
+        let result = match mode {
+            Synchronous => nodes[0].replicate_sync(record(1)).await,
+            _ => nodes[0].replicate(record(1)).await,
+        };
+        let action = format!("a {mode:?} write in a cluster of three, where {alive:?} hold it");
+        check(result.is_ok(), &action, &result, "Ok (1.3)");
+    }
+}
+
+#[tokio::test]
+async fn one_replica_is_not_all() {
+    let nodes = start(create(3, &[1, 2], Synchronous).await).await;
+    set_states(&nodes[0], [living(2, 1), living(3, 0)]).await;
+    let write = timeout(2 * HEARTBEAT, nodes[0].replicate_sync(record(1))).await;
+    let wait = timeout(HEARTBEAT, nodes[0].wait_for_sync(Lsn(1))).await;
+    for (call, result) in [("replicate_sync", write), ("wait_for_sync", wait)] {
+        let holds = !matches!(result, Ok(Ok(()))) || is_acknowledged(&nodes[0], 2).await;
+        let action = format!("{call} in Synchronous mode, while node 3 lacks the record");
+        let expected = "no success until all replicas have acknowledged it (1.3)";
+        check(holds, &action, &result.ok(), expected);
+    }
+}
+
+#[tokio::test]
+async fn the_lag_grows_with_each_record() {
+    let nodes = start(create(3, &[1], Asynchronous).await).await;
+    set_states(&nodes[0], [living(2, 0), living(3, 0)]).await;
+    for lsn in 1..=4 {
+        let _ = nodes[0].replicate(record(lsn)).await;
+    }
+    let probe = async || match nodes[0].max_lag().await {
+        0 => (is_acknowledged(&nodes[0], 2).await, 0),
+        lag => (lag == 4 || lag >= 12, lag),
+    };
+    let action = "max_lag after 4 records of 3 bytes, which no replica has acknowledged";
+    eventually(action, "12 or more in bytes, or 4 in LSNs (1.4)", probe).await;
+}
+
+#[tokio::test]
+async fn a_heartbeat_is_recorded() {
+    let nodes = start(create(3, &[1, 2], SemiSync).await).await;
+    set_states(&nodes[1], [living(1, 0)]).await;
+    let sent = Instant::now();
+    let probe = async || {
+        let _ = nodes[1].send_heartbeat().await;
+        let mut states = nodes[0].replica_states().await;
+        states.extend(nodes[1].replica_states().await);
+        (states.iter().any(|it| it.last_heartbeat > sent), states)
+    };
+    let action = "replica_states of node 1 and node 2, after node 2 has called send_heartbeat";
+    eventually(action, "a newer last_heartbeat in one (1.5)", probe).await;
+}
+
+#[tokio::test]
+async fn only_a_silent_node_is_marked_as_failed() {
+    let node = &start(create(3, &[1], SemiSync).await).await[0];
+    set_states(node, [living(2, 0), living(3, 0)]).await;
+    let failed = node.failure_detection().await;
+    let action = "failure_detection just after a heartbeat from each replica";
+    check(failed.is_none(), action, &failed, "None (1.5)");
+
+    set_states(node, [silent(2, 0, Healthy)]).await;
+    let probe = async || {
+        node.failure_detection().await;
+        let holds = shows(node, 2, |it| it.health == Failed).await || uses_a_mock(node, 3).await;
+        let table = node.replicas.read().await;
+        (holds, table.get(&NodeId(2)).map(|it| it.health))
+    };
+    let action = "the health of node 2 after 30 s of silence, and a call of failure_detection";
+    eventually(action, "Failed (1.5)", probe).await;
+}
+
+#[tokio::test]
+async fn a_voter_refuses_only_a_candidate_that_is_behind() {
+    for (held, expected) in [(0, true), (1, false)] {
+        let voter = alone(3, SemiSync).await;
+        set_states(&voter, [silent(1, 0, Failed)]).await;
+        for lsn in 1..=held {
+            let _ = voter.apply(record(lsn)).await;
+        }
+        let action = format!("vote(NodeId(2), Lsn(0)) on node 3 at LSN {held}, with node 1 dead");
+        let probe = async || {
+            let is_granted = voter.vote(NodeId(2), Lsn(0)).await;
+            (is_granted == expected, is_granted)
+        };
+        eventually(&action, &format!("{expected} (1.6)"), probe).await;
+    }
+}
+
+#[tokio::test]
+async fn an_election_replaces_a_dead_primary() {
+    let nodes = after_crash(3, &[2, 3], None).await;
+    let probe = async || match nodes[0].start_election().await {
+        Ok(NodeId(id)) => (id == 2 || id == 3, Ok(id)),
+        Err(error) => (nodes[0].is_primary().await, Err(error)),
+    };
+    let action = "start_election on node 2, while node 1 is dead and node 3 is alive";
+    eventually(action, "node 2 or 3 as the winner (1.6)", probe).await;
+}
+
+#[tokio::test]
+async fn a_failover_replaces_a_dead_primary() {
+    let nodes = after_crash(3, &[2, 3], None).await;
+    let probe = async || match nodes[0].auto_failover().await {
+        Ok(NodeId(3)) => (true, Ok(NodeId(3))),
+        result => (nodes[0].is_primary().await, result),
+    };
+    let action = "auto_failover on node 2, while node 1 is dead and node 3 is alive";
+    let expected = "Ok(NodeId(3)), or that node 2 is the primary afterwards (1.7)";
+    eventually(action, expected, probe).await;
+}
+
+#[tokio::test]
+async fn half_of_the_nodes_are_no_quorum() {
+    let node = &after_crash(4, &[2, 3], None).await[0];
+    set_states(node, [silent(1, 0, Failed), silent(4, 0, Failed)]).await;
+    let election = node.start_election().await;
+    let failover = node.auto_failover().await;
+    let is_refused = matches!(election, Err(NoQuorum));
+    if (!is_refused || failover.is_ok()) && has_mock_voters(node).await {
+        return;
+    }
+    let action = "start_election while two of four nodes are dead";
+    check(is_refused, action, &election, "NoQuorum (1.6)");
+    let action = "auto_failover while two of four nodes are dead";
+    check(failover.is_err(), action, &failover, "an error (1.7)");
+}

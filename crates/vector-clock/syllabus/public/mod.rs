@@ -1,0 +1,19 @@
+//! The syllabus's scenarios, and a random check of the causal order.
+
+use crate::{NodeId, VectorClock};
+
+pub(super) mod histories;
+pub(super) mod scenarios;
+
+pub(super) fn id(name: &str) -> NodeId {
+    name.to_owned()
+}
+
+/// Returns a new clock that has ticked each of the `nodes` in turn.
+pub(super) fn ticked(nodes: &[&str]) -> VectorClock {
+    let mut clock = VectorClock::new();
+    for node in nodes {
+        clock.tick(&id(node));
+    }
+    clock
+}
