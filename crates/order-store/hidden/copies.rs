@@ -447,11 +447,11 @@ async fn nothing_is_confirmed_while_only_one_disk_works() {
     let mut cluster = ThreeRegions::quiet().await;
     let until_failed = Duration::from_millis(UNTIL_FAILED_MS);
     a_pair_with_a_broken_disk_refuses(&mut cluster, 0, Duration::ZERO).await;
-    // From here on, the three other nodes count as failed.
-    a_pair_with_a_broken_disk_refuses(&mut cluster, 1, until_failed).await;
-    a_pair_with_a_broken_disk_refuses(&mut cluster, 0, Duration::ZERO).await;
+    for broken in [1, 0] {
+        a_pair_with_a_broken_disk_refuses(&mut cluster, broken, until_failed).await;
+    }
 
-    cluster.crash(1);
+    cluster.isolate(&[0]);
     sleep(until_failed).await;
     let placed = cluster.try_order(0, "one copy").await;
     check(
@@ -495,6 +495,8 @@ async fn a_pair_with_a_broken_disk_refuses(
         );
     }
     cluster.restart(broken);
+    cluster.heal();
+    sleep(SETTLED / 2).await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -204,11 +204,12 @@ fn fill_other_disks(world: &World, node: usize) {
     }
 }
 
-/// Checks the remaining copies, and then gives the node with the new `disk` time to refill it.
+/// Starts the node with the new `disk`, checks the remaining copies, and waits for the refill.
 async fn check_and_refill(world: &mut World, disk: usize) -> Result<(), BrokenRule> {
-    check_copies(world, disk).await?;
     world.start_all();
-    sleep(SETTLED).await;
+    check_copies(world, disk).await?;
+    sleep(SETTLED / 2).await;
+    world.cluster.wait_while_disk_grows(disk).await;
     Ok(())
 }
 

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use futures_util::future::join_all;
 use node_kit::{Disk, Network};
 use tokio::time::{Duration, timeout};
 
@@ -31,6 +32,14 @@ pub(super) async fn has_status(disk: Arc<dyn Disk>, id: u64) -> Result<bool, Str
         order.status,
         OrderStatus::Cancelled | OrderStatus::Filled
     ))
+}
+
+/// How many of these orders a node on this disk shows.
+pub(super) async fn count_orders(disk: Arc<dyn Disk>, ids: &[u64]) -> Result<usize, String> {
+    let node = open_alone(disk).map_err(|error| error.to_string())?;
+    let reads = join_all(ids.iter().map(|&id| node.get_order(id)));
+    let orders = while_running(&node, reads).await.unwrap_or_default();
+    Ok(orders.into_iter().flatten().flatten().count())
 }
 
 /// Opens a node on this disk, calls `inject_fault`, and lets the node try to set the order to

@@ -252,7 +252,7 @@ async fn a_large_backlog_reaches_a_home_that_was_away_for_long() {
 
     cluster.crash(1);
     cluster.heal();
-    wait_for_node_2(&cluster, ids.len() + 1).await;
+    wait_for_node_2(&cluster).await;
 
     cluster.isolate(&[2]);
     // Whether a node without peers shows its own copies, and which nodes become homes, is tested
@@ -298,19 +298,15 @@ async fn place_backlog(cluster: &ThreeRegions) -> Vec<u64> {
     ids
 }
 
-/// Waits until node 0 reports that node 2 has no lag and this many `orders`, or gives up.
-async fn wait_for_node_2(cluster: &ThreeRegions, orders: usize) {
+/// Waits until node 2 has begun to catch up and has finished, or gives up.
+async fn wait_for_node_2(cluster: &ThreeRegions) {
     let start = Instant::now();
-    let is_behind = || {
-        cluster
-            .node(0)
-            .get_replication_status()
-            .iter()
-            .any(|replica| replica.node == 2 && (replica.lag_ms > 0 || replica.orders < orders))
-    };
-    while start.elapsed() < EVENTUALLY && is_behind() {
-        sleep(SETTLED / 50).await;
+    let len = || cluster.machines.machine(2).disk().bytes().len();
+    let before = len();
+    while start.elapsed() < EVENTUALLY && len() == before {
+        sleep(SETTLED / 10).await;
     }
+    cluster.wait_while_disk_grows(2).await;
 }
 
 #[tokio::test(start_paused = true)]

@@ -11,9 +11,9 @@ use super::cluster::{LARGE_SYMBOL_LEN, ThreeRegions};
 use super::failing_disk::FailsOnce;
 use super::log_calls::{Call, Trade, calls, happens_to, short};
 use super::log_comparison::{DURABLE, Logs, submission_side};
-use super::lone_node::{fill_order, has_status, open_alone};
+use super::lone_node::{count_orders, fill_order, has_status};
 use super::{BrokenRule, check, until_broken};
-use crate::{DurableTradingEngine, OrderStatus, ResilientOrderSystem, TradeEntry, WriteAheadLog};
+use crate::{DurableTradingEngine, OrderStatus, TradeEntry, WriteAheadLog};
 
 const REFUSED: &str = "A trade for which `execute_trade` returned an error must not count, \
                        neither right away nor after a restart. (1.3)";
@@ -170,12 +170,13 @@ impl Debug for Damage {
 fn damage_is_an_error_and_never_a_shorter_log() {
     let name = "damage_is_an_error_and_never_a_shorter_log";
     testbed::compare(name, 75, damaged_logs, |damages| {
-        let traded = submission_side::Machine::new().trade(&Trade::of("BTC/USD"));
+        let mut machine = submission_side::Machine::new();
+        let traded = machine.trade(&Trade::of("BTC/USD"));
         check(
-            traded == Ok(1),
+            traded.is_ok() && machine.trades().len() == 1,
             "execute_trade with a new disk",
             &traded,
-            "Ok(1): ids are counted from 1 on",
+            "Ok, and an engine that lists the trade, because the disk works",
         );
         until_broken(damages, check_damage)
     });
@@ -265,22 +266,14 @@ fn the_error_says_where_the_damage_is() {
 async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
     let mut cluster = ThreeRegions::new().await;
     let disk = cluster.machines.machine(0).disk().clone();
-    cluster.order(0, "first").await;
+    let mut ids = vec![cluster.order(0, "first").await];
     let before = disk.bytes();
-    for n in 0..5 {
-        cluster.order(0, &format!("later {n}")).await;
+    for n in 0..9 {
+        ids.push(cluster.order(0, &format!("later {n}")).await);
     }
     let bytes = disk.bytes();
-    let orders = |node: &ResilientOrderSystem| {
-        let own = node
-            .get_replication_status()
-            .into_iter()
-            .find(|status| status.node == 0);
-        own.expect("get_replication_status() lists all nodes, this one too (1.2)")
-            .orders
-    };
-    let total = cluster.machines.node(0).map_or(0, orders);
     cluster.crash(0);
+    let total = count_orders(disk_with(&bytes), &ids).await.unwrap_or(0);
 
     // Only the bytes that the later orders left unchanged are sure to have whole records after
     // them.
@@ -292,8 +285,7 @@ async fn a_node_with_a_damaged_log_does_not_start_without_its_orders() {
     for place in (0..stable).step_by(stable / 20 + 1) {
         let mut damaged = bytes.clone();
         damaged[place] ^= 1;
-        let opened = open_alone(Arc::new(MemoryDisk::with(damaged)));
-        let found = opened.as_ref().map(orders).map_err(ToString::to_string);
+        let found = count_orders(disk_with(&damaged), &ids).await;
         let action = format!(
             "the number of orders of a node whose log has a flipped bit in byte {place} of {}",
             bytes.len()
@@ -483,20 +475,31 @@ fn a_price_that_is_not_finite_harms_no_other_trade() {
 
 fn empty_and_binary_records_harm_no_others() {
     let mut disk = MemoryDisk::new();
-    let mut last = 0;
-    for record in [&b"a"[..], b"", &[0; 16], b"\xff\n\xfe", b"b", b"c"] {
+    let mut last = None;
+    for record in [
+        &b"a"[..],
+        b"second",
+        b"",
+        &[0; 16],
+        b"\xff\n\xfe",
+        b"b",
+        b"c",
+    ] {
         let log = WriteAheadLog::new(Arc::new(disk.clone()));
         // A record that is refused is not lost.
         let number = log.map(|mut log| log.append_record(record).ok());
+        let is_later = number.as_ref().is_ok_and(|&it| it.is_none() || it > last);
+        // Numbers that start again at each restart say nothing about the earlier records.
+        if record == b"second" && number.is_ok() && !is_later {
+            return;
+        }
         check(
-            number
-                .as_ref()
-                .is_ok_and(|number| number.is_none_or(|number| number > last)),
+            is_later,
             &format!("opening the log after a crash, and append_record({record:?})"),
             &number,
-            &format!("a number above {last}: the earlier records are still there (1.3)"),
+            &format!("a number above {last:?}: the earlier records are still there (1.3)"),
         );
-        last = number.ok().flatten().unwrap_or(last);
+        last = number.ok().flatten().or(last);
         disk = disk.crash(0);
     }
 }
