@@ -6,33 +6,6 @@ use grader::mutant::{Cost, load_folder};
 
 use crate::{is_selected, root};
 
-/// These exercises still have fatal mutants for which no rule is named. Some of them fail only
-/// because an essential test asks for too much.
-const NOT_YET_JUSTIFIED: [&str; 22] = [
-    "byzantine-fault-tolerance",
-    "cap-analyzer",
-    "change-feed",
-    "cluster-manager",
-    "crdt-lib",
-    "crdt-registry",
-    "dht-kademlia",
-    "distributed-fundamentals",
-    "gossip-discovery",
-    "grpc-service",
-    "message-broker",
-    "message-queues",
-    "openraft-node",
-    "order-store",
-    "raft-consensus-deep",
-    "raft-node",
-    "replication-manager",
-    "replication-strategies",
-    "service-discovery-ops",
-    "time-and-clocks",
-    "tonic-grpc",
-    "tracing-context",
-];
-
 #[test]
 fn every_fatal_mutant_names_the_rule_that_it_breaks() {
     let course = Course::find(root()).unwrap();
@@ -41,7 +14,6 @@ fn every_fatal_mutant_names_the_rule_that_it_breaks() {
         .into_iter()
         .filter(|it| is_selected(it) && course.outline().is_complete(it));
     let unjustified: Vec<_> = exercises
-        .filter(|name| !NOT_YET_JUSTIFIED.contains(name))
         .flat_map(|name| load_folder(&course.folder_of(name).join("mutants")).0)
         .filter(|mutant| mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none())
         .map(|mutant| mutant.path)

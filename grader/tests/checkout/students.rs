@@ -61,7 +61,9 @@ fn the_starters_have_all_names_of_the_syllabus() {
         let starter = Contract::parse(&contract_text(&reference), Path::new(name)).unwrap();
         let names = starter.paths();
         let changed = differences(&syllabus, &starter).into_iter();
-        let absent = changed.filter(|path| !names.contains(path));
+        // The compiler implements these two traits, so a starter has no item for them.
+        let is_auto = |path: &str| path.contains("impl Send for") || path.contains("impl Sync for");
+        let absent = changed.filter(|path| !names.contains(path) && !is_auto(path));
         missing.extend(absent.map(|path| format!("{name}: {path}")));
     }
     let mut replaced = BTreeSet::from(REPLACED.map(str::to_owned));
