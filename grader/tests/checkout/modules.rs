@@ -74,6 +74,7 @@ fn no_modules_of_the_command_line_form_a_cycle() {
 fn no_modules_of_the_testbed_form_a_cycle() {
     assert_no_cycles("grader/testbed", "src/lib.rs");
     assert_no_cycles("grader/stories", "src/lib.rs");
+    assert_no_cycles("grader/real-cluster", "src/lib.rs");
 }
 
 #[test]

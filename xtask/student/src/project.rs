@@ -44,7 +44,7 @@ pub fn command(workspace: &Workspace, name: &str) -> Result<u8, Failure> {
         .ok_or_else(|| damaged("the workspace's Cargo.toml has no list of `members`"))?;
     let folder = folder(workspace, name);
     // The workspace's manifest comes last, because cargo stops working if a member is missing.
-    state::replace(&folder.join("src/main.rs"), source.as_bytes())?;
+    state::replace(&folder.join("src/main.rs"), runnable(&source).as_bytes())?;
     state::replace(&folder.join("Cargo.toml"), manifest(name).as_bytes())?;
     setup::add(workspace, name, root_manifest)?;
     terminal::print(&format!(
@@ -55,9 +55,25 @@ To search for a run that breaks a guarantee:
     cargo test -p {name}
 To watch the cluster in your browser:
     cargo xtask play {name} --web
+To run it as real processes:
+    cargo run -p {name} -- cluster
 "
     ));
     Ok(SUCCESS)
+}
+
+/// Prepares the template, which needs only the simulator, to run as real processes too.
+fn runnable(template: &str) -> String {
+    template
+        .replace(
+            "use testbed::",
+            "use serde::{Deserialize, Serialize};\nuse testbed::",
+        )
+        .replace(
+            "#[derive(Clone, Debug)]",
+            "#[derive(Clone, Debug, Serialize, Deserialize)]",
+        )
+        .replace("stories::run", "real_cluster::run")
 }
 
 /// Returns a new project's manifest. It inherits nothing from the workspace, which an update may
@@ -69,6 +85,8 @@ name = "{name}"
 edition = "2024"
 
 [dependencies]
+real-cluster = {{ path = "../../tools/real-cluster" }}
+serde = {{ version = "1.0", features = ["derive"] }}
 stories = {{ path = "../../tools/stories" }}
 testbed = {{ path = "../../tools/testbed" }}
 "#

@@ -25,6 +25,9 @@ const LAUNCHER: &str = "launcher";
 const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
 const STORIES: &str = "stories";
+/// The package that runs a student's own project as real processes.
+const REAL_CLUSTER: &str = "real-cluster";
+
 /// The folders of [`STORIES`] that hold the page of `play --web` and the project template.
 const ASSETS: [&str; 2] = ["page", "examples"];
 
@@ -90,7 +93,7 @@ pub(super) fn assemble(
     }
 
     // Collect the simulations' dependencies, which may include the story runner.
-    let exported: PackageNames = tools
+    let mut exported: PackageNames = tools
         .packages
         .iter()
         .map(|name| (*name).to_owned())
@@ -106,6 +109,10 @@ pub(super) fn assemble(
     }
     if has_projects || tools.used.contains(STORIES) {
         tools.packages.push(STORIES);
+        exported.insert(STORIES.to_owned());
+    }
+    if has_projects && course.find_package(REAL_CLUSTER)?.is_some() {
+        tools.packages.push(REAL_CLUSTER);
     }
 
     // Copy each package, without its tests.

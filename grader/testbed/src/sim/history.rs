@@ -144,7 +144,7 @@ impl<S: Service> History<S> {
         }
     }
 
-    fn add_request(
+    pub(super) fn add_request(
         &mut self,
         node: NodeId,
         Numbered(id, request): Numbered<S::Request>,

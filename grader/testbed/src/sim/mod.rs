@@ -29,6 +29,7 @@ mod history;
 mod hosted;
 mod linearizability;
 mod liveness;
+mod outside;
 mod panics;
 mod parallel;
 mod play;
@@ -49,9 +50,10 @@ use std::time::Duration;
 
 pub use history::{Operation, View};
 pub use hosted::{Hosted, Numbered, Timer};
+pub use outside::{ClientEvent, Standalone};
 pub use parallel::{check_in_parallel, search_in_parallel};
 pub use search::Search;
-pub use service::{Io, RequestId, Service};
+pub use service::{Command, Io, RequestId, Service};
 pub use summary::Summary;
 
 pub use crate::faults::category::Fault;

@@ -107,6 +107,7 @@ fn every_link_leads_somewhere_in_an_export_of_one_week_or_one_exercise() {
     let without_simulation = check(&course, &["crdt-lib"]);
     for path in [
         "docs/own-protocol.md",
+        "tools/real-cluster/src/lib.rs",
         "tools/stories/examples/project.rs",
         "tools/testbed/Cargo.toml",
     ] {

@@ -1,0 +1,206 @@
+//! A node's file. Each line holds a checksum and either a record or the note that the node booted.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::path::Path;
+
+use anyhow::{Context, Result, bail, ensure};
+use fs4::fs_std::FileExt;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use testbed::sim::NodeId;
+
+use crate::text;
+
+/// The length of a line's checksum, in hexadecimal digits.
+const CHECKSUM_LEN: usize = 8;
+
+#[derive(Serialize, Deserialize)]
+pub enum Entry<R> {
+    Boot { node: NodeId, nodes: u64 },
+    Record(R),
+}
+
+impl<R: Serialize> Entry<R> {
+    pub fn to_line(&self) -> Result<String> {
+        let text = text::encode(self)?;
+        Ok(format!("{:08x} {text}\n", crc32fast::hash(text.as_bytes())))
+    }
+}
+
+/// What a node finds in its file.
+pub struct Contents<R> {
+    pub records: Vec<R>,
+    pub earlier_boots: u64,
+    /// The length of an incomplete last line, which a crash has left behind.
+    pub torn_bytes: usize,
+}
+
+pub struct Log(File);
+
+impl Log {
+    /// Opens or creates the file of `node`, and notes the boot. A file that is refused is left as
+    /// it is.
+    pub fn open<R: Serialize + DeserializeOwned>(
+        path: &Path,
+        node: NodeId,
+        nodes: u64,
+    ) -> Result<(Self, Contents<R>)> {
+        let folder = std::path::absolute(path)?.with_file_name("");
+        if !folder.exists() {
+            fs::create_dir_all(&folder)?;
+            fs::write(folder.join(".gitignore"), "*\n")?;
+        }
+        let mut file = File::options()
+            .read(true)
+            .append(true)
+            .create(true)
+            .open(path)?;
+        ensure!(
+            file.try_lock_exclusive()?,
+            "another process is using it; stop that process, or choose another folder with --data"
+        );
+        let mut bytes = Vec::new();
+        file.read_to_end(&mut bytes)?;
+        let contents = parse(&bytes, node, nodes)?;
+
+        // A handle that appends cannot shorten a file on Windows.
+        let intact_len = (bytes.len() - contents.torn_bytes) as u64;
+        File::options()
+            .write(true)
+            .open(path)?
+            .set_len(intact_len)?;
+        // This also syncs the records that were just read, which no later crash may lose.
+        let mut log = Self(file);
+        log.append(&Entry::<R>::Boot { node, nodes }.to_line()?)?;
+        if cfg!(unix) && contents.earlier_boots == 0 {
+            for folder in folder.ancestors().take(2) {
+                File::open(folder)?.sync_all()?;
+            }
+        }
+        Ok((log, contents))
+    }
+
+    /// Appends the lines, and waits until they are durable.
+    pub fn append(&mut self, lines: &str) -> io::Result<()> {
+        self.0.write_all(lines.as_bytes())?;
+        self.0.sync_data()
+    }
+}
+
+/// Returns the text of a line, if its checksum is right.
+fn verified(line: &[u8]) -> Option<&[u8]> {
+    let (checksum, text) = line.split_at_checked(CHECKSUM_LEN + 1)?;
+    (checksum == format!("{:08x} ", crc32fast::hash(text)).as_bytes()).then_some(text)
+}
+
+/// Whether a line without a line break is the beginning of one that we wrote. Zeros may have
+/// replaced synced records, and a line whose last byte alone is wrong was once complete.
+fn is_torn(line: &[u8], is_first: bool) -> bool {
+    let begins_with_checksum = line.iter().take(CHECKSUM_LEN).all(u8::is_ascii_hexdigit);
+    (begins_with_checksum || !is_first)
+        && !line.contains(&0)
+        && verified(&line[..line.len() - 1]).is_none()
+}
+
+fn parse<R: DeserializeOwned>(bytes: &[u8], id: NodeId, size: u64) -> Result<Contents<R>> {
+    let mut contents = Contents {
+        records: Vec::new(),
+        earlier_boots: 0,
+        torn_bytes: 0,
+    };
+    for (number, line) in (1..).zip(bytes.split_inclusive(|byte| *byte == b'\n')) {
+        let text = match line.strip_suffix(b"\n") {
+            // An editor may have saved the file with Windows's line endings.
+            Some(line) => verified(line.strip_suffix(b"\r").unwrap_or(line)),
+            None if is_torn(line, number == 1) => {
+                contents.torn_bytes = line.len();
+                break;
+            }
+            None => None,
+        };
+        let Some(text) = text else {
+            bail!(
+                "line {number} is damaged. Restore the file, or delete that line and all later \
+                 ones, which makes the node forget records that it may have acknowledged"
+            );
+        };
+        let entry = text::decode(text).with_context(|| {
+            format!(
+                "line {number} does not fit this program's `Record`. If you have changed that \
+                 type, delete the folder to start a new cluster"
+            )
+        })?;
+        match entry {
+            Entry::Boot { node, nodes } => {
+                ensure!(
+                    (node, nodes) == (id, size),
+                    "it belongs to node {node} of {nodes}, but this is node {id} of {size}. Put \
+                     this node's own file back, or choose another folder with --data"
+                );
+                contents.earlier_boots += 1;
+            }
+            Entry::Record(record) => contents.records.push(record),
+        }
+    }
+    Ok(contents)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Log;
+
+    /// A file as release 0.5.0 stores it.
+    const STORED: &str = "04ddcf7f Boot(node:1,nodes:3)\nb2e7c48d Record(7)\n357fd842 Record(8)\n";
+
+    /// Opens a file with these bytes twice, as `node` of three, and returns its records.
+    fn open(bytes: &[u8], node: u64) -> Result<Vec<u64>, String> {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("node.log");
+        std::fs::write(&path, bytes).unwrap();
+        if let Err(error) = Log::open::<u64>(&path, node, 3) {
+            assert_eq!(std::fs::read(&path).unwrap(), bytes, "the file was changed");
+            return Err(error.to_string());
+        }
+        Ok(Log::open(&path, node, 3).unwrap().1.records)
+    }
+
+    #[test]
+    fn a_write_that_is_cut_short_loses_only_its_own_record() {
+        for length in 0..=STORED.len() {
+            let text = &STORED[..length];
+            let complete = text.matches('\n').count().saturating_sub(1);
+            assert_eq!(
+                open(text.as_bytes(), 1),
+                Ok([7, 8][..complete].to_vec()),
+                "{text:?}"
+            );
+        }
+    }
+
+    #[test]
+    fn any_changed_byte_or_zeroed_end_is_refused() {
+        for position in 0..STORED.len() {
+            let line = STORED[..position].matches('\n').count() + 1;
+            let mut changed = STORED.as_bytes().to_vec();
+            changed[position] ^= 0x40;
+            let mut zeroed = STORED.as_bytes().to_vec();
+            zeroed[position..].fill(0);
+            for bytes in [changed, zeroed] {
+                let error = open(&bytes, 1).unwrap_err();
+                assert!(
+                    error.starts_with(&format!("line {line} is damaged")),
+                    "{error}"
+                );
+            }
+        }
+    }
+
+    #[test]
+    fn a_foreign_file_is_refused() {
+        let error = open(STORED.as_bytes(), 2).unwrap_err();
+        assert!(error.starts_with("it belongs to node 1 of 3"), "{error}");
+        let error = open(b"my notes", 1).unwrap_err();
+        assert!(error.starts_with("line 1 is damaged"), "{error}");
+    }
+}
