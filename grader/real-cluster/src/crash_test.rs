@@ -7,7 +7,7 @@ use std::sync::mpsc::{self, Receiver, Sender};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Error, Result, bail, ensure};
 use testbed::sim::{ClientEvent, NodeId, Random, RequestId, Sim, ms};
 
 use crate::client::{self, Client, Outcome};
@@ -16,7 +16,8 @@ use crate::network::PacketOf;
 use crate::options::{self, Options};
 use crate::text::Portable;
 
-const KILLS_PER_NODE: usize = 3;
+/// In one round, each node is killed alone, and then all are killed at once.
+const ROUNDS: usize = 3;
 const CLIENTS: usize = 6;
 /// How many requests end between a restart and the next kill.
 const REQUESTS_PER_PHASE: usize = 20;
@@ -76,31 +77,38 @@ pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> 
         answered: 0,
     };
     let mut cluster = Cluster::start(&options, Stdio::null)?;
-    let kills = victims.repeat(KILLS_PER_NODE);
-    let result = load.run_with_kills(&mut cluster, &kills);
+    let round: Vec<&[NodeId]> = victims.chunks(1).chain([&victims[..]]).collect();
+    let result = load.run_with_kills(&mut cluster, &round.repeat(ROUNDS));
     drop(cluster);
 
     // A node that has forgotten something often stalls or panics too, so the history comes first.
-    let (answered, started) = (load.answered, load.started);
-    let verdict = sim.check_events(load.events);
-    if let Err(failure) = verdict.and(result.map_err(|error| format!("failed: {error:#}"))) {
-        println!("{}", failure.trim_end());
+    if let Err(failure) = load.check_history().and(result) {
+        println!("{failure:#}");
         return Ok(ExitCode::FAILURE);
     }
     println!(
-        "The history is linearizable: {answered} of {started} requests were answered, while \
-         the nodes {victims:?} were each killed {KILLS_PER_NODE} times."
+        "The history is linearizable. {} of {} requests were answered, and nodes were killed \
+         {} times.",
+        load.answered,
+        load.started,
+        2 * ROUNDS * victims.len()
     );
     Ok(ExitCode::SUCCESS)
 }
 
 impl<S: Portable> Load<'_, S> {
-    fn run_with_kills(&mut self, cluster: &mut Cluster<'_>, kills: &[NodeId]) -> Result<()> {
-        for &victim in kills {
+    fn run_with_kills(&mut self, cluster: &mut Cluster<'_>, kills: &[&[NodeId]]) -> Result<()> {
+        for &victims in kills {
             self.run_phase(cluster, Duration::MAX)?;
-            cluster.kill(victim);
+            for &id in victims {
+                cluster.kill(id);
+            }
+            // A violation is much easier to explain in a short history.
+            self.check_history()?;
             self.run_phase(cluster, MAX_DOWNTIME)?;
-            cluster.start_node(victim)?;
+            for &id in victims {
+                cluster.start_node(id)?;
+            }
         }
         let answered_before = self.answered;
         self.run_phase(cluster, Duration::MAX)?;
@@ -112,6 +120,10 @@ impl<S: Portable> Load<'_, S> {
             "no request was answered after the last restart"
         );
         Ok(())
+    }
+
+    fn check_history(&self) -> Result<()> {
+        self.sim.check_events(&self.events).map_err(Error::msg)
     }
 
     /// Keeps all clients busy until enough requests have ended, or until `limit` has passed.

@@ -57,7 +57,7 @@ pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<E
     }
     let address = options.address(id);
     let listener = TcpListener::bind(address).with_context(|| {
-        format!("node {id} cannot listen on {address}; stop the program that uses this port, or change --port or --addresses")
+        format!("node {id} cannot listen on {address} (see --port and --addresses)")
     })?;
     let path = options.data.join(format!("node-{id}.log"));
     let (log, contents) = Log::open(&path, id, sim.node_count())

@@ -56,15 +56,9 @@ impl Options {
         };
         let mut parser = lexopt::Parser::from_args(arguments);
         let command = parser.value().unwrap_or_default();
-        let action = match command.to_str() {
-            Some("cluster") => Action::Cluster,
-            Some("node") => Action::Node(node_id(parser.value().context("`node` needs an id")?)?),
-            Some("request") => {
-                let request = parser.value().context("`request` needs a request")?;
-                Action::Request(request.string()?)
-            }
-            Some("crash-test") => Action::CrashTest,
-            _ => return Ok(None),
+        let Some(command @ ("cluster" | "node" | "request" | "crash-test")) = command.to_str()
+        else {
+            return Ok(None);
         };
 
         // `cargo run` sets this variable. `cargo xtask watch` ignores hidden folders.
@@ -77,14 +71,18 @@ impl Options {
             request_id: None,
             is_supervised: false,
         };
+        let mut operand = None;
         while let Some(argument) = parser.next()? {
-            match (&argument, &action) {
-                (Long("to"), Action::Request(_)) => options.to = node_id(parser.value()?)?,
-                (Long("id"), Action::Request(_)) => {
+            match (&argument, command) {
+                (Value(value), "node" | "request") if operand.is_none() => {
+                    operand = Some(value.clone());
+                }
+                (Long("to"), "request") => options.to = node_id(parser.value()?)?,
+                (Long("id"), "request") => {
                     options.request_id = Some(parser.value()?.parse()?);
                 }
-                (Long("supervised"), Action::Node(_)) => options.is_supervised = true,
-                (Long("port" | "addresses" | "data"), Action::CrashTest) => {
+                (Long("supervised"), "node") => options.is_supervised = true,
+                (Long("port" | "addresses" | "data"), "crash-test") => {
                     bail!("`crash-test` chooses its own ports and folder");
                 }
                 (Long("port"), _) => options.addresses = loopback(parser.value()?.parse()?, nodes)?,
@@ -99,6 +97,13 @@ impl Options {
                 _ => bail!(argument.unexpected()),
             }
         }
+
+        let action = match command {
+            "cluster" => Action::Cluster,
+            "node" => Action::Node(node_id(operand.context("`node` needs an id")?)?),
+            "request" => Action::Request(operand.context("`request` needs a request")?.string()?),
+            _ => Action::CrashTest,
+        };
         Ok(Some((action, options)))
     }
 

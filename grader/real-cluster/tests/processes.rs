@@ -104,7 +104,7 @@ fn a_cluster_ignores_bad_packets_and_restarts_a_killed_node_from_its_file() {
     );
     let greeting = wait_for("node 1: process ");
     assert!(greeting.contains("with 2 records"), "{greeting}");
-    expect(&mut command("request Increment(1) --to 3"), 0, "3\n");
+    expect(&mut command("request --to 3 Increment(1)"), 0, "3\n");
 
     // The output ends only when the nodes have noticed that their parent is gone.
     drop(cluster);

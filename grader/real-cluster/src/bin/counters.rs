@@ -59,6 +59,7 @@ fn main() -> ExitCode {
         Sim::new(3, boot)
             .request(|random, _| Increment(1 + random.next() % 3))
             .retry_after(ms(200))
+            .keyed_by(|request| request.0)
             .linearizable([0; 3], |counters, Increment(node)| {
                 counters[*node as usize - 1] += 1;
                 counters[*node as usize - 1]

@@ -104,16 +104,17 @@ impl<S: Service> Sim<S> {
     }
 
     /// Checks that these events, in this order, are linearizable. Otherwise it explains why not.
-    pub fn check_events(&self, events: Vec<ClientEvent<S>>) -> Result<(), String> {
+    pub fn check_events(&self, events: &[ClientEvent<S>]) -> Result<(), String> {
         let mut history = History::new(false);
         for (step, event) in (1..).zip(events) {
             match event {
                 ClientEvent::Asked(node, id, request) => {
-                    history.add_request(node, Numbered(id, request), step);
+                    history.add_request(*node, Numbered(*id, request.clone()), step);
                 }
                 ClientEvent::Answered(id, response) => {
-                    if let Some(operation) = history.operations.iter_mut().rfind(|it| it.id == id) {
-                        operation.response = Some(response);
+                    if let Some(operation) = history.operations.iter_mut().rfind(|it| it.id == *id)
+                    {
+                        operation.response = Some(response.clone());
                         operation.finished = Some(step);
                     }
                 }
@@ -129,7 +130,7 @@ impl<S: Service> Sim<S> {
                     .first_violation(&history, &activity)
                     .map(|violation| Timeline::new(&history.operations, &violation).to_string());
                 let timeline = timeline.unwrap_or_default();
-                Err(format!("broken: linearizable\n{timeline}"))
+                Err(format!("broken: linearizable\n{}", timeline.trim_end()))
             }
         }
     }

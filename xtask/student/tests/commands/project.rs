@@ -184,6 +184,7 @@ pub fn follows_the_guide(root: &Path) {
     cargo("xtask project tickets").expect(0, &[]);
     cargo("test -p tickets").expect(0, &["1 passed"]);
     cargo("xtask replay tickets").expect(0, &["Every guarantee holds"]);
+    cargo("run -p tickets -- crash-test").expect(0, &["The history is linearizable"]);
 
     let games = root.join("projects/tickets/stories");
     std::fs::create_dir(&games).unwrap();
@@ -206,6 +207,7 @@ pub fn follows_the_guide(root: &Path) {
         correct.replace(context, &format!("{context}\n{added}")),
     )
     .unwrap();
+    cargo("run -p tickets -- crash-test").expect(1, &["broken: linearizable"]);
     let tested = cargo("test -p tickets");
     tested.expect(
         101,
