@@ -15,6 +15,9 @@ use crate::rerun;
 const LIMIT_VARIABLE: &str = "SPLITBRAIN_STEP_SECONDS";
 const DEFAULT_LIMIT_SECONDS: u64 = 10;
 const PROGRESS_SECONDS: u64 = 5;
+/// The progress line blames the check of linearizability if a thread was in it at this many of the
+/// watchdog's wake-ups since the previous line.
+const SLOW_CHECK_SECONDS: u64 = 3;
 
 /// A piece of the user's code that the simulator calls.
 #[derive(Debug, Clone, Default)]
@@ -60,6 +63,8 @@ struct Status {
     code: Code,
     /// How many times the watchdog has found the same call in progress.
     seconds_in_call: u64,
+    /// How many times since the last progress line the watchdog has found a history being checked.
+    seconds_in_checker: u64,
     passed_runs: u64,
     is_shrinking: bool,
 }
@@ -112,7 +117,11 @@ impl Watchdog {
             while stopped.recv_timeout(Duration::from_secs(1)) == Err(RecvTimeoutError::Timeout) {
                 seconds += 1;
                 for activity in &activities {
-                    exit_if_stuck(&mut lock(&activity.0), limit, &label);
+                    let mut status = lock(&activity.0);
+                    exit_if_stuck(&mut status, limit, &label);
+                    if status.seed.is_some() && matches!(status.code, Code::Model) {
+                        status.seconds_in_checker += 1;
+                    }
                 }
                 if seconds % PROGRESS_SECONDS == 0 {
                     show_progress(&activities, seconds, &label);
@@ -165,8 +174,18 @@ fn show_progress(activities: &[Activity], seconds: u64, label: &str) {
             .sum();
         format!("{runs} runs have passed so far")
     };
+    let seconds_in_checker = activities
+        .iter()
+        .map(|activity| std::mem::take(&mut lock(&activity.0).seconds_in_checker))
+        .max();
+    let reason = if seconds_in_checker >= Some(SLOW_CHECK_SECONDS) {
+        ". Most of the time goes into checking linearizability, which is slow if many requests \
+         overlap or get no response. Try `retry_after`, `keyed_by` or a lower `max_requests`."
+    } else {
+        ""
+    };
     print_uncaptured(&format!(
-        "{label}still searching after {seconds} s; {state}"
+        "{label}still searching after {seconds} s; {state}{reason}"
     ));
 }
 

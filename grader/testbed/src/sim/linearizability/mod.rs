@@ -10,6 +10,7 @@ mod model;
 mod order;
 #[cfg(test)]
 mod tests;
+mod twins;
 
 pub(crate) use conflict::Conflict;
 use model::{StateGraph, Transitions};

@@ -4,19 +4,22 @@
 //! deadlines one after the other, and first tries to apply each call at the last moment. If it
 //! gets stuck, it goes back and applies other calls that were in progress.
 //!
-//! Three rules keep it from trying every permutation:
+//! Four rules keep it from trying every permutation:
 //!
 //! 1. A call that gets the right response without changing the state, such as a read, is
 //!    *explained* at once. It may still be applied later, so this rules out no order.
 //! 2. A call is also explained if the next call would overwrite its effect. Two calls might each
 //!    be overwritten alone but not together, so a finished order is [confirmed](Search::confirm).
 //! 3. A partial order is dropped if another one [is at least as good](Prefix::is_as_good_as).
+//! 4. Of several unanswered calls that [have the same effect](super::twins), only the earliest
+//!    unused one is tried.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};
 
 use super::call_set::CallSet;
 use super::model::{INITIAL_STATE, StateId, Transitions};
+use super::twins::{Pair, Twins};
 
 /// Limits the memory that one search can use, however long its history is.
 const MAX_MOVES: usize = 300_000;
@@ -108,6 +111,7 @@ pub(super) struct Search {
     complete: Option<PrefixId>,
     /// Whether rule 2 is in use.
     skips_overwritten: bool,
+    twins: Twins,
     moves: usize,
 }
 
@@ -122,6 +126,7 @@ impl Search {
             furthest: 0,
             complete: None,
             skips_overwritten: true,
+            twins: Twins::default(),
             moves: 0,
         }
     }
@@ -198,7 +203,8 @@ impl Search {
         if prefix.is_superseded {
             return;
         }
-        let calls = self.deadlines[prefix.deadline].in_progress.clone();
+        self.separate_twins(id, model);
+        let calls = self.calls_to_try(id, model);
         for next in std::iter::once(Move::Pass).chain(calls.into_iter().map(Move::Apply)) {
             if self.complete.is_none()
                 && let Some(longer) = self.extend(id, next, model)
@@ -206,6 +212,58 @@ impl Search {
                 self.follow_responses(longer, model);
             }
         }
+    }
+
+    /// Compares the twins in the state of a prefix, and goes back to where any that differ were
+    /// skipped.
+    fn separate_twins(&mut self, id: PrefixId, model: &mut dyn Transitions) {
+        let prefix = &self.prefixes[id];
+        let now = self.spans[self.deadlines[prefix.deadline].call].finished;
+        let has_started = |call: usize| Some(self.spans[call].started) <= now;
+        for id in self.twins.separate(prefix.state, has_started, model) {
+            let prefix = &self.prefixes[id];
+            let open = &mut self.deadlines[prefix.deadline].open;
+            open.push((prefix.rating(), Reverse(id)));
+        }
+    }
+
+    /// Lists the calls that can change the state of a prefix, except for those that rule 4 skips.
+    fn calls_to_try(&mut self, id: PrefixId, model: &mut dyn Transitions) -> Vec<usize> {
+        let prefix = &self.prefixes[id];
+        let mut calls = Vec::new();
+        let mut unanswered: Vec<(usize, StateId)> = Vec::new();
+        for &call in &self.deadlines[prefix.deadline].in_progress {
+            if prefix.applied.contains(call) {
+                continue;
+            }
+            let Some(next) = model.changed_state(prefix.state, call) else {
+                continue;
+            };
+            let span = self.spans[call];
+            if span.finished.is_some() {
+                calls.push(call);
+                continue;
+            }
+
+            let mut alike = unanswered.iter().rev().filter(|(_, state)| *state == next);
+            let is_skipped = alike.any(|&(earlier, _)| {
+                let states = self
+                    .deadlines
+                    .iter()
+                    .filter(|deadline| Some(span.started) <= self.spans[deadline.call].finished)
+                    .flat_map(|deadline| deadline.reached.keys().copied());
+                let pair = Pair {
+                    earlier,
+                    later: call,
+                };
+                self.twins.try_skip(id, pair, states, model)
+            });
+            if !is_skipped {
+                calls.push(call);
+            }
+            unanswered.push((call, next));
+        }
+        calls
     }
 
     /// Applies the calls in the order of their responses for as long as that works, and leaves

@@ -66,20 +66,32 @@ fn random_table(random: &mut Random) -> Table {
     })
 }
 
+/// Draws a short history. In half of them, the requests are alike and often get no response.
+fn random_rows(random: &mut Random) -> Vec<Row<Table, u8>> {
+    let has_twins = random.below(2) == 0;
+    let common = random_table(random);
+    let mut rows = Vec::new();
+    let mut started = 0;
+    for _ in 0..1 + random.below(8) {
+        started += random.next() % 3;
+        if has_twins && random.below(2) == 0 {
+            let mut table = common;
+            table[random.below(4)].0 = random.below(4);
+            rows.push((table, started, None));
+        } else {
+            let finished = (random.below(5) > 0).then(|| (started + random.next() % 7, 0));
+            rows.push((random_table(random), started, finished));
+        }
+    }
+    rows
+}
+
 #[test]
 fn the_checker_agrees_with_brute_force_on_arbitrary_models() {
     let first_seed = seed_for("linearizability").as_u64() / 2;
     let mut violations = 0;
     for seed in first_seed..first_seed + 20_000 {
-        let mut random = Random::from_seed(seed);
-        let mut rows = Vec::new();
-        let mut started = 0;
-        for _ in 0..1 + random.below(8) {
-            started += random.next() % 3;
-            let finished = (random.below(5) > 0).then(|| (started + random.next() % 7, 0));
-            rows.push((random_table(&mut random), started, finished));
-        }
-
+        let rows = random_rows(&mut Random::from_seed(seed));
         let expected = if has_order(0, &rows) {
             Verdict::Linearizable
         } else {
@@ -108,6 +120,25 @@ fn two_clients_cannot_take_one_lock_although_a_release_overwrites_either() {
         (take, 0, Some((2, 0))),
     ];
     assert_eq!(TABLES.check(&history(&rows), &|| {}), Verdict::Violation);
+}
+
+#[test]
+fn sixty_unanswered_additions_are_decided() {
+    let counter: Model<u64, u64, u64> = Model {
+        initial: 0,
+        apply: Apply::Computes(|sum, amount| {
+            *sum += amount;
+            *sum
+        }),
+    };
+    for (sum, expected) in [(1_515, Verdict::Linearizable), (1_531, Verdict::Violation)] {
+        let mut rows: Vec<_> = (0..30)
+            .flat_map(|step| [(1, step, None), (100, step, None)])
+            .collect();
+        rows.push((0, 30, Some((31, sum))));
+        let verdict = counter.check(&history(&rows), &|| {});
+        assert_eq!(verdict, expected, "a sum of {sum}");
+    }
 }
 
 #[test]
