@@ -35,7 +35,8 @@ Promote a follower instead, which loses only the writes that it had not yet fetc
      It has the form FEED-NUMBER. If the feeds differ, the one with the highest joined_ms counts.
   2. Restart the follower with the highest position in that feed, without --leader.
   3. Restart the other followers with --leader set to its address.
-  4. Start this node as another follower, with an empty folder.";
+  4. Start this node as another follower, with an empty folder.
+If no follower is intact, the last resort is the newest backup, which loses all later writes.";
 
 /// A leader that accepts orders, or a follower that replicates them.
 #[derive(Parser)]

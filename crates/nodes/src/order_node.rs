@@ -27,9 +27,11 @@ There is a guide in crates/nodes/README.md."#;
 
 /// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
 const RECOVERY: &str = "\
-Do not restore a backup, because the node could then give out an order's id again.
-Start this node with an empty folder while all other nodes run, and they will send it its orders.
-Never empty two folders at once. If two nodes' files were swapped, put them back instead.";
+If two nodes' files were swapped, put them back. Do not restore a backup, because the node could
+then give out an order's id again. Instead, start this node with an empty folder while all intact
+nodes run, and they will send it its orders.
+If several nodes are damaged, start each only once the previous one has joined the cluster. What
+only they had is lost, and the ids of lost orders may be given out again.";
 
 /// One node of a system that keeps orders in three regions.
 #[derive(Parser)]

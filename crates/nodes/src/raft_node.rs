@@ -25,11 +25,18 @@ There is a guide in crates/nodes/README.md."#;
 /// The restarts discard this node's votes and acknowledgements, which the others hold only in
 /// memory. The read then proves that a majority without it has every committed entry, and a newer
 /// term than any leader that it helped to elect. From there on, it is as if it had never run.
+///
+/// In the last resort, a bare majority runs. A leader then needs every vote, so it is the intact
+/// node with the newest log.
 const RECOVERY: &str = "\
+If the intact nodes are not a majority, save GET /api/products from each before you restart any,
+because a restarted node answers no reads without a majority.
 Do not restore a backup, which can lose acknowledged writes. To recover:
-  1. Leave this node stopped, and restart every other node, including the leader.
-  2. Wait until one of them answers GET /api/products?consistency=strong with 200.
-  3. Only then start this node with an empty folder.";
+  1. Leave all damaged nodes stopped, and restart every other node, including the leader.
+  2. If those are not a majority, the last resort loses the writes that only damaged nodes had:
+     start just enough damaged nodes with empty folders to make a majority, and no more.
+  3. Wait until a node answers GET /api/products?consistency=strong with 200.
+  4. Only then start this node with an empty folder, and any other, unless step 2 has done so.";
 
 /// One node of a cluster that keeps a product catalogue.
 #[derive(Parser)]

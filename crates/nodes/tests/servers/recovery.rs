@@ -68,6 +68,42 @@ async fn the_guide_keeps_every_write_that_it_promises_to_keep() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
+    for (kind, loss) in [
+        (Kind::Raft, "loses the writes that only damaged nodes had"),
+        (Kind::Orders, "only they had is lost"),
+    ] {
+        println!("{kind:?}");
+        let [first, second, survivor] = [0, 1, 2];
+        let mut trio = Trio::running(kind).await;
+        // Ten writes leave Raft with both a snapshot and a log.
+        for _ in 0..10 {
+            trio.create(survivor).await;
+        }
+        trio.expect_all_writes().await;
+        trio.stop(survivor);
+        trio.create(first).await;
+        trio.stop_all();
+        for node in [first, second] {
+            fs::remove_file(trio.data_file(node)).unwrap();
+            trio.expect_refusal(node, loss).await;
+            fs::remove_dir_all(trio.data(node)).unwrap();
+        }
+
+        trio.start(survivor).await;
+        trio.start(first).await;
+        if kind == Kind::Raft {
+            let path = "/api/products?consistency=strong";
+            trio.insist(first, Method::GET, path, &Value::Null).await;
+        }
+        trio.start(second).await;
+        trio.expect_last_write_lost(survivor).await;
+        trio.create(second).await;
+        trio.expect_all_writes().await;
+    }
+}
+
 struct Run {
     trio: Trio,
     rng: SmallRng,

@@ -289,6 +289,23 @@ impl Trio {
         self.insist(node, method, &path, &body).await;
     }
 
+    /// Checks that `node` lacks the latest acknowledged record, and stops expecting it.
+    pub async fn expect_last_write_lost(&mut self, node: usize) {
+        let Record { path, .. } = self.records.pop().unwrap();
+        let mut response = (0, Value::Null);
+        let is_missing = eventually(async || {
+            let request = self
+                .client
+                .ask(node, Method::GET, &path, None, &Value::Null);
+            response = request.await;
+            response.0 == 404
+        });
+        assert!(
+            is_missing.await,
+            "expected 404 for {path}, got {response:?}"
+        );
+    }
+
     /// Waits until every running node shows every acknowledged write.
     pub async fn expect_all_writes(&self) {
         for node in (0..3).filter(|&node| self.processes[node].is_some()) {
