@@ -136,6 +136,10 @@ impl Folder {
         &self.data_file
     }
 
+    pub(crate) fn had_data(&self) -> bool {
+        self.had_data
+    }
+
     pub(crate) fn has_owner(&self) -> bool {
         self.recorded.is_some()
     }

@@ -12,6 +12,7 @@ mod compat;
 pub mod feed_node;
 mod folder;
 mod identity;
+mod membership;
 pub mod order_node;
 pub mod program;
 pub mod raft_node;

@@ -10,12 +10,13 @@ use std::sync::Arc;
 
 use clap::Parser;
 use node_kit::Disk;
-use node_kit::real::{FileDisk, HttpPeers};
+use node_kit::real::FileDisk;
 use order_store::{Member, OrderConfig, ResilientOrderSystem};
 
 use self::seal::SealedDisk;
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
+use crate::membership::Membership;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -108,13 +109,16 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     if folder.has_unclaimed_data() {
         identity(node_id).confirm_size(&peers).await?;
     }
+    let membership = Membership::read(&folder, node_id, nodes.len())?;
 
     let listener = program::listen(port).await?;
     let path = folder.data_file().display();
-    let (system, log) = open(&folder, &config).map_err(|error| match error.kind() {
-        ErrorKind::InvalidData => format!("{path}: {error}\n{RECOVERY}"),
-        _ => format!("{path}: {error}"),
-    })?;
+    let (system, log) =
+        open(&folder, &config, &membership).map_err(|error| match error.kind() {
+            ErrorKind::InvalidData => format!("{path}: {error}\n{RECOVERY}"),
+            _ => format!("{path}: {error}"),
+        })?;
+    membership.save();
     folder.claim()?;
     println!("{place}, data in {}", data_dir.display());
 
@@ -126,17 +130,19 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     } else {
         system.router()
     };
-    let router = identity(node_id).publish(router);
-    program::serve(listener, router, move || async move { system.run().await }).await
+    let router = identity(node_id).publish(membership.guard(router, || true));
+    let server = program::serve(listener, router, move || async move { system.run().await });
+    membership.stop_if_left_over(server).await
 }
 
 /// Checks the log in `folder` against its seal, and opens the node on it.
 fn open(
     folder: &Folder,
     config: &OrderConfig,
+    membership: &Membership,
 ) -> io::Result<(ResilientOrderSystem, Arc<SealedDisk<FileDisk>>)> {
     let open_on = |disk: Arc<dyn Disk>| {
-        ResilientOrderSystem::open(config.clone(), disk, Arc::new(HttpPeers::new()))
+        ResilientOrderSystem::open(config.clone(), disk, Arc::new(membership.clone()))
     };
     let path = folder.data_file();
     let log = FileDisk::open(path)?;

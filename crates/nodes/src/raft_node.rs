@@ -5,12 +5,12 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Parser;
-use node_kit::real::HttpPeers;
 use node_kit::{Store, StoreError, Writes};
 use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
+use crate::membership::Membership;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -104,12 +104,14 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     if folder.has_unclaimed_data() {
         identity(node_id).confirm_size(&peers).await?;
     }
+    let membership = Membership::read(&folder, node_id as usize, nodes as usize)?;
 
     let listener = program::listen(port).await?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
     let store = storage::open_unless_truncated(folder.data_file()).map_err(explain)?;
     claim_store(&*store, node_id).map_err(explain)?;
-    let node = RaftNode::open(config, store, Arc::new(HttpPeers::new())).map_err(explain)?;
+    let node = RaftNode::open(config, store, Arc::new(membership.clone())).map_err(explain)?;
+    membership.save();
     folder.claim()?;
     println!(
         "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
@@ -120,8 +122,15 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     for (id, address) in peer_ids.zip(peers) {
         identity(id).expect_at(address);
     }
-    let router = identity(node_id).publish(node.router());
-    program::serve(listener, router, move || async move { node.run().await }).await
+    // A leftover node must not recruit the empty nodes of a new cluster merely by asking for their
+    // votes. They could still elect one of their own, and overwrite its log.
+    let has_leader = {
+        let node = node.clone();
+        move || node.metrics().current_leader.is_some()
+    };
+    let router = identity(node_id).publish(membership.guard(node.router(), has_leader));
+    let server = program::serve(listener, router, move || async move { node.run().await });
+    membership.stop_if_left_over(server).await
 }
 
 /// Records the node's id in the store itself, which may have been copied without its folder. With

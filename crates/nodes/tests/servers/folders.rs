@@ -35,6 +35,40 @@ async fn the_folder_of_another_node_or_server_is_refused_and_stays_usable() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_of_an_earlier_cluster_stops_and_changes_no_data() {
+    for kind in [Kind::Raft, Kind::Orders] {
+        println!("{kind:?}");
+        let mut earlier = Trio::running(kind).await;
+        // The longer log would win an election.
+        for _ in 0..3 {
+            earlier.create(2).await;
+        }
+        earlier.expect_all_writes().await;
+        earlier.stop_all();
+
+        let mut trio = Trio::running(kind).await;
+        trio.create(0).await;
+        trio.expect_all_writes().await;
+        trio.stop(2);
+        let aside = trio.data(2).with_extension("aside");
+        fs::rename(trio.data(2), &aside).unwrap();
+        fs::rename(earlier.data(2), trio.data(2)).unwrap();
+        let reason = "another cluster than most of its peers";
+        match trio.try_start(2).await {
+            Ok(()) => trio.process(2).expect_output(reason).await,
+            Err(output) => assert!(output.contains(reason), "expected `{reason}` in: {output}"),
+        }
+
+        trio.stop(2);
+        fs::remove_dir_all(trio.data(2)).unwrap();
+        fs::rename(aside, trio.data(2)).unwrap();
+        trio.start(2).await;
+        trio.create(2).await;
+        trio.expect_all_writes().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_number_of_nodes_is_refused() {
     for kind in [Kind::Raft, Kind::Orders] {
         let mut trio = with_folders(kind).await;

@@ -97,6 +97,7 @@ async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
             let path = "/api/products?consistency=strong";
             trio.insist(first, Method::GET, path, &Value::Null).await;
         }
+        trio.process(first).expect_output("has joined").await;
         trio.start(second).await;
         trio.expect_last_write_lost(survivor).await;
         trio.create(second).await;

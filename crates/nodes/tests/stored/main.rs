@@ -20,11 +20,13 @@ const FEED_NODE: &str = env!("CARGO_BIN_EXE_feed_node");
 /// The first archive has a Raft snapshot in one piece. The second has one in parts, and compacted
 /// logs of orders. The third was written by the last servers of version 0.2.0. The fourth was
 /// written by 0.3.0, and then got its owners, its seals and the times at which followers joined.
-const FORMATS: [&[u8]; 4] = [
+/// The fifth is the fourth after 0.5.0 has recorded the founders of its clusters.
+const FORMATS: [&[u8]; 5] = [
     include_bytes!("format-1.tar.gz"),
     include_bytes!("format-2.tar.gz"),
     include_bytes!("format-3.tar.gz"),
     include_bytes!("format-4.tar.gz"),
+    include_bytes!("format-5.tar.gz"),
 ];
 
 /// Unpacks each archive. Its folders `raft`, `orders` and `feed` each hold the data of one cluster.
