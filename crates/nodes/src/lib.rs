@@ -16,4 +16,5 @@ mod membership;
 pub mod order_node;
 pub mod program;
 pub mod raft_node;
+mod space;
 mod storage;

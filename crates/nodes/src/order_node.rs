@@ -17,6 +17,7 @@ use self::seal::SealedDisk;
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
 use crate::membership::Membership;
+use crate::space::WatchedDisk;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -157,7 +158,7 @@ fn open(
         }
         Err(error) => return Err(error),
     };
-    let system = open_on(log.clone())?;
+    let system = open_on(Arc::new(WatchedDisk::new(log.clone(), path)))?;
     log.finish_opening()?;
     Ok((system, log))
 }

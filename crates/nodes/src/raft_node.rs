@@ -108,7 +108,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
 
     let listener = program::listen(port).await?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
-    let store = storage::open_unless_truncated(folder.data_file()).map_err(explain)?;
+    let (store, _) = storage::open_with_disk(folder.data_file()).map_err(explain)?;
     claim_store(&*store, node_id).map_err(explain)?;
     let node = RaftNode::open(config, store, Arc::new(membership.clone())).map_err(explain)?;
     membership.save();

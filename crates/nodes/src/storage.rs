@@ -8,6 +8,8 @@ use std::sync::Arc;
 use node_kit::real::{FileDisk, FileStore};
 use node_kit::{Disk, MemoryDisk, Store, StoreError};
 
+use crate::space::WatchedDisk;
+
 /// Creates the data folder unless it exists.
 ///
 /// # Errors
@@ -44,23 +46,22 @@ fn quietly(
     }
 }
 
-/// Like [`open`], but treats an empty file as damaged. A store gets its name only once it has been
-/// initialised, so such a file was truncated, and the node would rejoin without its data.
-pub(crate) fn open_unless_truncated(path: &Path) -> Result<Arc<dyn Store>, StoreError> {
-    if path.metadata().is_ok_and(|file| file.len() == 0) {
-        return Err(StoreError::Damaged("the file is empty".to_owned()));
-    }
-    open(path)
-}
-
-/// Like [`open_unless_truncated`], but also returns the store's file, which cannot be opened again
-/// while it is locked.
+/// Like [`open`], but reports a full disk, and also returns the store's file, which cannot be opened
+/// again while it is locked.
+///
+/// An empty file counts as damaged. A store gets its name only once it has been initialised, so
+/// such a file was truncated, and the node would rejoin without its data.
 pub(crate) fn open_with_disk(path: &Path) -> Result<(Arc<dyn Store>, Arc<FileDisk>), StoreError> {
-    if !path.metadata().is_ok_and(|file| file.len() > 0) {
-        open_unless_truncated(path)?;
+    match path.metadata() {
+        Ok(file) if file.len() == 0 => {
+            return Err(StoreError::Damaged("the file is empty".to_owned()));
+        }
+        Ok(_) => {}
+        Err(_) => drop(open(path)?),
     }
     let disk = Arc::new(FileDisk::open(path).map_err(StoreError::Disk)?);
-    Ok((quietly(|| FileStore::on(disk.clone()))?, disk))
+    let watched = Arc::new(WatchedDisk::new(disk.clone(), path));
+    Ok((quietly(|| FileStore::on(watched))?, disk))
 }
 
 /// Describes an error of the store at `path`. The `advice` on recovery is added only for damage,

@@ -34,7 +34,8 @@ pub enum Scenario {
     MajorityLoss,
     /// The leader is stopped for 3 s, and then still believes that it leads.
     LeaderPause,
-    /// The leader reaches the limit of its disk, and has room again after 5 s.
+    /// The leader's disk is full for 5 s. In successive faults, it fills up while the node leads
+    /// (only on Linux), and the node is restarted on a full disk.
     DiskFull,
 }
 
@@ -182,15 +183,23 @@ impl Runner<'_> {
                 ));
                 Ok(())
             }
+            #[cfg(target_os = "linux")]
+            Scenario::DiskFull if round.is_multiple_of(2) => {
+                self.cluster.limit_files(leader, Some(FULL_KIB))?;
+                self.report(&format!("the disk of node {} fills up", leader + 1));
+                self.wait(Duration::from_secs(5)).await;
+                self.cluster.limit_files(leader, None)?;
+                self.report(&format!("node {} has room again", leader + 1));
+                Ok(())
+            }
             Scenario::DiskFull => {
-                // The limit on file sizes is set when a process starts, so restart the node.
                 self.cluster.kill(leader).await?;
                 let limits = Limits {
                     file_kib: Some(FULL_KIB),
                     ..Limits::default()
                 };
                 self.cluster.revive_with(leader, limits)?;
-                self.report(&format!("the disk of node {} is full", leader + 1));
+                self.report(&format!("node {} restarts on a full disk", leader + 1));
                 self.wait(Duration::from_secs(5)).await;
                 self.cluster.kill(leader).await?;
                 self.cluster.revive(leader)?;

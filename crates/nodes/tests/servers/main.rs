@@ -8,6 +8,7 @@ mod metrics;
 mod orders;
 mod raft;
 mod recovery;
+mod space;
 mod startup;
 mod support;
 mod trio;

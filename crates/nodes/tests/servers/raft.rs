@@ -106,7 +106,13 @@ async fn play(scenario: Scenario) {
     };
     let (mut cluster, load) = cluster::<3>(folder.path(), limits).await;
     let clients = Clients::start(&load, 4, 1);
-    let lasts = Duration::from_secs(11);
+    // A full disk takes two faults, since they differ.
+    let seconds = if scenario == Scenario::DiskFull {
+        21
+    } else {
+        11
+    };
+    let lasts = Duration::from_secs(seconds);
     let mut outages = Vec::new();
     for _ in 0..MAX_ROUNDS {
         let played = nodes::chaos::run(scenario, &mut cluster, &load, lasts).await;
@@ -157,7 +163,7 @@ async fn a_leader_that_was_paused_serves_no_stale_read() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-#[ignore = "runs a real cluster for about ten seconds"]
+#[ignore = "runs a real cluster for about twenty seconds"]
 async fn a_full_disk_loses_no_write() {
     play(Scenario::DiskFull).await;
 }

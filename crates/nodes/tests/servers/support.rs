@@ -30,10 +30,12 @@ impl Process {
         Self { child, log }
     }
 
-    /// Starts one of our servers. The `flags` are separated by spaces.
+    /// Starts one of our servers. The `flags` are separated by spaces. It ignores SIGXFSZ, so
+    /// that a limit on the size of its files acts like a full disk.
     pub fn server(program: &str, flags: &str, data: &Path) -> Self {
         Self::spawn(
-            Command::new(program)
+            Command::new("sh")
+                .args(["-c", "trap '' XFSZ; exec \"$@\"", "sh", program])
                 .args(flags.split(' '))
                 .arg("--data-dir")
                 .arg(data),
