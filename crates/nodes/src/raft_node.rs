@@ -5,12 +5,12 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Parser;
-use node_kit::real::HttpPeers;
 use node_kit::{Store, StoreError, Writes};
 use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
+use crate::membership::Membership;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -25,11 +25,18 @@ There is a guide in crates/nodes/README.md."#;
 /// The restarts discard this node's votes and acknowledgements, which the others hold only in
 /// memory. The read then proves that a majority without it has every committed entry, and a newer
 /// term than any leader that it helped to elect. From there on, it is as if it had never run.
+///
+/// In the last resort, a bare majority runs. A leader then needs every vote, so it is the intact
+/// node with the newest log.
 const RECOVERY: &str = "\
+If the intact nodes are not a majority, save GET /api/products from each before you restart any,
+because a restarted node answers no reads without a majority.
 Do not restore a backup, which can lose acknowledged writes. To recover:
-  1. Leave this node stopped, and restart every other node, including the leader.
-  2. Wait until one of them answers GET /api/products?consistency=strong with 200.
-  3. Only then start this node with an empty folder.";
+  1. Leave all damaged nodes stopped, and restart every other node, including the leader.
+  2. If those are not a majority, the last resort loses the writes that only damaged nodes had:
+     start just enough damaged nodes with empty folders to make a majority, and no more.
+  3. Wait until a node answers GET /api/products?consistency=strong with 200.
+  4. Only then start this node with an empty folder, and any other, unless step 2 has done so.";
 
 /// One node of a cluster that keeps a product catalogue.
 #[derive(Parser)]
@@ -97,12 +104,14 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     if folder.has_unclaimed_data() {
         identity(node_id).confirm_size(&peers).await?;
     }
+    let membership = Membership::read(&folder, node_id as usize, nodes as usize)?;
 
     let listener = program::listen(port).await?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
-    let store = storage::open_unless_truncated(folder.data_file()).map_err(explain)?;
+    let (store, _) = storage::open_with_disk(folder.data_file()).map_err(explain)?;
     claim_store(&*store, node_id).map_err(explain)?;
-    let node = RaftNode::open(config, store, Arc::new(HttpPeers::new())).map_err(explain)?;
+    let node = RaftNode::open(config, store, Arc::new(membership.clone())).map_err(explain)?;
+    membership.save();
     folder.claim()?;
     println!(
         "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
@@ -113,8 +122,15 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     for (id, address) in peer_ids.zip(peers) {
         identity(id).expect_at(address);
     }
-    let router = identity(node_id).publish(node.router());
-    program::serve(listener, router, move || async move { node.run().await }).await
+    // A leftover node must not recruit the empty nodes of a new cluster merely by asking for their
+    // votes. They could still elect one of their own, and overwrite its log.
+    let has_leader = {
+        let node = node.clone();
+        move || node.metrics().current_leader.is_some()
+    };
+    let router = identity(node_id).publish(membership.guard(node.router(), has_leader));
+    let server = program::serve(listener, router, move || async move { node.run().await });
+    membership.stop_if_left_over(server).await
 }
 
 /// Records the node's id in the store itself, which may have been copied without its folder. With
