@@ -8,6 +8,7 @@ use spacetime::phrase::seed_line;
 use crate::faults::instance::Fault;
 use crate::report::event::Event;
 use crate::report::exchange::Exchange;
+use crate::report::fold::{self, Diagram, MAX_REPORT_LINES};
 use crate::report::{picture, stall};
 
 /// The result of an action in a scenario. Propagate it with `?`.
@@ -94,7 +95,8 @@ pub enum Origin {
     Search,
 }
 
-/// A failing run after shrinking. `Display` writes its report, and `{:#}` adds the schedule.
+/// A failing run after shrinking. `Display` writes its report, which for a
+/// [`Sim`](crate::sim::Sim) has at most 100 lines. `{:#}` folds nothing, and adds the schedule.
 #[derive(Clone, PartialEq, Eq)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize))]
 #[non_exhaustive]
@@ -109,9 +111,12 @@ pub struct Failure {
     /// What a `Sim` prints between the heading and the diagram, such as a timeline of requests.
     #[cfg_attr(feature = "serde", serde(skip))]
     pub(crate) explanation: String,
+    /// Takes the place of `explanation` in a report that has to be folded.
+    #[cfg_attr(feature = "serde", serde(skip))]
+    pub(crate) brief_explanation: String,
     /// The diagram of a `Sim`, which takes more to draw than the schedule.
     #[cfg_attr(feature = "serde", serde(skip))]
-    pub(crate) diagram: Option<spacetime::Run>,
+    pub(crate) diagram: Option<Diagram>,
     /// The rule that was broken: the name of an invariant, or the sentence of an expectation.
     pub rule: String,
     /// Explains how the rule was broken.
@@ -143,33 +148,48 @@ pub struct Failure {
 /// The report of a timeout shows this many of the last events.
 const MAX_STALL_EVENTS: usize = 10;
 const MAX_LISTED_FAULTS: usize = 8;
+/// The number of lines that a folded report allows its heading, and the states of the nodes.
+const MAX_HEADING_LINES: usize = 10;
+const MAX_EXPLANATION_LINES: usize = 22;
+/// The number of lines that a folded report allows the list of faults, and that of requests.
+const MAX_LIST_LINES: usize = 7;
+
+const HOW_TO_UNFOLD: &str =
+    "  To see everything, replay its seed with `--all`, or print it with `{:#}`.\n";
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write_heading(f)?;
-        f.write_str(&self.explanation)?;
-        if self.repeatable && self.origin != Origin::Search {
-            self.write_picture(f)?;
-            self.write_faults(f)?;
-        }
-        if let Some(runs @ 2..) = self.runs {
-            writeln!(f, "found in run {runs} of the search")?;
-        }
-        match self.origin {
-            Origin::Search => return Ok(()),
-            Origin::Seed(seed) if !self.repeatable => {
-                writeln!(f, "this run had the seed {seed:#018x}")?
+        let shows_all = f.alternate();
+        let has_run = self.repeatable && self.origin != Origin::Search;
+        let mut report = String::new();
+        self.write_heading(&mut report)?;
+        report += &self.explanation;
+        if has_run {
+            self.write_picture(&mut report, shows_all)?;
+            if self.knows_its_faults() {
+                self.write_faults(&mut report, shows_all)?;
+                self.write_requests(&mut report)?;
             }
-            Origin::Seed(seed) => writeln!(f, "{}", seed_line(format_args!("{seed:#018x}")))?,
-            Origin::Schedule(number) => writeln!(f, "in schedule {number} of the exploration")?,
         }
-        if !self.repeatable {
-            f.write_str(UNREPEATABLE)?;
-        } else if f.alternate() {
-            self.write_schedule(f)?;
+        self.write_origin(&mut report)?;
+
+        if has_run && shows_all {
+            self.write_schedule(&mut report)?;
+        } else if self.is_sim && !shows_all && !fold::fits(&report) {
+            report = self.folded_report()?;
         }
-        Ok(())
+        f.write_str(&report)
     }
+}
+
+/// Returns what `write` writes, cut down to `max_lines`.
+fn shortened(
+    max_lines: usize,
+    write: impl FnOnce(&mut String) -> fmt::Result,
+) -> Result<String, fmt::Error> {
+    let mut text = String::new();
+    write(&mut text)?;
+    Ok(fold::shorten(&text, max_lines))
 }
 
 const UNREPEATABLE: &str = "a second run from the same seed behaved differently: the process \
@@ -189,7 +209,8 @@ struct WithoutFaults<'a>(&'a Failure);
 impl fmt::Display for WithoutFaults<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.write_heading(f)?;
-        self.0.write_picture(f)
+        let shows_all = f.alternate();
+        self.0.write_picture(f, shows_all)
     }
 }
 
@@ -201,8 +222,43 @@ impl Failure {
         WithoutFaults(self)
     }
 
+    /// Gives each part of a `Sim`'s report a fixed number of lines, and the picture all the rest.
+    fn folded_report(&self) -> Result<String, fmt::Error> {
+        let mut top = shortened(MAX_HEADING_LINES, |text| self.write_heading(text))?;
+        top += &fold::shorten(&self.brief_explanation, MAX_EXPLANATION_LINES);
+        top += &shortened(MAX_HEADING_LINES, |text| self.write_states(text))?;
+
+        let mut lists = String::new();
+        if self.repeatable && self.knows_its_faults() {
+            lists += &shortened(MAX_LIST_LINES, |text| self.write_faults(text, true))?;
+            lists += &shortened(MAX_LIST_LINES, |text| self.write_requests(text))?;
+        }
+        let mut origin = String::new();
+        self.write_origin(&mut origin)?;
+
+        // The notice below takes two lines.
+        let room = MAX_REPORT_LINES - format!("{top}{lists}{origin}").lines().count() - 2;
+        let mut notice = "this report is folded: it cuts long lines and lists (…)".to_owned();
+        let picture = match &self.diagram {
+            Some(diagram) => {
+                let run = diagram.fold_to(room);
+                let all = diagram.run.rows.len();
+                if let hidden @ 1.. = all - run.rows.len() {
+                    notice += &format!(", and leaves out {hidden} of the diagram's {all} steps");
+                }
+                run.wide_text()
+            }
+            None if self.kind == Kind::Panic || !self.repeatable => String::new(),
+            None => stall::describe_sim(&self.schedule),
+        };
+        let picture = details_follow() + &fold::shorten(&picture, room);
+        Ok(format!(
+            "{top}{picture}{lists}{notice}.\n{HOW_TO_UNFOLD}{origin}"
+        ))
+    }
+
     /// Writes what went wrong, labelled as a panic, a stall or a broken guarantee.
-    fn write_heading(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    fn write_heading(&self, f: &mut dyn fmt::Write) -> fmt::Result {
         let Self { rule, message, .. } = self;
         if self.kind == Kind::Panic {
             let last = self.schedule.last().map(|event| event.step);
@@ -229,36 +285,38 @@ impl Failure {
         writeln!(f, "{record}")
     }
 
+    /// Lists the states of the nodes, unless a `Sim`'s diagram makes that unnecessary.
+    fn write_states(&self, f: &mut dyn fmt::Write) -> fmt::Result {
+        let when = match self.diagram {
+            None => "",
+            Some(_) if self.kind == Kind::Panic => " before this step",
+            Some(_) => return Ok(()),
+        };
+        picture::last_states(&self.schedule)
+            .iter()
+            .try_for_each(|(node, state)| writeln!(f, "  node {node}{when}: {state}"))
+    }
+
     /// Draws the steps that led to a broken rule. After a timeout, it lists the nodes' states
     /// instead.
-    fn write_picture(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let run = if self.is_sim {
-            self.diagram.clone()
-        } else {
-            picture::diagram(&self.schedule, &self.marks)
-        };
-        if run.is_none() || (self.is_sim && self.kind == Kind::Panic) {
-            let when = if run.is_some() {
-                " before this step"
-            } else {
-                ""
-            };
-            for (node, state) in picture::last_states(&self.schedule) {
-                writeln!(f, "  node {node}{when}: {state}")?;
-            }
-        }
-
+    fn write_picture(&self, f: &mut dyn fmt::Write, shows_all: bool) -> fmt::Result {
         let details = details_follow();
-        match (run, self.is_sim) {
-            (Some(run), true) => return writeln!(f, "{details}{}", run.full_text()),
-            (None, true) if self.kind == Kind::Panic => return Ok(()),
-            (None, true) => return write!(f, "{details}{}", stall::describe_sim(&self.schedule)),
-            (Some(run), false) => return picture::write(&run, f),
-            (None, false) => f.write_str(&details)?,
+        if self.is_sim {
+            self.write_states(f)?;
+            return match &self.diagram {
+                Some(diagram) => writeln!(f, "{details}{}", diagram.run.full_text()),
+                None if self.kind == Kind::Panic => Ok(()),
+                None => write!(f, "{details}{}", stall::describe_sim(&self.schedule)),
+            };
         }
+        if let Some(run) = picture::diagram(&self.schedule, &self.marks) {
+            return picture::write(&run, f);
+        }
+        self.write_states(f)?;
+        f.write_str(&details)?;
 
         // Without a diagram, the last events are the best clue.
-        if f.alternate() {
+        if shows_all {
             return Ok(()); // the whole schedule follows
         }
         if self.exchange.is_some() {
@@ -272,13 +330,16 @@ impl Failure {
         Ok(())
     }
 
-    fn write_faults(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// A run with an endless exchange may be too long to find out which faults it needs.
+    fn knows_its_faults(&self) -> bool {
+        self.exchange.is_none()
+            || (!self.schedule.is_empty() && self.faults.len() <= MAX_LISTED_FAULTS)
+    }
+
+    fn write_faults(&self, f: &mut dyn fmt::Write, shows_all: bool) -> fmt::Result {
         let needed = self.faults.len();
         let before = self.size_before;
         let reruns = self.reruns;
-        if self.exchange.is_some() && (self.schedule.is_empty() || needed > MAX_LISTED_FAULTS) {
-            return Ok(()); // the run was too long to find out which faults it needs
-        }
         match self.origin {
             Origin::Seed(_) if needed == 0 => {
                 writeln!(f, "no fault is needed to cause this failure")?
@@ -297,18 +358,17 @@ impl Failure {
                 writeln!(f, "shrunk from {before} steps, after {reruns} runs")?;
             }
         }
-        let listed = if f.alternate() {
-            needed
-        } else {
-            MAX_LISTED_FAULTS
-        };
+        let listed = if shows_all { needed } else { MAX_LISTED_FAULTS };
         for fault in self.faults.iter().take(listed) {
             writeln!(f, "  - {fault}")?;
         }
         if let more @ 1.. = needed.saturating_sub(listed) {
             writeln!(f, "  and {more} more")?;
         }
+        Ok(())
+    }
 
+    fn write_requests(&self, f: &mut dyn fmt::Write) -> fmt::Result {
         if !self.requests.is_empty() {
             writeln!(f, "requests that this failure needs:")?;
         }
@@ -317,7 +377,26 @@ impl Failure {
             .try_for_each(|request| writeln!(f, "  - {request}"))
     }
 
-    fn write_schedule(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    /// Says how the run was found, and how to repeat it.
+    fn write_origin(&self, f: &mut dyn fmt::Write) -> fmt::Result {
+        if let Some(runs @ 2..) = self.runs {
+            writeln!(f, "found in run {runs} of the search")?;
+        }
+        match self.origin {
+            Origin::Search => return Ok(()),
+            Origin::Seed(seed) if !self.repeatable => {
+                writeln!(f, "this run had the seed {seed:#018x}")?
+            }
+            Origin::Seed(seed) => writeln!(f, "{}", seed_line(format_args!("{seed:#018x}")))?,
+            Origin::Schedule(number) => writeln!(f, "in schedule {number} of the exploration")?,
+        }
+        if !self.repeatable {
+            f.write_str(UNREPEATABLE)?;
+        }
+        Ok(())
+    }
+
+    fn write_schedule(&self, f: &mut dyn fmt::Write) -> fmt::Result {
         writeln!(f, "schedule:")?;
         if self.forgotten > 0 {
             writeln!(

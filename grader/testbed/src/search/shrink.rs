@@ -94,6 +94,7 @@ pub(crate) fn recorded_failure(broken: Broken, seed: u64, trace: Trace) -> Failu
         exchange: broken.exchange,
         is_sim: trace.is_sim,
         explanation: String::new(),
+        brief_explanation: String::new(),
         diagram: None,
         rule: broken.rule,
         message: broken.message,

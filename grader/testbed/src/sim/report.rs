@@ -59,7 +59,7 @@ impl ShrunkRun {
             .failure
             .diagram
             .as_ref()
-            .map_or(0, |run| run.rows.len());
+            .map_or(0, |diagram| diagram.run.rows.len());
         let extra_rows = rows.saturating_sub(diagram::SHORT_ROWS);
         size_without_diagram(&self.failure) + extra_rows / 3
     }
@@ -239,10 +239,14 @@ impl<S: Service> Sim<S> {
             && let Ok(Some(violation)) =
                 catch(activity, || self.first_violation(&history, activity))
         {
-            failure.explanation = Timeline::new(&history.operations, &violation).to_string();
-            if self.passes_without_keys(&history, activity) {
-                failure.explanation.insert_str(0, WRONG_KEYS);
-            }
+            let advice = if self.passes_without_keys(&history, activity) {
+                WRONG_KEYS
+            } else {
+                ""
+            };
+            let timeline = Timeline::new(&history.operations, &violation);
+            failure.explanation = format!("{advice}{timeline}");
+            failure.brief_explanation = format!("{advice}{}", timeline.in_brief());
 
             // The diagram also marks the latest response that the failing one contradicts.
             let contradicted = violation
@@ -268,17 +272,24 @@ impl<S: Service> Sim<S> {
         } else {
             BTreeSet::new()
         };
-        failure.diagram = diagram::draw(&failure, &changes, &unneeded);
+        let responses = history
+            .operations
+            .iter()
+            .filter_map(|operation| operation.finished)
+            .collect();
+        failure.diagram = diagram::draw(&failure, &changes, &unneeded, &responses);
         if failure
             .diagram
             .as_ref()
-            .is_some_and(|run| run.rows.len() >= diagram::MAX_ROWS)
+            .is_some_and(|diagram| diagram.run.rows.len() >= diagram::MAX_ROWS)
         {
             failure.explanation +=
                 "the diagram is full and may lack steps that matter; `--all` lists every step\n";
         }
         for warning in run.environment.warnings.take() {
-            failure.explanation += &format!("warning: {warning}\n");
+            let line = format!("warning: {warning}\n");
+            failure.explanation += &line;
+            failure.brief_explanation += &line;
         }
 
         if self.independent_faults.is_none() {

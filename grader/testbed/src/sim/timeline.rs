@@ -6,6 +6,7 @@
 //! ✗ #3 Read                  ├┤  returns 1
 //! ```
 
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt;
 
@@ -33,8 +34,8 @@ pub(super) struct Timeline<'a, S: Service> {
     violation: &'a Violation<S::Response>,
     /// The indices of the operations that are drawn.
     rows: BTreeSet<usize>,
-    /// Only the order of events matters, so each gets the same width, however long it took.
-    columns: BTreeSet<(u64, Mark)>,
+    /// The indices of the operations whose retries are listed.
+    detailed: BTreeSet<usize>,
 }
 
 impl<'a, S: Service> Timeline<'a, S> {
@@ -52,24 +53,47 @@ impl<'a, S: Service> Timeline<'a, S> {
         {
             rows.insert(index);
         }
-        let columns = rows
-            .iter()
-            .flat_map(|index| marks(&operations[*index]))
-            .collect();
         Self {
             operations,
             violation,
+            detailed: rows.clone(),
             rows,
-            columns,
         }
     }
 
+    /// Keeps at most [`MAX_ROWS`] rows, and lists retries only for the last requests that conflict.
+    pub(super) fn in_brief(mut self) -> Self {
+        let conflict = &self.violation.conflict.calls;
+        let mut rows: Vec<usize> = self.rows.into_iter().collect();
+        rows.sort_by_key(|index| {
+            Reverse((
+                *index == self.violation.culprit,
+                self.operations[*index].finished,
+            ))
+        });
+        rows.truncate(MAX_ROWS);
+
+        let conflicting = rows
+            .iter()
+            .copied()
+            .filter(|index| conflict.contains(index));
+        self.detailed = conflicting.take(MAX_ITEMS).collect();
+        self.rows = rows.into_iter().collect();
+        self
+    }
+
     fn bar(&self, operation: &Operation<S>) -> String {
+        // Only the order of events matters, so each gets the same width, however long it took.
+        let columns: BTreeSet<(u64, Mark)> = self
+            .rows
+            .iter()
+            .flat_map(|index| marks(&self.operations[*index]))
+            .collect();
         let marks = marks(operation);
-        let gap = (MAX_WIDTH / self.columns.len()).clamp(1, 3) - 1;
+        let gap = (MAX_WIDTH / columns.len()).clamp(1, 3) - 1;
         let mut bar = String::new();
         let mut line = " ";
-        for column @ (_, mark) in &self.columns {
+        for column @ (_, mark) in &columns {
             bar += match mark {
                 _ if !marks.contains(column) => line,
                 Mark::Start => {
@@ -113,8 +137,11 @@ impl<'a, S: Service> Timeline<'a, S> {
                 None => writeln!(f, "may or may not have taken effect")?,
             }
         }
+        let conflict = self.violation.conflict.calls.iter();
+        let marked = conflict.filter(|index| !self.rows.contains(index)).count();
         match self.violation.same_key.len() - self.rows.len() {
             0 => Ok(()),
+            more if marked > 0 => writeln!(f, "    and {more} more, {marked} of them marked ✗"),
             more => writeln!(f, "    and {more} more"),
         }
     }
@@ -134,7 +161,7 @@ impl<S: Service> fmt::Display for Timeline<'_, S> {
             let responses = join_with(legal.iter().map(|response| format!("{response:?}")), "or");
             writeln!(f, "  #{id} could have returned {responses}.")?;
         }
-        for index in &self.rows {
+        for index in &self.detailed {
             write_retries(f, &self.operations[*index])?;
         }
         Ok(())

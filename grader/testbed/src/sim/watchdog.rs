@@ -17,7 +17,7 @@ const DEFAULT_LIMIT_SECONDS: u64 = 10;
 const PROGRESS_SECONDS: u64 = 5;
 /// The progress line blames the check of linearizability if a thread was in it at this many of the
 /// watchdog's wake-ups since the previous line.
-const SLOW_CHECK_SECONDS: u64 = 3;
+const SLOW_CHECK_SECONDS: u64 = 4;
 
 /// A piece of the user's code that the simulator calls.
 #[derive(Debug, Clone, Default)]

@@ -4,6 +4,7 @@ use testbed::sim::{Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, 
 use testbed::{FaultKind, What};
 
 use crate::register::{Mistake, failure, register};
+use crate::scripted;
 
 #[derive(Clone, Debug)]
 enum Message {
@@ -161,7 +162,7 @@ fn a_guarantee_that_breaks_in_a_restart_gets_a_diagram() {
 
 #[test]
 fn a_clock_that_is_ahead_from_the_start_is_drawn() {
-    let sim = crate::scripted::sim(|id, _, io| io.respond(id, io.now().as_secs()));
+    let sim = scripted::sim(|id, _, io| io.respond(id, io.now().as_secs()));
     let sim = sim.faults([]).clock_skew(ms(60_000));
     let sim = sim.invariant("time never goes back", |view| {
         let times = view.history().iter().filter_map(|call| call.response);
@@ -190,6 +191,46 @@ fn a_full_diagram_says_so_and_the_schedule_has_the_rest() {
         // Programs read a node's whole state from its notes.
         if let What::Noted { text } = &event.what {
             assert_has(text, &["role replica, heard "]);
+        }
+    }
+}
+
+#[test]
+fn a_report_of_many_long_steps_is_folded_to_a_hundred_lines() {
+    let request: &str = "word ".repeat(200).leak();
+    let sim = || {
+        Sim::new(3, |_| scripted::Node::new(scripted::answer))
+            .request(move |_, _| request)
+            .faults([])
+            .max_requests(60)
+            .seed(1)
+    };
+    // Both guarantees break at the 50th request, so the failure needs all before it.
+    let with_long_message = sim().invariant("there are few requests", |view| {
+        let is_few = view.history().len() < 50;
+        is_few.then_some(()).ok_or_else(|| "too many\n".repeat(200))
+    });
+    let with_long_timeline = sim().linearizable(0, |count, _| {
+        *count += 1;
+        u64::from(*count >= 50)
+    });
+
+    for (sim, cut) in [
+        (with_long_message, "  … 193 more lines\n"),
+        (with_long_timeline, "and 42 more, 42 of them marked ✗\n"),
+    ] {
+        let failure = failure(&sim, Search::Runs(100));
+        let report = failure.to_string();
+        assert!(
+            report.lines().count() <= 100 && report.lines().all(|line| line.chars().count() <= 240),
+            "expected at most 100 lines of 240 characters:\n{report}"
+        );
+        assert_has(&report, &[cut, "(breaks the rule)", "with `--all`"]);
+
+        let all = format!("{failure:#}");
+        assert_has(&all, &[&failure.message]);
+        for request in &failure.requests {
+            assert_has(&all, &[request]);
         }
     }
 }

@@ -9,6 +9,7 @@ use crate::network::LATENCY;
 use crate::process::NodeId;
 use crate::report::event::{Event, What};
 use crate::report::failure::Failure;
+use crate::report::fold::{Diagram, Role};
 use crate::report::picture::{describe_cause, describe_fault};
 use crate::sim::environment::Trigger;
 
@@ -44,6 +45,23 @@ impl Step<'_> {
             || matches!(self.event.what, What::Started { restarts: 1.. })
     }
 
+    fn role(&self, responses: &BTreeSet<u64>) -> Role {
+        let row = &self.row;
+        if self.shows_fault() {
+            Role::Fault
+        } else if !self.is_needed {
+            Role::Context
+        } else if responses.contains(&row.step) || matches!(self.event.what, What::Input { .. }) {
+            Role::Client
+        } else if row.state.is_some() {
+            Role::Change
+        } else if row.from.is_some_and(|from| from != row.node) {
+            Role::Message
+        } else {
+            Role::Local
+        }
+    }
+
     /// Returns the names in the row, which steps of the same kind have in common.
     fn kind(&self) -> BTreeSet<&str> {
         let texts = self.row.state.iter().chain([&self.row.cause]);
@@ -54,11 +72,13 @@ impl Step<'_> {
 }
 
 /// Draws the run of a failure. Returns `None` if no step of a node is marked, as after a stall.
+/// `responses` has the steps in which a client got its response.
 pub(super) fn draw(
     failure: &Failure,
     changes: &Changes,
     unneeded: &BTreeSet<Trigger>,
-) -> Option<Run> {
+    responses: &BTreeSet<u64>,
+) -> Option<Diagram> {
     let schedule = &failure.schedule;
     let steps = collect_steps(schedule, &failure.marks, changes, unneeded);
     if !steps.iter().any(|step| step.row.is_marked) {
@@ -91,10 +111,16 @@ pub(super) fn draw(
         matches!(fault, Fault::Planned(planned) if matches!(planned.kind, FaultKind::ClockAhead(..)))
     });
     rows[0].faults.splice(..0, offsets.map(Fault::to_string));
-    Some(Run {
-        steps: schedule.last()?.step,
-        rows,
-        lanes: Vec::new(),
+    Some(Diagram {
+        run: Run {
+            steps: schedule.last()?.step,
+            rows,
+            lanes: Vec::new(),
+        },
+        roles: kept
+            .iter()
+            .map(|index| steps[*index].role(responses))
+            .collect(),
     })
 }
 
