@@ -86,7 +86,7 @@ async fn latencies_follow_their_distribution() {
         let squares: f64 = samples.iter().map(|it| (it - mean).powi(2)).sum();
         let deviation = (squares / 1000.0).sqrt();
         let is_right = means.contains(&mean) && deviations.contains(&deviation);
-        let actual = format_args!("a mean of {mean:.3} and a deviation of {deviation:.3}");
+        let actual = format!("a mean of {mean:.3} and a deviation of {deviation:.3}");
         let expected = format!("a mean in {means:?} and a deviation in {deviations:?} (1.3)");
         check(is_right, &action, &actual, &expected);
     }
