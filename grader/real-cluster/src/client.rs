@@ -21,13 +21,16 @@ pub struct Client {
     pub addresses: Vec<SocketAddr>,
     /// Without this, the protocol does not expect retries, so only one node gets the request.
     pub retry_after: Option<Duration>,
+    /// How long the client waits for a response, over all its attempts.
     pub patience: Duration,
 }
 
 pub enum Outcome {
     /// The line with the response.
     Answered(Vec<u8>),
+    /// A node may have received the request, but none has responded.
     Unanswered,
+    /// No node has accepted a connection, so the request cannot have taken effect.
     Unreachable,
 }
 

@@ -44,11 +44,12 @@ pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> 
         .collect();
     ensure!(
         !victims.is_empty(),
-        "this test restarts nodes, but your `Sim` never does"
+        "this test restarts nodes, but your `Sim` never does; allow `Fault::Crash` without \
+         `crash_stop`, or try the nodes by hand with `cluster`"
     );
     ensure!(
         sim.has_model() && !sim.sample_requests(1).is_empty(),
-        "there is nothing to check, because your `Sim` lacks `request` or `linearizable`"
+        "there is nothing to check; give your `Sim` both a `request` and `linearizable`"
     );
     let folder = tempfile::tempdir()?;
     options.data = folder.path().to_owned();

@@ -73,6 +73,8 @@ impl Log {
         // This also syncs the records that were just read, which no later crash may lose.
         let mut log = Self(file);
         log.append(&Entry::<R>::Boot { node, nodes }.to_line()?)?;
+
+        // A power failure could otherwise lose a new file, or the new folder that holds it.
         if cfg!(unix) && contents.earlier_boots == 0 {
             for folder in folder.ancestors().take(2) {
                 File::open(folder)?.sync_all()?;
@@ -94,13 +96,14 @@ fn verified(line: &[u8]) -> Option<&[u8]> {
     (checksum == format!("{:08x} ", crc32fast::hash(text)).as_bytes()).then_some(text)
 }
 
-/// Whether a line without a line break is the beginning of one that we wrote. Zeros may have
-/// replaced synced records, and a line whose last byte alone is wrong was once complete.
+/// Whether a last line without a line break can be a write that a crash cut short.
 fn is_torn(line: &[u8], is_first: bool) -> bool {
     let begins_with_checksum = line.iter().take(CHECKSUM_LEN).all(u8::is_ascii_hexdigit);
-    (begins_with_checksum || !is_first)
-        && !line.contains(&0)
-        && verified(&line[..line.len() - 1]).is_none()
+    let is_foreign_file = is_first && !begins_with_checksum;
+    // Zeros may have replaced any number of synced records.
+    let has_zeros = line.contains(&0);
+    let has_damaged_line_break = verified(&line[..line.len() - 1]).is_some();
+    !(is_foreign_file || has_zeros || has_damaged_line_break)
 }
 
 fn parse<R: DeserializeOwned>(bytes: &[u8], id: NodeId, size: u64) -> Result<Contents<R>> {
