@@ -30,7 +30,7 @@ enum Problem {
     UnknownField { field: String, advice: String },
     #[error(
         "sets `{field}` to {value}, but it must be a whole number from 0 to 100, without \
-         quotes or a decimal point"
+         quotes"
     )]
     NotPoints { field: String, value: Value },
     #[error("has an invalid `{field}`: {error}")]

@@ -9,17 +9,42 @@ use serde::de::DeserializeOwned;
 
 const CURLY_DOUBLE_QUOTES: [char; 3] = ['“', '”', '„'];
 
-/// Works like [`serde_json::from_str`], but with clearer messages for syntax errors.
+/// Works like [`serde_json::from_str`], but with clearer messages for syntax errors. It also
+/// accepts `35.0` for a whole number, which is how scripts and spreadsheets often write one.
 ///
 /// # Errors
 ///
 /// Fails if `text` is not JSON, or does not describe a `T`. The error's kind is `UnexpectedEof` if
 /// the text ends too early, and `InvalidData` otherwise.
 pub fn from_str<T: DeserializeOwned>(text: &str) -> io::Result<T> {
-    serde_json::from_str(text).map_err(|error| match explain(text, &error) {
-        Some(explanation) => io::Error::new(io::Error::from(error).kind(), explanation),
-        None => error.into(),
+    serde_json::from_str(&without_zero_fractions(text)).map_err(|error| {
+        match explain(text, &error) {
+            Some(explanation) => io::Error::new(io::Error::from(error).kind(), explanation),
+            None => error.into(),
+        }
     })
+}
+
+/// Replaces the `.0` of each whole number with spaces, so that errors keep their positions.
+fn without_zero_fractions(text: &str) -> String {
+    let mut result = text.to_owned();
+    let mut is_in_string = false;
+    let mut characters = text.char_indices();
+    while let Some((offset, character)) = characters.next() {
+        match character {
+            '\\' => _ = characters.next(),
+            '"' => is_in_string = !is_in_string,
+            '.' if !is_in_string && text[..offset].ends_with(|c: char| c.is_ascii_digit()) => {
+                let rest = text[offset + 1..].trim_start_matches('0');
+                let end = text.len() - rest.len();
+                if end > offset + 1 && !rest.starts_with(|c: char| c.is_alphanumeric()) {
+                    result.replace_range(offset..end, &" ".repeat(end - offset));
+                }
+            }
+            _ => {}
+        }
+    }
+    result
 }
 
 fn explain(text: &str, error: &serde_json::Error) -> Option<String> {
@@ -199,6 +224,14 @@ mod tests {
     fn the_position_is_the_one_that_an_editor_shows() {
         assert!(message("{\n\"é\": 1,\n}").starts_with("line 2, column 7: "));
         assert!(message("[\"a\n]").starts_with("line 1, column 4: "));
+    }
+
+    #[test]
+    fn a_whole_number_may_have_a_decimal_point() {
+        let text = r#"[35.0, 7.00, 1.05, 2.0e1, "\" 3.0"]"#;
+        let actual: (u8, u8, f64, f64, String) = from_str(text).unwrap();
+        assert_eq!(actual, (35, 7, 1.05, 20.0, "\" 3.0".to_owned()));
+        assert!(from_str::<u8>("35.5").is_err() && from_str::<u8>("35.").is_err());
     }
 
     #[test]

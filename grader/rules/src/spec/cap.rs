@@ -41,7 +41,7 @@ fn written_cap(spec: &Spec) -> Option<&str> {
 
 /// Parses a spec file, which may have the field.
 pub(super) fn parse_spec(text: &str) -> io::Result<Spec> {
-    let mut fields: Map<String, Value> = serde_json::from_str(text).unwrap_or_default();
+    let mut fields: Map<String, Value> = crate::json::from_str(text).unwrap_or_default();
     let Some(cap) = fields.remove(Spec::CAP_FIELD) else {
         return crate::json::from_str(text);
     };
