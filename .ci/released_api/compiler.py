@@ -28,8 +28,15 @@ def libraries_in(messages: Path) -> list[Library]:
         for message in map(json.loads, messages.read_text().splitlines())
         if message["reason"] == "compiler-artifact"
         for file in message["filenames"]
-        if file.endswith(".rmeta")
+        if is_importable(file, message)
     ]
+
+
+def is_importable(file: str, artifact: Json) -> bool:
+    """The compiler has to run a macro, so it needs more than metadata. Only the workspace's own macros are imported."""
+    if "proc-macro" in artifact["target"]["kind"]:
+        return artifact["package_id"].startswith("path+") and not file.endswith(".rmeta")
+    return file.endswith(".rmeta")
 
 
 def folders_in(messages: Path) -> set[Path]:

@@ -1,7 +1,6 @@
-//! Every name that an overlay could import from the hidden tests of the last release still exists.
+//! Every name that an overlay could import from the hidden tests of release 0.5.0 still exists.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
 
 use grader::course::Course;
 use syn::{Item, UseTree, Visibility};
@@ -10,13 +9,11 @@ use crate::{is_selected, read, root};
 
 /// Each line holds the path of a hidden file, followed by the names that it had in the release.
 const LIST: &str = "grader/tests/checkout/overlay_helpers.txt";
-/// If this variable holds the path of a checkout, the list is written again from that checkout.
-const RECORD_FROM: &str = "RECORD_HELPERS_FROM";
 
 /// Returns the names that an overlay can import, for each hidden file of each exercise.
-fn helpers(checkout: &Path) -> BTreeMap<String, BTreeSet<String>> {
+fn helpers() -> BTreeMap<String, BTreeSet<String>> {
     let overlay = tempfile::tempdir().unwrap();
-    let course = Course::find(checkout).unwrap();
+    let course = Course::find(root()).unwrap();
     let course = course.with_overlay(overlay.path()).unwrap();
     let mut helpers = BTreeMap::new();
     for exercise in course.written().into_iter().filter(|it| is_selected(it)) {
@@ -88,21 +85,9 @@ fn imported_names(tree: &UseTree, parent: &str) -> Vec<String> {
     }
 }
 
-fn record(checkout: &Path) {
-    let mut list = String::new();
-    for (file, names) in helpers(checkout) {
-        let names: Vec<String> = names.into_iter().collect();
-        list.push_str(&format!("{file} {}\n", names.join(" ")));
-    }
-    std::fs::write(root().join(LIST), list).unwrap();
-}
-
 #[test]
-fn every_helper_of_the_last_release_still_exists() {
-    if let Some(checkout) = std::env::var_os(RECORD_FROM) {
-        record(&root().join(checkout));
-    }
-    let current = helpers(root());
+fn every_released_helper_still_exists() {
+    let current = helpers();
     let mut missing = Vec::new();
     for line in read(&root().join(LIST)).lines() {
         if !is_selected(line.split_once('/').unwrap().0) {

@@ -15,8 +15,8 @@ use crate::support::{self, MACHINE, options, trial};
 /// An overlay with names that had already changed in release 0.3.0.
 const STORED_OVERLAY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/old-overlay");
 
-/// The commits of the releases 0.3.0 and 0.4.0.
-const RELEASES: [&str; 2] = ["0d11321c", "754c2637"];
+/// The commits of the releases whose helpers overlays may use: 0.3.0, 0.4.0 and 0.5.0.
+const RELEASES: [&str; 3] = ["0d11321c", "754c2637", "9f4eb5cab"];
 
 pub fn trials() -> Vec<Trial> {
     let stored = Path::new(STORED_OVERLAY);

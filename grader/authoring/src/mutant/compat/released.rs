@@ -13,8 +13,8 @@ use crate::mutant::changes::{Change, FROM_HISTORY, Fit};
 use crate::mutant::patch;
 use crate::mutant::read::Mutant;
 
-/// The commits of the releases 0.4.0 and 0.3.0, newest first.
-pub(in crate::mutant) const RELEASES: [&str; 2] = ["754c2637", "0d11321c"];
+/// The commits of the releases 0.5.0, 0.4.0 and 0.3.0, newest first.
+pub(in crate::mutant) const RELEASES: [&str; 3] = ["9f4eb5cab", "754c2637", "0d11321c"];
 
 /// Fits `mutant` to the first of the `releases` that it works with, and prints a note. Returns
 /// `None` if it works with the `current` reference or with none, or is one of the course's own.
