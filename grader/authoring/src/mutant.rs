@@ -30,6 +30,7 @@ mod record;
 mod rewrite;
 mod stories;
 mod survivor;
+mod unfinished;
 mod walk;
 
 pub use changes::Fit;
@@ -39,7 +40,7 @@ pub use fit::{fit, fit_all, fit_folder, splice};
 pub use fold::fold;
 pub(crate) use fold::number_at_line;
 pub use folder::load_folder;
-pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by, leave_unwritten};
+pub(crate) use generated::{Candidate, Generation, PROBE, RuleSet, generate_by};
 pub use generated::{GeneratedMutant, generate};
 pub use header::{Cost, DiesBy};
 pub use misfit::Misfit;
@@ -50,6 +51,7 @@ pub use record::{RecordError, record};
 pub use rewrite::with_fields;
 pub(crate) use stories::{STORIES_FILE, story_mutants};
 pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};
+pub(crate) use unfinished::leave_unfinished;
 
 // The former names, kept for compatibility.
 #[doc(hidden)]

@@ -22,7 +22,7 @@ use crate::modules;
 use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
 use crate::report::{ExerciseReport, Law};
 
-pub(crate) use build::{BuildError, build_tests, build_tests_with_probes};
+pub(crate) use build::{BuildError, build_each_mutant, build_tests, build_tests_with_probes};
 pub use options::Options;
 
 /// The name of the suite of public tests.

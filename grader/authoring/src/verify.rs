@@ -37,6 +37,7 @@ mod second_run;
 mod starter_scores_zero;
 mod starter_warnings;
 mod static_checks;
+mod steps;
 mod stories;
 mod stub_values;
 mod syllabus;

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use rules::source::{Files, SourceTree, names_of_tests};
 use rules::spec::Spec;
 
+use super::splits::Splits;
 use super::{
     CourseError, Features, SyllabusVersion, overlay, read, rust_files, spec_files, syllabus,
 };
@@ -149,7 +150,22 @@ impl Exercise {
             spec = version.spec(&spec, &syllabus::path(&self.spec_folder, &self.name))?;
         }
         let hidden = overlay::hidden_files(&self.name, &self.version_folder(), None)?;
-        Ok(spec.with_tests(&names_of_tests(&hidden)))
+        self.list_tests(spec, &hidden)
+    }
+
+    /// Returns `spec` with each of the `hidden` tests listed by its full name.
+    pub(super) fn list_tests(&self, spec: Spec, hidden: &Files) -> Result<Spec, CourseError> {
+        let splits = Splits::load(&self.spec_folder, &self.name)?;
+        Ok(splits.expand(spec, &names_of_tests(hidden)))
+    }
+
+    /// Returns the titles of the lesson's steps, which have headings like `## 3. Counting votes`.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn step_titles(&self) -> Vec<String> {
+        let lesson = read(&self.version_folder().join("LESSON.md")).unwrap_or_default();
+        let steps = lesson.lines().filter_map(rules::text::numbered_heading);
+        steps.map(|(_, title)| title.to_owned()).collect()
     }
 
     /// Returns the path of the optional file that says which criteria can be left out.

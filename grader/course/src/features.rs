@@ -1,5 +1,5 @@
 //! Reads `spec/<exercise>/features.json`, which says what a solution without each criterion's
-//! feature looks like, and which other criteria such a solution loses points in.
+//! feature looks like, what each step of the lesson adds, and how such solutions are graded.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +7,40 @@ use rules::spec::{Criterion, Spec};
 use serde::{Deserialize, Serialize};
 
 /// The contents of `features.json`. An exercise without that file has no entries.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Features {
-    /// A digest of everything on which `needed_by` was measured.
+    /// A digest of everything on which the file was measured.
     pub made_from: String,
     /// The feature of each criterion, by the criterion's name.
     pub criteria: BTreeMap<String, Feature>,
+    /// The steps of the lesson, in order. The list may be empty.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub steps: Vec<Step>,
+    /// The functions of the starter without which the reference was measured not to pass, each
+    /// with a test of an essential rule that then fails.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub needed_to_pass: BTreeMap<String, String>,
+}
+
+/// What one step of the lesson adds to a solution.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Step {
+    /// The functions that are `todo!()` until this step.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub functions: Vec<String>,
+    /// The patches or mutants that remove what this step adds to the functions of earlier steps.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub patches: Vec<String>,
+    /// The criteria that this step works on.
+    pub criteria: Vec<String>,
+    /// The grade that was measured after this step. The last step has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub points: Option<f64>,
+    /// The points that each criterion was measured to earn after this step, if it earned any.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub earned: BTreeMap<String, f64>,
 }
 
 /// What one criterion grades.

@@ -11,6 +11,7 @@ mod modules;
 mod place;
 mod test_functions;
 mod test_items;
+mod unwritten;
 
 pub use depth::DEEPEST;
 pub use edit::{Edit, apply, blank};
@@ -20,6 +21,8 @@ pub use imports::{Import, imports};
 pub use modules::{DeclaredModule, declared_modules, files_of_module, read_modules, resolve_path};
 pub use place::Place;
 pub use test_items::{attributes_of, is_for_tests, names_of_tests};
+#[doc(hidden)]
+pub use unwritten::Unwritten;
 
 /// The `.rs` files of one crate by their path inside it, such as `src/lib.rs`.
 pub type Files = BTreeMap<String, String>;

@@ -7,6 +7,7 @@ mod modules;
 mod oldest_compiler;
 mod overlay_helpers;
 mod plans;
+mod released_specs;
 mod students;
 mod untested_targets;
 

@@ -3,6 +3,7 @@
 use std::fmt;
 
 use rules::catalogue::{Exercise, PublicTest};
+use rules::text::numbered_heading;
 
 use crate::input;
 use crate::workspace::Workspace;
@@ -39,7 +40,7 @@ impl Lesson {
                 steps.push(Step {
                     number,
                     total: 0,
-                    title: title.trim().to_owned(),
+                    title: title.to_owned(),
                     place: format!("crates/{package}/LESSON.md:{line_number}"),
                     filters: Vec::new(),
                 });
@@ -81,11 +82,6 @@ impl fmt::Display for Step {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "Step {} of {}: {}", self.number, self.total, self.title)
     }
-}
-
-fn numbered_heading(line: &str) -> Option<(usize, &str)> {
-    let (number, title) = line.strip_prefix("## ")?.split_once(". ")?;
-    Some((number.parse().ok()?, title))
 }
 
 /// Returns the test filters among the arguments of a `cargo test` command.

@@ -107,41 +107,6 @@ pub(crate) fn generate_by(set: RuleSet, reference: &SourceTree) -> Generation {
     }
 }
 
-/// Makes each of the `functions`, given as `name` or `Type::name`, begin with `todo!()`. The error is
-/// a name that the `reference` lacks.
-pub(crate) fn leave_unwritten<'a>(
-    reference: &SourceTree,
-    functions: &'a [String],
-) -> Result<Fit, &'a str> {
-    let outlined = Outlined::of_tree(reference);
-    let mut bodies = Vec::new();
-    let mut obstacle = None;
-    for name in functions {
-        let slots = outlined.outline.slots.iter();
-        let named =
-            slots.filter(|slot| slot.key.short_name() == *name || slot.key.to_string() == *name);
-        let found_before = bodies.len();
-        for (slot, function) in named.filter_map(|slot| Some((slot, slot.function.as_ref()?))) {
-            // The old body stays, since it may decide the type of an `impl Trait`.
-            let body = &outlined.lexed[&*slot.file].text()[function.body.clone()];
-            bodies.push(Body {
-                path: slot.file.clone(),
-                range: function.body.clone(),
-                text: format!("{{ todo!(); {body} }}"),
-            });
-            obstacle = obstacle.or(function.obstacle);
-        }
-        if bodies.len() == found_before {
-            return Err(name);
-        }
-    }
-    let mut fit = fit_of("todo!()", bodies);
-    if let Some(obstacle) = obstacle {
-        fit.bodies = Err(obstacle.to_owned());
-    }
-    Ok(fit)
-}
-
 fn unique_name(wording: &str, counts: &mut BTreeMap<String, usize>) -> String {
     let name = wording.split_whitespace().collect::<Vec<_>>().join(" ");
     let count = counts.entry(name.clone()).or_default();

@@ -4,7 +4,7 @@ use rules::source::{Files, Place};
 use verdict::grade::{BuildRequest, Built, TestBinary, build};
 use verdict::stage::{Names, Suite};
 
-use super::ExerciseUnderTest;
+use super::{ExerciseUnderTest, PreparedMutant};
 
 /// An error that prevented a test binary from being built.
 pub(crate) enum BuildError {
@@ -19,6 +19,35 @@ impl BuildError {
         let (Self::Internal(why) | Self::Rejected(why, _)) = self;
         why
     }
+}
+
+/// Calls `visit` with each mutant and a binary that contains it, starting with the folded ones.
+/// Returns a message for each binary that does not build.
+pub(crate) fn build_each_mutant(
+    exercise: &ExerciseUnderTest,
+    suites: &[(&str, &Suite)],
+    mut visit: impl FnMut(&TestBinary, &PreparedMutant),
+) -> Vec<String> {
+    let mutants = exercise.mutants.iter();
+    let (folded, apart): (Vec<_>, Vec<_>) = mutants.partition(|mutant| mutant.is_folded());
+    let build = |files, names: &Names| {
+        build_tests(exercise, files, suites, names).map_err(BuildError::into_message)
+    };
+
+    let mut troubles = Vec::new();
+    if !folded.is_empty() {
+        match build(&exercise.folded, &exercise.names) {
+            Ok(binary) => folded.iter().for_each(|mutant| visit(&binary, mutant)),
+            Err(why) => troubles.push(format!("the folded mutants do not build: {why}")),
+        }
+    }
+    for mutant in apart {
+        match build(&mutant.files, &Names::fresh()) {
+            Ok(binary) => visit(&binary, mutant),
+            Err(why) => troubles.push(format!("{} does not build: {why}", mutant.name)),
+        }
+    }
+    troubles
 }
 
 /// Builds sources with suites, without the contract's conformance probes: a mutant may break the

@@ -1,57 +1,84 @@
 //! Measures and checks `features.json`, so that a criterion which is called optional can really be
-//! left out. As with `costs.json`, the measurement is stored, and `verify` checks that it is current.
+//! left out, and each step of the lesson earns its points. As with `costs.json`, the measurement is
+//! stored, and `verify` checks that it is current.
 
+use std::collections::BTreeMap;
 use std::io;
 
 use rules::source::{Files, SourceTree};
 use verdict::course::{Course, Exercise, Feature, Features};
-use verdict::grade::digest_of;
-use verdict::score::Status;
+use verdict::grade::{HIDDEN, TestBinary, digest_of};
 
 use super::digest::current_digest;
-use super::matrix;
 use super::opening::open;
-use crate::mutant::{self, DiesBy};
+use super::steps;
+use crate::mutant::{self, DiesBy, Fit};
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant};
+use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, build_each_mutant};
 
 const FILE: &str = "features.json";
 
 /// Checks the file, if the exercise has one.
 pub(super) fn check(exercise: &Exercise, report: &mut ExerciseReport) {
-    let mut breach = |message| report.breach(Law::Costs, FILE, message);
+    for problem in problems(exercise) {
+        report.breach(Law::Costs, FILE, problem);
+    }
+}
+
+/// Describes what is wrong with the file. Each message follows its name.
+fn problems(exercise: &Exercise) -> Vec<String> {
     let features = match exercise.features() {
         Ok(features) => features,
-        Err(error) => return breach(error.to_string()),
+        Err(error) => return vec![error.to_string()],
     };
     if reason_to_skip(exercise).is_none() {
         let name = &exercise.name;
-        return breach(format!(
+        return vec![format!(
             "has no measurements for the current code; run `cargo xtask verify {name} --update`"
-        ));
+        )];
     }
+    let mut problems = steps::check(exercise, &features.steps);
     for (name, feature) in &features.criteria {
         if feature.optional && !feature.needed_by.is_empty() {
-            breach(format!(
+            problems.push(format!(
                 "calls `{name}` optional, but a solution without it also loses points in `{}`; \
                  keep the feature out of those tests, or remove `optional`",
                 feature.needed_by.join("`, `")
             ));
         }
     }
+    problems
+}
+
+/// Returns the file's problems as complete sentences.
+pub(super) fn describe_problems(exercise: &Exercise) -> Vec<String> {
+    let problems = problems(exercise).into_iter();
+    problems
+        .map(|problem| format!("{FILE} {problem}"))
+        .collect()
 }
 
 /// Says why the features need not be measured, or returns `None` if they do.
 pub(super) fn reason_to_skip(exercise: &Exercise) -> Option<&'static str> {
     let features = exercise.features().ok()?;
-    if features.criteria.is_empty() {
+    if features.criteria.is_empty() && features.steps.is_empty() {
         return Some("the exercise has no features.json");
     }
     (features.made_from == digest(exercise, &features)).then_some("features.json is up to date")
 }
 
-/// Runs all hidden tests on each solution that lacks a feature, and stores which criteria fail,
-/// unless the file is up to date. Returns the problems that kept it from doing so.
+/// What an unfinished solution lacks.
+enum Lacks {
+    /// The feature of the criterion with this name.
+    Feature(String),
+    /// The lesson's steps after the one with this index.
+    StepsAfter(usize),
+    /// One function of the starter.
+    Function(String),
+}
+
+/// Runs the hidden tests on each unfinished solution that the file describes, and stores the
+/// results, unless it is up to date. Returns the problems that kept it from doing so.
 ///
 /// # Errors
 ///
@@ -70,46 +97,51 @@ pub fn update_features(
         let breaches = report.breaches.into_iter().map(|breach| breach.message);
         return Ok(breaches.chain(report.fault).collect());
     };
-    let criteria = &exercise.spec.criteria;
     let mut features = exercise.features().map_err(io::Error::other)?;
+    let tree = SourceTree::parse(&under_test.sources).expect("it was parsed before");
+    let solutions = match unfinished_solutions(&under_test, &tree, &features) {
+        Ok(solutions) => solutions,
+        Err(problem) => return Ok(vec![format!("{FILE} {problem}")]),
+    };
 
-    let mut problems = Vec::new();
-    let mut solutions = Vec::new();
-    for (name, feature) in &features.criteria {
-        match solutions_without(&under_test, name, feature) {
-            Ok(more) => solutions.extend(more),
-            Err(problem) => problems.push(format!("{FILE}: `{name}` {problem}")),
-        }
+    // The solutions take the mutants' place, so that most of them share one binary.
+    under_test.mutants.clear();
+    let mut lacks_by_name = BTreeMap::new();
+    for ((lacks, fit), number) in solutions.into_iter().zip(1..) {
+        let name = match &lacks {
+            Lacks::Feature(name) => format!("the solution without `{name}` ({})", fit.name()),
+            Lacks::StepsAfter(index) => format!("the solution after step {}", index + 1),
+            Lacks::Function(name) => format!("the solution without `{name}`"),
+        };
+        lacks_by_name.insert(name.clone(), lacks);
+        under_test.mutants.push(PreparedMutant {
+            name,
+            file: FILE.to_owned(),
+            killed_by: Vec::new(),
+            dies_by: DiesBy::default(),
+            costs: None,
+            breaks: None,
+            files: mutant::splice(&tree, &fit),
+            number: fit.is_body_only().then_some(number),
+            fit,
+        });
     }
-    if !problems.is_empty() {
-        return Ok(problems);
-    }
-    for (solution, number) in solutions.iter_mut().zip(1..) {
-        solution.number = solution.fit.is_body_only().then_some(number);
-    }
-    under_test.mutants = solutions;
-    let matrix = matrix::of_hidden_tests(under_test);
-    problems = matrix.troubles;
+    under_test.folded = under_test.fold(under_test.mutants.iter());
 
-    for (name, feature) in &mut features.criteria {
-        let rows = matrix.rows.iter();
-        let rows: Vec<_> = rows.filter(|row| is_without(&row.mutant, name)).collect();
+    features.needed_to_pass.clear();
+    for feature in features.criteria.values_mut() {
         feature.needed_by.clear();
-        for criterion in criteria {
-            let fails = |ends: &[Status]| {
-                let mut results = matrix.hidden.iter().zip(ends);
-                results.any(|(test, end)| *end != Status::Passed && criterion.tests.contains(test))
-            };
-            if criterion.name == *name {
-                let unnoticed = rows.iter().filter(|row| !fails(&row.ends));
-                problems.extend(unnoticed.map(|row| {
-                    format!("{FILE}: {} passes all tests of that criterion", row.mutant)
-                }));
-            } else if rows.iter().any(|row| fails(&row.ends)) {
-                feature.needed_by.push(criterion.name.clone());
-            }
-        }
     }
+    let mut problems = Vec::new();
+    let suites = [(HIDDEN, &under_test.kit.hidden)];
+    let troubles = build_each_mutant(&under_test, &suites, |binary, solution| {
+        let lacks = &lacks_by_name[&solution.name];
+        if let Err(problem) = measure(&under_test, binary, solution, lacks, &mut features) {
+            problems.push(format!("{FILE}: {}: {problem}", solution.name));
+        }
+    });
+    problems.extend(troubles);
+
     if problems.is_empty() {
         features.made_from = digest(exercise, &features);
         let text = serde_json::to_string_pretty(&features)? + "\n";
@@ -118,23 +150,49 @@ pub fn update_features(
     Ok(problems)
 }
 
-/// Returns the solutions that lack the feature of the criterion called `name`.
-fn solutions_without(
+fn unfinished_solutions(
     exercise: &ExerciseUnderTest,
-    name: &str,
-    feature: &Feature,
-) -> Result<Vec<PreparedMutant>, String> {
+    reference: &SourceTree,
+    features: &Features,
+) -> Result<Vec<(Lacks, Fit)>, String> {
     let criteria = &exercise.kit.spec().criteria;
-    if !criteria.iter().any(|criterion| criterion.name == name) {
-        return Err("is not a criterion of the spec".to_owned());
+    let in_steps = features.steps.iter().flat_map(|step| &step.criteria);
+    let mut names = features.criteria.keys().chain(in_steps);
+    if let Some(name) = names.find(|name| !criteria.iter().any(|it| it.name == **name)) {
+        return Err(format!(
+            "names `{name}`, which is not a criterion of the spec"
+        ));
     }
 
-    let tree = SourceTree::parse(&exercise.sources).expect("it was parsed before");
+    let mut solutions = Vec::new();
+    for (name, feature) in &features.criteria {
+        for fit in fits_without(exercise, reference, name, feature)? {
+            solutions.push((Lacks::Feature(name.clone()), fit));
+        }
+    }
+    let checkpoints = steps::checkpoint_fits(exercise, reference, &features.steps)?;
+    solutions.extend((0..).map(Lacks::StepsAfter).zip(checkpoints));
+    for name in steps::functions_to_write(exercise, &features.steps)? {
+        let fit = mutant::leave_unfinished(reference, std::slice::from_ref(&name), &[])?;
+        solutions.push((Lacks::Function(name), fit));
+    }
+    Ok(solutions)
+}
+
+/// Returns the solutions that lack the feature of the criterion called `name`.
+fn fits_without(
+    exercise: &ExerciseUnderTest,
+    reference: &SourceTree,
+    name: &str,
+    feature: &Feature,
+) -> Result<Vec<Fit>, String> {
     let mut fits = Vec::new();
     if !feature.functions.is_empty() {
-        let fit = mutant::leave_unwritten(&tree, &feature.functions)
-            .map_err(|function| format!("names `{function}`, which the reference lacks"))?;
-        fits.push(fit);
+        fits.push(mutant::leave_unfinished(
+            reference,
+            &feature.functions,
+            &[],
+        )?);
     }
     for wanted in &feature.mutants {
         let mutant = exercise.mutants.iter().find(|it| it.name == *wanted);
@@ -142,29 +200,50 @@ fn solutions_without(
         fits.push(mutant.fit.clone());
     }
     if fits.is_empty() {
-        return Err("needs `functions` or `mutants`".to_owned());
+        return Err(format!("needs `functions` or `mutants` for `{name}`"));
     }
-
-    let prepare = |fit: mutant::Fit| PreparedMutant {
-        name: format!("{} ({})", describe(name), fit.name()),
-        file: FILE.to_owned(),
-        killed_by: Vec::new(),
-        dies_by: DiesBy::default(),
-        costs: None,
-        breaks: None,
-        files: mutant::splice(&tree, &fit),
-        fit,
-        number: None,
-    };
-    Ok(fits.into_iter().map(prepare).collect())
+    Ok(fits)
 }
 
-fn describe(criterion: &str) -> String {
-    format!("the solution without `{criterion}`")
-}
-
-fn is_without(solution: &str, criterion: &str) -> bool {
-    solution.starts_with(&describe(criterion))
+/// Tests one `solution`, and adds the result to `features`.
+fn measure(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    solution: &PreparedMutant,
+    lacks: &Lacks,
+    features: &mut Features,
+) -> Result<(), String> {
+    match lacks {
+        Lacks::Feature(name) => {
+            let results = steps::results_of(exercise, binary, solution)?;
+            let feature = features.criteria.get_mut(name).expect("it is a key");
+            let earlier = std::mem::take(&mut feature.needed_by);
+            for criterion in &exercise.kit.spec().criteria {
+                let passes = criterion.tests.iter().all(|test| results[test].passed());
+                if criterion.name == *name {
+                    if passes {
+                        return Err("it passes all tests of that criterion".to_owned());
+                    }
+                } else if !passes || earlier.contains(&criterion.name) {
+                    feature.needed_by.push(criterion.name.clone());
+                }
+            }
+        }
+        Lacks::StepsAfter(index) => {
+            let results = steps::results_of(exercise, binary, solution)?;
+            steps::record(
+                &exercise.kit.exercise,
+                &results,
+                &mut features.steps[*index],
+            );
+        }
+        Lacks::Function(name) => {
+            if let Some(test) = steps::test_that_needs(exercise, binary, solution, features)? {
+                features.needed_to_pass.insert(name.clone(), test);
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Hashes the code, the tests of each criterion, and the entries, so that editing one is noticed too.
@@ -179,5 +258,8 @@ fn digest(exercise: &Exercise, features: &Features) -> String {
         "src/".to_owned(),
         current_digest(exercise).unwrap_or_default(),
     );
+    if !features.steps.is_empty() {
+        inputs.extend(steps::inputs(exercise, features));
+    }
     digest_of(&inputs)
 }

@@ -3,7 +3,7 @@
 use verdict::course::{Course, CourseError};
 use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
 use verdict::score::{self, Status, TestResult};
-use verdict::stage::{Names, StagedTest};
+use verdict::stage::StagedTest;
 
 use super::costs::spec_for_header;
 use super::mutants::dies;
@@ -13,9 +13,7 @@ use super::rows::{Matrix, MatrixRow};
 use super::second_run::{run_once, run_with_longer_deadline};
 use crate::mutant::{Cost, DiesBy};
 use crate::report::ExerciseReport;
-use crate::under_test::{
-    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_tests,
-};
+use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_each_mutant};
 
 /// How often a failure must repeat before a header may name its test.
 const REPEATS: usize = 10;
@@ -77,27 +75,11 @@ enum Selection<'a> {
     Mutant(&'a str),
     /// Only the tests needed to check the headers.
     Headers,
-    /// Every hidden test on every mutant.
-    Hidden,
-}
-
-/// Runs all hidden tests on the mutants of an `exercise` that is already open.
-pub(super) fn of_hidden_tests(exercise: ExerciseUnderTest) -> Matrix {
-    let report = ExerciseReport::new(exercise.name());
-    fill(Some(exercise), &report, &Selection::Hidden)
 }
 
 fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Options) -> Matrix {
     let mut report = ExerciseReport::new(name);
     let exercise = open(course, name, options, &mut report);
-    fill(exercise, &report, selection)
-}
-
-fn fill(
-    exercise: Option<ExerciseUnderTest>,
-    report: &ExerciseReport,
-    selection: &Selection<'_>,
-) -> Matrix {
     let mut matrix = Matrix {
         exercise: report.exercise.clone(),
         hidden: Vec::new(),
@@ -130,42 +112,17 @@ fn fill(
 }
 
 fn add_rows(exercise: &ExerciseUnderTest, selection: &Selection<'_>, matrix: &mut Matrix) {
-    let add = |binary: &TestBinary, mutant: &PreparedMutant, matrix: &mut Matrix| {
-        if matches!(selection, Selection::Headers) {
+    let is_for_headers = matches!(selection, Selection::Headers);
+    let mut suites = exercise.suites().to_vec();
+    suites.retain(|(name, _)| *name == HIDDEN || !is_for_headers);
+    let troubles = build_each_mutant(exercise, &suites, |binary, mutant| {
+        if is_for_headers {
             add_row_for_header(exercise, binary, mutant, matrix);
         } else {
             add_row(exercise, binary, mutant, &|_| true, matrix);
         }
-    };
-    let (folded, apart): (Vec<_>, Vec<_>) = exercise
-        .mutants
-        .iter()
-        .partition(|mutant| mutant.is_folded());
-    let mut suites = exercise.suites().to_vec();
-    if matches!(selection, Selection::Headers | Selection::Hidden) {
-        suites.retain(|(name, _)| *name == HIDDEN);
-    }
-    let build = |files, names: &Names| {
-        build_tests(exercise, files, &suites, names).map_err(BuildError::into_message)
-    };
-    if !folded.is_empty() {
-        match build(&exercise.folded, &exercise.names) {
-            Ok(binary) => folded
-                .iter()
-                .for_each(|mutant| add(&binary, mutant, matrix)),
-            Err(why) => matrix
-                .troubles
-                .push(format!("the folded mutants do not build: {why}")),
-        }
-    }
-    for mutant in apart {
-        match build(&mutant.files, &Names::fresh()) {
-            Ok(binary) => add(&binary, mutant, matrix),
-            Err(why) => matrix
-                .troubles
-                .push(format!("{} does not build: {why}", mutant.name)),
-        }
-    }
+    });
+    matrix.troubles.extend(troubles);
 }
 
 /// Runs as few tests as it takes to confirm or correct the mutant's header, and adds its row.

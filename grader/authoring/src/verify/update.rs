@@ -17,6 +17,7 @@ use verdict::course::{Course, CourseError, Exercise, SIMULATION};
 use super::opening::resolve_names;
 use super::{
     course_files, features, generated, matrix, measured_costs, proposal, render, static_checks,
+    steps,
 };
 use crate::mutant;
 use crate::report::ExerciseReport;
@@ -130,15 +131,15 @@ impl Update<'_> {
         }
         self.check("cargo test", &code, || run(&mut self.cargo("test")))?;
 
-        // Measure the mutants.
+        // Measure the unfinished solutions and the mutants.
         let exercise = load()?;
+        let skip = features::reason_to_skip(&exercise);
+        self.step("features", skip, || self.measure_features(&exercise))?;
         let is_required = self.course.outline().is_complete(self.name);
         let skip = measured_costs::reason_to_skip(&exercise, is_required);
         self.step("mutants' costs", skip, || {
             self.measure_costs(&exercise, is_required)
         })?;
-        let skip = features::reason_to_skip(&exercise);
-        self.step("features", skip, || self.measure_features(&exercise))?;
         let skip = generated::record::reason_to_skip(&exercise, is_required);
         self.step("generated mutants", skip, || self.try_generated())?;
 
@@ -237,7 +238,10 @@ impl Update<'_> {
     }
 
     fn measure_features(&self, exercise: &Exercise) -> StepResult {
-        let problems = features::update_features(self.course, exercise, self.options)?;
+        let mut problems = features::update_features(self.course, exercise, self.options)?;
+        if problems.is_empty() {
+            problems = features::describe_problems(exercise);
+        }
         if !problems.is_empty() {
             return Err(Failure::finding(problems.join("\n")));
         }
@@ -271,7 +275,7 @@ impl Update<'_> {
 fn refresh_patches(exercise: &Exercise) -> StepResult {
     let reference = exercise.reference().map_err(Failure::finding)?;
     let mut problems = Vec::new();
-    for folder in ["mutants", "honest"].map(|name| exercise.folder.join(name)) {
+    for folder in ["mutants", "honest", steps::FOLDER].map(|name| exercise.folder.join(name)) {
         mutant::reanchor(&folder, &reference)?;
         let (mutants, errors) = mutant::load_folder(&folder);
         if folder.exists() {

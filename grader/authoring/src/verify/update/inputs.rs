@@ -51,10 +51,10 @@ pub(super) fn of_exercise(course: &Course, name: &str) -> String {
     digest_of(&inputs(course, name))
 }
 
-/// Like [`of_exercise`], but without the mutants and the correct variants.
+/// Like [`of_exercise`], but without the patches.
 pub(super) fn of_code(course: &Course, name: &str) -> String {
     let mut files = inputs(course, name);
-    files.retain(|path, _| !matches!(path.split('/').nth(2), Some("mutants" | "honest")));
+    files.retain(|path, _| !matches!(path.split('/').nth(2), Some("mutants" | "honest" | "steps")));
     digest_of(&files)
 }
 

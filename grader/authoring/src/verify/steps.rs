@@ -1,0 +1,204 @@
+//! Measures and checks the `steps` of `features.json`, so that a student who has finished a step of
+//! the lesson gets its points, and gets none for the steps that are still to come.
+//!
+//! A *checkpoint* is the reference without the steps after a given one.
+
+use std::collections::BTreeMap;
+
+use rules::source::{Files, SourceTree};
+use serde_json::json;
+use verdict::course::{Exercise, Features, Step};
+use verdict::grade::TestBinary;
+use verdict::score::{self, Points, TestResult};
+
+use super::second_run::{run_once, run_with_retry};
+use crate::mutant::{self, Fit};
+use crate::under_test::{ExerciseUnderTest, PreparedMutant};
+
+/// The folder of an exercise with the patches that remove a step.
+pub(super) const FOLDER: &str = "steps";
+/// The share of its points that a criterion must earn once its steps are finished.
+const MIN_PERCENT: u32 = 80;
+
+/// Describes what is wrong with the recorded points. Each message follows the file's name.
+pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
+    let mut problems = Vec::new();
+    if steps.is_empty() {
+        return problems;
+    }
+    let in_lesson = exercise.step_titles().len();
+    if steps.len() != in_lesson {
+        let listed = steps.len();
+        problems.push(format!(
+            "has {listed} `steps`, but the lesson has {in_lesson}; write one entry for each"
+        ));
+    }
+
+    for criterion in &exercise.spec.criteria {
+        let name = &criterion.name;
+        let works_on_it = |step: &Step| step.criteria.contains(name);
+        let Some((first, last)) =
+            (steps.iter().position(works_on_it)).zip(steps.iter().rposition(works_on_it))
+        else {
+            problems.push(format!("lists the criterion `{name}` under no step"));
+            continue;
+        };
+        for (index, step) in checkpoints(steps).iter().enumerate() {
+            let earned = Points::from(step.earned.get(name).copied().unwrap_or_default());
+            let result = format!(
+                "says that `{name}` earns {earned} of {} points after step {}",
+                criterion.points,
+                index + 1
+            );
+            if index < first && earned > Points::ZERO {
+                problems.push(format!(
+                    "{result}, before its first step; make its tests need the code that they grade"
+                ));
+            } else if index >= last && earned < Points::whole(criterion.points).percent(MIN_PERCENT)
+            {
+                problems.push(format!(
+                    "{result}, although its steps are finished; keep the later steps out of \
+                     {MIN_PERCENT}% of its tests"
+                ));
+            }
+        }
+    }
+
+    for (pair, number) in checkpoints(steps).windows(2).zip(2..) {
+        if let [Some(before), Some(after)] = [pair[0].points, pair[1].points]
+            && after < before
+        {
+            problems.push(format!(
+                "says that step {number} lowers the grade from {before} to {after} points; following \
+                 the lesson must never cost points"
+            ));
+        }
+    }
+    problems
+}
+
+/// Returns the steps that have a checkpoint. The last one ends with the reference itself.
+fn checkpoints(steps: &[Step]) -> &[Step] {
+    &steps[..steps.len().saturating_sub(1)]
+}
+
+/// Returns the checkpoint after each step but the last.
+pub(super) fn checkpoint_fits(
+    exercise: &ExerciseUnderTest,
+    reference: &SourceTree,
+    steps: &[Step],
+) -> Result<Vec<Fit>, String> {
+    let source = &exercise.kit.exercise;
+    let own_patches = source
+        .reference()
+        .and_then(|complete| mutant::fit_folder(&source.folder.join(FOLDER), &complete))
+        .map_err(|error| format!("cannot be measured: {error}"))?;
+    let find_patch = |name: &String| {
+        let own = own_patches.iter().map(|(_, fit)| fit);
+        let mut fits = own.chain(exercise.mutants.iter().map(|mutant| &mutant.fit));
+        fits.find(|fit| fit.name() == name).ok_or(format!(
+            "names the patch `{name}`, which is in neither {FOLDER}/ nor mutants/"
+        ))
+    };
+
+    let without = |later: &[Step]| {
+        let functions: Vec<String> = later.iter().flat_map(|it| it.functions.clone()).collect();
+        let patches = later.iter().flat_map(|step| &step.patches).map(find_patch);
+        let patches: Vec<&Fit> = patches.collect::<Result<_, _>>()?;
+        mutant::leave_unfinished(reference, &functions, &patches)
+    };
+    (1..steps.len())
+        .map(|done| without(&steps[done..]))
+        .collect()
+}
+
+/// Returns the functions that the starter leaves to the student, if each belongs to a step.
+pub(super) fn functions_to_write(
+    exercise: &ExerciseUnderTest,
+    steps: &[Step],
+) -> Result<Vec<String>, String> {
+    let Some(starter) = exercise
+        .derived
+        .starter
+        .as_ref()
+        .filter(|_| !steps.is_empty())
+    else {
+        return Ok(Vec::new());
+    };
+    let starter = SourceTree::parse(starter).expect("it was parsed before");
+    let unwritten = starter.unwritten_functions().into_iter();
+    let mut names: Vec<String> = unwritten.map(|function| function.name).collect();
+    names.sort();
+    names.dedup();
+
+    let mut missing = names.clone();
+    missing.retain(|name| !steps.iter().any(|step| step.functions.contains(name)));
+    if !missing.is_empty() {
+        return Err(format!(
+            "lists these functions of the starter under no step: `{}`",
+            missing.join("`, `")
+        ));
+    }
+    Ok(names)
+}
+
+/// Runs all hidden tests on a solution.
+pub(super) fn results_of(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    solution: &PreparedMutant,
+) -> Result<BTreeMap<String, TestResult>, String> {
+    let cases = exercise.cases(&binary.tests, solution.selector());
+    let results = run_once(exercise, binary, &cases)?.into_iter();
+    Ok(results.map(|it| (it.name.clone(), it)).collect())
+}
+
+/// Stores the points that the `results` of a checkpoint earn.
+pub(super) fn record(exercise: &Exercise, results: &BTreeMap<String, TestResult>, step: &mut Step) {
+    let rows = score::rows(&exercise.spec, results).into_iter();
+    let rows = rows.filter(|row| row.points > Points::ZERO);
+    step.earned = rows.map(|row| (row.name, row.points.into())).collect();
+    step.points = Some(score::points_of(&exercise.spec, results).into());
+}
+
+/// Returns a test of an essential rule that fails on a `solution` which lacks one function.
+pub(super) fn test_that_needs(
+    exercise: &ExerciseUnderTest,
+    binary: &TestBinary,
+    solution: &PreparedMutant,
+    features: &Features,
+) -> Result<Option<String>, String> {
+    let rules = &exercise.kit.spec().essential_rules;
+    let mut tests: Vec<_> = binary.tests.iter().collect();
+    tests.retain(|test| rules.iter().any(|rule| rule.tests.contains(&test.name)));
+    // A test that needs one function probably needs others too, and the first failure is enough.
+    tests.sort_by_key(|test| !features.needed_to_pass.values().any(|it| *it == test.name));
+    for test in tests {
+        let cases = exercise.cases([test], solution.selector());
+        if !run_with_retry(exercise, binary, &cases)?[0].passed() {
+            return Ok(Some(test.name.clone()));
+        }
+    }
+    Ok(None)
+}
+
+/// Returns what the steps' measurements depend on besides the code, along with those measurements.
+pub(super) fn inputs(exercise: &Exercise, features: &Features) -> Files {
+    let spec = &exercise.spec;
+    let weights: Vec<_> = (spec.criteria.iter().map(|it| (it.points, it.credit))).collect();
+    let essential: Vec<_> = spec.essential_rules.iter().map(|it| &it.tests).collect();
+    let measured = (&features.steps, &features.needed_to_pass);
+    let entries = json!([measured, weights, essential, spec.passing_score]);
+    let mut inputs = Files::from([(FOLDER.to_owned(), entries.to_string())]);
+
+    // A patch counts only by the lines that it changes, because its context moves with comments.
+    for name in features.steps.iter().flat_map(|step| &step.patches) {
+        for folder in [FOLDER, "mutants"] {
+            let path = format!("{folder}/{name}.patch");
+            let text = rules::text::read(&exercise.folder.join(&path)).unwrap_or_default();
+            let changed = text.lines().filter(|line| line.starts_with(['+', '-']));
+            inputs.insert(path, changed.collect());
+        }
+    }
+    inputs
+}
