@@ -68,7 +68,9 @@ struct WrittenGroup {
     items: Vec<String>,
     #[serde(default)]
     weights: BTreeMap<String, Exact>,
+    #[serde(default, deserialize_with = "crate::whole_number::deserialize")]
     best: Option<usize>,
+    #[serde(default, deserialize_with = "crate::whole_number::deserialize")]
     drop_lowest: Option<usize>,
     at_least: Option<Exact>,
     #[serde(default)]

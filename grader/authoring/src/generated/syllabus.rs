@@ -68,7 +68,7 @@ fn read_listings(course: &Course) -> Result<Vec<Listing>, CourseError> {
     };
     let text =
         rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
-    serde_json::from_str(&text)
+    rules::json::from_str(&text)
         .map_err(|error| unreadable(format!("is not a valid list of exercises: {error}")))
 }
 

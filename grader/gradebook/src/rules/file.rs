@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::COURSE_MAXIMUM;
 use crate::scheme::Scheme;
+use crate::whole_number;
 
 /// The top level of the file, which includes the default [`Terms`].
 #[derive(Deserialize)]
@@ -21,6 +22,7 @@ pub(super) struct File {
     pub(super) maximum: Option<f64>,
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
+    #[serde(default, deserialize_with = "whole_number::deserialize")]
     pub(super) late_days: Option<u32>,
     #[serde(default)]
     pub(super) exercises: BTreeMap<String, Terms>,
