@@ -12,6 +12,8 @@ use super::students;
 use super::tiny::{self, Tiny};
 use crate::support::trial;
 
+const FEATURES: &str = "spec/quorum/features.json";
+
 pub fn run() -> ! {
     // The longest trials start first, so that short ones fill the end.
     let mut trials = students::trials();
@@ -21,6 +23,7 @@ pub fn run() -> ! {
         the_result_of_generated_mutants_is_kept,
         measured_costs_are_written_and_kept_exact,
         only_an_independent_feature_is_optional,
+        a_finished_step_must_earn_its_points,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_of_the_released_form_is_still_tried,
@@ -164,16 +167,47 @@ fn measured_costs_are_written_and_kept_exact() {
     assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
 }
 
-/// A decision needs a majority, but a majority needs no decision.
-fn only_an_independent_feature_is_optional() {
-    let features = r#"{"criteria": {
-        "majorities": {"optional": true, "functions": ["majority"]},
-        "decisions": {"optional": true, "mutants": ["decision-waits-for-all-nodes"]}}}"#;
-    let tiny = Tiny::with(&[("spec/quorum/features.json", "", features)]);
+fn measure_features(tiny: &Tiny) -> Vec<String> {
     let course = tiny.course();
     let exercise = course.exercise("quorum").unwrap();
-    let problems = verify::update_features(&course, &exercise, &tiny.options()).unwrap();
-    assert_eq!(problems, [""; 0]);
+    verify::update_features(&course, &exercise, &tiny.options()).unwrap()
+}
+
+/// These steps are in the wrong order, because a decision needs a majority.
+fn a_finished_step_must_earn_its_points() {
+    let decide = r#"{"functions": ["is_decided"], "criteria": ["decisions"]}"#;
+    let count = r#"{"functions": ["majority"], "criteria": ["majorities"]}"#;
+    let problems = |steps: [&str; 2]| {
+        let features = format!(r#"{{"steps": [{}]}}"#, steps.join(", "));
+        let tiny = Tiny::with(&[(FEATURES, "", &features)]);
+        assert_eq!(measure_features(&tiny), [""; 0]);
+        verify::render(&tiny.verify(1))
+    };
+    let text = problems([decide, count]);
+    let expected = "`decisions` earns 0 of 40 points after step 1, although its steps are finished";
+    assert!(text.contains(expected), "{text}");
+
+    // Here the first step has the code that the second is said to add.
+    let text = problems([
+        &count.replace("\"majority\"", "\"majority\", \"is_decided\""),
+        r#"{"criteria": ["decisions"]}"#,
+    ]);
+    let expected = "`decisions` earns 40 of 40 points after step 1, before its first step";
+    assert!(text.contains(expected), "{text}");
+
+    let text = problems([count, decide]);
+    assert!(!text.contains("earns"), "{text}");
+}
+
+/// A decision needs a majority, but a majority needs no decision.
+fn only_an_independent_feature_is_optional() {
+    // Release 0.5.0 wrote this file. It is still up to date, and measuring again gives the same.
+    let released = include_str!("features-0.5.0.json");
+    let outdated = released.replace("\"made_from\": \"", "\"made_from\": \"0");
+    let tiny = Tiny::with(&[(FEATURES, "", &outdated)]);
+    assert_eq!(measure_features(&tiny), [""; 0]);
+    let measured = std::fs::read_to_string(tiny.root().join(FEATURES)).unwrap();
+    assert_eq!(measured, released);
     let text = verify::render(&tiny.verify(1));
     let expected = "calls `majorities` optional, but a solution without it also loses points";
     assert!(text.contains(expected), "{text}");

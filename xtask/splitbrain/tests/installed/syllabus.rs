@@ -85,6 +85,28 @@ fn a_workspace_keeps_its_version() {
     run(&school, &export("--syllabus ", "b"), 2, "the full version");
 }
 
+/// The archive has a gradebook and a workspace of release 0.5.0. Both use the syllabus version of
+/// `quorum` and the full `leases`, and the gradebook has older attempts at the full `quorum` too.
+/// Never change it.
+#[test]
+fn a_released_gradebook_and_workspace_keep_their_versions() {
+    let school = school();
+    let outside = tempfile::tempdir().unwrap();
+    for folder in [&school.path(""), outside.path()] {
+        let packed = &include_bytes!("release-0.5.0.tar.gz")[..];
+        let mut archive = tar::Archive::new(flate2::read::GzDecoder::new(packed));
+        archive.unpack(folder).unwrap();
+    }
+    run(&school, "grade --final marks.csv", 0, "");
+    assert_eq!(school.read("marks.csv"), school.read("released-marks.csv"));
+
+    let workspace = outside.path().join("workspace");
+    let update = format!("export --to {}", workspace.display());
+    run(&school, &update, 0, "syllabus version of quorum");
+    let code = std::fs::read_to_string(workspace.join("crates/quorum/src/lib.rs")).unwrap();
+    assert!(code.contains("nodes / 2 + 1"), "the student's code: {code}");
+}
+
 #[test]
 fn verify_rejects_a_listed_mutant_that_survives() {
     let school = school();
