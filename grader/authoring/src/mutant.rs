@@ -51,7 +51,7 @@ pub use record::{RecordError, record};
 pub use rewrite::with_fields;
 pub(crate) use stories::{STORIES_FILE, story_mutants};
 pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};
-pub(crate) use unfinished::leave_unfinished;
+pub(crate) use unfinished::{leave_unfinished, probe_functions};
 
 // The former names, kept for compatibility.
 #[doc(hidden)]

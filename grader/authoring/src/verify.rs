@@ -28,6 +28,7 @@ mod opening;
 mod outcome;
 mod outline;
 mod proposal;
+mod reach;
 mod reference;
 mod render;
 mod repeat;

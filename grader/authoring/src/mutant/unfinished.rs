@@ -4,6 +4,7 @@ use rules::source::{Edit, SourceTree};
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
+use super::generated::PROBE;
 use super::outlined::Outlined;
 
 /// Makes each of the `functions`, given as `name` or `Type::name`, begin with `todo!()`, and applies
@@ -17,6 +18,25 @@ pub(crate) fn leave_unfinished(
     functions: &[String],
     patches: &[&Fit],
 ) -> Result<Fit, String> {
+    let statements = functions.iter().map(|name| (name, "todo!();".to_owned()));
+    prepend(reference, statements, patches)
+}
+
+/// Makes each of the `functions` begin with a call of [`PROBE`], whose site is its index.
+pub(crate) fn probe_functions(
+    reference: &SourceTree,
+    functions: &[&String],
+) -> Result<Fit, String> {
+    let calls = (0..).map(|site| format!("crate::{PROBE}({site});"));
+    prepend(reference, functions.iter().copied().zip(calls), &[])
+}
+
+/// Applies the `patches`, and puts a statement at the start of each named function.
+fn prepend<'a>(
+    reference: &SourceTree,
+    statements: impl Iterator<Item = (&'a String, String)>,
+    patches: &[&Fit],
+) -> Result<Fit, String> {
     let outlined = Outlined::of_tree(reference);
     let mut changes = Vec::new();
     for patch in patches {
@@ -25,7 +45,7 @@ pub(crate) fn leave_unfinished(
         }
     }
 
-    for name in functions {
+    for (name, statement) in statements {
         let slots = outlined.outline.slots.iter();
         let named: Vec<_> = slots
             .filter(|slot| slot.key.short_name() == *name || slot.key.to_string() == *name)
@@ -38,7 +58,7 @@ pub(crate) fn leave_unfinished(
             // The old body stays, since it may decide the type of an `impl Trait`.
             let change = Change {
                 path: slot.file.clone(),
-                edit: Edit::insert(function.body.start + 1, " todo!();"),
+                edit: Edit::insert(function.body.start + 1, format!(" {statement}")),
             };
             add(&mut changes, change, name)?;
         }

@@ -11,6 +11,7 @@ use verdict::grade::{HIDDEN, TestBinary, digest_of};
 
 use super::digest::current_digest;
 use super::opening::open;
+use super::reach::{self, PROBED, Reach};
 use super::steps;
 use crate::mutant::{self, DiesBy, Fit};
 use crate::report::{ExerciseReport, Law};
@@ -73,8 +74,10 @@ enum Lacks {
     Feature(String),
     /// The lesson's steps after the one with this index.
     StepsAfter(usize),
-    /// One function of the starter.
-    Function(String),
+    /// Nothing, but each function of the starter has a probe, which shows the tests that call it.
+    Nothing,
+    /// One function of the starter, with the site of its probe if it has one.
+    Function(String, Option<usize>),
 }
 
 /// Runs the hidden tests on each unfinished solution that the file describes, and stores the
@@ -107,11 +110,15 @@ pub fn update_features(
     // The solutions take the mutants' place, so that most of them share one binary.
     under_test.mutants.clear();
     let mut lacks_by_name = BTreeMap::new();
-    for ((lacks, fit), number) in solutions.into_iter().zip(1..) {
+    for ((lacks, fit), mut number) in solutions.into_iter().zip(1..) {
         let name = match &lacks {
             Lacks::Feature(name) => format!("the solution without `{name}` ({})", fit.name()),
             Lacks::StepsAfter(index) => format!("the solution after step {}", index + 1),
-            Lacks::Function(name) => format!("the solution without `{name}`"),
+            Lacks::Function(name, _) => format!("the solution without `{name}`"),
+            Lacks::Nothing => {
+                number = PROBED;
+                "the reference with probes".to_owned()
+            }
         };
         lacks_by_name.insert(name.clone(), lacks);
         under_test.mutants.push(PreparedMutant {
@@ -127,16 +134,26 @@ pub fn update_features(
         });
     }
     under_test.folded = under_test.fold(under_test.mutants.iter());
+    reach::add_probe(&mut under_test.folded, under_test.mutants.len());
 
     features.needed_to_pass.clear();
     for feature in features.criteria.values_mut() {
         feature.needed_by.clear();
     }
+    let mut reach = None;
     let mut problems = Vec::new();
     let suites = [(HIDDEN, &under_test.kit.hidden)];
     let troubles = build_each_mutant(&under_test, &suites, |binary, solution| {
         let lacks = &lacks_by_name[&solution.name];
-        if let Err(problem) = measure(&under_test, binary, solution, lacks, &mut features) {
+        let result = measure(
+            &under_test,
+            binary,
+            solution,
+            lacks,
+            &mut reach,
+            &mut features,
+        );
+        if let Err(problem) = result {
             problems.push(format!("{FILE}: {}: {problem}", solution.name));
         }
     });
@@ -172,9 +189,21 @@ fn unfinished_solutions(
     }
     let checkpoints = steps::checkpoint_fits(exercise, reference, &features.steps)?;
     solutions.extend((0..).map(Lacks::StepsAfter).zip(checkpoints));
-    for name in steps::functions_to_write(exercise, &features.steps)? {
-        let fit = mutant::leave_unfinished(reference, std::slice::from_ref(&name), &[])?;
-        solutions.push((Lacks::Function(name), fit));
+
+    // The probes come first, and have to be in the shared binary.
+    let functions = steps::functions_to_write(exercise, &features.steps)?;
+    let mut probed = Vec::new();
+    for name in &functions {
+        let fit = mutant::leave_unfinished(reference, std::slice::from_ref(name), &[])?;
+        let site = fit.is_body_only().then_some(probed.len());
+        probed.extend(site.map(|_| name));
+        solutions.push((Lacks::Function(name.clone(), site), fit));
+    }
+    if !probed.is_empty() {
+        solutions.insert(
+            0,
+            (Lacks::Nothing, mutant::probe_functions(reference, &probed)?),
+        );
     }
     Ok(solutions)
 }
@@ -211,6 +240,7 @@ fn measure(
     binary: &TestBinary,
     solution: &PreparedMutant,
     lacks: &Lacks,
+    reach: &mut Option<Reach>,
     features: &mut Features,
 ) -> Result<(), String> {
     match lacks {
@@ -237,8 +267,19 @@ fn measure(
                 &mut features.steps[*index],
             );
         }
-        Lacks::Function(name) => {
-            if let Some(test) = steps::test_that_needs(exercise, binary, solution, features)? {
+        Lacks::Nothing => {
+            *reach = Some(Reach::measure(
+                exercise,
+                binary,
+                &exercise.options.for_mutants(),
+            )?);
+        }
+        Lacks::Function(name, site) => {
+            let callers = reach
+                .as_ref()
+                .zip(*site)
+                .map(|(reach, site)| reach.tests_at(site));
+            if let Some(test) = steps::test_that_needs(exercise, binary, solution, callers)? {
                 features.needed_to_pass.insert(name.clone(), test);
             }
         }

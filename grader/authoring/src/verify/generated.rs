@@ -1,7 +1,6 @@
 //! Runs the hidden tests on generated mutants. The survivors point to behaviour that is untested.
 
 mod explanations;
-mod reach;
 pub(super) mod record;
 mod test_order;
 mod timed_tests;

@@ -3,7 +3,7 @@
 //!
 //! A *checkpoint* is the reference without the steps after a given one.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use rules::source::{Files, SourceTree};
 use serde_json::json;
@@ -11,7 +11,7 @@ use verdict::course::{Exercise, Features, Step};
 use verdict::grade::TestBinary;
 use verdict::score::{self, Points, TestResult};
 
-use super::second_run::{run_once, run_with_retry};
+use super::second_run::run_once;
 use crate::mutant::{self, Fit};
 use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
@@ -161,22 +161,23 @@ pub(super) fn record(exercise: &Exercise, results: &BTreeMap<String, TestResult>
     step.points = Some(score::points_of(&exercise.spec, results).into());
 }
 
-/// Returns a test of an essential rule that fails on a `solution` which lacks one function.
+/// Returns a test of an essential rule that fails on a `solution` which lacks one function. If it
+/// is known which tests call that function, `callers` has their indices, and only those run.
 pub(super) fn test_that_needs(
     exercise: &ExerciseUnderTest,
     binary: &TestBinary,
     solution: &PreparedMutant,
-    features: &Features,
+    callers: Option<BTreeSet<usize>>,
 ) -> Result<Option<String>, String> {
     let rules = &exercise.kit.spec().essential_rules;
-    let mut tests: Vec<_> = binary.tests.iter().collect();
-    tests.retain(|test| rules.iter().any(|rule| rule.tests.contains(&test.name)));
-    // A test that needs one function probably needs others too, and the first failure is enough.
-    tests.sort_by_key(|test| !features.needed_to_pass.values().any(|it| *it == test.name));
-    for test in tests {
-        let cases = exercise.cases([test], solution.selector());
-        if !run_with_retry(exercise, binary, &cases)?[0].passed() {
-            return Ok(Some(test.name.clone()));
+    for (index, test) in binary.tests.iter().enumerate() {
+        if rules.iter().any(|rule| rule.tests.contains(&test.name))
+            && callers.as_ref().is_none_or(|it| it.contains(&index))
+        {
+            let cases = exercise.cases([test], solution.selector());
+            if !run_once(exercise, binary, &cases)?[0].passed() {
+                return Ok(Some(test.name.clone()));
+            }
         }
     }
     Ok(None)

@@ -6,11 +6,11 @@ use rules::source::{Files, SourceTree};
 use verdict::compile::{Diagnostic, Side};
 use verdict::grade::{BuildRequest, Built, Case, HIDDEN, TestBinary, build};
 
-use super::reach::{self, PROBED, Reach};
 use super::test_order::TestOrder;
 use super::timed_tests::{TimedResult, TimedTests};
 use crate::mutant::{self, Candidate, Fit, Generation};
 use crate::under_test::ExerciseUnderTest;
+use crate::verify::reach::{self, PROBED, Reach};
 
 /// How many mutants share a binary: more make the compiler slow.
 const MUTANTS_PER_BINARY: usize = 600;
