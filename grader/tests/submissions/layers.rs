@@ -6,7 +6,7 @@ use std::sync::{Arc, OnceLock};
 
 use grader::grade::{BuildContext, BuildRequest, Built, NegativeControls, Prepared, build, run};
 use grader::sandbox::Profile;
-use grader::score::Status;
+use grader::score::{Status, TestResult};
 use grader::source::Files;
 use grader::stage::{Names, Suite};
 use libtest_mimic::Trial;
@@ -122,7 +122,28 @@ pub fn trials() -> Vec<Trial> {
             trials.push(needing(profile, trial(name, test)));
         }
     }
+    let test = move || the_fatal_panic_is_blamed(context.get_or_init(build_context));
+    trials.push(trial("the_fatal_panic_is_blamed", test));
     trials
+}
+
+/// The test tolerates more panics than the harness reports, and another one follows the fatal one.
+fn the_fatal_panic_is_blamed(context: &BuildContext) {
+    let source = "pub fn optional() { todo!() }
+                  pub fn needed() { todo!() }
+                  pub struct Guard;
+                  impl Drop for Guard {
+                      fn drop(&mut self) { std::thread::spawn(|| panic!(\"late\")).join().ok(); }
+                  }";
+    let test = "for _ in 0..100 { std::panic::catch_unwind(crate::optional).ok(); }
+                let _guard = crate::Guard;
+                crate::needed();";
+    let result = result_of(context, source, test, Profile::Off);
+    assert_eq!(
+        result.place.as_ref().map(|it| it.line),
+        Some(2),
+        "{result:?}"
+    );
 }
 
 fn build_context() -> BuildContext {
@@ -132,11 +153,17 @@ fn build_context() -> BuildContext {
 }
 
 fn check(context: &BuildContext, cheat: &Cheat, profile: Profile) {
+    let result = result_of(context, cheat.source, cheat.test, profile);
+    assert_eq!(result.status, cheat.expected, "{result:?}");
+}
+
+/// Runs a hidden test with this `body` on a crate with this `source`.
+fn result_of(context: &BuildContext, source: &str, body: &str, profile: Profile) -> TestResult {
     let file = |path: &str, text: &str| (path.to_owned(), text.to_owned());
-    let test = format!("#[test]\nfn a_test() {{ {} }}\n", cheat.test);
+    let test = format!("#[test]\nfn a_test() {{ {body} }}\n");
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", &test)]);
     let request = BuildRequest {
-        files: &Files::from([file("src/lib.rs", cheat.source)]),
+        files: &Files::from([file("src/lib.rs", source)]),
         suites: &[("hidden", &Suite::read(&suite, Path::new("hidden")).unwrap())],
         probes: None,
         own_name: None,
@@ -148,13 +175,13 @@ fn check(context: &BuildContext, cheat: &Cheat, profile: Profile) {
     };
     let cases = [context.case(&binary.tests[0], 0)];
     let controls = NegativeControls::sampled(1);
-    let results = run(
+    run(
         context,
         &binary,
         &cases,
         controls,
         &options(profile, "layers"),
     )
-    .unwrap();
-    assert_eq!(results[0].status, cheat.expected, "{results:?}");
+    .unwrap()
+    .remove(0)
 }

@@ -16,7 +16,7 @@ mod names;
 mod plan;
 mod suite;
 
-pub(crate) use harness::{IN_THE_BACKGROUND, with_selector};
+pub(crate) use harness::{IN_THE_BACKGROUND, PANIC_IN_DROP, with_selector};
 pub use mount::Insertion;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};

@@ -60,7 +60,7 @@ pub fn add_backtraces_and_commands(
         let name = &group.example.name;
         let program = build.program(name);
         if let Ok(rerun) = program.run_shortest(&program.path.with_extension("run")) {
-            let frames = frames(group.kind, &rerun, &files);
+            let frames = frames(&group, &rerun, &files);
             let mut text = String::new();
             if group.kind == FindingKind::Hang
                 && let Some(frame) = frames.first()
@@ -102,9 +102,14 @@ fn needs_a_backtrace(group: &FailureGroup<'_>) -> bool {
 }
 
 /// Returns the learner's stack frames at the panic or the hang, starting with the one to blame.
-fn frames(kind: FindingKind, rerun: &Rerun, files: &Files) -> Vec<Place> {
-    let (mut frames, may_loop) = if kind == FindingKind::Panic {
-        let panic = rerun.transcript.students_panic();
+fn frames(group: &FailureGroup<'_>, rerun: &Rerun, files: &Files) -> Vec<Place> {
+    let (mut frames, may_loop) = if group.kind == FindingKind::Panic {
+        // The test may have tolerated other panics before the one that was blamed.
+        let blamed = group.record.panic.as_deref().unwrap_or_default();
+        let mut panics = rerun.transcript.panics.iter();
+        let panic = panics
+            .find(|panic| panic.is_students() && blamed.starts_with(&panic.message))
+            .or(rerun.transcript.students_panic());
         (
             panic.map(|panic| panic.frames.clone()).unwrap_or_default(),
             false,

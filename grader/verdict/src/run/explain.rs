@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use sandbox::{Ending, Observation};
+use sandbox::{Ending, Observation, PanicReport};
 
 use super::deadlines::Deadline;
-use super::status::{Status, cause};
+use super::status::{Status, failed_assertion};
 use crate::stage::Staged;
 
 /// The message for a forged result.
@@ -26,21 +26,24 @@ const SIGKILL: i32 = 9;
 const SIGSEGV: i32 = 11;
 const SIGXFSZ: i32 = 25;
 
-/// Explains how a failed run ended. The result may contain untrusted text from the submission.
+/// Describes the submission's panic that ended a test.
+pub(super) fn describe_panic(panic: &PanicReport) -> String {
+    let message = &panic.message;
+    match Staged::student_file(&panic.file) {
+        // The location is reported separately.
+        Some(_) => format!("your code panicked: {message}"),
+        None => format!(
+            "your code panicked at {}:{}: {message}",
+            panic.file, panic.line
+        ),
+    }
+}
+
+/// Explains any other way in which a failed run ended. The result may contain untrusted text from
+/// the submission.
 pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observation) -> String {
-    let cause = cause(observation);
-    let message = cause.map_or("", |panic| panic.message.as_str());
+    let message = failed_assertion(observation).map_or("", |panic| panic.message.as_str());
     match (status, observation.ending) {
-        (Status::Panicked, _) => match cause {
-            Some(panic) if Staged::student_file(&panic.file).is_none() => {
-                format!(
-                    "your code panicked at {}:{}: {message}",
-                    panic.file, panic.line
-                )
-            }
-            // The location is reported separately.
-            _ => format!("your code panicked: {message}"),
-        },
         (Status::TimedOut, Ending::CpuExhausted) => format!(
             "the test used up its processor time after {}: your code is stuck in a loop, or \
              does far more work than it needs to",
@@ -247,6 +250,48 @@ pub(super) mod tests {
             Some(FailureKind::Stall)
         );
         assert_eq!(kind(Ending::TimedOut, "no leader"), Some(FailureKind::Hang));
+    }
+
+    #[test]
+    fn the_panic_that_made_the_test_fail_is_blamed() {
+        let todo = "not yet implemented";
+        let own = |line, message: &str| PanicReport {
+            line,
+            ..panic(false, message)
+        };
+        let in_a_task = |line| own(line, &format!("{todo}{}", crate::stage::IN_THE_BACKGROUND));
+        let poison = "called `Result::unwrap()` on an `Err` value: PoisonError { .. }";
+        let quoting = |text: &str| panic(true, &format!("after `get`: {text}"));
+        let in_drop = own(0, crate::stage::PANIC_IN_DROP);
+        let cases = [
+            (vec![own(1, todo), own(2, todo)], Some(2)),
+            (vec![own(1, todo), own(2, "RecvError")], Some(2)),
+            (vec![own(1, todo), panic(true, "2, expected 1")], None),
+            (vec![own(1, todo), own(2, poison), own(3, poison)], Some(1)),
+            (vec![own(1, todo), own(2, poison), quoting(poison)], Some(1)),
+            (vec![own(1, todo), panic(true, poison)], Some(1)),
+            (vec![own(1, todo), own(2, poison), in_drop.clone()], Some(1)),
+            (vec![in_a_task(1), own(2, "RecvError")], Some(1)),
+            (vec![in_a_task(1), panic(true, "2, expected 1")], Some(1)),
+            (vec![in_a_task(1), own(2, todo), quoting(todo)], Some(2)),
+            (vec![panic(true, "2, expected 1"), in_a_task(1)], None),
+            // The harness repeats the panic that ended the body, if others followed it.
+            (
+                vec![own(1, todo), panic(true, "no answer"), own(1, todo)],
+                Some(1),
+            ),
+        ];
+        for (panics, line) in cases {
+            let ending = match panics.last() {
+                Some(last) if *last == in_drop => Ending::Signalled(6),
+                _ => Ending::Exited(101),
+            };
+            let found = result(&panicked(ending, &panics));
+            assert_eq!(found.place.as_ref().map(|it| it.line), line, "{panics:?}");
+            let is_panic = found.failure_kind() == Some(FailureKind::Panic);
+            assert_eq!(is_panic, line.is_some(), "{panics:?}");
+            assert!(!found.message.unwrap().contains("Poison"), "{panics:?}");
+        }
     }
 
     #[test]

@@ -10,10 +10,11 @@ use spacetime::Run;
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::{PANICS_TOO_OFTEN, is_about_a_refused_thread};
 
+use super::blame::blame;
 use super::deadlines::Deadline;
 use super::explain;
-use super::status::{Status, cause};
-use crate::stage::{IN_THE_BACKGROUND, Staged};
+use super::status::Status;
+use crate::stage::Staged;
 
 /// A panic about a thread is located in a library, so it does not show who asked for the thread.
 const NO_THREAD: &str = "the test ended because the system refused to start another thread. The \
@@ -40,11 +41,21 @@ impl Failure {
         last_report: Option<&str>,
         secret: &str,
     ) -> Self {
+        // A panic in the submission is the real cause, even if the test saw only its effects.
+        let blame = blame(status, observation);
+        let panic = blame.as_ref().map(|blame| blame.panic);
+        let has_ended_the_test = matches!(status, Status::Panicked | Status::Crashed);
         let panic_mark = Kind::Panic.mark_with(Some(secret));
-        let message = match assertion_with_calls(observation, &panic_mark) {
-            Some(message) if status == Status::Failed => message,
+        let mut message = match (panic, assertion_with_calls(observation, &panic_mark)) {
+            (Some(panic), _) if has_ended_the_test => explain::describe_panic(panic),
+            (_, Some(message)) if status == Status::Failed => message,
             _ => explain::explain(status, deadline, observation),
         };
+        if let Some(blame) = &blame
+            && let Some(symptom) = blame.symptom
+        {
+            message = message.replace(symptom, &blame.panic.message);
+        }
         let (mut message, picture) = Run::of_message(&message);
 
         // A test that timed out was killed, so only its last report can say what it was doing.
@@ -63,8 +74,6 @@ impl Failure {
             }
         }
 
-        // A panic in the submission is the real cause, even if the test saw only its effects.
-        let panic = submissions_panic(status, observation);
         if panic.is_some_and(|it| place(it).is_none() && is_about_a_refused_thread(&it.message)) {
             return Self {
                 message: NO_THREAD.to_owned(),
@@ -74,7 +83,7 @@ impl Failure {
             };
         }
         if let Some(panic) = panic
-            && status != Status::Panicked
+            && !has_ended_the_test
             && !message.contains(&panic_mark)
         {
             message = with_panic(&message, &panic.message);
@@ -130,52 +139,5 @@ fn with_panic(message: &str, text: &str) -> String {
     match message.split_once(text) {
         Some((before, after)) => format!("{before}{panics}{text}{after}"),
         None => format!("{panics}{text}\nThen the test failed: {message}"),
-    }
-}
-
-/// Finds the panic in the submission that made the test fail. The panic may have:
-///
-/// - ended the test,
-/// - been caught and quoted by a hidden test, or
-/// - ended a task or a thread, so that the test timed out or saw a wrong value.
-fn submissions_panic(status: Status, observation: &Observation) -> Option<&PanicReport> {
-    let reports = observation.panics.iter().filter(|report| !report.hidden);
-    let mut panics = reports.map(Panic::decode);
-    let in_background = |panic: &Panic<'_>| {
-        let is_theirs = place(panic.report).is_some() || panic.report.file.starts_with("/rustc/");
-        is_theirs && panic.is_in_background
-    };
-    let is_quoted = |panic: &Panic<'_>| {
-        !panic.text.is_empty()
-            && cause(observation).is_some_and(|cause| cause.message.contains(panic.text))
-    };
-    let panic = match status {
-        Status::Panicked => return cause(observation),
-        Status::Failed => panics
-            .clone()
-            .find(in_background)
-            .or(panics.rfind(is_quoted)),
-        Status::TimedOut => panics.find(in_background),
-        _ => None,
-    };
-    panic.map(|panic| panic.report)
-}
-
-/// A panic whose message has been separated from the note that the test harness appends to it.
-struct Panic<'a> {
-    report: &'a PanicReport,
-    /// The message that the code panicked with.
-    text: &'a str,
-    /// Whether the panic happened in a task or on another thread.
-    is_in_background: bool,
-}
-
-impl<'a> Panic<'a> {
-    fn decode(report: &'a PanicReport) -> Self {
-        Self {
-            report,
-            text: report.message.trim_end_matches(IN_THE_BACKGROUND),
-            is_in_background: report.message.ends_with(IN_THE_BACKGROUND),
-        }
     }
 }

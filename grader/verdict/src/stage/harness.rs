@@ -20,6 +20,8 @@ const PAUSING: &str = "if start_paused { builder.start_paused(true); }";
 const IN_A_TASK: &str = "|| ::tokio::task::try_id().is_some()";
 /// The suffix that the harness adds to the message of a panic in a task or on a background thread.
 pub(crate) const IN_THE_BACKGROUND: &str = " (in a task or on another thread)";
+/// The message with which Rust aborts a process if a `drop` panics while another panic unwinds.
+pub(crate) const PANIC_IN_DROP: &str = "panic in a destructor during cleanup";
 /// Added to the harness if a test needs a multi-threaded runtime.
 const SEVERAL_THREADS: &str = include_str!("harness/several_threads.rs");
 /// Replaces the harness in a library that is tested from another crate.
@@ -189,6 +191,7 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
     let mut text = TEMPLATE
         .replace("QUOTES_A_PANIC", &Kind::Panic.mark_with(Some("")))
         .replace("IN_THE_BACKGROUND", IN_THE_BACKGROUND)
+        .replace("PANIC_IN_DROP", PANIC_IN_DROP)
         .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)
         .replace("/* ENTRIES */", &entries.join(", "));

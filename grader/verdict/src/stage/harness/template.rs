@@ -14,10 +14,14 @@ static MUTANT: AtomicU32 = AtomicU32::new(0);
 /// Counts the panics in hidden files, in the background, and elsewhere. Shrinking can cause
 /// thousands, so only the first few of each are reported.
 static PANIC_COUNTS: [AtomicUsize; 3] = [const { AtomicUsize::new(0) }; 3];
+/// The latest panics, oldest first, with only one for each location.
+static RECENT_PANICS: ::std::sync::Mutex<::std::vec::Vec<Panic>> =
+    ::std::sync::Mutex::new(::std::vec::Vec::new());
 /// Whether the final message has been sent. Another thread may still panic before the process
 /// exits, and must not send anything more.
 static CONCLUDED: ::std::sync::Mutex<bool> = ::std::sync::Mutex::new(false);
 const MAX_REPORTED_PANICS: usize = 12;
+const MAX_RECENT_PANICS: usize = 4;
 const MAX_MESSAGE_BYTES: usize = 16 * 1024;
 
 pub(crate) fn mutant() -> u32 {
@@ -106,8 +110,11 @@ pub(crate) fn main() {
         .iter()
         .find_map(|(body, control_of)| Some((body(id)?, control_of)));
     let (body, control_of) = found.expect("the grader asks for known tests");
-    let channel = Channel { stream, nonce };
-    body();
+    let mut channel = Channel { stream, nonce };
+    if let ::std::result::Result::Err(payload) = ::std::panic::catch_unwind(body) {
+        report_fatal_panic(&mut channel.stream, &message_of(&*payload));
+        ::std::panic::resume_unwind(payload);
+    }
     // Look up the control's id only now, so that it is not in memory while the body runs.
     let control = control_of(id);
     if control == id {
@@ -117,12 +124,27 @@ pub(crate) fn main() {
     }
 }
 
+/// A panic that the hook has seen.
+struct Panic {
+    /// The lines that say where it happened.
+    location: ::std::string::String,
+    message: ::std::string::String,
+    suffix: &'static str,
+    is_sent: bool,
+}
+
+impl Panic {
+    fn send(&mut self, stream: &mut ::std::fs::File) {
+        let text = ::std::format!("{}\n{}{}", self.location, self.message, self.suffix);
+        send(stream, b'P', text.as_bytes());
+        self.is_sent = true;
+    }
+}
+
 /// Installs a panic hook that reports panics to the grader, and records whether a hidden assertion
 /// has failed.
 fn report_panics(stream: ::std::fs::File) {
-    // Also keep the last panic that was not reported. A test ends with the run that it reports, so
-    // that panic may be the cause of the failure.
-    let stream = ::std::sync::Mutex::new((stream, ::std::string::String::new()));
+    let stream = ::std::sync::Mutex::new(stream);
     ::std::panic::set_hook(::std::boxed::Box::new(move |info| {
         let (file, line, column) = match info.location() {
             ::std::option::Option::Some(place) => (place.file(), place.line(), place.column()),
@@ -147,48 +169,85 @@ fn report_panics(stream: ::std::fs::File) {
         } else {
             2 - is_background as usize
         }];
-        let is_reported = count.fetch_add(1, Ordering::Relaxed) < MAX_REPORTED_PANICS;
-        // `payload_as_str` is newer than the oldest compiler that can grade.
-        let payload = info.payload();
-        let text = payload.downcast_ref::<&'static str>().copied();
-        let text = text.or_else(|| {
-            payload
-                .downcast_ref::<::std::string::String>()
-                .map(|text| text.as_str())
-        });
-        let mut message = text.unwrap_or("(a panic without a text)").to_owned();
-        if message.len() > MAX_MESSAGE_BYTES {
-            // The beginning says what was checked, the end what went wrong.
-            let (mut end, mut start) =
-                (MAX_MESSAGE_BYTES / 2, message.len() - MAX_MESSAGE_BYTES / 2);
-            while !message.is_char_boundary(end) {
-                end -= 1;
-            }
-            while !message.is_char_boundary(start) {
-                start += 1;
-            }
-            message.replace_range(end..start, "\n…\n");
-        }
-        let is_reported = is_reported || hidden && message.contains("QUOTES_A_PANIC");
+        let message = message_of(info.payload());
+        let is_reported = count.fetch_add(1, Ordering::Relaxed) < MAX_REPORTED_PANICS
+            || hidden && message.contains("QUOTES_A_PANIC")
+            || message == "PANIC_IN_DROP";
         let side = if hidden { "H" } else { "S" };
-        let mark = if is_background {
-            "IN_THE_BACKGROUND"
-        } else {
-            ""
+        let mut panic = Panic {
+            location: ::std::format!("{side}\n{file}\n{line}\n{column}"),
+            message,
+            suffix: if is_background {
+                "IN_THE_BACKGROUND"
+            } else {
+                ""
+            },
+            is_sent: false,
         };
-        let text = ::std::format!("{side}\n{file}\n{line}\n{column}\n{message}{mark}");
-        if let ::std::result::Result::Ok(mut guard) = stream.lock() {
-            let (stream, unreported) = &mut *guard;
-            if !is_reported {
-                *unreported = text;
-                return;
-            }
-            if hidden && !unreported.is_empty() {
-                send(stream, b'P', ::std::mem::take(unreported).as_bytes());
-            }
-            send(stream, b'P', text.as_bytes());
+
+        let mut recent = lock(&RECENT_PANICS);
+        if is_reported {
+            let stream = &mut *lock(&stream);
+            send_missing(stream, &mut recent);
+            panic.send(stream);
         }
+        recent.retain(|older| older.location != panic.location);
+        if recent.len() == MAX_RECENT_PANICS {
+            recent.remove(0);
+        }
+        recent.push(panic);
     }));
+}
+
+/// Sends the `recent` panics that were over the limit, since they may have caused the next one.
+fn send_missing(stream: &mut ::std::fs::File, recent: &mut [Panic]) {
+    for panic in recent {
+        if !panic.is_sent {
+            panic.send(stream);
+        }
+    }
+}
+
+/// Makes the panic that ended the test's body, which has this `message`, the last one that the
+/// grader receives. The test may have caught earlier ones, and others may have followed while it
+/// was unwinding.
+fn report_fatal_panic(stream: &mut ::std::fs::File, message: &str) {
+    let mut recent = lock(&RECENT_PANICS);
+    send_missing(stream, &mut recent);
+    let fatal = recent.iter().rposition(|panic| panic.message == message);
+    if let ::std::option::Option::Some(index) = fatal.filter(|index| index + 1 < recent.len()) {
+        recent[index].send(stream);
+    }
+    *lock(&CONCLUDED) = true;
+}
+
+fn message_of(payload: &(dyn ::std::any::Any + ::std::marker::Send)) -> ::std::string::String {
+    // `payload_as_str` is newer than the oldest compiler that can grade.
+    let text = payload.downcast_ref::<&'static str>().copied();
+    let text = text.or_else(|| {
+        payload
+            .downcast_ref::<::std::string::String>()
+            .map(|text| text.as_str())
+    });
+    let mut message = text.unwrap_or("(a panic without a text)").to_owned();
+    if message.len() > MAX_MESSAGE_BYTES {
+        // The beginning says what was checked, the end what went wrong.
+        let (mut end, mut start) = (MAX_MESSAGE_BYTES / 2, message.len() - MAX_MESSAGE_BYTES / 2);
+        while !message.is_char_boundary(end) {
+            end -= 1;
+        }
+        while !message.is_char_boundary(start) {
+            start += 1;
+        }
+        message.replace_range(end..start, "\n…\n");
+    }
+    message
+}
+
+fn lock<T>(mutex: &::std::sync::Mutex<T>) -> ::std::sync::MutexGuard<'_, T> {
+    mutex
+        .lock()
+        .unwrap_or_else(::std::sync::PoisonError::into_inner)
 }
 
 fn send(stream: &mut ::std::fs::File, kind: u8, payload: &[u8]) {
@@ -196,9 +255,7 @@ fn send(stream: &mut ::std::fs::File, kind: u8, payload: &[u8]) {
     frame.push(kind);
     frame.extend_from_slice(&(payload.len() as u32).to_le_bytes());
     frame.extend_from_slice(payload);
-    let mut concluded = CONCLUDED
-        .lock()
-        .unwrap_or_else(::std::sync::PoisonError::into_inner);
+    let mut concluded = lock(&CONCLUDED);
     if !*concluded {
         let _ = stream.write_all(&frame);
         *concluded = kind != b'P';
