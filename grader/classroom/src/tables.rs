@@ -233,6 +233,7 @@ fn comment(entry: &Entry) -> String {
         });
     }
 
+    lines.extend(grader::report::next_step_lines(verdict));
     lines.extend(grader::report::essential_rule_lines(verdict));
     if is_from_tests {
         lines.extend(reasons::all(entry));

@@ -76,6 +76,26 @@ pub struct Record {
     pub panic: Option<String>,
     /// Further information, such as the state of each node.
     pub note: String,
+    /// For a test of an essential rule, the unwritten functions without which it cannot pass.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Vec::is_empty"))]
+    pub unwritten: Vec<String>,
+    /// The step of the lesson that the test is waiting for, if unfinished work explains the failure.
+    #[doc(hidden)]
+    #[cfg_attr(feature = "serde", serde(skip_serializing_if = "Option::is_none"))]
+    pub step: Option<LessonStep>,
+}
+
+/// A step of an exercise's lesson.
+#[doc(hidden)]
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub struct LessonStep {
+    /// The step's number, counted from 1.
+    pub number: usize,
+    /// The step's heading, without its number.
+    pub title: String,
 }
 
 impl Record {

@@ -18,6 +18,7 @@ mod examiner;
 mod failure_findings;
 mod instances;
 mod judge;
+mod lesson;
 mod options;
 mod overlay_control;
 mod own_code;
@@ -28,6 +29,7 @@ mod reference_times;
 mod stopped;
 mod syllabus_notes;
 mod syntax_hints;
+mod unfinished;
 mod verdict;
 mod wording;
 

@@ -9,6 +9,7 @@ mod finding_kind;
 pub(crate) mod finding_text;
 mod known_mistake;
 mod points;
+mod unfinished;
 mod verdict;
 
 pub use finding_kind::FindingKind;
@@ -68,7 +69,7 @@ pub(crate) fn has_hang_or_stall(
     results: &BTreeMap<String, TestResult>,
 ) -> bool {
     let tests = rules.iter().flat_map(|rule| &rule.tests);
-    let mut kinds = tests.filter_map(|test| results.get(test)?.failure_kind());
+    let mut kinds = tests.filter_map(|test| kind_of_mistake(results.get(test)?));
     kinds.any(|kind| matches!(kind, FailureKind::Hang | FailureKind::Stall))
 }
 
@@ -77,13 +78,21 @@ pub(crate) fn confirmed_broken(
     mut rules: Vec<BrokenRule>,
     results: &BTreeMap<String, TestResult>,
 ) -> Vec<BrokenRule> {
-    let kind = |test: &String| results.get(test)?.failure_kind();
+    let kind = |test: &String| kind_of_mistake(results.get(test)?);
     rules.retain_mut(|rule| {
         rule.tests
             .retain(|test| kind(test) == Some(FailureKind::Assertion));
         !rule.tests.is_empty()
     });
     rules
+}
+
+/// Returns how `test` failed, unless it passed or unfinished work explains the failure.
+fn kind_of_mistake(test: &TestResult) -> Option<FailureKind> {
+    if test.is_unfinished() {
+        return None;
+    }
+    test.failure_kind()
 }
 
 /// Returns the points that a submission earns with these test results.

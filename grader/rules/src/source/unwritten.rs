@@ -1,5 +1,7 @@
 //! Finds the functions that are not written yet.
 
+use std::ops::RangeInclusive;
+
 use syn::visit::{self, Visit};
 
 use super::{Place, SourceTree};
@@ -12,6 +14,10 @@ pub struct Unwritten {
     pub name: String,
     /// The position of its first placeholder.
     pub place: Place,
+    /// The lines of its body.
+    pub lines: RangeInclusive<usize>,
+    /// Whether the body begins with a placeholder, so that every call reaches it.
+    pub is_stub: bool,
 }
 
 impl SourceTree {
@@ -39,7 +45,7 @@ struct Finder<'a> {
     /// The type or trait whose items are being visited.
     owner: Option<String>,
     /// The function that is being visited, until its first placeholder is found.
-    function: Option<String>,
+    function: Option<Unwritten>,
     found: &'a mut Vec<Unwritten>,
 }
 
@@ -50,7 +56,18 @@ impl Finder<'_> {
             Some(owner) => format!("{owner}::{}", signature.ident),
             None => signature.ident.to_string(),
         };
-        let outer = self.function.replace(name);
+        let braces = body.brace_token.span;
+        let is_stub = match body.stmts.first() {
+            Some(syn::Stmt::Macro(statement)) => placeholder(&statement.mac).is_some(),
+            Some(syn::Stmt::Expr(syn::Expr::Macro(tail), _)) => placeholder(&tail.mac).is_some(),
+            _ => false,
+        };
+        let outer = self.function.replace(Unwritten {
+            name,
+            place: Place::new(self.file, 0, 0),
+            lines: braces.open().start().line..=braces.close().end().line,
+            is_stub,
+        });
         self.visit_block(body);
         self.function = outer;
         self.owner = owner;
@@ -87,15 +104,20 @@ impl Visit<'_> for Finder<'_> {
     }
 
     fn visit_macro(&mut self, call: &syn::Macro) {
-        if let Some(last) = call.path.segments.last()
-            && (last.ident == "todo" || last.ident == "unimplemented")
-            && let Some(name) = self.function.take()
+        if let Some(name) = placeholder(call)
+            && let Some(function) = self.function.take()
         {
-            let start = last.ident.span().start();
+            let start = name.span().start();
             let place = Place::new(self.file, start.line, start.column + 1);
-            self.found.push(Unwritten { name, place });
+            self.found.push(Unwritten { place, ..function });
         }
     }
+}
+
+/// Returns the macro's name if it is `todo` or `unimplemented`.
+fn placeholder(call: &syn::Macro) -> Option<&syn::Ident> {
+    let name = &call.path.segments.last()?.ident;
+    (name == "todo" || name == "unimplemented").then_some(name)
 }
 
 #[cfg(test)]
@@ -106,9 +128,20 @@ mod tests {
     fn each_function_with_a_placeholder_is_listed_once() {
         let code = "fn done() {}
             impl<T> Log<T> { fn get(&self) { if a { todo!() } else { todo!() } } }
-            fn free() -> impl Future { async { std::unimplemented!() } }";
+            fn free() -> impl Future { async { std::unimplemented!() } }
+            fn stub() { todo!() }";
         let found = tree(&[("src/lib.rs", code)]).unwritten_functions();
-        let found: Vec<_> = found.iter().map(|it| (&*it.name, it.place.line)).collect();
-        assert_eq!(found, [("Log::get", 2), ("free", 3)]);
+        let found: Vec<_> = found
+            .iter()
+            .map(|it| (&*it.name, it.place.line, it.is_stub))
+            .collect();
+        assert_eq!(
+            found,
+            [
+                ("Log::get", 2, false),
+                ("free", 3, false),
+                ("stub", 4, true)
+            ]
+        );
     }
 }

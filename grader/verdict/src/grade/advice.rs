@@ -7,7 +7,7 @@ use rules::contract::{Contract, Item};
 use rules::source::{Enclosing, Files, SourceTree};
 
 use crate::course::Course;
-use crate::score::failure_group::TODO_MESSAGE;
+use crate::run::is_todo;
 use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Verdict};
 
 /// Detects a solution that was submitted for the wrong exercise, and returns the exercise that it
@@ -66,21 +66,22 @@ fn types_of(contract: &Contract) -> BTreeSet<String> {
 /// Tells the student where to start if every test ended at a `todo!()`, which means that the
 /// submission is still the starter code.
 pub(super) fn starter_advice(verdict: &Verdict, files: &Files) -> Option<Finding> {
-    let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
+    let mut tests = verdict.graded_tests();
     let untouched = verdict.outcome == Outcome::Graded
         && verdict.points == Some(Points::ZERO)
-        && tests.all(|test| {
-            let message = test.message.as_deref();
-            message.is_some_and(|message| message.contains(TODO_MESSAGE))
-        });
+        && tests.all(|test| test.message.as_deref().is_some_and(is_todo));
     if !untouched {
         return None;
     }
 
-    let first = verdict.graded_criteria().next()?;
-    let passage = &first.passage;
+    let next_step = verdict.next_step();
+    let is_next = |test: &&TestResult| test.awaited_step() == next_step;
+    let mut rows = verdict.graded_criteria();
+    let passage = &rows
+        .find(|row| row.tests.iter().any(|test| is_next(&test)))?
+        .passage;
     // Try every test, because a comparison with the reference may not know where the panic was.
-    let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
+    let mut tests = verdict.graded_tests().filter(is_next);
     let message = "nothing is implemented yet: every test ended at a `todo!()`";
     let remedy = format!("start with section \"{passage}\" of the handout");
     let mut finding = Finding::new("starter", message, Some(&remedy));

@@ -40,6 +40,10 @@ pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
         finding.place = Some(place.clone());
     } else if is_hang && test.status == Status::TimedOut {
         finding.subject += " in time";
+    } else if let Some(step) = &group.record.step
+        && group.kind != FindingKind::Todo
+    {
+        finding.subject += &format!(", as expected before step {}", step.number);
     }
     finding
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use spacetime::failure::Kind;
+use spacetime::failure::{Kind, Record};
 
 use super::sanitize::{self, Limit};
 use super::words::sentence;
@@ -200,7 +200,14 @@ fn failed_alike(one: &TestResult, other: &TestResult) -> bool {
         && one.message == other.message
         && one.place == other.place
         && one.printed() == other.printed()
-        && one.failure() == other.failure()
+        && observed(one) == observed(other)
+}
+
+/// Returns the record of a failure without the functions that the test would have needed later.
+fn observed(test: &TestResult) -> Option<Record> {
+    let mut record = test.failure()?;
+    record.unwritten.clear();
+    Some(record)
 }
 
 /// Returns a sentence about the tests of `row` that did not run, if there are any.

@@ -125,7 +125,7 @@ fn annotate_verdict(verdict: &Verdict) -> Vec<Annotation> {
     groups.sort_by_key(|(_, group)| {
         let mut tests = rules.iter().flat_map(|rule| &rule.tests);
         let index = tests.position(|name| group.iter().any(|test| test.name == *name));
-        index.unwrap_or(usize::MAX)
+        (index.unwrap_or(usize::MAX), group[0].awaited_step())
     });
     for (row, group) in groups {
         annotations.push(annotate_tests(verdict, row, &group, level_of_loss));

@@ -8,6 +8,7 @@ use super::failures::{self, Reason, ShownFailures};
 use super::markup::code_span;
 use super::sanitize::{self, Limit};
 use super::terminal;
+use super::unfinished;
 use super::words::{self, Mark};
 use crate::score::{Row, TestResult, Verdict};
 
@@ -85,6 +86,13 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
     let summary = prose(&words::summary(verdict));
     let line = format!("**{word}**: {}. {summary}", words::score(verdict));
     blocks.push(line.trim_end().to_owned());
+    if let Some(entries) = unfinished::entries(verdict) {
+        let mut text = format!("{}\n", unfinished::HEADING);
+        for entry in entries {
+            text += &format!("\n- {} {}", entry.sign, prose_with_code(&entry.text));
+        }
+        blocks.push(text);
+    }
     for section in essential::sections(verdict) {
         let mut text = format!("{}\n", section.heading);
         for entry in &section.entries {

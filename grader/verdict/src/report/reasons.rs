@@ -4,6 +4,7 @@ use super::essential;
 use super::failures;
 use super::sanitize::{self, Limit};
 use super::terminal;
+use super::unfinished;
 use super::words;
 use crate::score::{TestResult, Verdict};
 
@@ -20,6 +21,13 @@ pub(super) fn of_verdict(verdict: &Verdict) -> String {
 /// Returns the paragraphs of [`of_verdict`] that come before the findings.
 pub(super) fn without_findings(verdict: &Verdict) -> Vec<String> {
     let mut paragraphs = Vec::new();
+    if let Some(entries) = unfinished::entries(verdict) {
+        let mut text = unfinished::HEADING.to_owned();
+        for entry in entries {
+            text += &format!("\n{} {}", entry.sign, entry.text);
+        }
+        paragraphs.push(text);
+    }
     for section in essential::sections(verdict) {
         let mut text = section.heading.to_owned();
         for entry in &section.entries {

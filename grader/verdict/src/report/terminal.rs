@@ -5,6 +5,7 @@ use super::failures::{self, ShownFailures};
 use super::format::Style;
 use super::page::{Page, Tone};
 use super::sanitize;
+use super::unfinished;
 use super::words;
 use crate::score::{FailureKind, Finding, FindingKind, Outcome, Verdict};
 
@@ -68,6 +69,7 @@ fn render_brief(verdict: &Verdict, style: &Style) -> String {
 fn render_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
     let mut page = Page::new(style);
     add_heading(&mut page, verdict);
+    add_unfinished(&mut page, verdict);
     add_essential_rules(&mut page, verdict, shown);
     if shown == Shown::All {
         add_all_failures(&mut page, verdict);
@@ -135,10 +137,21 @@ fn add_simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
     let (whole, in_lines): (Vec<_>, Vec<_>) = others
         .into_iter()
         .partition(|finding| finding.kind() == FindingKind::Other);
-    for finding in &in_lines {
+    // The student needs to see only the next step of the lesson.
+    let next_step = verdict.next_step();
+    let is_for_later = |finding: &Finding| {
+        let mut later = groups.iter().filter(|group| group.record.step > next_step);
+        later.any(|group| failures::is_example(finding, group.example))
+    };
+    for finding in in_lines.iter().filter(|finding| !is_for_later(finding)) {
         findings::add_headline(page, finding);
     }
-    page.line(&page.paint(Tone::Quiet, "  `--verbose` shows every failure in full."));
+    let remark = if in_lines.iter().any(is_for_later) {
+        "`--verbose` shows every failure in full, including those of later steps."
+    } else {
+        "`--verbose` shows every failure in full."
+    };
+    page.paragraph("  ", "  ", Tone::Quiet, remark);
     page.blank();
     findings::add_findings(page, &whole);
     criteria::losses(page, &verdict.criteria);
@@ -159,7 +172,19 @@ fn add_heading(page: &mut Page, verdict: &Verdict) {
     page.blank();
 }
 
-/// Lists the essential rules that are not met. They come first because they matter most.
+fn add_unfinished(page: &mut Page, verdict: &Verdict) {
+    let Some(entries) = unfinished::entries(verdict) else {
+        return;
+    };
+    page.paragraph("  ", "  ", Tone::Strong, unfinished::HEADING);
+    for entry in entries {
+        let sign = page.paint(Tone::Good, &format!("  {} ", entry.sign));
+        page.paragraph(&sign, "    ", Tone::Plain, &entry.text);
+    }
+    page.blank();
+}
+
+/// Lists the essential rules that are not met. They precede the findings because they matter most.
 fn add_essential_rules(page: &mut Page, verdict: &Verdict, shown: Shown) {
     let sections = essential::sections(verdict);
     let count: usize = sections.iter().map(|it| it.entries.len()).sum();

@@ -76,6 +76,15 @@ impl TestResult {
         self.output = stored::join(parts);
     }
 
+    /// Changes the record of the test's failure, if it has one.
+    pub(crate) fn update_failure(&mut self, update: impl FnOnce(&mut Record)) {
+        let mut parts = stored::split(&self.output);
+        if let Some(record) = &mut parts.failure {
+            update(record);
+            self.output = stored::join(parts);
+        }
+    }
+
     /// Returns the essential rules that this test ended too early to check.
     pub(crate) fn unproven_rules(&self) -> Vec<String> {
         stored::split(&self.output).unproven_rules

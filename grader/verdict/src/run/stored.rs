@@ -16,8 +16,9 @@ pub(super) struct Parts {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) failure: Option<Record>,
     /// The essential rules that could not be shown to hold, because this test did not finish its
-    /// checks. A rule in the verdict's `broken_rules` is not listed. For a test that ended at a
-    /// `todo!()`, or a submission without points, rules are listed only if the cap lowers the points.
+    /// checks. A rule in the verdict's `broken_rules` is not listed. For a test that failed
+    /// because of unfinished work, or a submission without points, rules are listed only if the cap
+    /// lowers the points.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) unproven_rules: Vec<String>,
 }

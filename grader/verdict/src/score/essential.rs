@@ -1,7 +1,5 @@
 //! Lists the essential rules that keep a submission from passing, with the tests that show why.
 
-use super::failure_group::finding_kind;
-use super::finding_kind::FindingKind;
 use super::finding_text::sentence;
 use super::points::Points;
 use super::verdict::{BrokenRule, Finding, Outcome, Verdict};
@@ -22,17 +20,24 @@ impl Verdict {
         let has_started = self.outcome == Outcome::Graded && self.points != Some(Points::ZERO);
         let is_broken = |rule: &str| self.broken_rules.iter().any(|it| it.rule == rule);
         for test in self.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-            // Until it costs points through the cap, a `todo!()` is just unfinished work.
-            let kind = test.failure().as_ref().and_then(finding_kind);
-            let counts = is_capped || has_started && kind != Some(FindingKind::Todo);
+            // Unfinished work is not held against a rule until it costs points through the cap.
+            let counts = is_capped || has_started && !test.is_unfinished();
             let rules = unmet
                 .iter()
                 .filter(|it| counts && it.tests.contains(&test.name) && !is_broken(&it.rule));
             test.set_unproven_rules(rules.map(|it| it.rule.clone()).collect());
+            if !unmet.iter().any(|it| it.tests.contains(&test.name)) {
+                test.update_failure(|record| record.unwritten.clear());
+            }
         }
 
         // A stored verdict may have findings from a time when other rules were essential.
-        let rules = self.unmet_rules();
+        let mut rules = self.unmet_rules();
+        for test in self.graded_tests().filter(|test| test.is_unfinished()) {
+            for rule in &mut rules {
+                rule.tests.retain(|name| *name != test.name);
+            }
+        }
         self.findings.sort_by_key(|finding| {
             let is_about = |rule: &&UnmetRule| rule.tests.iter().any(|test| shows(finding, test));
             let rule = rules.iter().find(is_about);

@@ -5,7 +5,7 @@ use spacetime::failure::{Kind, Record};
 
 use super::finding_kind::FindingKind;
 use super::verdict::{Outcome, Row, Verdict};
-use crate::run::{ShortenedBecause, TestResult};
+use crate::run::{ShortenedBecause, TestResult, is_todo};
 
 /// The maximum number of groups of one kind. Further groups appear only in the table of criteria,
 /// unless they concern an essential rule or name another `todo!()`.
@@ -16,9 +16,6 @@ const CALLS_OF_A_DESCRIPTION: usize = 6;
 /// A failure that contains a number above this ranks as harder to follow than any failure without
 /// one.
 const MAX_PLAIN_NUMBER: f64 = 1_000.0;
-
-/// The panic message of `todo!()`.
-pub(crate) const TODO_MESSAGE: &str = "not yet implemented";
 
 /// A set of tests that failed for the same reason.
 #[derive(Debug)]
@@ -42,8 +39,8 @@ pub(crate) struct FailureGroup<'a> {
 
 impl Verdict {
     /// Groups the failed tests, and sorts the groups by urgency: broken essential rules, unproven
-    /// ones, panics, hangs, and then other failures. A `todo!()` is not a mistake, so it comes last.
-    /// Among equally urgent groups, the simplest comes first.
+    /// ones, panics, hangs, and then other failures. Unfinished work is not a mistake, so it comes
+    /// last, in the order of the lesson. Among equally urgent groups, the simplest comes first.
     pub(crate) fn failure_groups(&self) -> Vec<FailureGroup<'_>> {
         if self.outcome != Outcome::Graded {
             return Vec::new();
@@ -61,7 +58,7 @@ impl Verdict {
             // Such a test explains little, so it stays only if nothing else explains the cap.
             let explains_the_cap = failures
                 .iter()
-                .any(|it| reached_its_check(it) && it.urgency() <= Urgency::UnprovenRule);
+                .any(|it| reached_its_check(it) && it.is_essential());
             failures.retain(|it| reached_its_check(it) || it.is_unproven && !explains_the_cap);
         }
         // A tie keeps the order of the spec, where basic tests come first.
@@ -118,7 +115,7 @@ impl Verdict {
 /// Returns the kind of finding that reports this failure, if there is one.
 pub(crate) fn finding_kind(record: &Record) -> Option<FindingKind> {
     Some(match record.kind {
-        Kind::Panic if panic_message(record).contains(TODO_MESSAGE) => FindingKind::Todo,
+        Kind::Panic if is_todo(panic_message(record)) => FindingKind::Todo,
         Kind::Panic => FindingKind::Panic,
         Kind::Hang => FindingKind::Hang,
         Kind::Stall | Kind::Unreached => FindingKind::Stall,
@@ -140,19 +137,26 @@ enum Urgency {
     Panic,
     Hang,
     Other,
-    Todo,
+    Unfinished { step: usize, is_optional: bool },
 }
 
 impl FailureGroup<'_> {
     fn urgency(&self) -> Urgency {
         match self.kind {
+            _ if self.example.is_unfinished() => Urgency::Unfinished {
+                step: self.record.step.as_ref().map_or(usize::MAX, |it| it.number),
+                is_optional: self.record.unwritten.is_empty() && !self.is_unproven,
+            },
             _ if self.essential_rule.is_some() => Urgency::EssentialRule,
             _ if self.is_unproven => Urgency::UnprovenRule,
             FindingKind::Panic => Urgency::Panic,
             FindingKind::Hang => Urgency::Hang,
-            FindingKind::Todo => Urgency::Todo,
             _ => Urgency::Other,
         }
+    }
+
+    fn is_essential(&self) -> bool {
+        self.essential_rule.is_some() || self.is_unproven
     }
 
     /// Returns a sort key that puts the failures that are easiest to follow first.
@@ -191,7 +195,9 @@ impl FailureGroup<'_> {
             _ => false,
         };
         let helpful = groups.iter().enumerate().filter(|(_, other)| {
-            other.kind == FindingKind::WrongValue && other.has_calls_and_values()
+            other.kind == FindingKind::WrongValue
+                && other.has_calls_and_values()
+                && other.record.step == self.record.step
         });
         let (index, _) = helpful.min_by_key(|(_, other)| other.criterion != self.criterion)?;
         needs_one.then_some(index)
@@ -220,7 +226,7 @@ impl FailureGroup<'_> {
 
     fn has_room_among(&self, groups: &[Self]) -> bool {
         let of_its_kind = groups.iter().filter(|group| group.kind == self.kind);
-        self.urgency() <= Urgency::UnprovenRule
+        self.is_essential()
             || self.kind == FindingKind::Todo
             || of_its_kind.count() < MAX_GROUPS_PER_KIND
     }

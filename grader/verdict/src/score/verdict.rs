@@ -41,8 +41,8 @@ pub struct Verdict {
     pub passed: bool,
     /// The essential rules that a test saw broken. A submission that breaks one does not pass: its
     /// `points` are capped below `passing_score`, whatever the criteria add up to. The cap also
-    /// applies if a test of an essential rule ended in a panic, a hang or a stall, but that rule is
-    /// in the test's `unproven_rules` instead.
+    /// applies if a test of an essential rule ended in a panic, a hang or a stall, or waits for a
+    /// later step of the lesson, but that rule is in the test's `unproven_rules` instead.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub broken_rules: Vec<BrokenRule>,
     /// The points for each criterion, in the spec's order.
@@ -64,14 +64,23 @@ pub struct Verdict {
 
 impl Verdict {
     /// Drops the details that only a report needs, and keeps what a table of grades needs: the
-    /// criteria that lost points, and the tests that timed out or leave an essential rule unproven.
+    /// criteria that lost points, and the tests that timed out, leave an essential rule unproven or
+    /// say what to write next.
     ///
     /// This saves memory when grading a large class. The gradebook still has the complete verdicts.
     pub fn drop_details(&mut self) {
+        let mut next_step = self.next_step();
         self.criteria.retain_mut(|row| {
             (row.category, row.given, row.expect, row.passage) = Default::default();
             row.tests.retain(|test| {
-                test.status == Status::TimedOut || !test.unproven_rules().is_empty()
+                let is_first_of_next_step = row.max > 0
+                    && next_step
+                        .take_if(|next| test.awaited_step().as_ref() == Some(next))
+                        .is_some();
+                is_first_of_next_step
+                    || test.status == Status::TimedOut
+                    || !test.unproven_rules().is_empty()
+                    || !test.needed_functions().is_empty()
             });
             row.tests.shrink_to_fit();
             !row.points.reaches(row.max) || !row.tests.is_empty()

@@ -8,6 +8,7 @@ use crate::report::failures::{self, Reason, ShownFailures};
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
 use crate::report::terminal::findings_cover_all_failures;
+use crate::report::unfinished;
 use crate::report::words::{self, Mark};
 use crate::score::{Outcome, Row, TestResult, Verdict};
 
@@ -26,6 +27,7 @@ pub fn fragment(verdict: &Verdict, heading: u8) -> String {
         text(words::origin(verdict)),
         text(&provenance)
     );
+    add_unfinished(&mut html, verdict);
     for section in essential::sections(verdict) {
         add!(
             html,
@@ -90,6 +92,21 @@ fn add_result(html: &mut String, verdict: &Verdict) {
             verdict.passing_score.min(100)
         );
     }
+}
+
+fn add_unfinished(html: &mut String, verdict: &Verdict) {
+    let Some(entries) = unfinished::entries(verdict) else {
+        return;
+    };
+    add!(
+        html,
+        "<div class=\"rules unfinished\"><p><strong>{}</strong></p>\n<ul>",
+        unfinished::HEADING
+    );
+    for entry in entries {
+        add!(html, "<li>{}</li>", prose(&entry.text));
+    }
+    html.push_str("</ul></div>\n");
 }
 
 fn add_criteria(html: &mut String, rows: &[&Row]) {
