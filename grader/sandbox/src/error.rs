@@ -37,7 +37,8 @@ pub enum SandboxError {
         /// The reason why the binary cannot be used.
         error: io::Error,
     },
-    /// A step of the sandbox failed that works elsewhere, or the machine was too busy.
+    /// A step of the sandbox failed that works elsewhere, or the machine was too busy, or its
+    /// resource limits were too low.
     #[error("{}", describe_broken(.0))]
     Broken(Trouble),
     /// The sandbox ended without an answer.
@@ -50,6 +51,8 @@ pub enum SandboxError {
 
 /// The step of a [`SandboxError::busy`].
 const WAITING_STEP: &str = "waiting for a processor";
+/// The step of a [`SandboxError::limited`].
+const LIMITED_STEP: &str = "running under the machine's limits";
 
 impl SandboxError {
     /// Creates the error for a machine that was too busy. `cause` is its whole message.
@@ -57,10 +60,35 @@ impl SandboxError {
     pub fn busy(cause: impl fmt::Display) -> Self {
         Self::Broken(Trouble::new(WAITING_STEP, cause))
     }
+
+    /// Whether the machine was too busy to judge a process.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_busy(&self) -> bool {
+        matches!(self, Self::Broken(trouble) if trouble.step == WAITING_STEP)
+    }
+
+    /// Creates the error for a failure that one of these `shortages` may have caused.
+    #[cfg(target_os = "linux")]
+    pub(super) fn limited(shortages: &[String]) -> Self {
+        let cause = format!(
+            "the code cannot be judged here, since it may have failed only because of this \
+             machine's limits: {}",
+            shortages.join(", and ")
+        );
+        Self::Broken(Trouble::new(LIMITED_STEP, cause))
+    }
+
+    /// Whether a process may have failed only because a hard limit of the machine is too low.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_limited(&self) -> bool {
+        matches!(self, Self::Broken(trouble) if trouble.step == LIMITED_STEP)
+    }
 }
 
 fn describe_broken(trouble: &Trouble) -> String {
-    if trouble.step == WAITING_STEP {
+    if [WAITING_STEP, LIMITED_STEP].contains(&trouble.step.as_str()) {
         return trouble.cause.clone();
     }
     format!(

@@ -5,6 +5,7 @@ mod caps;
 mod child;
 mod closed;
 mod enclosure;
+pub(crate) mod inherited;
 mod landlock_rules;
 mod namespace;
 mod root;

@@ -6,6 +6,8 @@ use std::time::Duration;
 use super::bare;
 use super::command::Command;
 use super::error::SandboxError;
+#[cfg(target_os = "linux")]
+use super::linux::inherited;
 use super::outcome::Output;
 #[cfg(not(unix))]
 use super::portable as bare;
@@ -20,7 +22,8 @@ impl Command {
     ///
     /// # Errors
     ///
-    /// Returns an error only if the sandbox itself fails.
+    /// Returns an error only if the sandbox itself fails, or if the command may have failed because
+    /// a hard limit of the machine is lower than its own.
     pub fn run(&self, profile: Profile) -> Result<Output, SandboxError> {
         self.run_extended(profile, &mut |_| Duration::ZERO)
     }
@@ -32,13 +35,18 @@ impl Command {
         profile: Profile,
         extend: Extender<'_>,
     ) -> Result<Output, SandboxError> {
-        match profile {
+        #[cfg(target_os = "linux")]
+        inherited::raise_soft_limits(&self.limits);
+        let output = match profile {
             Profile::Off => bare::run_command(self, extend),
             #[cfg(target_os = "linux")]
             _ => self.run_in_worker(profile, extend),
             #[cfg(not(target_os = "linux"))]
             profile => Err(super::remedy::not_here(profile)),
-        }
+        }?;
+        #[cfg(target_os = "linux")]
+        inherited::check_command(&self.limits, &output)?;
+        Ok(output)
     }
 
     #[cfg(target_os = "linux")]

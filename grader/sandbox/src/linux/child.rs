@@ -6,7 +6,7 @@ use std::ffi::CString;
 use std::fs::{File, Permissions};
 use std::io::{self, Read, Seek, Write};
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
 use nix::errno::Errno;
@@ -23,6 +23,7 @@ use super::super::error::{During, Trouble};
 use super::super::limits::Limits;
 use super::super::supervise::{Ended, Process, open_pidfd};
 use super::caps;
+use super::inherited::{MIN_WORKERS, hard_limit, running_threads};
 use super::landlock_rules::Landlock;
 use super::seccomp::{Filters, PINNED_PATH};
 
@@ -193,19 +194,20 @@ fn close_others_on_exec() -> nix::Result<()> {
     Errno::result(result).map(drop)
 }
 
+/// Applies `limits`, as far as the inherited hard limits allow.
 fn set_limits(limits: &Limits, threads: u64) -> nix::Result<()> {
     const MIB: u64 = 1024 * 1024;
-    let set_soft_and_hard = |resource, value| setrlimit(resource, value, value);
+    let set_soft_and_hard = |resource, value: u64| {
+        let value = value.min(hard_limit(resource));
+        setrlimit(resource, value, value)
+    };
     set_soft_and_hard(Resource::RLIMIT_CORE, 0)?;
     set_soft_and_hard(Resource::RLIMIT_FSIZE, limits.file_mib * MIB)?;
     set_soft_and_hard(Resource::RLIMIT_NOFILE, limits.open_files)?;
     set_soft_and_hard(Resource::RLIMIT_MEMLOCK, 0)?;
     // The soft limit sends `SIGXCPU`, which tells us the cause. The hard limit cannot be caught.
-    setrlimit(
-        Resource::RLIMIT_CPU,
-        limits.cpu_seconds,
-        limits.cpu_seconds + 1,
-    )?;
+    let seconds = hard_limit(Resource::RLIMIT_CPU).min(limits.cpu_seconds + 1);
+    setrlimit(Resource::RLIMIT_CPU, seconds.saturating_sub(1), seconds)?;
     set_soft_and_hard(Resource::RLIMIT_NPROC, threads)?;
     set_soft_and_hard(Resource::RLIMIT_AS, limits.memory_mib * MIB)
 }
@@ -214,21 +216,10 @@ fn set_limits(limits: &Limits, threads: u64) -> nix::Result<()> {
 /// `counted_apart`, in a user namespace or as its own user, the limit must also leave room for
 /// running threads and for other workers.
 pub(crate) fn thread_limit(limits: &Limits, counted_apart: bool) -> u64 {
-    const ROOM_FOR_WORKERS: u64 = 4;
     if counted_apart {
         return limits.threads;
     }
-    let user = nix::unistd::getuid().as_raw();
-    let ours = std::fs::read_dir("/proc")
-        .into_iter()
-        .flatten()
-        .flatten()
-        .filter(|entry| entry.metadata().is_ok_and(|process| process.uid() == user));
-    let tasks = |process: std::fs::DirEntry| std::fs::read_dir(process.path().join("task"));
-    let running: usize = ours
-        .filter_map(|process| Some(tasks(process).ok()?.count()))
-        .sum();
-    running as u64 + limits.threads * ROOM_FOR_WORKERS
+    running_threads() + limits.threads * MIN_WORKERS
 }
 
 /// A process that a worker started.
