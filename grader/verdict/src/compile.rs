@@ -9,17 +9,18 @@ pub(crate) mod digest;
 mod error;
 mod fingerprint;
 mod libraries;
+mod linker;
 mod lock;
 mod recipe;
 mod record;
 mod settings;
+mod setup;
 mod slots;
 mod test_crate;
 mod toolchain;
 mod tuning;
 mod unlinked;
 mod warnings;
-mod without_proc;
 
 pub use diagnostics::{CrateError, Diagnostic, Side};
 pub use error::CompileError;
@@ -30,7 +31,9 @@ pub(crate) use toolchain::Toolchain;
 pub use warnings::warnings;
 
 use sandbox::{Command, Ending, Output, Profile, SandboxError};
+use setup::Setup;
 
+use crate::course::Course;
 use crate::fair_time;
 use crate::stage::Staged;
 
@@ -93,8 +96,7 @@ pub fn compile(
 ) -> Result<Compiled, CompileError> {
     let name = format!("tests{}", std::env::consts::EXE_SUFFIX);
     let binary = Binary::reserve(work_folder, &name)?;
-    let command = staged_command(recipe, staged, CrateType::Program, &binary.path);
-    let command = without_proc::adapt(command, recipe, profile);
+    let command = staged_command(recipe, staged, CrateType::Program, &binary.path, profile)?;
     let output = run_compiler(&command, profile)?;
     if output.success() && binary.path.exists() {
         return Ok(Compiled::Binary(binary));
@@ -115,6 +117,18 @@ pub fn compile(
     why_stopped(&output).map(Compiled::Stopped)
 }
 
+/// Checks that this machine can build a program in `profile`. Returns the linker that works, unless
+/// it is the compiler's default.
+///
+/// # Errors
+///
+/// Fails with the words of the compiler, the linker or the sandbox.
+#[doc(hidden)]
+pub fn try_toolchain(course: &Course, profile: Profile) -> Result<Option<PathBuf>, CompileError> {
+    let tools = Toolchain::find()?.tools(course.root());
+    Ok(Setup::find(&tools, profile)?.linker)
+}
+
 /// Compiles a learner's own staged sources into the program `to`, with debug information. Returns
 /// `false` if they do not compile.
 pub(crate) fn for_replay(
@@ -124,7 +138,7 @@ pub(crate) fn for_replay(
 ) -> Result<bool, CompileError> {
     let folder = to.parent().expect("what is compiled lies in a folder");
     std::fs::create_dir_all(folder).map_err(|error| CompileError::io(folder, &error))?;
-    let command = staged_command(recipe, staged, CrateType::Program, to);
+    let command = staged_command(recipe, staged, CrateType::Program, to, Profile::Off)?;
     let command = command.args(["--cfg=splitbrain_replay", "-Cdebuginfo=2", "-Cstrip=none"]);
     Ok(run_compiler(&command, Profile::Off)?.success())
 }
@@ -132,7 +146,8 @@ pub(crate) fn for_replay(
 /// Compiles staged sources of the course itself into the library `to`. On failure, returns the
 /// compiler's first error.
 pub(crate) fn library(recipe: &Recipe, staged: &Staged, to: &Path) -> Result<(), String> {
-    let command = staged_command(recipe, staged, CrateType::Library, to);
+    let command = staged_command(recipe, staged, CrateType::Library, to, Profile::Off);
+    let command = command.map_err(|error| error.to_string())?;
     let command = command.args(tuning::library_passes(&recipe.arguments).iter().copied());
     let output = run_compiler(&command, Profile::Off);
     let output = output.map_err(|error| error.to_string())?;
@@ -164,14 +179,21 @@ fn why_stopped(output: &Output) -> Result<String, CompileError> {
         Ending::Exited(_) if output.stderr.text.contains("internal compiler error") => "crashed",
         Ending::Flooded => "exceeded its output limit",
         Ending::Exited(_) => {
-            return Err(CompileError::Compiler(output.stderr.text.clone()));
+            return Err(CompileError::Compiler(diagnostics::summary(output)));
         }
     };
     Ok(format!("the compiler {why} on these sources"))
 }
 
-fn staged_command(recipe: &Recipe, staged: &Staged, kind: CrateType, to: &Path) -> Command {
-    bare_command(recipe, staged.folder(), to).args(arguments(recipe, staged, kind, to))
+fn staged_command(
+    recipe: &Recipe,
+    staged: &Staged,
+    kind: CrateType,
+    to: &Path,
+    profile: Profile,
+) -> Result<Command, CompileError> {
+    let command = bare_command(recipe, staged.folder(), to, profile)?;
+    Ok(command.args(arguments(recipe, staged, kind, to)))
 }
 
 /// Only a compiler that hangs reaches this limit, since its processor time runs out much sooner.
@@ -185,33 +207,21 @@ fn run_compiler(command: &Command, profile: Profile) -> Result<Output, SandboxEr
 
 /// Returns a compiler command without arguments. It runs in the folder `sources`, and may write to
 /// the folder that contains `to`.
-fn bare_command(recipe: &Recipe, sources: &Path, to: &Path) -> Command {
+fn bare_command(
+    recipe: &Recipe,
+    sources: &Path,
+    to: &Path,
+    profile: Profile,
+) -> Result<Command, CompileError> {
     let folder = to.parent().expect("what is compiled lies in a folder");
-    let mut command = Command::new(&recipe.rustc)
-        .env("TMPDIR", folder.display().to_string())
-        // The compiler needs `PATH` to find the linker.
-        .env("PATH", std::env::var("PATH").unwrap_or_default())
-        .env(tuning::HUGE_PAGES.0, tuning::HUGE_PAGES.1)
-        .folder(sources)
-        .system()
-        .readable(&recipe.sysroot)
-        .readable(sources)
-        .writable(folder);
-    if cfg!(target_os = "macos") {
-        // These variables choose among several installations of Apple's linker.
-        for name in ["DEVELOPER_DIR", "SDKROOT"] {
-            if let Ok(value) = std::env::var(name) {
-                command = command.env(name, value);
-            }
-        }
-    }
+    let mut command = Setup::find(&recipe.tools(), profile)?.command(sources, folder);
     for (name, value) in &recipe.environment {
         command = command.env(name, value);
     }
     for folder in &recipe.dependency_folders {
         command = command.readable(folder);
     }
-    command
+    Ok(command)
 }
 
 /// Returns the compiler's arguments. The crate is built with the grader's own `main` instead of

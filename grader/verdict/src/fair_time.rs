@@ -22,7 +22,8 @@ thread_local! {
 ///
 /// # Errors
 ///
-/// Fails if the sandbox fails again, or the machine is too busy.
+/// Fails if the sandbox fails again, or the machine is too busy or its limits too low to judge the
+/// test.
 pub fn run_test(
     runner: &mut Option<Runner>,
     open: impl Fn() -> Result<Runner, SandboxError>,

@@ -148,9 +148,7 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
         return host.hand_over(Feature::Authoring);
     }
-    // The learner's own code needs no sandbox. We still use one if possible, because its memory
-    // limit stops a runaway test.
-    let profile = sandbox::probe().map_or(sandbox::Profile::Off, |machine| machine.strictest());
+    let profile = sandboxing::profile_for_trusted_code(session.course());
     let mut verdicts = grade_and_diagnose(host, &session, &names, Some(folder), None, |options| {
         options.profile = profile
     })?;

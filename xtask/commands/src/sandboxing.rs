@@ -5,6 +5,7 @@ use std::sync::Once;
 use rules::deep_stack::on_a_deep_stack;
 use rules::spec::{Permission, Spec};
 use sandbox::{self, Capabilities, Profile};
+use verdict::compile::try_toolchain;
 use verdict::course::Course;
 use verdict::submission::HandIn;
 
@@ -121,6 +122,24 @@ impl Confinement {
     }
 }
 
+/// Returns the profile for the reference solutions and a learner's own code. They need no sandbox,
+/// but we use one if it works, because its memory limit stops a runaway test.
+pub(crate) fn profile_for_trusted_code(course: &Course) -> Profile {
+    let profile = sandbox::probe().map_or(Profile::Off, |machine| machine.strictest());
+    if profile.confines() && try_toolchain(course, profile).is_ok() {
+        return profile;
+    }
+    // Other systems never have a sandbox. And if nothing can be built, grading will say why.
+    if cfg!(target_os = "linux") && try_toolchain(course, Profile::Off).is_ok() {
+        anstream::eprintln!(
+            "note: grading without the sandbox, which does not work on this machine; only other \
+             people's code needs it. `{} doctor` explains the problem.",
+            sandbox::tools::command()
+        );
+    }
+    Profile::Off
+}
+
 /// Returns the sandbox profile to grade in, which is the requested one or else the strictest that
 /// works, and the exercises to grade. The list is fixed here so that a submission that changes
 /// later cannot add an exercise that needs a stricter profile.
@@ -135,9 +154,7 @@ pub(crate) fn profile_and_exercises(
         &arguments.whole_class.class,
     ];
     if arguments.sandbox.is_none() && untrusted_paths.iter().all(|path| path.is_none()) {
-        // The reference solutions are trusted code, so any profile will do.
-        let machine = sandbox::probe().map_err(Failure::setup)?;
-        return Ok((machine.strictest(), names));
+        return Ok((profile_for_trusted_code(course), names));
     }
     let confinement = Confinement::new(arguments.sandbox)?;
     if confinement.limited_machine.is_none() {

@@ -2,6 +2,7 @@
 //! details of the hidden tests.
 
 use rules::source::{Files, Place, resolve_path};
+use sandbox::Output;
 use serde::Deserialize;
 
 use super::unlinked;
@@ -12,6 +13,9 @@ const MAX_ERRORS: usize = 20;
 
 /// A compiler note is included in a message only if it has fewer characters than this.
 const MAX_NOTE_CHARS: usize = 120;
+
+/// The number of lines of the linker's output that a message includes.
+const MAX_LINKER_LINES: usize = 10;
 
 /// A compiler error.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -172,6 +176,33 @@ fn errors(stderr: &str) -> impl Iterator<Item = Message> {
         .lines()
         .filter_map(|line| serde_json::from_str::<Message>(line).ok())
         .filter(|message| message.level == "error" && !is_a_count(&message.message))
+        .map(with_linker_output)
+}
+
+/// Appends what the linker printed to the message that it failed, which says only that it did.
+fn with_linker_output(mut error: Message) -> Message {
+    if !error.message.starts_with("linking with ") {
+        return error;
+    }
+    // The first note is the linker's command line, and another may say that it was shortened.
+    let notes = error.children.iter().skip(1);
+    let lines = notes
+        .filter(|note| !note.message.starts_with("some arguments are omitted"))
+        .flat_map(|note| note.message.lines());
+    for line in lines.take(MAX_LINKER_LINES) {
+        error.message += &format!("\n{line}");
+    }
+    error
+}
+
+/// Says why the compiler failed, in its own words if it printed any.
+pub(super) fn summary(output: &Output) -> String {
+    let stderr = output.stderr.text.trim();
+    match errors(stderr).next() {
+        Some(error) => error.message,
+        None if stderr.is_empty() => format!("rustc ended with {:?}", output.ending),
+        None => stderr.to_owned(),
+    }
 }
 
 /// A compiler error in a crate that contains no hidden tests.

@@ -19,6 +19,8 @@ use super::error::CompileError;
 use super::fingerprint;
 use super::libraries::{self, Library};
 use super::record::{self, Build};
+use super::settings;
+use super::setup::Tools;
 use super::toolchain::Toolchain;
 use super::tuning::Tuning;
 use crate::cache::Cache;
@@ -44,6 +46,9 @@ pub struct Recipe {
     pub dependency_folders: Vec<PathBuf>,
     /// The compiled dependencies, recorded so that changes to them can be detected.
     libraries: Vec<Library>,
+    /// The linkers that Cargo's settings name. They are not cached, because settings change.
+    #[serde(skip)]
+    linkers: Vec<PathBuf>,
 }
 
 impl Recipe {
@@ -61,13 +66,22 @@ impl Recipe {
         if let Some(recipe) = cache.get::<Self>(&exercise.name, &fingerprint)
             && libraries::are_untouched(&recipe.libraries)
         {
-            return Ok(recipe);
+            let linkers = settings::linkers(course.root());
+            return Ok(Self { linkers, ..recipe });
         }
         let recipe = Self::record_and_check(course, exercise, &toolchain, &fingerprint)?;
         cache
             .put(&exercise.name, &fingerprint, &recipe)
             .map_err(|error| CompileError::io(&cache.path(&exercise.name), &error))?;
         Ok(recipe)
+    }
+
+    pub(super) fn tools(&self) -> Tools {
+        Tools {
+            rustc: self.rustc.clone(),
+            sysroot: self.sysroot.clone(),
+            linkers: self.linkers.clone(),
+        }
     }
 
     /// Returns a copy of the recipe that also links `library` as the crate `name`.
@@ -145,7 +159,8 @@ impl Recipe {
         let tuning = Tuning::of(toolchain);
         let build = || record::build(course, exercise, toolchain, &tuning, &folder);
         let checked_recipe = |build: &Build| {
-            let recipe = Self::from_build(build, exercise, toolchain, &tuning, fingerprint)?;
+            let recipe =
+                Self::from_build(build, course, exercise, toolchain, &tuning, fingerprint)?;
             usable::check(&recipe, &course.work_folder()).map(|()| recipe)
         };
         let first = build()?;
@@ -160,6 +175,7 @@ impl Recipe {
 
     fn from_build(
         build: &Build,
+        course: &Course,
         exercise: &Exercise,
         toolchain: &Toolchain,
         tuning: &Tuning,
@@ -183,6 +199,7 @@ impl Recipe {
             environment: call.environment.clone(),
             dependency_folders,
             libraries: build.libraries.clone(),
+            linkers: settings::linkers(course.root()),
         })
     }
 }
@@ -265,6 +282,7 @@ mod tests {
             environment: Vec::new(),
             dependency_folders: Vec::new(),
             libraries: Vec::new(),
+            linkers: Vec::new(),
         };
         assert_eq!(recipe.arguments_without_reference(), words(others));
     }

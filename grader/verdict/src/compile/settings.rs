@@ -178,24 +178,74 @@ fn real_home() -> Option<PathBuf> {
     named.or_else(|| Some(std::env::home_dir()?.join(".cargo")))
 }
 
-/// Merges the settings that say where the course at `root` gets its crates. As in cargo, the
-/// nearest file takes precedence, and the file in the home comes last.
-fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
+/// Returns the settings that apply to the course at `root`, each with the folder that its paths are
+/// relative to. As in cargo, the nearest file comes first, and the file in the home last.
+fn settings_for(real_home: Option<PathBuf>, root: &Path) -> Vec<(PathBuf, DocumentMut)> {
     let folders = root.ancestors().map(|folder| folder.join(".cargo"));
+    let files = folders.chain(real_home).flat_map(|it| settings_in(&it));
+    // Paths are relative to the parent of the folder that contains the file.
+    let base = |file: &Path| file.ancestors().nth(2).unwrap_or(root).to_owned();
+    files
+        .map(|(file, settings)| (base(&file), settings))
+        .collect()
+}
+
+/// Merges the settings that say where the course at `root` gets its crates.
+fn origins(real_home: Option<PathBuf>, root: &Path) -> DocumentMut {
     let mut merged = DocumentMut::new();
-    for folder in folders.chain(real_home) {
-        for (path, settings) in settings_in(&folder) {
-            // Paths are relative to the parent of the folder that contains the file.
-            let base = path.ancestors().nth(2).unwrap_or(&folder);
-            for (name, item) in settings
-                .iter()
-                .filter(|(name, _)| ORIGIN_TABLES.contains(name))
-            {
-                merge_setting(merged.as_table_mut(), name, item, base);
-            }
+    for (base, settings) in settings_for(real_home, root) {
+        for (name, item) in settings
+            .iter()
+            .filter(|(name, _)| ORIGIN_TABLES.contains(name))
+        {
+            merge_setting(merged.as_table_mut(), name, item, &base);
         }
     }
     merged
+}
+
+/// Returns the linkers that the environment and the settings for the course at `root` name. Some
+/// may be meant for other targets, so the caller has to try them.
+pub(super) fn linkers(root: &Path) -> Vec<PathBuf> {
+    let mut linkers = Vec::new();
+    for (name, value) in std::env::vars_os() {
+        let name = name.to_string_lossy();
+        if name.starts_with("CARGO_TARGET_") && name.ends_with("_LINKER") {
+            linkers.push(value.into());
+        } else if name.ends_with("RUSTFLAGS") {
+            linkers.extend(linker_in_flags(&value.to_string_lossy()));
+        }
+    }
+    for (base, settings) in settings_for(real_home(), root) {
+        linkers.extend(linkers_in_file(&settings, &base));
+    }
+    linkers
+}
+
+fn linkers_in_file(settings: &DocumentMut, base: &Path) -> Vec<PathBuf> {
+    let targets = settings.get("target").and_then(Item::as_table_like);
+    let targets = targets.into_iter().flat_map(|targets| targets.iter());
+    let mut linkers = Vec::new();
+    for table in targets.map(|(_, table)| table).chain(settings.get("build")) {
+        match table.get("linker").and_then(Item::as_str) {
+            Some(path) if path.contains('/') => linkers.push(base.join(path)),
+            name => linkers.extend(name.map(PathBuf::from)),
+        }
+        // The flags are either one string or a list of strings.
+        let flags = table.get("rustflags");
+        let list = flags.and_then(Item::as_array).into_iter().flatten();
+        let texts = list.filter_map(Value::as_str);
+        let texts = texts.chain(flags.and_then(Item::as_str));
+        linkers.extend(texts.filter_map(linker_in_flags));
+    }
+    linkers
+}
+
+/// Returns the value of `-C linker=` in a compiler's `flags`.
+fn linker_in_flags(flags: &str) -> Option<PathBuf> {
+    let mut words = flags.split([' ', '\x1f']);
+    let linker = words.find_map(|word| word.trim_start_matches("-C").strip_prefix("linker="));
+    linker.map(PathBuf::from)
 }
 
 /// Adds a setting unless `table` already has it, and resolves its paths against `base`.
@@ -222,7 +272,19 @@ fn merge_setting(table: &mut Table, name: &str, item: &Item, base: &Path) {
 
 #[cfg(test)]
 mod tests {
-    use super::{alters_a_build, origins, unavoidable_settings_error};
+    use std::path::Path;
+
+    use super::{alters_a_build, linkers_in_file, origins, unavoidable_settings_error};
+
+    #[test]
+    fn a_linker_is_found_in_each_way_that_settings_can_name_one() {
+        let settings = "[target.a]\nlinker = 'clang'\nrustflags = ['-C', 'linker=gcc']\n\
+                        [target.'cfg(unix)']\nlinker = 'tools/cc'\n\
+                        [build]\nrustflags = '-Clink-arg=-fuse-ld=mold -Clinker=/opt/cc'";
+        let found = linkers_in_file(&settings.parse().unwrap(), Path::new("/course"));
+        let expected = ["clang", "gcc", "/course/tools/cc", "/opt/cc"];
+        assert_eq!(found, expected.map(Path::new));
+    }
 
     #[test]
     fn only_the_variables_that_say_where_crates_come_from_are_kept() {

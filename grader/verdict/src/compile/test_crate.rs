@@ -12,7 +12,7 @@ use sandbox::Profile;
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
 use super::error::CompileError;
 use super::recipe::Recipe;
-use super::{Binary, bare_command, run_compiler, why_stopped, without_proc};
+use super::{Binary, bare_command, run_compiler, why_stopped};
 use crate::stage::{self, Names};
 
 /// The library's sources get their own folder, so that a location in them is never mistaken for one
@@ -131,7 +131,7 @@ impl CrateCompiler<'_> {
     ) -> Result<CompiledCrate, CompileError> {
         let sources = stage::lay_out(&self.work_folder.join("stage"), files)?;
         let binary = Binary::reserve(self.work_folder, output)?;
-        let mut command = bare_command(self.recipe, sources.path(), &binary.path)
+        let mut command = bare_command(self.recipe, sources.path(), &binary.path, self.profile)?
             .args(arguments.iter().copied())
             .args(self.recipe.arguments_without_reference())
             .args(["--error-format=json", "-Cembed-bitcode=no", "-Cdebuginfo=0"])
@@ -140,7 +140,6 @@ impl CrateCompiler<'_> {
         if let Some(folder) = library.and_then(|library| library.path.parent()) {
             command = command.readable(folder);
         }
-        let command = without_proc::adapt(command, self.recipe, self.profile);
         let output = run_compiler(&command, self.profile)?;
         if output.success() && binary.path.exists() {
             return Ok(CompiledCrate::Binary(binary));

@@ -1,12 +1,14 @@
 //! Locates the Rust toolchain.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 use std::time::SystemTime;
 
 use super::error::CompileError;
+use super::settings;
+use super::setup::Tools;
 
 /// The toolchain that compiles submissions and their dependencies.
 #[derive(Clone)]
@@ -45,6 +47,15 @@ impl Toolchain {
     /// Returns the path of the real compiler, bypassing any wrapper or rustup proxy.
     pub(super) fn rustc(&self) -> PathBuf {
         self.program("rustc")
+    }
+
+    /// Returns the programs that can build the course at `root`.
+    pub(super) fn tools(&self, root: &Path) -> Tools {
+        Tools {
+            rustc: self.rustc(),
+            sysroot: self.sysroot.clone(),
+            linkers: settings::linkers(root),
+        }
     }
 
     /// Returns the target triple of the platform that the compiler runs on.

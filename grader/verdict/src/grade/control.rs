@@ -10,7 +10,7 @@ use sandbox::Profile;
 use serde::{Deserialize, Serialize};
 
 use super::admission::sources;
-use super::judge::{BuildRequest, Built, HIDDEN, TestBinary, build};
+use super::judge::{BuildError, BuildRequest, Built, HIDDEN, TestBinary, build};
 use super::prepared::Prepared;
 use super::stopped::Stopped;
 use crate::cache::Cache;
@@ -74,10 +74,7 @@ pub(super) fn check_build(
         Built::Rejected(_) => cached_control(prepared, profile),
     };
     match error {
-        Some(error) => Err(Stopped::broken_exercise(
-            exercise,
-            &error.describe(exercise),
-        )),
+        Some(error) => Err(error.stop(exercise, Stopped::broken_exercise)),
         None => Ok(()),
     }
 }
@@ -129,18 +126,28 @@ pub(super) enum ControlError {
     Course(String),
     /// The machine seems to be at fault. This may be temporary, so it is not cached.
     Machine(String),
+    /// The compiler could not be run. This is not cached either.
+    #[serde(skip)]
+    Build(BuildError),
 }
 
 impl ControlError {
-    pub(super) fn describe(&self, exercise: &Exercise) -> String {
-        match self {
+    /// Stops grading. `blame` describes a fault of the exercise.
+    pub(super) fn stop(
+        self,
+        exercise: &Exercise,
+        blame: fn(&Exercise, &str) -> Stopped,
+    ) -> Stopped {
+        let why = match self {
             Self::HiddenTest { code, place } => format!(
                 "a hidden test does not compile with the reference either: {code} in {}:{}",
                 exercise.place_of_hidden(&place.file),
                 place.line
             ),
-            Self::Course(message) | Self::Machine(message) => message.clone(),
-        }
+            Self::Course(message) | Self::Machine(message) => message,
+            Self::Build(error) => return Stopped::build_error(&error),
+        };
+        blame(exercise, &why)
     }
 }
 
@@ -152,7 +159,10 @@ fn cached_control(prepared: &Prepared, profile: Profile) -> Option<ControlError>
         return answer;
     }
     let error = build_reference(prepared, profile).err();
-    if !matches!(error, Some(ControlError::Machine(_))) {
+    if !matches!(
+        error,
+        Some(ControlError::Machine(_) | ControlError::Build(_))
+    ) {
         // If the cache cannot be written, the next run repeats the control.
         let _ = cache.put(name, &digest, &error);
     }
@@ -191,7 +201,7 @@ pub(super) fn build_reference(
         Ok(Built::Stopped(why)) => Err(ControlError::Machine(format!(
             "{why}, and did not compile the reference either"
         ))),
-        Err(error) => Err(ControlError::Machine(error.to_string())),
+        Err(error) => Err(ControlError::Build(error)),
     }
 }
 

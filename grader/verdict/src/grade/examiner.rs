@@ -245,13 +245,12 @@ impl<'a> Examiner<'a> {
 /// Adds advice to an error from preparing `exercise`. The usual advice is to run `doctor`, but that
 /// does not look at overlays.
 fn cannot_prepare(exercise: &Exercise, error: &PreparedError) -> Stopped {
-    let may_be_the_machine = matches!(
-        error,
-        PreparedError::Workplace(_) | PreparedError::Compile(_)
-    );
-    if exercise.overlay_origin().is_some() && !may_be_the_machine {
-        Stopped::broken_exercise(exercise, &error.to_string())
-    } else {
-        Stopped::grader_error(&error.to_string())
+    match error {
+        PreparedError::Compile(error) => Stopped::compile_error(error),
+        PreparedError::Workplace(_) => Stopped::grader_error(&error.to_string()),
+        _ if exercise.overlay_origin().is_some() => {
+            Stopped::broken_exercise(exercise, &error.to_string())
+        }
+        _ => Stopped::grader_error(&error.to_string()),
     }
 }

@@ -80,7 +80,7 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
     let context = &prepared.kit;
     let exercise = &context.exercise;
     let binary = control::build_reference(prepared, options.profile)
-        .map_err(|error| Stopped::broken_overlay(exercise, &error.describe(exercise)))?;
+        .map_err(|error| error.stop(exercise, Stopped::broken_overlay))?;
     let affected = affected_tests(prepared);
     let tests = binary
         .tests
@@ -88,7 +88,7 @@ fn test_reference(prepared: &Prepared, options: &Options) -> Result<(), Stopped>
         .filter(|test| affected.contains(test.name.as_str()));
     let cases: Vec<Case> = tests.map(|test| context.case(test, 0)).collect();
     let mut failed = run(context, &binary, &cases, NegativeControls::None, options)
-        .map_err(|error| Stopped::grader_error(&error.to_string()))?;
+        .map_err(|error| Stopped::sandbox_error(&error))?;
     failed.retain(|result| !result.passed());
     if failed.is_empty() {
         return Ok(());

@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
-use rules::time_limit;
 use sandbox::tools::command;
+use sandbox::{Limits, SandboxError};
 
+use super::judge::BuildError;
+use crate::compile::CompileError;
 use crate::course::Exercise;
 use crate::score::{Finding, Outcome};
 use crate::submission::quoted;
@@ -31,26 +33,53 @@ impl Stopped {
 
     /// Stops because the machine or the grader failed.
     pub(super) fn grader_error(why: &str) -> Self {
-        if time_limit::is_too_busy(why) {
-            let remedy = "close other programs, or grade with fewer `--jobs`";
-            let finding = Finding::new("grader", why, Some(remedy));
-            return Self::new(Outcome::GraderFault, vec![finding]);
-        }
         let remedy = format!(
             "run `{} doctor`, and run the command again when `doctor` reports no problem",
             command()
         );
-        Self::new(
-            Outcome::GraderFault,
-            vec![Finding::new("grader", why, Some(&remedy))],
-        )
+        Self::machine_error(why, &remedy)
+    }
+
+    /// Stops because a process could not be run, or its result cannot be trusted.
+    pub(super) fn sandbox_error(error: &SandboxError) -> Self {
+        let remedy = if error.is_busy() {
+            "close other programs, or grade with fewer `--jobs`"
+        } else if error.is_limited() {
+            "have the machine's administrator raise the hard limit, or grade on another machine"
+        } else {
+            return Self::unexplained_error(error);
+        };
+        Self::machine_error(&error.to_string(), remedy)
+    }
+
+    /// Stops because the compiler failed for a reason other than the sources.
+    pub(super) fn compile_error(error: &CompileError) -> Self {
+        match error {
+            CompileError::Sandbox(error) => Self::sandbox_error(error),
+            error => Self::unexplained_error(error),
+        }
+    }
+
+    pub(super) fn build_error(error: &BuildError) -> Self {
+        match error {
+            BuildError::Compile(error) => Self::compile_error(error),
+            BuildError::Stage(error) => Self::grader_error(&error.to_string()),
+        }
+    }
+
+    /// Stops because a program failed, and names any low limit, since programs rarely do.
+    fn unexplained_error(error: &impl std::fmt::Display) -> Self {
+        let mut why = error.to_string();
+        let shortages = Limits::for_compiler().shortages();
+        if !shortages.is_empty() {
+            why += "\nThis machine's limits may be the cause: ";
+            why += &shortages.join(", and ");
+        }
+        Self::grader_error(&why)
     }
 
     /// Stops because the exercise or its overlay is broken.
     pub(super) fn broken_exercise(exercise: &Exercise, why: &str) -> Self {
-        if time_limit::is_too_busy(why) {
-            return Self::grader_error(why);
-        }
         let name = &exercise.name;
         let remedy = match exercise.overlay_origin() {
             // `verify` ignores overlays, so it would not show the problem.
@@ -67,9 +96,6 @@ impl Stopped {
 
     /// Stops because the reference does not pass the tests of the exercise's overlay.
     pub(super) fn broken_overlay(exercise: &Exercise, why: &str) -> Self {
-        if time_limit::is_too_busy(why) {
-            return Self::grader_error(why);
-        }
         let folder = exercise.overlay_origin().unwrap_or(&exercise.folder);
         let message = format!(
             "the instructor must correct the overlay {}: {why}; `{}` shows the failure",
@@ -79,6 +105,13 @@ impl Stopped {
         // Without the flag, a gradebook would keep using its copy of the broken files.
         let remedy = "no points are lost; grade again with `--overlay` once it is corrected";
         Self::course_error(&message, remedy)
+    }
+
+    fn machine_error(why: &str, remedy: &str) -> Self {
+        Self::new(
+            Outcome::GraderFault,
+            vec![Finding::new("grader", why, Some(remedy))],
+        )
     }
 
     fn course_error(why: &str, remedy: &str) -> Self {
