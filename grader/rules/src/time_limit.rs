@@ -2,12 +2,17 @@
 //! and the commands of a workspace both run tests under it.
 //!
 //! The limit counts the time in which all threads of the process sleep, plus the processor time
-//! that they use, but never more than has really passed. A deadlock therefore ends on time on any
-//! machine, and a process gains nothing by keeping the processors busy with threads of its own.
+//! that they use, but never more than has really passed. A deadlock whose threads sleep therefore
+//! ends on time on any machine, and a process gains nothing by keeping the processors busy with
+//! threads of its own.
+//!
+//! A thread that yields in a loop also seems to wait, because Linux gives its turns to any other
+//! busy thread. So before we call the machine too busy, we measure how much a thread of ours gets.
 
 mod stopwatch;
 mod usage;
 
+use std::path::Path;
 use std::time::Duration;
 
 pub(crate) use stopwatch::Stopwatch;
@@ -22,6 +27,10 @@ const MAX_SLOWDOWN: u32 = 16;
 /// The same for a system that does not say how long a process has waited, and on which the limit
 /// therefore cannot be extended.
 const MAX_UNMEASURED_SLOWDOWN: f64 = 4.0;
+/// How often the machine's load is measured while a process hardly runs.
+const LOAD_INTERVAL: Duration = Duration::from_secs(5);
+/// A measurement of the load may be too low by this factor.
+const LOAD_MARGIN: u32 = 2;
 /// The bounds on how long one run may wait for a processor.
 const MIN_EXTENSION: Duration = Duration::from_secs(60);
 const MAX_EXTENSION: Duration = Duration::from_secs(600);
@@ -49,10 +58,11 @@ const MAX_STARVED_FAILURES: u32 = 3;
 #[non_exhaustive]
 pub struct TooBusy;
 
-/// Returns whether an error `message` reports [`TooBusy`].
+/// Returns whether the system reveals that the busy process with this `id` wants a processor.
 #[must_use]
-pub fn is_too_busy(message: &str) -> bool {
-    message.contains(&TooBusy.to_string())
+pub fn reports_waiting(id: u32) -> bool {
+    // gVisor lacks this file, and counts a wait on its host as processor time.
+    Path::new("/proc/self/schedstat").exists() && Usage::of(id).is_some_and(|it| it.is_runnable)
 }
 
 /// How one run of a process ended.
@@ -82,6 +92,7 @@ pub fn run<T, E>(
     let mut passes = 0;
     let mut failures = 0;
     let mut may_be_the_load = true;
+    let mut highest_load: f64 = 1.0;
     loop {
         let mut timer = Timer::start(limit);
         let (result, end) = attempt(&mut timer)?;
@@ -98,10 +109,14 @@ pub fn run<T, E>(
             }
             End::Failed | End::FailedAsExpected if timer.may_explain(end) => {
                 failures += 1;
-                may_be_the_load &= timer.waited() > MIN_LONG_STARVATION
-                    && timer.elapsed > timer.counted() * MAX_SLOWDOWN;
+                may_be_the_load &= timer.hardly_runs(MAX_SLOWDOWN);
+                if may_be_the_load || passes > 0 {
+                    highest_load = highest_load.max(timer.load());
+                }
                 if failures == MAX_STARVED_FAILURES {
-                    let is_unclear = may_be_the_load || passes > 0;
+                    let load = highest_load * f64::from(LOAD_MARGIN);
+                    let is_unclear = (may_be_the_load && load > f64::from(MAX_SLOWDOWN))
+                        || (passes > 0 && load > MAX_UNMEASURED_SLOWDOWN);
                     return Ok(if is_unclear { Err(TooBusy) } else { Ok(result) });
                 }
             }
@@ -120,6 +135,9 @@ pub struct Timer {
     /// The processor time of all threads, or `None` if the system does not report it.
     processor_time: Option<Duration>,
     has_expired: bool,
+    /// The share of a processor that a busy thread got, each time that the load was measured.
+    shares: Vec<f64>,
+    next_measurement: Duration,
 }
 
 impl Timer {
@@ -131,6 +149,8 @@ impl Timer {
             asleep: Duration::ZERO,
             processor_time: None,
             has_expired: false,
+            shares: Vec::new(),
+            next_measurement: Duration::ZERO,
         }
     }
 
@@ -140,10 +160,13 @@ impl Timer {
         let elapsed = self.stopwatch.read();
         self.record(elapsed, id.and_then(Usage::of));
         if self.has_expired {
-            Duration::ZERO
-        } else {
-            INTERVAL
+            return Duration::ZERO;
         }
+        if elapsed >= self.next_measurement && self.hardly_runs(MAX_SLOWDOWN / LOAD_MARGIN) {
+            self.shares.push(usage::current_slowdown().recip());
+            self.next_measurement = elapsed + LOAD_INTERVAL;
+        }
+        INTERVAL
     }
 
     fn record(&mut self, elapsed: Duration, usage: Option<Usage>) {
@@ -180,6 +203,20 @@ impl Timer {
         self.waited() > MIN_STARVATION && self.elapsed > self.counted() * slowdown
     }
 
+    /// Whether the process has waited for seconds, and was slowed down by more than this `factor`.
+    fn hardly_runs(&self, factor: u32) -> bool {
+        self.waited() > MIN_LONG_STARVATION && self.elapsed > self.counted() * factor
+    }
+
+    /// Returns the factor by which other programs slowed a busy thread down during this run. If
+    /// that was not measured, it measures the factor now.
+    fn load(&self) -> f64 {
+        if self.shares.is_empty() {
+            return usage::current_slowdown();
+        }
+        self.shares.len() as f64 / self.shares.iter().sum::<f64>()
+    }
+
     fn counted(&self) -> Duration {
         let own = self.asleep + self.processor_time.unwrap_or_default();
         own.min(self.elapsed)
@@ -198,8 +235,10 @@ impl Timer {
     /// Fails if the process was killed before it had had its full time.
     fn check_timeout(&self) -> Result<(), TooBusy> {
         let had_its_time = match self.processor_time {
-            Some(_) => self.counted() >= self.limit,
-            None => usage::current_slowdown() <= MAX_UNMEASURED_SLOWDOWN,
+            Some(_) if self.counted() >= self.limit => true,
+            // A process that yields has had its time if it could have used that much.
+            Some(_) => self.elapsed.div_f64(self.load()) >= self.limit * LOAD_MARGIN,
+            None => self.load() <= MAX_UNMEASURED_SLOWDOWN,
         };
         if had_its_time { Ok(()) } else { Err(TooBusy) }
     }
@@ -213,6 +252,7 @@ mod tests {
 
     /// Simulates up to `seconds` of a process that gets this many `percent` of a processor.
     fn simulate(timer: &mut Timer, seconds: u64, is_runnable: bool, percent: u32) {
+        timer.shares.push(f64::from(percent) / 100.0);
         while !timer.has_expired && timer.elapsed.as_secs() < seconds {
             let elapsed = timer.elapsed + INTERVAL;
             let usage = Usage {
@@ -237,6 +277,21 @@ mod tests {
                 Ok::<_, ()>((timer.elapsed.as_secs(), End::Failed))
             });
             assert_eq!(seconds, Ok(expected), "{hang}");
+        }
+    }
+
+    #[test]
+    fn a_process_that_yields_its_turns_is_judged_unless_the_machine_is_really_busy() {
+        // It either hangs until it is killed, or gives up after five seconds.
+        for seconds in [1_000, 5] {
+            for (load, expected) in [(2.0, Ok(())), (20.0, Err(TooBusy))] {
+                let actual = run(LIMIT, |timer| {
+                    simulate(timer, seconds, true, 1);
+                    timer.shares = vec![1.0 / load];
+                    Ok::<_, ()>(((), End::Failed))
+                });
+                assert_eq!(actual, Ok(expected), "{seconds} s under a load of {load}");
+            }
         }
     }
 
