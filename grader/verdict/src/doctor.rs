@@ -1,6 +1,9 @@
 //! The `doctor` command, which checks whether this machine can grade and explains how to fix any
 //! problems.
 
+use sandbox::{Capabilities, Profile};
+
+use crate::compile::try_toolchain;
 use crate::course::Course;
 use crate::grade::Options;
 
@@ -16,25 +19,36 @@ pub use finding::{Finding, State, is_fit};
 pub use render::render;
 
 /// Checks the toolchain, the machine, the course and the sandbox, and then grades a tiny
-/// submission. That uses the strictest available sandbox profile, whatever `options` says.
+/// submission. That uses the strictest sandbox profile that works, whatever `options` says.
 #[must_use]
 pub fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let mut findings = toolchain::examine(course);
+    let can_build = is_fit(&findings);
     findings.extend(machine::examine(&course.work_folder()));
     findings.extend(exercises::examine(course));
+
     let probed = sandbox::probe();
-    let profile = probed
+    let mut profile = probed
         .as_ref()
-        .ok()
-        .and_then(|capabilities| capabilities.profiles.first());
-    let options = profile.map(|profile| Options {
-        profile: *profile,
-        ..options.clone()
-    });
+        .map_or(Profile::Off, Capabilities::strictest);
     findings.push(confinement::judge(probed));
-    if let Some(options) = options {
-        findings.extend(smoke_test::examine(course, &options));
+    if !can_build {
+        return findings;
     }
+    if profile.confines() {
+        let tried = try_toolchain(course, profile);
+        if tried.is_err() {
+            profile = Profile::Off;
+        }
+        findings.push(confinement::judge_compiler(tried));
+    }
+
+    findings.push(machine::check_waiting(profile));
+    let options = Options {
+        profile,
+        ..options.clone()
+    };
+    findings.extend(smoke_test::examine(course, &options));
     findings
 }
 

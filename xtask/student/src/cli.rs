@@ -13,7 +13,8 @@ const FOR_LEARNERS: &str = "\
 grade [EXERCISE] [--verbose]      Run the hidden tests, and record the grade
   solution [EXERCISE]               After a pass, put the reference solution beside your code
   hunt [EXERCISE] [NUMBER]          Find the mistake in a running cluster, without seeing its code
-  book [--open]                     Build the lessons and handouts for the browser";
+  book [--open]                     Build the lessons and handouts for the browser
+  doctor                            Check whether this machine can grade";
 const FOR_A_CLASS: &str = "submit [EXERCISE]                 Write your submission as a zip file";
 
 pub fn help(is_learners: bool) -> String {
@@ -58,16 +59,15 @@ limit; 3 the machine or the workspace is at fault; 70 a bug in this program.
     )
 }
 
-const COMMANDS: [&str; 17] = [
+const COMMANDS: [&str; 18] = [
     "check", "watch", "hint", "quiz", "progress", "submit", "reset", "replay", "next", "play",
-    "why", "grade", "solution", "book", "hunt", "project", "list",
+    "why", "grade", "solution", "book", "hunt", "project", "list", "doctor",
 ];
 /// The commands that only the course's checkout has.
-const COURSE_COMMANDS: [&str; 13] = [
+const COURSE_COMMANDS: [&str; 12] = [
     "concepts",
     "correct",
     "dist",
-    "doctor",
     "exam",
     "export",
     "generate",
@@ -121,6 +121,7 @@ pub enum Command {
         verbose: bool,
     },
     Solution,
+    Doctor,
     Project {
         name: String,
     },
@@ -160,6 +161,7 @@ impl Command {
             | Self::Next
             | Self::Hunt { .. }
             | Self::Solution
+            | Self::Doctor
             | Self::Project { .. }
             | Self::Book { .. } => false,
         }
@@ -264,6 +266,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         },
         "grade" => Command::Grade { verbose },
         "solution" => Command::Solution,
+        "doctor" => Command::Doctor,
         "book" => Command::Book { open },
         "project" => Command::Project {
             name: words
@@ -280,7 +283,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     // At most the exercise's name may be left over.
     let takes_a_name = !matches!(
         command,
-        Command::Book { .. } | Command::List | Command::Progress { .. }
+        Command::Book { .. } | Command::Doctor | Command::List | Command::Progress { .. }
     );
     if let Some(word) = words.get(usize::from(takes_a_name)) {
         return Err(format!("unexpected argument `{word}`").into());

@@ -1,6 +1,6 @@
-//! Implements the commands that need the hidden tests or the reference: `grade`, `solution`,
-//! `hunt`, `book`, and `replay` of a hidden test. They call the course's program, which works in
-//! its own folders so that nothing hidden ends up in the workspace.
+//! Implements the commands that need the grader, the hidden tests or the reference: `grade`,
+//! `doctor`, `solution`, `hunt`, `book`, and `replay` of a hidden test. They call the course's
+//! program, which works in its own folders so that nothing hidden ends up in the workspace.
 
 mod last_grade;
 mod link;
@@ -246,6 +246,14 @@ pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
     run(program
         .arg("--to")
         .arg(workspace.root().join("target/book")))
+}
+
+pub fn doctor(workspace: &Workspace) -> Result<u8, Failure> {
+    let mut program = link::program(
+        workspace,
+        "your instructor grades this workspace, so this machine only has to run `check`",
+    )?;
+    run(program.arg("doctor"))
 }
 
 fn run(program: &mut Command) -> Result<u8, Failure> {

@@ -123,6 +123,7 @@ fn run() -> Result<u8, Failure> {
         Command::Solution => course::solution(&workspace, exercise()?),
         Command::Hunt { number } => course::hunt(&workspace, exercise()?, number.as_deref()),
         Command::Book { open } => course::book(&workspace, *open),
+        Command::Doctor => course::doctor(&workspace),
         Command::Project { name } => project::command(&workspace, name),
         Command::Play { seed, web, port } => {
             let arguments = simulation::play_arguments(seed.as_deref(), *web, *port);

@@ -1,8 +1,11 @@
 //! Checks how well this machine can confine untrusted code.
 
+use std::path::PathBuf;
+
 use sandbox::{Capabilities, Profile, SandboxError};
 
-use super::finding::{Finding, State};
+use super::finding::{FIX_THE_MACHINE, Finding, State};
+use crate::compile::CompileError;
 
 pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
     let capabilities = match probed {
@@ -39,4 +42,24 @@ pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
         ),
     };
     Finding::bad("sandbox", state, said, remedies.join("; or "))
+}
+
+/// Judges an attempt to build a program in the sandbox, which gives the linker that worked.
+pub(super) fn judge_compiler(tried: Result<Option<PathBuf>, CompileError>) -> Finding {
+    let what = "confined build";
+    let (cause, remedy) = match tried {
+        Ok(linker) => {
+            let linker = linker.unwrap_or_default();
+            return Finding::good(what, format!("works, and links with {}", linker.display()));
+        }
+        Err(CompileError::Sandbox(SandboxError::Unsupported {
+            trouble, remedy, ..
+        })) => (trouble.cause, remedy),
+        Err(error) => (error.to_string(), FIX_THE_MACHINE.to_owned()),
+    };
+    let said = format!(
+        "the sandbox cannot build a program, so only your own code and the reference solutions can \
+         be graded: {cause}"
+    );
+    Finding::bad(what, State::Missing, said, remedy)
 }

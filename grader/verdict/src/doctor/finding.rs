@@ -1,5 +1,9 @@
 //! The results of the doctor's checks.
 
+/// The remedy for a program that failed, when we know no better one.
+pub(super) const FIX_THE_MACHINE: &str =
+    "fix the other problems in this list, close other programs, and try again";
+
 /// The result of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {

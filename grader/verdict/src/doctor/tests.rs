@@ -3,6 +3,7 @@ use std::path::Path;
 use sandbox::{Capabilities, Missing, Profile, SandboxError};
 
 use super::{Finding, State, confinement, exercises, is_fit, machine, render, toolchain};
+use crate::compile::CompileError;
 use crate::course::Course;
 
 #[track_caller]
@@ -37,10 +38,10 @@ fn a_toolchain_is_as_new_as_the_workspace_asks() {
 }
 
 #[test]
-fn a_linker_is_there() {
-    let judge = toolchain::check_linker;
-    check(&judge(Some("cc 12")), State::Good, "cc 12");
-    check(&judge(None), State::Missing, "`cc` cannot be run");
+fn a_linker_that_fails_is_quoted() {
+    let failed = CompileError::Compiler("ld: cannot find crt1.o".to_owned());
+    let finding = toolchain::check_linker(Err(failed));
+    check(&finding, State::Missing, "cannot find crt1.o");
 }
 
 #[test]

@@ -1,10 +1,12 @@
 //! Checks the compiler, cargo and the linker.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
+use sandbox::Profile;
 use sandbox::tools::first_line;
 
-use super::finding::{Finding, State};
+use super::finding::{FIX_THE_MACHINE, Finding, State, is_fit};
+use crate::compile::{CompileError, try_toolchain};
 use crate::course::Course;
 
 const GET_RUST: &str = "install Rust from https://rustup.rs, or run `rustup update`";
@@ -15,8 +17,8 @@ pub(super) fn examine(course: &Course) -> Vec<Finding> {
         .into_iter()
         .map(|tool| judge(tool, version_of(tool).as_deref(), needed.as_deref()))
         .collect();
-    if cfg!(unix) {
-        findings.push(check_linker(version_of("cc").as_deref()));
+    if is_fit(&findings) {
+        findings.push(check_linker(try_toolchain(course, Profile::Off)));
     }
     findings
 }
@@ -54,16 +56,22 @@ pub(super) fn judge(tool: &str, said: Option<&str>, needed: Option<&str>) -> Fin
     }
 }
 
-pub(super) fn check_linker(said: Option<&str>) -> Finding {
-    match said {
-        Some(said) => Finding::good("linker", super::render::printable(said)),
-        None => Finding::bad(
-            "linker",
-            State::Missing,
-            "`cc` cannot be run, but rustc needs it for linking",
-            "install a C compiler (`build-essential` on Debian and Ubuntu, `gcc` elsewhere)",
+/// Judges an attempt to build a program without the sandbox, which gives the linker that worked.
+pub(super) fn check_linker(tried: Result<Option<PathBuf>, CompileError>) -> Finding {
+    let (said, remedy) = match tried {
+        Ok(linker) => {
+            let linker = linker.unwrap_or_else(|| "cc".into());
+            let version = first_line(linker, &["--version"], Path::new("."));
+            return Finding::good("linker", version.as_deref().unwrap_or("works"));
+        }
+        Err(CompileError::Compiler(said)) => (
+            said,
+            "install or repair a C compiler (`build-essential` on Debian and Ubuntu, `gcc` \
+             elsewhere), which rustc needs for linking",
         ),
-    }
+        Err(error) => (error.to_string(), FIX_THE_MACHINE),
+    };
+    Finding::bad("linker", State::Missing, said, remedy)
 }
 
 /// Parses the first version number in `text`, such as `(1, 88, 0)` from `rustc 1.88.0-nightly (…)`.

@@ -95,6 +95,8 @@ fn a_failure_of_the_grader_records_no_grade_and_reuses_no_report() {
     workspace
         .run("hunt 3")
         .expect(0, &["quorum 3 --folder /", "my workspace"]);
+    workspace.edit_course("doctor", |_| "echo no linker; exit 3".to_owned());
+    workspace.run("doctor").expect(3, &["no linker"]);
     workspace.edit_course("book", |_| r#"echo "$@""#.to_owned());
     workspace
         .run("book --open")
