@@ -6,6 +6,8 @@ mod copy;
 mod first_builds;
 mod help;
 #[cfg(target_os = "linux")]
+mod machines;
+#[cfg(target_os = "linux")]
 mod manual;
 #[cfg(target_os = "linux")]
 mod verify;
