@@ -114,9 +114,9 @@ pub fn run<T, E>(
                     highest_load = highest_load.max(timer.load());
                 }
                 if failures == MAX_STARVED_FAILURES {
-                    let load = highest_load * f64::from(LOAD_MARGIN);
-                    let is_unclear = (may_be_the_load && load > f64::from(MAX_SLOWDOWN))
-                        || (passes > 0 && load > MAX_UNMEASURED_SLOWDOWN);
+                    let exceeds = |slowdown: u32| highest_load > f64::from(slowdown);
+                    let is_unclear = (may_be_the_load && exceeds(MAX_SLOWDOWN / LOAD_MARGIN))
+                        || (passes > 0 && exceeds(MIN_SLOWDOWN));
                     return Ok(if is_unclear { Err(TooBusy) } else { Ok(result) });
                 }
             }

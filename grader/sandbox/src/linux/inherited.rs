@@ -63,11 +63,11 @@ impl Limit {
     /// Returns the value that this limit needs for a process to get all of its `limits`.
     fn needed(self, limits: &Limits) -> u64 {
         match self {
-            Self::AddressSpace | Self::Data => limits.memory_mib * MIB,
+            Self::AddressSpace | Self::Data => limits.memory_mib.saturating_mul(MIB),
             Self::Stack => STACK_BYTES,
             // The sandbox warns a process one second before it kills it.
-            Self::ProcessorTime => limits.cpu_seconds + 1,
-            Self::FileSize => limits.file_mib * MIB,
+            Self::ProcessorTime => limits.cpu_seconds.saturating_add(1),
+            Self::FileSize => limits.file_mib.saturating_mul(MIB),
             Self::OpenFiles => limits.open_files,
             // The inherited limit counts all of the user's threads, also across namespaces.
             Self::Threads => {

@@ -1,8 +1,8 @@
 //! Finds the real linker behind a name such as `cc`, and the files that it needs in the sandbox.
 //!
 //! `rustc` links through a C compiler, which on many machines is a wrapper: ccache, sccache or a
-//! script. A wrapper may need the user's home or a server, and the sandbox has neither. But it passes
-//! our questions on to the C compiler, which tells us where it is.
+//! script. A wrapper may need the user's home or a server, and the sandbox has neither. But it
+//! passes our questions on to the C compiler, which tells us where it is.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};

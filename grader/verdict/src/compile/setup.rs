@@ -73,8 +73,8 @@ impl Setup {
             .writable(output)
     }
 
-    /// Builds an empty program, and returns the reason if that fails. In the sandbox, this also runs
-    /// the program, because a library that is missing there would fail every test.
+    /// Builds an empty program, and returns the reason if that fails. In the sandbox, this also
+    /// runs the program, because a library that is missing there would fail every test.
     fn failure(&self, profile: Profile) -> Result<Option<String>, CompileError> {
         let io_error = |error| CompileError::io(&std::env::temp_dir(), &error);
         let folder = tempfile::tempdir().map_err(io_error)?;
