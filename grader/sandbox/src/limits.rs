@@ -38,16 +38,6 @@ impl Limits {
             output_kib: 4 * 1024,
         }
     }
-
-    /// Describes each of this machine's hard limits that keeps a process from getting these limits.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn shortages(&self) -> Vec<String> {
-        #[cfg(target_os = "linux")]
-        return super::linux::inherited::shortages(self);
-        #[cfg(not(target_os = "linux"))]
-        Vec::new()
-    }
 }
 
 impl Default for Limits {

@@ -48,6 +48,16 @@ impl Capabilities {
     }
 }
 
+/// Describes each of this machine's hard limits that is lower than the compiler's own.
+#[doc(hidden)]
+#[must_use]
+pub fn low_limits() -> Vec<String> {
+    #[cfg(target_os = "linux")]
+    return super::linux::inherited::shortages(&super::limits::Limits::for_compiler());
+    #[cfg(not(target_os = "linux"))]
+    Vec::new()
+}
+
 /// Finds out what this machine can do, by trying. Takes a few milliseconds.
 ///
 /// # Errors

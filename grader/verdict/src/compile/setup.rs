@@ -12,6 +12,7 @@ use rules::time_limit::End;
 use sandbox::{Ask, Command, Ending, Limits, Profile, Runner, RunnerSpec, SandboxError, Trouble};
 
 use super::error::CompileError;
+use super::toolchain::Tools;
 use super::{diagnostics, linker, run_compiler, tuning};
 use crate::fair_time;
 
@@ -25,15 +26,6 @@ const TRIAL_DEADLINE: Duration = Duration::from_secs(10);
 /// `/proc` of its own.
 static HAS_NO_PROC: LazyLock<bool> =
     LazyLock::new(|| sandbox::probe().is_ok_and(|machine| !machine.private_proc));
-
-/// The programs with which this machine can build.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Tools {
-    pub(super) rustc: PathBuf,
-    pub(super) sysroot: PathBuf,
-    /// The linkers that Cargo's settings name, which we need only if the default does not work.
-    pub(super) linkers: Vec<PathBuf>,
-}
 
 /// One way to run the compiler.
 #[derive(Debug, Clone)]

@@ -8,7 +8,6 @@ use std::time::SystemTime;
 
 use super::error::CompileError;
 use super::settings;
-use super::setup::Tools;
 
 /// The toolchain that compiles submissions and their dependencies.
 #[derive(Clone)]
@@ -16,6 +15,15 @@ pub(crate) struct Toolchain {
     pub(super) sysroot: PathBuf,
     /// The output of `rustc -vV`.
     pub(crate) version: String,
+}
+
+/// The programs with which this machine can build.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(super) struct Tools {
+    pub(super) rustc: PathBuf,
+    pub(super) sysroot: PathBuf,
+    /// The linkers that Cargo's settings name, which we need only if the default does not work.
+    pub(super) linkers: Vec<PathBuf>,
 }
 
 impl Toolchain {

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
+use sandbox::SandboxError;
 use sandbox::tools::command;
-use sandbox::{Limits, SandboxError};
 
 use super::judge::BuildError;
 use crate::compile::CompileError;
@@ -70,7 +70,7 @@ impl Stopped {
     /// Stops because a program failed, and names any low limit, since programs rarely do.
     fn unexplained_error(error: &impl std::fmt::Display) -> Self {
         let mut why = error.to_string();
-        let shortages = Limits::for_compiler().shortages();
+        let shortages = sandbox::low_limits();
         if !shortages.is_empty() {
             why += "\nThis machine's limits may be the cause: ";
             why += &shortages.join(", and ");
