@@ -25,8 +25,9 @@ const EXAMPLE: &str = r#"Example, with each command in its own terminal:
 
 There is a guide in crates/nodes/README.md."#;
 
-const FOLLOWER_RECOVERY: &str =
-    "Start this follower with an empty folder, and it will copy everything from the leader.";
+const FOLLOWER_RECOVERY: &str = "\
+If the leader has lost its data too, first follow \"Recover a damaged node\" in crates/nodes/README.md.
+Then start this follower with an empty folder, and it will copy everything from the leader.";
 
 const LEADER_RECOVERY: &str = "\
 Do not start a leader on an empty folder or a backup, since its followers would lose data too.

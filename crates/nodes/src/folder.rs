@@ -10,11 +10,15 @@ use std::{fmt, fs};
 
 use serde::{Deserialize, Serialize};
 
-use crate::storage;
+use crate::storage::{self, KEEP_FOLDER};
 
 const RAFT_FILE: &str = "raft.redb";
 const ORDERS_FILE: &str = "orders.wal";
 const FEED_FILE: &str = "feed.redb";
+
+const RECLAIM: &str = "\
+The data beside this file may be intact, and the last copy, so keep it. Make sure that the flags
+are those that this folder was used with. Then delete only this file, and start the node again.";
 
 /// The node that a folder belongs to. Its peers' addresses are left out, since they may change.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,14 +86,20 @@ pub(crate) struct Folder {
 
 impl Folder {
     /// Creates the folder if necessary, and checks that `node` may use it. The advice on `recovery`
-    /// is added to errors about damage.
+    /// is added to the error if the data is missing.
     pub(crate) fn check(folder: &Path, node: Owner, recovery: &str) -> Result<Self, String> {
         storage::make_folder(folder)?;
         let data_file = folder.join(node.data_file());
         let owner_file = data_file.with_extension("owner");
+        let had_data = data_file.exists();
         let damaged = |file: &Path, why: &str| {
+            let advice = if had_data {
+                RECLAIM
+            } else {
+                &format!("{KEEP_FOLDER}\n{recovery}")
+            };
             format!(
-                "{}: what is stored is damaged: {why}\n{recovery}",
+                "{}: what is stored is damaged: {why}\n{advice}",
                 file.display()
             )
         };
@@ -101,7 +111,6 @@ impl Folder {
             Err(error) => return Err(format!("{}: {error}", owner_file.display())),
         };
 
-        let had_data = data_file.exists();
         if let Some(owner) = &recorded {
             if let Some(advice) = owner.objection_to(&node) {
                 let folder = folder.display();

@@ -29,6 +29,13 @@ use crate::storage;
 
 const HEADER: &str = "splitbrain-founders";
 
+/// Without its file, a node joins whichever cluster it finds, even one that empty nodes founded.
+const RELEARN: &str = "\
+The data beside this file may be intact, and the last copy. If any peers have lost their data,
+first stop them and move their folders aside, because they could overwrite it.
+Then delete only this file, and the node will learn its cluster again. To bring those peers back,
+follow \"Recover a damaged node\" in crates/nodes/README.md.";
+
 type Condition = Box<dyn Fn() -> bool + Send + Sync>;
 
 /// A node's connection to the other nodes of its cluster. Clones refer to the same node.
@@ -54,19 +61,16 @@ impl Membership {
     /// Reads the cluster of `node`, which is one of `size` nodes. This writes nothing.
     pub(crate) fn read(folder: &Folder, node: usize, size: usize) -> Result<Self, String> {
         let file = folder.data_file().with_extension("cluster");
-        let stored = match fs::read(&file) {
-            // The file says nothing about the data that replaces a deleted data file.
-            _ if !folder.had_data() => None,
-            Ok(bytes) => Some(serde_json::from_slice(&bytes).map_err(|error| {
-                format!(
-                    "{} is damaged: {error}\nDelete it, and the node will learn its cluster from \
-                     its peers again.",
-                    file.display()
-                )
-            })?),
-            Err(error) if error.kind() == ErrorKind::NotFound => None,
-            Err(error) => return Err(format!("{}: {error}", file.display())),
-        };
+        let stored =
+            match fs::read(&file) {
+                // The file says nothing about the data that replaces a deleted data file.
+                _ if !folder.had_data() => None,
+                Ok(bytes) => Some(serde_json::from_slice(&bytes).map_err(|error| {
+                    format!("{} is damaged: {error}\n{RELEARN}", file.display())
+                })?),
+                Err(error) if error.kind() == ErrorKind::NotFound => None,
+                Err(error) => return Err(format!("{}: {error}", file.display())),
+            };
         let (_, new_id) = Uuid::new_v4().as_u64_pair();
         let alone = Founders::alone(node, new_id, folder.had_data());
         let founders = stored.clone().unwrap_or(alone);
@@ -116,18 +120,24 @@ impl Membership {
     }
 
     /// Runs `server`, but fails once a majority of the nodes belong to another cluster. This node
-    /// could then only go on serving the wrong data.
-    pub(crate) async fn stop_if_left_over(
+    /// cannot tell whether it is left over, or the only one that still has its data. For the second
+    /// case, `rebuild_peers` tells the operator in which order to start the nodes.
+    pub(crate) async fn stop_if_outnumbered(
         &self,
+        rebuild_peers: &str,
         server: impl Future<Output = Result<(), String>>,
     ) -> Result<(), String> {
         let mut strangers = self.strangers.subscribe();
         tokio::select! {
             result = server => result,
             _ = strangers.wait_for(|it| it.len() > self.size / 2) => Err(format!(
-                "{}: this node belongs to another cluster than most of its peers, so it has \
-                 stopped\nCheck --data-dir and --peers. To join them instead, move this folder \
-                 aside, and follow \"Recover a damaged node\" in crates/nodes/README.md.",
+                "\
+{}: this node belongs to another cluster than most of its peers, so it has stopped
+If those peers were started with empty folders, this folder may hold the last copy of the data.
+Keep it. Stop those peers, and move their folders aside, with any writes that they have accepted.
+{rebuild_peers}
+If it is the peers that have the right data, check --data-dir and --peers. To join them, move this
+folder aside, and follow \"Recover a damaged node\" in crates/nodes/README.md.",
                 self.file.display()
             )),
         }

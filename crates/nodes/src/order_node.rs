@@ -18,6 +18,7 @@ use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
 use crate::membership::Membership;
 use crate::space::WatchedDisk;
+use crate::storage::KEEP_FOLDER;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -29,11 +30,17 @@ There is a guide in crates/nodes/README.md."#;
 
 /// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
 const RECOVERY: &str = "\
-If two nodes' files were swapped, put them back. Do not restore a backup, because the node could
-then give out an order's id again. Instead, start this node with an empty folder while all intact
-nodes run, and they will send it its orders.
+If no other node is intact, copy this folder to a safe place, delete orders.owner and orders.seal,
+and start this node first. Unless the log is unreadable, it keeps the orders that are left in it.
+Otherwise, start this node with an empty folder while all intact nodes run, and they will send it
+its orders. Do not restore a backup, because the node could then give out an order's id again.
 If several nodes are damaged, start each only once the previous one has joined the cluster. What
 only they had is lost, and the ids of lost orders may be given out again.";
+
+/// Empty nodes that meet each other before they meet an intact one found a new cluster.
+const REBUILD_PEERS: &str = "\
+Start every intact node. Then start those peers with empty folders, each only once the previous
+one has printed that it has joined the cluster.";
 
 /// One node of a system that keeps orders in three regions.
 #[derive(Parser)]
@@ -116,7 +123,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     let path = folder.data_file().display();
     let (system, log) =
         open(&folder, &config, &membership).map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => format!("{path}: {error}\n{RECOVERY}"),
+            ErrorKind::InvalidData => format!("{path}: {error}\n{KEEP_FOLDER}\n{RECOVERY}"),
             _ => format!("{path}: {error}"),
         })?;
     membership.save();
@@ -133,7 +140,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     };
     let router = identity(node_id).publish(membership.guard(router, || true));
     let server = program::serve(listener, router, move || async move { system.run().await });
-    membership.stop_if_left_over(server).await
+    membership.stop_if_outnumbered(REBUILD_PEERS, server).await
 }
 
 /// Checks the log in `folder` against its seal, and opens the node on it.

@@ -38,6 +38,11 @@ Do not restore a backup, which can lose acknowledged writes. To recover:
   3. Wait until a node answers GET /api/products?consistency=strong with 200.
   4. Only then start this node with an empty folder, and any other, unless step 2 has done so.";
 
+/// The last resort of [`RECOVERY`], as seen from an intact node.
+const REBUILD_PEERS: &str = "\
+Start every intact node, and just enough of those peers with empty folders to make a majority.
+Start the others only once a node answers GET /api/products?consistency=strong with 200.";
+
 /// One node of a cluster that keeps a product catalogue.
 #[derive(Parser)]
 #[command(name = "raft_node", after_help = EXAMPLE)]
@@ -130,7 +135,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     };
     let router = identity(node_id).publish(membership.guard(node.router(), has_leader));
     let server = program::serve(listener, router, move || async move { node.run().await });
-    membership.stop_if_left_over(server).await
+    membership.stop_if_outnumbered(REBUILD_PEERS, server).await
 }
 
 /// Records the node's id in the store itself, which may have been copied without its folder. With

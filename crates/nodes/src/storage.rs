@@ -10,6 +10,11 @@ use node_kit::{Disk, MemoryDisk, Store, StoreError};
 
 use crate::space::WatchedDisk;
 
+/// Precedes all advice on recovery, because a file that a node refuses may well be intact.
+pub(crate) const KEEP_FOLDER: &str = "\
+This folder may hold the last copy of some writes, so move it aside rather than delete it.
+If the file was moved, swapped with another node's or written by other code, undo that instead.";
+
 /// Creates the data folder unless it exists.
 ///
 /// # Errors
@@ -68,7 +73,7 @@ pub(crate) fn open_with_disk(path: &Path) -> Result<(Arc<dyn Store>, Arc<FileDis
 /// since a full or locked disk is no reason to give up the data.
 pub(crate) fn explain(path: &Path, error: &StoreError, advice: &str) -> String {
     match error {
-        StoreError::Damaged(_) => format!("{}: {error}\n{advice}", path.display()),
+        StoreError::Damaged(_) => format!("{}: {error}\n{KEEP_FOLDER}\n{advice}", path.display()),
         StoreError::Disk(_) => format!("{}: {error}", path.display()),
     }
 }

@@ -124,14 +124,17 @@ fn parse<R: DeserializeOwned>(bytes: &[u8], id: NodeId, size: u64) -> Result<Con
         };
         let Some(text) = text else {
             bail!(
-                "line {number} is damaged. Restore the file, or delete that line and all later \
-                 ones, which makes the node forget records that it may have acknowledged"
+                "line {number} is damaged. The file may hold the last copy of its records, so copy \
+                 it to a safe place, and undo any edit. As a last resort, delete that line and all \
+                 later ones, which makes the node forget records that it may have acknowledged"
             );
         };
         let entry = text::decode(text).with_context(|| {
             format!(
-                "line {number} does not fit this program's `Record`. If you have changed that \
-                 type, delete the folder to start a new cluster"
+                "line {number} is intact, but is not a `{}`. The file may hold the last copy of \
+                 its records, so keep it. If you have changed that type, change it back, or start \
+                 a new cluster in another folder with --data",
+                std::any::type_name::<R>()
             )
         })?;
         match entry {

@@ -53,13 +53,9 @@ async fn a_node_of_an_earlier_cluster_stops_and_changes_no_data() {
         let aside = trio.data(2).with_extension("aside");
         fs::rename(trio.data(2), &aside).unwrap();
         fs::rename(earlier.data(2), trio.data(2)).unwrap();
-        let reason = "another cluster than most of its peers";
-        match trio.try_start(2).await {
-            Ok(()) => trio.process(2).expect_output(reason).await,
-            Err(output) => assert!(output.contains(reason), "expected `{reason}` in: {output}"),
-        }
+        trio.expect_stop(2, "another cluster than most of its peers")
+            .await;
 
-        trio.stop(2);
         fs::remove_dir_all(trio.data(2)).unwrap();
         fs::rename(aside, trio.data(2)).unwrap();
         trio.start(2).await;
@@ -98,7 +94,7 @@ async fn another_number_of_nodes_is_refused() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_foreign_missing_or_unreadable_file_is_damage() {
+async fn a_foreign_or_missing_file_is_damage() {
     for kind in [Kind::Raft, Kind::Orders] {
         let mut trio = Trio::running(kind).await;
         trio.create(0).await;
@@ -110,8 +106,5 @@ async fn a_foreign_missing_or_unreadable_file_is_damage() {
         trio.expect_refusal(0, "an empty folder").await;
         fs::remove_file(trio.data_file(0)).unwrap();
         trio.expect_refusal(0, "the file is missing").await;
-        fs::write(trio.data_file(1).with_extension("owner"), "").unwrap();
-        trio.expect_refusal(1, ".owner: what is stored is damaged")
-            .await;
     }
 }

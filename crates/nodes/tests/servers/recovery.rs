@@ -12,6 +12,7 @@ use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 
 use crate::trio::{KINDS, Kind, Trio, others};
+use crate::wait::eventually;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Damage {
@@ -91,17 +92,77 @@ async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
             fs::remove_dir_all(trio.data(node)).unwrap();
         }
 
-        trio.start(survivor).await;
-        trio.start(first).await;
-        if kind == Kind::Raft {
-            let path = "/api/products?consistency=strong";
-            trio.insist(first, Method::GET, path, &Value::Null).await;
+        // The empty nodes are started too early, and found a cluster of their own.
+        found_new_cluster(&mut trio, [first, second]).await;
+        trio.expect_stop(survivor, "Keep it. Stop those peers")
+            .await;
+        for node in [first, second] {
+            trio.stop(node);
+            fs::remove_dir_all(trio.data(node)).unwrap();
         }
+
+        trio.start(survivor).await;
+        start_first_empty_node(&mut trio, first).await;
         trio.process(first).expect_output("has joined").await;
         trio.start(second).await;
         trio.expect_last_write_lost(survivor).await;
         trio.create(second).await;
         trio.expect_all_writes().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
+    let only_this = "delete only this file";
+    let both = "delete orders.owner and orders.seal";
+    for (kind, damaged, advice, deleted) in [
+        (Kind::Raft, "owner", only_this, &["owner"][..]),
+        (Kind::Raft, "cluster", only_this, &["cluster"]),
+        (Kind::Feed, "owner", only_this, &["owner"]),
+        (Kind::Orders, "cluster", only_this, &["cluster"]),
+        (Kind::Orders, "seal", both, &["owner", "seal"]),
+    ] {
+        println!("{kind:?}, {damaged}");
+        let mut trio = Trio::running(kind).await;
+        trio.create(0).await;
+        trio.expect_all_writes().await;
+        trio.stop_all();
+        for node in others(0) {
+            fs::remove_dir_all(trio.data(node)).unwrap();
+        }
+        fs::write(trio.data_file(0).with_extension(damaged), "?").unwrap();
+
+        trio.expect_refusal(0, advice).await;
+        for extension in deleted {
+            fs::remove_file(trio.data_file(0).with_extension(extension)).unwrap();
+        }
+        trio.start(0).await;
+        start_first_empty_node(&mut trio, 1).await;
+        trio.expect_all_writes().await;
+        trio.start(2).await;
+        trio.create(0).await;
+        trio.expect_all_writes().await;
+    }
+}
+
+/// Starts two empty nodes, and waits until each has recorded the other as a founder.
+async fn found_new_cluster(trio: &mut Trio, nodes: [usize; 2]) {
+    for node in nodes {
+        trio.start(node).await;
+    }
+    for node in nodes {
+        let file = trio.data_file(node).with_extension("cluster");
+        let count_founders = || fs::read_to_string(&file).unwrap().matches("node").count();
+        assert!(eventually(async || count_founders() == 2).await);
+    }
+}
+
+/// Starts an empty node beside the only intact one. For Raft, the two then have to elect a leader.
+async fn start_first_empty_node(trio: &mut Trio, node: usize) {
+    trio.start(node).await;
+    if trio.kind == Kind::Raft {
+        let path = "/api/products?consistency=strong";
+        trio.insist(node, Method::GET, path, &Value::Null).await;
     }
 }
 

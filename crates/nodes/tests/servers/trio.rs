@@ -158,6 +158,15 @@ impl Trio {
         );
     }
 
+    /// Starts a node that should stop as soon as it meets its peers, and checks its error.
+    pub async fn expect_stop(&mut self, node: usize, reason: &str) {
+        match self.try_start(node).await {
+            Ok(()) => self.process(node).expect_output(reason).await,
+            Err(output) => assert!(output.contains(reason), "expected `{reason}` in: {output}"),
+        }
+        self.stop(node);
+    }
+
     pub fn stop(&mut self, node: usize) {
         self.processes[node] = None;
     }
