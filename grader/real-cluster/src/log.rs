@@ -154,9 +154,13 @@ fn parse<R: DeserializeOwned>(bytes: &[u8], id: NodeId, size: u64) -> Result<Con
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Serialize};
+
     use super::Log;
 
-    /// A file as release 0.5.0 stores it.
+    /// A file with two records.
     const STORED: &str = "04ddcf7f Boot(node:1,nodes:3)\nb2e7c48d Record(7)\n357fd842 Record(8)\n";
 
     /// Opens a file with these bytes twice, as `node` of three, and returns its records.
@@ -169,6 +173,43 @@ mod tests {
             return Err(error.to_string());
         }
         Ok(Log::open(&path, node, 3).unwrap().1.records)
+    }
+
+    /// A node of release 0.5.0 wrote this file. Never change it, because users have such files.
+    const RELEASED: &str = r#"04ddcf7f Boot(node:1,nodes:3)
+a440c310 Record(Promised((7)))
+2a86c11d Record(Accepted(ballot:(7),value:Some(Some("é\n"))))
+7dc22a9e Record(Snapshot({(1,'\n'):[0.5]},340282366920938463463374607431768211455))
+67cc316b Record(Reset)
+"#;
+
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    struct Ballot(u64);
+
+    #[derive(Debug, PartialEq, Serialize, Deserialize)]
+    enum Record {
+        Promised(Ballot),
+        Accepted {
+            ballot: Ballot,
+            value: Option<Option<String>>,
+        },
+        Snapshot(BTreeMap<(u8, char), Vec<f64>>, u128),
+        Reset,
+    }
+
+    #[test]
+    fn a_released_file_opens_with_its_records() {
+        let contents = super::parse::<Record>(RELEASED.as_bytes(), 1, 3).unwrap();
+        let expected = [
+            Record::Promised(Ballot(7)),
+            Record::Accepted {
+                ballot: Ballot(7),
+                value: Some(Some("é\n".to_owned())),
+            },
+            Record::Snapshot([((1, '\n'), vec![0.5])].into(), u128::MAX),
+            Record::Reset,
+        ];
+        assert_eq!(contents.records, expected);
     }
 
     #[test]
