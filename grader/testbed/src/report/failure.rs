@@ -151,7 +151,8 @@ const MAX_LISTED_FAULTS: usize = 8;
 /// The number of lines that a folded report allows its heading, and the states of the nodes.
 const MAX_HEADING_LINES: usize = 10;
 const MAX_EXPLANATION_LINES: usize = 22;
-/// The number of lines that a folded report allows the list of faults, and that of requests.
+/// The number of lines that a folded report allows the list of faults, and that of requests, unless
+/// its picture leaves more.
 const MAX_LIST_LINES: usize = 7;
 
 const HOW_TO_UNFOLD: &str =
@@ -167,7 +168,7 @@ impl fmt::Display for Failure {
         if has_run {
             self.write_picture(&mut report, shows_all)?;
             if self.knows_its_faults() {
-                self.write_faults(&mut report, shows_all)?;
+                self.write_faults(&mut report, shows_all || self.is_sim)?;
                 self.write_requests(&mut report)?;
             }
         }
@@ -228,16 +229,31 @@ impl Failure {
         top += &fold::shorten(&self.brief_explanation, MAX_EXPLANATION_LINES);
         top += &shortened(MAX_HEADING_LINES, |text| self.write_states(text))?;
 
-        let mut lists = String::new();
-        if self.repeatable && self.knows_its_faults() {
-            lists += &shortened(MAX_LIST_LINES, |text| self.write_faults(text, true))?;
-            lists += &shortened(MAX_LIST_LINES, |text| self.write_requests(text))?;
-        }
         let mut origin = String::new();
         self.write_origin(&mut origin)?;
+        let steps = match self.diagram {
+            None if self.kind != Kind::Panic && self.repeatable => {
+                stall::describe_sim(&self.schedule)
+            }
+            _ => String::new(),
+        };
 
         // The notice below takes two lines.
-        let room = MAX_REPORT_LINES - format!("{top}{lists}{origin}").lines().count() - 2;
+        let mut room = MAX_REPORT_LINES - format!("{top}{origin}").lines().count() - 2;
+        let mut lists = String::new();
+        if self.repeatable && self.knows_its_faults() {
+            // A diagram shows the faults too, but without one, this list may be their only trace.
+            let spare = match self.diagram {
+                Some(_) => 0,
+                None => room.saturating_sub(steps.lines().count() + MAX_LIST_LINES),
+            };
+            lists += &shortened(spare.max(MAX_LIST_LINES), |text| {
+                self.write_faults(text, true)
+            })?;
+            lists += &shortened(MAX_LIST_LINES, |text| self.write_requests(text))?;
+        }
+        room -= lists.lines().count();
+
         let mut notice = "this report is folded: it cuts long lines and lists (…)".to_owned();
         let picture = match &self.diagram {
             Some(diagram) => {
@@ -248,8 +264,7 @@ impl Failure {
                 }
                 run.wide_text()
             }
-            None if self.kind == Kind::Panic || !self.repeatable => String::new(),
-            None => stall::describe_sim(&self.schedule),
+            None => steps,
         };
         let picture = details_follow() + &fold::shorten(&picture, room);
         Ok(format!(

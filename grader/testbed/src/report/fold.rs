@@ -2,11 +2,15 @@
 //!
 //! A mistake usually shows near a fault or near the step that breaks the rule, while the protocol
 //! does its routine work in between. So the further a row of the diagram is from those, the sooner
-//! it is cut down to one line, and then left out.
+//! it is cut down to one line, and then left out. A row shows only the facts that it changes, so
+//! the changes of a row that is left out move to the next visible row of its node.
 
 use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
 
 use spacetime::{Row, Run};
+
+use crate::report::change::Change;
 
 /// A report has at most this many lines, unless it is printed with `{:#}`.
 pub(crate) const MAX_REPORT_LINES: usize = 100;
@@ -18,6 +22,8 @@ const MAX_LINE_CHARS: usize = 2 * SCREEN_WIDTH;
 const MAX_LINES_BETWEEN_ROWS: usize = 5;
 /// If at least this many rows in sequence are left out, a line names them.
 const MIN_NAMED_ROWS: usize = 4;
+/// A fact that moves to a later row is cut to this length.
+const MAX_CARRIED_CHARS: usize = 40;
 
 /// What a step contributes to a failure.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -57,17 +63,25 @@ enum Form {
     Hidden,
 }
 
-/// The diagram of a `Sim`, with the role of each row.
+/// What folding needs to know about a row.
+#[derive(Clone, PartialEq, Eq)]
+pub(crate) struct RowDetails {
+    pub(crate) role: Role,
+    pub(crate) change: Option<Change>,
+    pub(crate) is_boot: bool,
+}
+
+/// The diagram of a `Sim`, with the details of each row.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) struct Diagram {
     pub(crate) run: Run,
-    pub(crate) roles: Vec<Role>,
+    pub(crate) details: Vec<RowDetails>,
 }
 
 impl Diagram {
     /// Folds the diagram until its wide text fits into `max_lines`. The marked rows always stay.
     pub(crate) fn fold_to(&self, max_lines: usize) -> Run {
-        let mut forms = vec![Form::Whole; self.roles.len()];
+        let mut forms = vec![Form::Whole; self.details.len()];
         let mut run = self.fold(&forms);
         for (index, form) in self.folding_order() {
             if run.wide_text().lines().count() <= max_lines {
@@ -85,16 +99,21 @@ impl Diagram {
         let landmarks: Vec<usize> = (0..rows.len())
             .filter(|&index| {
                 let row = &rows[index];
-                row.is_marked || !row.faults.is_empty() || self.roles[index] == Role::Fault
+                row.is_marked || !row.faults.is_empty() || self.details[index].role == Role::Fault
             })
             .collect();
 
+        let last_changes = self.last_changes();
         let mut changes = Vec::new();
         for index in (0..rows.len()).filter(|index| !rows[*index].is_marked) {
             let distances = landmarks.iter().map(|landmark| landmark.abs_diff(index));
             // Without the offset, the rows at a landmark would all have the rank 0.
             let distance = distances.min().unwrap_or(0) + 2;
-            let dispensability = self.roles[index].dispensability();
+            let dispensability = if last_changes.contains(&index) {
+                0
+            } else {
+                self.details[index].role.dispensability()
+            };
             changes.push((distance * dispensability, index, Form::Hidden));
             // Cutting a row costs the reader about as little as losing a local step.
             changes.push((
@@ -110,13 +129,35 @@ impl Diagram {
             .collect()
     }
 
+    /// Returns the rows with a node's last change before it crashes, or before the run ends. They
+    /// are hidden last, because no later row could show their facts.
+    fn last_changes(&self) -> BTreeSet<usize> {
+        let mut before_crashes = BTreeSet::new();
+        let mut latest = BTreeMap::new();
+        for (index, (row, details)) in self.run.rows.iter().zip(&self.details).enumerate() {
+            if details.is_boot {
+                before_crashes.extend(latest.remove(&row.node));
+            } else if let Some(change) = &details.change
+                && change.before != change.after
+            {
+                latest.insert(row.node, index);
+            }
+        }
+        before_crashes
+            .into_iter()
+            .chain(latest.into_values())
+            .collect()
+    }
+
     /// Gives each row its form. The faults above a hidden row move down to the next visible one.
     fn fold(&self, forms: &[Form]) -> Run {
         let width = self.run.wide_caption_width();
         let mut rows = Vec::new();
         let mut between = Vec::new();
         let mut hidden = Vec::new();
-        for (row, form) in self.run.rows.iter().zip(forms) {
+        // For each node, the sum of the changes that were hidden since its last visible row.
+        let mut unseen: BTreeMap<u64, Change> = BTreeMap::new();
+        for ((row, details), form) in self.run.rows.iter().zip(&self.details).zip(forms) {
             if *form != Form::Hidden || !row.faults.is_empty() {
                 between.extend(name_steps(&std::mem::take(&mut hidden)));
             }
@@ -126,9 +167,18 @@ impl Diagram {
                 Form::OneLine => on_one_line(row, width),
                 Form::Hidden => {
                     hidden.push(row);
+                    if let Some(change) = &details.change {
+                        let sum = unseen.entry(row.node).or_insert_with(|| change.clone());
+                        sum.after.clone_from(&change.after);
+                    }
                     continue;
                 }
             };
+            if let Some(earlier) = unseen.remove(&row.node)
+                && !details.is_boot
+            {
+                add_earlier_facts(&mut row, details.change.as_ref(), earlier);
+            }
             let lines = pack(std::mem::take(&mut between), width);
             row.faults = keep_ends(lines, MAX_LINES_BETWEEN_ROWS);
             rows.push(row);
@@ -138,6 +188,26 @@ impl Diagram {
             rows,
             lanes: Vec::new(),
         }
+    }
+}
+
+/// Adds to a row those `earlier` changes of hidden rows that its `own` change has not replaced.
+fn add_earlier_facts(row: &mut Row, own: Option<&Change>, mut earlier: Change) {
+    let mut shown = Vec::new();
+    if let Some(own) = own {
+        earlier.after.clone_from(&own.after);
+        shown = own.changed_facts();
+    }
+    let mut facts = earlier.changed_facts();
+    facts.retain(|fact| !shown.contains(fact));
+    if !facts.is_empty() {
+        let facts: Vec<String> = facts.iter().map(|it| cut(it, MAX_CARRIED_CHARS)).collect();
+        let own_state = row
+            .state
+            .take()
+            .map(|state| state + " ")
+            .unwrap_or_default();
+        row.state = Some(format!("{own_state}(earlier: {})", facts.join(", ")));
     }
 }
 
@@ -218,4 +288,50 @@ fn cut(text: &str, max: usize) -> String {
         letters.splice(start..=start + excess, ['…']);
     }
     letters.into_iter().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use spacetime::{Row, Run};
+
+    use super::{Change, Diagram, Role, RowDetails};
+
+    #[test]
+    fn a_hidden_change_is_shown_before_its_node_crashes() {
+        // In each of its two lives, the node makes a promise in one step, and counts in all.
+        let mut rows = Vec::new();
+        let mut details = Vec::new();
+        let mut before = Vec::new();
+        for step in 0..60 {
+            let age = step % 30;
+            let promise = if age < 10 { 0 } else { 1 + step / 30 };
+            let after = vec![("age", age.to_string()), ("promise", promise.to_string())];
+            let change = Change {
+                before: std::mem::replace(&mut before, after.clone()),
+                after,
+                answers: Vec::new(),
+            };
+            rows.push(Row {
+                step,
+                node: 1,
+                state: change.describe(),
+                is_marked: step == 59,
+                ..Row::default()
+            });
+            details.push(RowDetails {
+                role: Role::Change,
+                change: Some(change),
+                is_boot: age == 0,
+            });
+        }
+        let run = Run {
+            steps: 60,
+            rows,
+            lanes: Vec::new(),
+        };
+
+        let text = Diagram { run, details }.fold_to(12).wide_text();
+        assert!(text.contains("age 29 (earlier: promise 1)"), "{text}");
+        assert_eq!(text.matches("(earlier: promise 2)").count(), 1, "{text}");
+    }
 }

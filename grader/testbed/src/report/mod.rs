@@ -5,6 +5,7 @@
 //! `exchange` show what it did instead. `fold` shortens a long report. A test that has no cluster
 //! uses a `recording`.
 
+pub(crate) mod change;
 pub(crate) mod event;
 pub(crate) mod exchange;
 pub(crate) mod failure;

@@ -12,6 +12,7 @@ use super::service::{Command, Io, RequestId, Service};
 use super::warning::Warning;
 use super::watchdog::Code;
 use crate::process::{Boot, Effects, NodeId, Process};
+use crate::report::change::{Change, Facts, describe_fact};
 
 /// A [`Service`] as a [`Process`], which the rest of the simulator and the package `stories` can
 /// run.
@@ -29,9 +30,9 @@ pub struct Hosted<S: Service> {
     pub received: Vec<Numbered<S::Request>>,
     /// The responses since the node booted, which the playground shows.
     pub answered: Vec<Numbered<S::Response>>,
-    last_facts: Vec<(&'static str, String)>,
-    /// Describes the changed facts and the responses of a recorded step, until a report takes it.
-    pub(super) change: RefCell<Option<String>>,
+    last_facts: Facts,
+    /// The changed facts and the responses of a recorded step, until a report takes it.
+    pub(super) change: RefCell<Option<Change>>,
 }
 
 impl<S: Service> Hosted<S> {
@@ -135,27 +136,18 @@ impl<S: Service> Hosted<S> {
         if facts == self.last_facts && responses.is_empty() {
             return;
         }
-        let describe = |(name, value): &(&str, String)| format!("{name} {value}");
-        let answers = responses
+        let answers: Vec<String> = responses
             .iter()
-            .map(|Numbered(id, response)| format!("answers #{id} with {response:?}"));
-        let all: Vec<String> = facts.iter().map(describe).chain(answers.clone()).collect();
-        fx.note(|| all.join(", "));
+            .map(|Numbered(id, response)| format!("answers #{id} with {response:?}"))
+            .collect();
+        let all = facts.iter().map(describe_fact).chain(answers.clone());
+        fx.note(|| all.collect::<Vec<_>>().join(", "));
 
-        let new_facts = facts.iter().filter(|fact| !self.last_facts.contains(fact));
-        let mut changed: Vec<String> = new_facts.map(describe).collect();
-        for old in self.last_facts.iter().filter(|old| !facts.contains(old)) {
-            let is_replaced = facts
-                .iter()
-                .any(|new| new.0 == old.0 && !self.last_facts.contains(new));
-            if !is_replaced {
-                changed.push(format!("no longer {}", describe(old)));
-            }
-        }
-        changed.extend(answers);
-        self.change
-            .replace((!changed.is_empty()).then(|| changed.join(", ")));
-        self.last_facts = facts;
+        self.change.replace(Some(Change {
+            before: std::mem::replace(&mut self.last_facts, facts.clone()),
+            after: facts,
+            answers,
+        }));
     }
 }
 

@@ -1,6 +1,6 @@
 //! A report shows the cause of its failure, even if a client notices the damage much later.
 
-use testbed::sim::{Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
+use testbed::sim::{Boot, Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
 use testbed::{FaultKind, What};
 
 use crate::register::{Mistake, failure, register};
@@ -191,6 +191,26 @@ fn a_full_diagram_says_so_and_the_schedule_has_the_rest() {
         // Programs read a node's whole state from its notes.
         if let What::Noted { text } = &event.what {
             assert_has(text, &["role replica, heard "]);
+        }
+    }
+}
+
+#[test]
+fn a_stall_lists_all_its_faults_even_if_its_report_is_folded() {
+    // The node stops answering at its tenth restart.
+    let boot = |boot: Boot<_>| match boot.restarts {
+        ..10 => scripted::Node::new(scripted::answer),
+        _ => scripted::Node::new(|_, _, _| {}),
+    };
+    for request in ["get", "word ".repeat(3_000).leak()] {
+        let sim = Sim::new(1, boot).request(move |_, _| request);
+        let sim = sim.faults([Fault::Crash]).retry_after(ms(200)).seed(1);
+        let failure = failure(&sim, Search::Runs(100));
+        let report = failure.to_string();
+        assert_eq!(report.contains("is folded"), request != "get", "{report}");
+        assert!(failure.faults.len() >= 10, "{report}");
+        for fault in &failure.faults {
+            assert_has(&report, &[&fault.to_string()]);
         }
     }
 }

@@ -7,9 +7,10 @@ use spacetime::{Row, Run};
 use crate::faults::instance::{Fault, FaultKind};
 use crate::network::LATENCY;
 use crate::process::NodeId;
+use crate::report::change::Change;
 use crate::report::event::{Event, What};
 use crate::report::failure::Failure;
-use crate::report::fold::{Diagram, Role};
+use crate::report::fold::{Diagram, Role, RowDetails};
 use crate::report::picture::{describe_cause, describe_fault};
 use crate::sim::environment::Trigger;
 
@@ -19,7 +20,7 @@ pub(super) const MAX_ROWS: usize = 80;
 pub(super) const SHORT_ROWS: usize = 22;
 
 /// The changed facts and the responses of each step that has any, by its number and node.
-pub(super) type Changes = BTreeMap<(u64, NodeId), String>;
+pub(super) type Changes = BTreeMap<(u64, NodeId), Change>;
 
 struct Step<'a> {
     /// The place of `event` in the schedule.
@@ -95,6 +96,7 @@ pub(super) fn draw(
         .collect();
     let mut previous = 0;
     let mut rows = Vec::new();
+    let mut details = Vec::new();
     for step in kept.iter().map(|index| &steps[*index]) {
         let between = (previous..step.place).filter(|place| !arrived.contains(place));
         rows.push(Row {
@@ -102,6 +104,11 @@ pub(super) fn draw(
             cause: format!("{}{}", step.row.cause, describe_lateness(step)),
             faults: describe_faults(between.map(|place| &schedule[place])),
             ..step.row.clone()
+        });
+        details.push(RowDetails {
+            role: step.role(responses),
+            change: changes.get(&(step.row.step, step.row.node)).cloned(),
+            is_boot: matches!(step.event.what, What::Started { .. }),
         });
         previous = step.place;
     }
@@ -117,10 +124,7 @@ pub(super) fn draw(
             rows,
             lanes: Vec::new(),
         },
-        roles: kept
-            .iter()
-            .map(|index| steps[*index].role(responses))
-            .collect(),
+        details,
     })
 }
 
@@ -169,7 +173,7 @@ fn collect_steps<'a>(
                 node,
                 from,
                 cause,
-                state: changes.get(&(step, node)).cloned(),
+                state: changes.get(&(step, node)).and_then(Change::describe),
                 is_marked: marks.contains(&step),
                 ..Row::default()
             },
