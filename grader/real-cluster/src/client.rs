@@ -36,7 +36,7 @@ pub enum Outcome {
 
 impl Client {
     /// Sends a request's `line` to the node `first`, and then to the others in turn.
-    pub fn call(&self, first: NodeId, line: &str) -> Outcome {
+    pub fn call(&self, first: NodeId, line: &[u8]) -> Outcome {
         let deadline = Instant::now() + self.patience;
         let (sender, responses) = mpsc::channel();
         let mut addresses = self.addresses.iter().cycle().skip(first as usize - 1);
@@ -55,7 +55,7 @@ impl Client {
                 let sender = sender.clone();
                 let line = line.to_owned();
                 thread::spawn(move || {
-                    if (&*stream).write_all(line.as_bytes()).is_ok()
+                    if (&*stream).write_all(&line).is_ok()
                         && let Ok(Some(line)) = network::read_line(&mut BufReader::new(&*stream))
                     {
                         let _ = sender.send(line);
@@ -75,7 +75,7 @@ impl Client {
 }
 
 pub fn response_in<S: Portable>(line: &[u8]) -> Result<S::Response> {
-    match text::decode::<PacketOf<S>>(line) {
+    match PacketOf::<S>::from_line(line) {
         Ok(Packet::Response(_, response)) => Ok(response),
         _ => bail!("cannot understand the response; do the nodes run another version or program?"),
     }

@@ -1,176 +1,155 @@
-//! The command `crash-test`, which kills each node under load and checks the clients' history.
+//! The command `crash-test`, which makes several short runs of real processes, and checks each.
+
+mod evidence;
+mod load;
+mod plan;
+mod run;
 
 use std::hash::{BuildHasher, RandomState};
 use std::net::{SocketAddr, TcpListener};
-use std::process::{ExitCode, Stdio};
-use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::process::ExitCode;
+use std::time::Duration;
 
-use anyhow::{Context, Error, Result, bail, ensure};
-use testbed::sim::{ClientEvent, NodeId, Random, RequestId, Sim, ms};
+use anyhow::{Context, Result, anyhow};
+use stories::and_list;
+use testbed::sim::{EventsVerdict, Settings, Sim, ms};
 
-use crate::client::{self, Client, Outcome};
-use crate::cluster::Cluster;
-use crate::network::PacketOf;
+use self::load::Load;
+use self::plan::Fault;
+use crate::CANNOT_RUN;
+use crate::client::Client;
 use crate::options::{self, Options};
 use crate::text::Portable;
 
-/// In one round, each node is killed alone, and then all are killed at once.
-const ROUNDS: usize = 3;
-const CLIENTS: usize = 6;
-/// How many requests end between a restart and the next kill.
-const REQUESTS_PER_PHASE: usize = 20;
-const MAX_DOWNTIME: Duration = ms(300);
 /// The slowest of the simulator's disks. A faster one leaves a kill little time to strike.
 const SYNC_DELAY: Duration = ms(20);
+/// A client that retries waits at least this long, so that a busy machine does not fail the test.
+const MIN_PATIENCE: Duration = Duration::from_secs(60);
 
-/// The clients, and what they have seen so far.
-struct Load<'a, S: Portable> {
-    sim: &'a Sim<S>,
-    client: Client,
-    random: Random,
-    sender: Sender<(RequestId, Outcome)>,
-    outcomes: Receiver<(RequestId, Outcome)>,
-    events: Vec<ClientEvent<S>>,
-    started: usize,
-    ended: usize,
+/// The sums over all runs.
+#[derive(Default)]
+struct Totals {
+    requests: u64,
     answered: usize,
+    answered_after_faults: usize,
+    undecided: usize,
 }
 
 pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> {
-    let victims: Vec<NodeId> = (1..=sim.node_count())
-        .filter(|id| sim.may_restart(*id))
-        .collect();
-    ensure!(
-        !victims.is_empty(),
-        "this test restarts nodes, but your `Sim` never does; allow `Fault::Crash` without \
-         `crash_stop`, or try the nodes by hand with `cluster`"
-    );
-    ensure!(
-        sim.has_model() && !sim.sample_requests(1).is_empty(),
-        "there is nothing to check; give your `Sim` both a `request` and `linearizable`"
-    );
-    let folder = tempfile::tempdir()?;
-    options.data = folder.path().to_owned();
+    let settings = sim.settings();
     options.addresses = free_addresses(sim.node_count())?;
     options.sync_delay.get_or_insert(SYNC_DELAY);
-
-    let (sender, outcomes) = mpsc::channel();
-    let mut load = Load {
-        sim,
-        client: Client {
-            addresses: options.addresses.clone(),
-            retry_after: sim.retry_timeout(),
+    let client = Client {
+        addresses: options.addresses.clone(),
+        retry_after: sim.retry_timeout(),
+        patience: match sim.retry_timeout() {
+            Some(_) => MIN_PATIENCE.max(30 * settings.duration),
             // Without retries, many requests may rightly go unanswered.
-            patience: ms(if sim.retry_timeout().is_some() {
-                60_000
-            } else {
-                1_000
-            }),
+            None => settings.duration.max(ms(1_000)),
         },
-        random: Random::from_seed(0),
-        sender,
-        outcomes,
-        events: Vec::new(),
-        started: 0,
-        ended: 0,
-        answered: 0,
     };
-    let mut cluster = Cluster::start(&options, Stdio::null)?;
-    let round: Vec<&[NodeId]> = victims.chunks(1).chain([&victims[..]]).collect();
-    let result = load.run_with_kills(&mut cluster, &round.repeat(ROUNDS));
-    drop(cluster);
 
-    // A node that has forgotten something often stalls or panics too, so the history comes first.
-    if let Err(failure) = load.check_history().and(result) {
-        println!("{failure:#}");
+    let runs = plan::plan(&settings, sim.node_count());
+    let mut totals = Totals::default();
+    for (number, faults) in (1..).zip(&runs) {
+        eprintln!("run {number} of {}: {}", runs.len(), describe(faults));
+        let folder = tempfile::Builder::new().prefix("crash-test-").tempdir()?;
+        options.data = folder.path().to_owned();
+        let mut load = Load::new(sim, client.clone());
+        let mut result = run::run(&mut load, faults, &settings, &options);
+
+        totals.requests += load.last_id;
+        totals.answered += load.answered.len();
+        totals.answered_after_faults += result.as_ref().unwrap_or(&0);
+        // A cluster that never answers is linearizable too, but that proves nothing.
+        if number == runs.len() && settings.has_model && totals.answered_after_faults == 0 {
+            let silence = anyhow!("in no run was a request answered after the faults had ended");
+            result = result.and(Err(silence));
+        }
+
+        // A node that has forgotten something often stalls or panics too, so the history comes first.
+        match (sim.check_events(&load.events), result) {
+            (EventsVerdict::Violation(timeline), _) => print!("broken: linearizable\n{timeline}"),
+            (_, Err(failure)) => {
+                println!("{failure:#}");
+                evidence::print_outputs(&options);
+            }
+            (EventsVerdict::Undecided, Ok(_)) => {
+                println!("undecided: the history is too hard for the checker");
+                evidence::keep(&load, folder)?;
+                totals.undecided += 1;
+                continue;
+            }
+            (EventsVerdict::Linearizable, Ok(_)) => continue,
+        }
+        if !settings.allows_slowness {
+            println!(
+                "note: your `Sim` rules out delays or pauses, but a busy machine causes both. If \
+                 your protocol relies on timeouts, repeat the test on an idle machine."
+            );
+        }
+        evidence::keep(&load, folder)?;
         return Ok(ExitCode::FAILURE);
     }
-    println!(
-        "The history is linearizable. {} of {} requests were answered, and nodes were killed \
-         {} times.",
-        load.answered,
-        load.started,
-        2 * ROUNDS * victims.len()
-    );
-    Ok(ExitCode::SUCCESS)
+    Ok(conclude(&settings, &runs, &totals))
 }
 
-impl<S: Portable> Load<'_, S> {
-    fn run_with_kills(&mut self, cluster: &mut Cluster<'_>, kills: &[&[NodeId]]) -> Result<()> {
-        for &victims in kills {
-            self.run_phase(cluster, Duration::MAX)?;
-            for &id in victims {
-                cluster.kill(id);
-            }
-            // A violation is much easier to explain in a short history.
-            self.check_history()?;
-            self.run_phase(cluster, MAX_DOWNTIME)?;
-            for &id in victims {
-                cluster.start_node(id)?;
-            }
-        }
-        let answered_before = self.answered;
-        self.run_phase(cluster, Duration::MAX)?;
-        while self.ended < self.started {
-            self.wait(cluster)?;
-        }
-        ensure!(
-            self.answered > answered_before,
-            "no request was answered after the last restart"
+fn describe(faults: &[Fault]) -> String {
+    if faults.is_empty() {
+        return "no faults".to_owned();
+    }
+    let texts: Vec<String> = faults.iter().map(Fault::to_string).collect();
+    texts.join("; ")
+}
+
+/// Says what the runs have checked and what they have not, given that none of them has failed.
+fn conclude(settings: &Settings, runs: &[Vec<Fault>], totals: &Totals) -> ExitCode {
+    let count = runs.len();
+    if totals.undecided > 0 {
+        println!(
+            "No failure was found, but {} of {count} histories are undecided. To make them easier, \
+             lower `max_requests`, or add `keyed_by` or `retry_after`.",
+            totals.undecided
         );
-        Ok(())
+    } else if settings.has_model {
+        println!("The history is linearizable in all {count} runs.");
+    } else {
+        println!("No node has failed in {count} runs.");
     }
 
-    fn check_history(&self) -> Result<()> {
-        self.sim.check_events(&self.events).map_err(Error::msg)
-    }
-
-    /// Keeps all clients busy until enough requests have ended, or until `limit` has passed.
-    fn run_phase(&mut self, cluster: &mut Cluster<'_>, limit: Duration) -> Result<()> {
-        let began = Instant::now();
-        let goal = self.ended + REQUESTS_PER_PHASE;
-        while self.ended < goal && began.elapsed() < limit {
-            while self.started < self.ended + CLIENTS {
-                self.start_request()?;
-            }
-            self.wait(cluster)?;
+    let mut kills = 0;
+    let mut cuts = 0;
+    for fault in runs.iter().flatten() {
+        match fault {
+            Fault::Crash(ids) => kills += ids.len(),
+            Fault::Stop(_) => kills += 1,
+            Fault::Cut(_) | Fault::CutBusiest => cuts += 1,
         }
-        Ok(())
     }
+    println!(
+        "{} of {} requests were answered, nodes were killed {kills} times, and the network was cut \
+         {cuts} times.",
+        totals.answered, totals.requests
+    );
 
-    fn start_request(&mut self) -> Result<()> {
-        self.started += 1;
-        let id = self.started as RequestId;
-        let node = 1 + self.random.next() % self.sim.node_count();
-        let request = self.random.pick(&self.sim.sample_requests(id));
-        let line = PacketOf::<S>::Request(id, request.clone()).to_line()?;
-        self.events.push(ClientEvent::Asked(node, id, request));
-
-        let client = self.client.clone();
-        let sender = self.sender.clone();
-        thread::spawn(move || sender.send((id, client.call(node, &line))));
-        Ok(())
+    if (totals.answered as u64) < totals.requests {
+        println!(
+            "A missing response is no failure, because your `Sim` does not call `retry_after`."
+        );
     }
-
-    /// Waits briefly for a request to end.
-    fn wait(&mut self, cluster: &mut Cluster<'_>) -> Result<()> {
-        if let Some(id) = cluster.take_killed()? {
-            bail!("node {id} has died, although the test did not kill it");
-        }
-        let Ok((id, outcome)) = self.outcomes.recv_timeout(ms(20)) else {
-            return Ok(());
-        };
-        self.ended += 1;
-        if let Outcome::Answered(line) = outcome {
-            self.answered += 1;
-            let response = client::response_in::<S>(&line)?;
-            self.events.push(ClientEvent::Answered(id, response));
-        } else if self.client.retry_after.is_some() {
-            bail!("request #{id} got no response, although it was retried for a minute");
-        }
-        Ok(())
+    if !settings.has_model {
+        println!(
+            "The responses were not checked, because your `Sim` does not call `linearizable`."
+        );
+    }
+    if !settings.view_guarantees.is_empty() {
+        let names = settings.view_guarantees.iter();
+        let names = and_list(names.map(|name| format!("\"{name}\"")));
+        println!("Only the simulator can check {names}.");
+    }
+    match totals.undecided {
+        0 => ExitCode::SUCCESS,
+        _ => ExitCode::from(CANNOT_RUN),
     }
 }
 

@@ -5,9 +5,11 @@
 //!
 //! To read the source, start with `node.rs`, which carries out what a [`Service`] asks for.
 
+mod binary;
 mod client;
 mod cluster;
 mod crash_test;
+mod cut;
 mod log;
 mod network;
 mod node;
@@ -25,8 +27,9 @@ use options::{Action, HELP, Options};
 /// The exit code of a program that could not do its work, such as a node whose file is damaged.
 const CANNOT_RUN: u8 = 3;
 
-/// Turns a [`Sim`] into a program with the commands `cluster`, `node`, `request` and `crash-test`.
-/// All other arguments go to [`stories::run`]. Start the program with `--help` to see them all.
+/// Turns a [`Sim`] into a program with the commands `cluster`, `node`, `request`, `cut`, `heal` and
+/// `crash-test`. All other arguments go to [`stories::run`]. Start the program with `--help` to see
+/// them all.
 ///
 /// The whole program can be `fn main() -> ExitCode { real_cluster::run(my_crate::sim) }`.
 pub fn run<S>(sim: impl FnOnce() -> Sim<S>) -> ExitCode
@@ -57,6 +60,7 @@ where
         Action::Cluster => cluster::run(&sim, &options),
         Action::Node(id) => node::run(&sim, id, &options),
         Action::Request(request) => client::run(&sim, &request, &options),
+        Action::Cut(side) => cut::run(&side, &options),
         Action::CrashTest => crash_test::run(&sim, options),
     };
     result.unwrap_or_else(|error| {

@@ -10,22 +10,40 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use testbed::sim::NodeId;
 
-use crate::text;
+use crate::binary;
+use crate::text::{self, Value};
 
 /// The length of a line's checksum, in hexadecimal digits.
 const CHECKSUM_LEN: usize = 8;
 
 #[derive(Serialize, Deserialize)]
-pub enum Entry<R> {
+enum Entry<R> {
     Boot { node: NodeId, nodes: u64 },
     Record(R),
 }
 
 impl<R: Serialize> Entry<R> {
-    pub fn to_line(&self) -> Result<String> {
+    fn to_line(&self) -> Result<String> {
         let text = text::encode(self)?;
         Ok(format!("{:08x} {text}\n", crc32fast::hash(text.as_bytes())))
     }
+}
+
+/// Returns a record's line, on the thread that writes it.
+pub type PendingLine = Box<dyn FnOnce() -> Result<String> + Send>;
+
+/// Prepares a record for the file. Fails if it could not be read back.
+pub fn prepare<R: Value + 'static>(record: R) -> Result<PendingLine> {
+    // Turning a large record into text would hold up the node's timers and messages. If postcard
+    // reads it back, it has only plain derives, which RON reads too.
+    if let Some(bytes) = binary::encode(&record) {
+        return Ok(Box::new(move || {
+            Entry::<R>::Record(postcard::from_bytes(&bytes)?).to_line()
+        }));
+    }
+    text::check(&record)?;
+    let line = Entry::Record(record).to_line()?;
+    Ok(Box::new(|| Ok(line)))
 }
 
 /// What a node finds in its file.
@@ -41,11 +59,7 @@ pub struct Log(File);
 impl Log {
     /// Opens or creates the file of `node`, and notes the boot. A file that is refused is left as
     /// it is.
-    pub fn open<R: Serialize + DeserializeOwned>(
-        path: &Path,
-        node: NodeId,
-        nodes: u64,
-    ) -> Result<(Self, Contents<R>)> {
+    pub fn open<R: Value>(path: &Path, node: NodeId, nodes: u64) -> Result<(Self, Contents<R>)> {
         let folder = std::path::absolute(path)?.with_file_name("");
         if !folder.exists() {
             fs::create_dir_all(&folder)?;
@@ -210,6 +224,16 @@ a440c310 Record(Promised((7)))
             Record::Reset,
         ];
         assert_eq!(contents.records, expected);
+    }
+
+    #[test]
+    fn a_record_of_any_size_is_read_back() {
+        for len in [1, 10_000] {
+            let record = || Record::Snapshot([((1, 'a'), vec![0.5; len])].into(), 0);
+            let line = super::prepare(record()).unwrap()().unwrap();
+            let contents = super::parse::<Record>(line.as_bytes(), 1, 3).unwrap();
+            assert_eq!(contents.records, [record()]);
+        }
     }
 
     #[test]

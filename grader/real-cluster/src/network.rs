@@ -1,4 +1,5 @@
-//! The TCP connections between nodes and clients, on which each packet is one line.
+//! The TCP connections between nodes and clients, on which each packet is one line of RON.
+//! Only a large message is sent as a line with its length, followed by its binary encoding.
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -11,9 +12,15 @@ use anyhow::{Result, ensure};
 use serde::{Deserialize, Serialize};
 use testbed::sim::{NodeId, RequestId, Service};
 
-use crate::text;
+use crate::binary;
+use crate::text::{self, Value};
 
-const MAX_PACKET_MIB: usize = 16;
+pub const MAX_PACKET_MIB: usize = 16;
+/// Begins the line that announces a binary packet.
+const BINARY_MARK: &str = "binary ";
+/// Reading back a longer message in RON would delay a failover. Its receiver still reports it if it
+/// is unreadable.
+const MAX_CHECKED_MESSAGE_LEN: usize = 16 << 10;
 /// If this many packets are waiting for a peer, further ones are lost.
 const MAX_QUEUED: usize = 10_000;
 const TIMEOUT: Duration = Duration::from_secs(1);
@@ -28,33 +35,66 @@ pub enum Packet<M, Q, R> {
     },
     Request(RequestId, Q),
     Response(RequestId, R),
+    /// Cuts these nodes off from the others, and ends any earlier cut. The receiver replies with
+    /// the number of messages that it has sent since the previous such packet.
+    Cut(Vec<NodeId>),
 }
 
 pub type PacketOf<S> =
     Packet<<S as Service>::Message, <S as Service>::Request, <S as Service>::Response>;
 
-impl<M: Serialize, Q: Serialize, R: Serialize> Packet<M, Q, R> {
-    pub fn to_line(&self) -> Result<String> {
+impl<M: Value, Q: Value, R: Value> Packet<M, Q, R> {
+    /// Fails if the receiver could not read the line.
+    pub fn to_line(&self) -> Result<Vec<u8>> {
+        if let Self::Message { .. } = self
+            && let Some(bytes) = binary::encode(self)
+        {
+            let header = format!("{BINARY_MARK}{}\n", bytes.len());
+            return Ok([header.as_bytes(), &bytes].concat());
+        }
+
         let line = text::encode(self)? + "\n";
-        ensure!(
-            line.len() <= MAX_PACKET_MIB << 20,
-            "it has {} bytes, but the limit is {MAX_PACKET_MIB} MiB",
-            line.len()
-        );
-        Ok(line)
+        match self {
+            Self::Message { message, .. } if line.len() <= MAX_CHECKED_MESSAGE_LEN => {
+                text::check(message)?;
+            }
+            Self::Request(_, request) => text::check(request)?,
+            Self::Response(_, response) => text::check(response)?,
+            Self::Message { .. } | Self::Cut(_) => {}
+        }
+        Ok(line.into_bytes())
+    }
+
+    pub fn from_line(line: &[u8]) -> Result<Self> {
+        match binary_len(line) {
+            Some(len) => Ok(postcard::from_bytes(&line[line.len() - len..])?),
+            None => Ok(text::decode(line)?),
+        }
     }
 }
 
-/// Reads the next packet's line. Returns `None` once the connection has ended.
+/// Returns the length that the header of a binary packet announces.
+fn binary_len(line: &[u8]) -> Option<usize> {
+    let rest = line.strip_prefix(BINARY_MARK.as_bytes())?;
+    let digits = rest.split(|byte| *byte == b'\n').next()?;
+    str::from_utf8(digits).ok()?.parse().ok()
+}
+
+/// Reads the next packet's line, with any bytes that it announces. Returns `None` once the
+/// connection has ended.
 pub fn read_line(connection: &mut impl BufRead) -> Result<Option<Vec<u8>>> {
-    let limit = MAX_PACKET_MIB << 20;
+    let mut packet = connection.take((MAX_PACKET_MIB << 20) as u64);
     let mut line = Vec::new();
-    let result = connection.take(limit as u64).read_until(b'\n', &mut line);
-    if result.is_ok() && line.ends_with(b"\n") {
-        return Ok(Some(line));
+    let mut is_complete = packet.read_until(b'\n', &mut line).is_ok() && line.ends_with(b"\n");
+    if is_complete && let Some(len) = binary_len(&line) {
+        let result = packet.by_ref().take(len as u64).read_to_end(&mut line);
+        is_complete = result.is_ok_and(|count| count == len);
     }
-    ensure!(line.len() < limit, "it is longer than {MAX_PACKET_MIB} MiB");
-    Ok(None)
+    ensure!(
+        is_complete || packet.limit() > 0,
+        "it is longer than {MAX_PACKET_MIB} MiB"
+    );
+    Ok(is_complete.then_some(line))
 }
 
 pub fn connect(address: SocketAddr) -> io::Result<TcpStream> {
@@ -93,13 +133,13 @@ pub fn serve(
 }
 
 /// Returns the queue of a new thread that sends lines to a peer, in order.
-pub fn link_to(address: SocketAddr) -> SyncSender<String> {
+pub fn link_to(address: SocketAddr) -> SyncSender<Vec<u8>> {
     let (queue, lines) = mpsc::sync_channel(MAX_QUEUED);
     thread::spawn(move || forward(address, &lines));
     queue
 }
 
-fn forward(address: SocketAddr, lines: &Receiver<String>) {
+fn forward(address: SocketAddr, lines: &Receiver<Vec<u8>>) {
     // Simulated nodes all boot at once, so nothing may be lost because the peer starts later.
     let mut connection = connect(address).ok();
     while connection.is_none() {
@@ -109,7 +149,7 @@ fn forward(address: SocketAddr, lines: &Receiver<String>) {
 
     for line in lines {
         connection = connection.filter(is_open).or_else(|| connect(address).ok());
-        connection.take_if(|stream| stream.write_all(line.as_bytes()).is_err());
+        connection.take_if(|stream| stream.write_all(&line).is_err());
         if connection.is_none() {
             // As in the simulator, the messages to a node that is down are lost.
             lines.try_iter().for_each(drop);
@@ -125,4 +165,39 @@ fn is_open(stream: &TcpStream) -> bool {
         .and_then(|()| stream.peek(&mut [0]));
     peeked.is_err_and(|error| error.kind() == ErrorKind::WouldBlock)
         && stream.set_nonblocking(false).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde::{Deserialize, Serialize};
+
+    use super::{Packet, read_line};
+
+    #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+    struct Entry {
+        id: u64,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<u8>,
+    }
+
+    #[test]
+    fn a_large_message_is_binary_unless_that_would_change_it() {
+        for key in [Some(b'\n'), None] {
+            let log: Vec<_> = (0..10_000).map(|id| Entry { id, key }).collect();
+            let packet = Packet::<_, (), ()>::Message {
+                from: 1,
+                to: 2,
+                message: log.clone(),
+            };
+            let sent = packet.to_line().unwrap();
+            assert_eq!(sent.starts_with(b"binary "), key.is_some());
+
+            let stream = [&sent, &sent[..sent.len() - 1]].concat();
+            let mut stream = &stream[..];
+            let line = read_line(&mut stream).unwrap().unwrap();
+            let received = Packet::<Vec<Entry>, (), ()>::from_line(&line).unwrap();
+            assert!(matches!(received, Packet::Message { message, .. } if message == log));
+            assert_eq!(read_line(&mut stream).unwrap(), None);
+        }
+    }
 }

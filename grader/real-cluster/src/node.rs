@@ -13,35 +13,46 @@ use std::thread;
 use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use anyhow::{Context, Result, bail};
-use testbed::sim::{Command, Io, NodeId, RequestId, Sim, Standalone};
+use testbed::sim::{Command, Io, NodeId, RequestId, Sim, Standalone, ms};
 
-use crate::log::{Entry, Log};
-use crate::network::{self, Packet, PacketOf};
+use crate::cut::name_nodes;
+use crate::log::{self, Log, PendingLine};
+use crate::network::{self, MAX_PACKET_MIB, Packet, PacketOf};
 use crate::options::Options;
-use crate::text::{self, Portable};
+use crate::text::Portable;
 
 /// The connections are not read any further while this many events are waiting.
 const MAX_WAITING_EVENTS: usize = 64;
+/// How long a node's message to itself takes in the simulator.
+const SIMULATED_LATENCY: Duration = ms(2);
+/// A node that keeps sending messages to itself turns to other events after this many rounds.
+const MAX_OWN_ROUNDS: usize = 16;
 
 enum Event {
     Line(Result<Vec<u8>>, Weak<TcpStream>),
     /// This many syncs have finished, or the disk has failed.
-    Synced(io::Result<usize>),
+    Synced(Result<usize>),
 }
 
 struct Node<S: Portable> {
     id: NodeId,
     standalone: Standalone<S>,
-    peers: BTreeMap<NodeId, SyncSender<String>>,
-    own_messages: VecDeque<S::Message>,
+    peers: BTreeMap<NodeId, SyncSender<Vec<u8>>>,
+    /// The peers on the other side of a cut. Both ends of a link drop its messages, so a cut
+    /// survives the restart of either.
+    unreachable: Vec<NodeId>,
+    /// The number of messages to peers since the last [`Packet::Cut`].
+    sent: u64,
+    /// The node's messages to itself, each with the time at which the simulator would deliver it.
+    own_messages: Vec<(Instant, S::Message)>,
     /// The clients that wait for a response.
     clients: Vec<(RequestId, Weak<TcpStream>)>,
     timers: BTreeMap<S::Timer, Instant>,
     /// The records since the last sync. They stay in memory, where `kill -9` loses them as a
     /// simulated crash would. In the file, they would survive anything but a power failure.
-    unsynced: String,
+    unsynced: Vec<PendingLine>,
     /// Takes the lines of one sync.
-    disk: Sender<String>,
+    disk: Sender<Vec<PendingLine>>,
     /// The timers of the syncs that have not finished.
     syncs: VecDeque<S::Timer>,
     last_facts: Vec<(&'static str, String)>,
@@ -49,12 +60,6 @@ struct Node<S: Portable> {
 
 /// Runs the node `id` until its process ends.
 pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<ExitCode> {
-    if options.is_supervised {
-        thread::spawn(|| {
-            let _ = io::copy(&mut io::stdin(), &mut io::sink());
-            std::process::exit(0)
-        });
-    }
     let address = options.address(id);
     let listener = TcpListener::bind(address).with_context(|| {
         format!("node {id} cannot listen on {address} (see --port and --addresses)")
@@ -83,10 +88,12 @@ pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<E
         peers: peers
             .map(|peer| (peer, network::link_to(options.address(peer))))
             .collect(),
-        own_messages: VecDeque::new(),
+        unreachable: Vec::new(),
+        sent: 0,
+        own_messages: Vec::new(),
         clients: Vec::new(),
         timers: BTreeMap::new(),
-        unsynced: String::new(),
+        unsynced: Vec::new(),
         disk,
         syncs: VecDeque::new(),
         last_facts: Vec::new(),
@@ -100,6 +107,14 @@ pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<E
         "process {process} listens on {address}, with {records} record{plural} from {}",
         path.display()
     ));
+    if options.is_supervised {
+        // The first line of input is the signal to start, and its end is the signal to exit.
+        io::stdin().read_line(&mut String::new())?;
+        thread::spawn(|| {
+            let _ = io::copy(&mut io::stdin(), &mut io::sink());
+            std::process::exit(0)
+        });
+    }
     node.serve(&events)
         .with_context(|| format!("node {id} has stopped"))
 }
@@ -108,16 +123,21 @@ pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<E
 fn sync_forever(
     mut log: Log,
     delay: Duration,
-    syncs: &Receiver<String>,
+    syncs: &Receiver<Vec<PendingLine>>,
     inbox: &SyncSender<Event>,
 ) {
     for first in syncs {
-        let batch: Vec<String> = [first].into_iter().chain(syncs.try_iter()).collect();
+        let batch: Vec<_> = [first].into_iter().chain(syncs.try_iter()).collect();
+        let count = batch.len();
         thread::sleep(delay);
-        let result = log.append(&batch.concat()).map(|()| batch.len());
+        let lines: Result<String> = batch.into_iter().flatten().map(|line| line()).collect();
+        let result = lines.and_then(|lines| {
+            log.append(&lines)
+                .context("it cannot write its file; is the disk full?")
+        });
         // After a failure, the file may end in half a line, which only a restart removes.
         let has_failed = result.is_err();
-        if inbox.send(Event::Synced(result)).is_err() || has_failed {
+        if inbox.send(Event::Synced(result.map(|()| count))).is_err() || has_failed {
             return;
         }
     }
@@ -126,19 +146,15 @@ fn sync_forever(
 impl<S: Portable> Node<S> {
     fn serve(&mut self, events: &Receiver<Event>) -> Result<ExitCode> {
         self.step(S::on_start)?;
-        // Each round handles at most one of everything, so that nothing starves the rest.
+        // Timers and other events take turns, so that neither starves the other.
         loop {
-            if let Some((timer, Duration::ZERO)) = self.next_timer() {
-                self.timers.remove(&timer);
-                self.step(|service, io| service.on_timer(timer, io))?;
-            }
-            if let Some(message) = self.own_messages.pop_front() {
-                self.step(|service, io| service.on_message(io.id(), message, io))?;
-            }
+            self.deliver_own_messages()?;
+            self.fire_timer_due_by(Instant::now())?;
+            self.deliver_own_messages()?;
 
             let wait = match self.next_timer() {
                 _ if !self.own_messages.is_empty() => Duration::ZERO,
-                Some((_, remaining)) => remaining,
+                Some((_, due)) => due.saturating_duration_since(Instant::now()),
                 None => Duration::MAX,
             };
             match events.recv_timeout(wait) {
@@ -147,8 +163,7 @@ impl<S: Portable> Node<S> {
                     Err(error) => self.say(format!("ignored a packet: {:.200}", error.to_string())),
                 },
                 Ok(Event::Synced(count)) => {
-                    let count = count.context("it cannot write its file; is the disk full?")?;
-                    for timer in self.syncs.drain(..count).collect::<Vec<_>>() {
+                    for timer in self.syncs.drain(..count?).collect::<Vec<_>>() {
                         self.step(|service, io| service.on_timer(timer, io))?;
                     }
                 }
@@ -157,14 +172,37 @@ impl<S: Portable> Node<S> {
         }
     }
 
-    /// Returns the timer that is due first, and how long that will take.
-    fn next_timer(&self) -> Option<(S::Timer, Duration)> {
+    /// In the simulator, no fault delays a node's message to itself, so neither a reply nor a later
+    /// timer can overtake it.
+    fn deliver_own_messages(&mut self) -> Result<()> {
+        for _ in 0..MAX_OWN_ROUNDS {
+            for (due, message) in std::mem::take(&mut self.own_messages) {
+                self.fire_timer_due_by(due.min(Instant::now()))?;
+                self.step(|service, io| service.on_message(io.id(), message, io))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Fires the next timer, unless it is due after `time`.
+    fn fire_timer_due_by(&mut self, time: Instant) -> Result<()> {
+        if let Some((timer, due)) = self.next_timer()
+            && due <= time
+        {
+            self.timers.remove(&timer);
+            self.step(|service, io| service.on_timer(timer, io))?;
+        }
+        Ok(())
+    }
+
+    /// Returns the timer that is due first, and when that is.
+    fn next_timer(&self) -> Option<(S::Timer, Instant)> {
         let (timer, due) = self.timers.iter().min_by_key(|(_, due)| **due)?;
-        Some((timer.clone(), due.saturating_duration_since(Instant::now())))
+        Some((timer.clone(), *due))
     }
 
     fn parse(&self, line: &[u8]) -> Result<PacketOf<S>> {
-        match text::decode(line)? {
+        match Packet::from_line(line)? {
             Packet::Message { from, to, .. }
                 if to != self.id || !self.peers.contains_key(&from) =>
             {
@@ -176,6 +214,7 @@ impl<S: Portable> Node<S> {
 
     fn receive(&mut self, packet: PacketOf<S>, connection: Weak<TcpStream>) -> Result<()> {
         match packet {
+            Packet::Message { from, .. } if self.unreachable.contains(&from) => Ok(()),
             Packet::Message { from, message, .. } => {
                 self.step(|service, io| service.on_message(from, message, io))
             }
@@ -185,19 +224,39 @@ impl<S: Portable> Node<S> {
                 self.step(|service, io| service.on_request(id, request, io))
             }
             Packet::Response(id, _) => {
-                if let Some(line) = self.encode(&packet) {
+                if let Some(line) = self.encode(&packet)? {
                     self.answer_clients(id, &line);
+                }
+                Ok(())
+            }
+            Packet::Cut(side) => {
+                self.cut_off(&side);
+                let reply = format!("{}\n", std::mem::take(&mut self.sent));
+                if let Some(stream) = connection.upgrade() {
+                    let _ = (&*stream).write_all(reply.as_bytes());
                 }
                 Ok(())
             }
         }
     }
 
+    fn cut_off(&mut self, side: &[NodeId]) {
+        let is_across = |peer: &NodeId| side.contains(peer) != side.contains(&self.id);
+        let unreachable: Vec<_> = self.peers.keys().copied().filter(is_across).collect();
+        match unreachable[..] {
+            _ if unreachable == self.unreachable => {}
+            [] => self.say("can reach all nodes again"),
+            _ => self.say(format!("cannot reach {}", name_nodes(&unreachable))),
+        }
+        self.unreachable = unreachable;
+    }
+
     /// Lets `handler` call the service, and carries out what it asks for.
     fn step(&mut self, handler: impl FnOnce(&mut S, &mut Io<'_, S>)) -> Result<()> {
         let now = UNIX_EPOCH.elapsed().unwrap_or_default();
+        let began = Instant::now();
         for command in self.standalone.step(now, handler) {
-            self.carry_out(command)?;
+            self.carry_out(command, began)?;
         }
 
         let facts = self.standalone.service.facts();
@@ -209,18 +268,24 @@ impl<S: Portable> Node<S> {
         Ok(())
     }
 
-    fn carry_out(&mut self, command: Command<S>) -> Result<()> {
+    fn carry_out(&mut self, command: Command<S>, step_began: Instant) -> Result<()> {
         match command {
-            Command::Send(to, message) if to == self.id => self.own_messages.push_back(message),
+            Command::Send(to, message) if to == self.id => {
+                let due = step_began + SIMULATED_LATENCY;
+                self.own_messages.push((due, message));
+            }
+            Command::Send(to, _) if self.unreachable.contains(&to) => {}
             Command::Send(to, message) => {
+                self.sent += 1;
                 let from = self.id;
-                if let Some(line) = self.encode(&Packet::Message { from, to, message }) {
+                if let Some(line) = self.encode(&Packet::Message { from, to, message })? {
                     self.send(to, line);
                 }
             }
             Command::Respond(id, response) => {
-                // Any node may respond, so the client may be waiting at another one.
-                if let Some(line) = self.encode(&Packet::Response(id, response))
+                // Any node may respond, so the client may be waiting at another one. As in the
+                // simulator, no cut separates a node from a client.
+                if let Some(line) = self.encode(&Packet::Response(id, response))?
                     && !self.answer_clients(id, &line)
                 {
                     for peer in self.peers.keys() {
@@ -238,7 +303,7 @@ impl<S: Portable> Node<S> {
             Command::CancelTimer(timer) => {
                 self.timers.remove(&timer);
             }
-            Command::Write(record) => self.unsynced += &Entry::Record(record).to_line()?,
+            Command::Write(record) => self.unsynced.push(log::prepare(record)?),
             Command::Sync(timer) => {
                 self.syncs.push_back(timer);
                 // If the disk's thread has ended, its error is among the waiting events.
@@ -248,24 +313,32 @@ impl<S: Portable> Node<S> {
         Ok(())
     }
 
-    fn encode(&self, packet: &PacketOf<S>) -> Option<String> {
-        let report = |error: &_| self.say(format!("cannot send a packet: {error:#}"));
-        packet.to_line().inspect_err(report).ok()
+    /// Returns `None` for a packet that is too long, which counts as lost.
+    fn encode(&self, packet: &PacketOf<S>) -> Result<Option<Vec<u8>>> {
+        let line = packet.to_line()?;
+        if line.len() > MAX_PACKET_MIB << 20 {
+            self.say(format!(
+                "cannot send a packet: it has {} bytes, but the limit is {MAX_PACKET_MIB} MiB",
+                line.len()
+            ));
+            return Ok(None);
+        }
+        Ok(Some(line))
     }
 
     /// Queues a line for a peer. It is lost if there is no such node, or if its queue is full.
-    fn send(&self, to: NodeId, line: String) {
+    fn send(&self, to: NodeId, line: Vec<u8>) {
         if let Some(queue) = self.peers.get(&to) {
             let _ = queue.try_send(line);
         }
     }
 
     /// Sends a response to the clients that wait for it here, and returns whether there were any.
-    fn answer_clients(&mut self, id: RequestId, line: &str) -> bool {
+    fn answer_clients(&mut self, id: RequestId, line: &[u8]) -> bool {
         let mut is_answered = false;
         for (_, client) in self.clients.extract_if(.., |(awaited, _)| *awaited == id) {
             if let Some(stream) = client.upgrade() {
-                is_answered |= (&*stream).write_all(line.as_bytes()).is_ok();
+                is_answered |= (&*stream).write_all(line).is_ok();
             }
         }
         is_answered

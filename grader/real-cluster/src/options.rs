@@ -17,8 +17,10 @@ These commands run the protocol as real processes:
   request REQUEST         Send a request, and print the response
     --to ID               The node to ask first [default: 1]
     --id N                The id of an earlier request, in order to retry it
-  crash-test              Kill the nodes of a temporary cluster under load, and check
-                          that the responses are linearizable
+  cut ID[,ID...]          Cut these nodes off from the others; clients still reach them
+  heal                    End the cut
+  crash-test              Kill and cut off the nodes of temporary clusters under load, as
+                          far as the `Sim` allows, and check the responses
 
   --port N                The port of node 1, which the others follow [default: 7101]
   --addresses LIST        Every node's HOST:PORT, separated by commas [default: loopback].
@@ -27,15 +29,18 @@ These commands run the protocol as real processes:
   --sync-delay TIME       Slow down each sync, as in `--sync-delay 5s`
 
 Exit codes: 0 success; 1 no response, or a failed test; 2 the arguments are wrong;
-3 a node cannot run.";
+3 a node cannot run, or the test cannot decide.";
 
 pub enum Action {
     Cluster,
     Node(NodeId),
     Request(String),
+    /// Cuts these nodes off from the others. Without any, it heals the network.
+    Cut(Vec<NodeId>),
     CrashTest,
 }
 
+#[derive(Clone)]
 pub struct Options {
     /// The addresses of the nodes 1, 2, 3 and so on.
     pub addresses: Vec<SocketAddr>,
@@ -56,7 +61,8 @@ impl Options {
         };
         let mut parser = lexopt::Parser::from_args(arguments);
         let command = parser.value().unwrap_or_default();
-        let Some(command @ ("cluster" | "node" | "request" | "crash-test")) = command.to_str()
+        let Some(command @ ("cluster" | "node" | "request" | "cut" | "heal" | "crash-test")) =
+            command.to_str()
         else {
             return Ok(None);
         };
@@ -74,7 +80,7 @@ impl Options {
         let mut operand = None;
         while let Some(argument) = parser.next()? {
             match (&argument, command) {
-                (Value(value), "node" | "request") if operand.is_none() => {
+                (Value(value), "node" | "request" | "cut") if operand.is_none() => {
                     operand = Some(value.clone());
                 }
                 (Long("to"), "request") => options.to = node_id(parser.value()?)?,
@@ -102,6 +108,17 @@ impl Options {
             "cluster" => Action::Cluster,
             "node" => Action::Node(node_id(operand.context("`node` needs an id")?)?),
             "request" => Action::Request(operand.context("`request` needs a request")?.string()?),
+            "cut" => {
+                let list = operand.context("`cut` needs an id")?.string()?;
+                let ids = list.split(',').map(|id| node_id(id.into()));
+                let side = ids.collect::<Result<Vec<_>>>()?;
+                ensure!(
+                    (1..=nodes).any(|id| !side.contains(&id)),
+                    "`cut` must leave at least one node on the other side"
+                );
+                Action::Cut(side)
+            }
+            "heal" => Action::Cut(Vec::new()),
             _ => Action::CrashTest,
         };
         Ok(Some((action, options)))
@@ -109,6 +126,11 @@ impl Options {
 
     pub fn address(&self, id: NodeId) -> SocketAddr {
         self.addresses[id as usize - 1]
+    }
+
+    /// Returns the file in which `crash-test` keeps what a node prints.
+    pub fn output_file(&self, id: NodeId) -> PathBuf {
+        self.data.join(format!("node-{id}.out"))
     }
 }
 

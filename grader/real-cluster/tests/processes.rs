@@ -1,8 +1,11 @@
 //! Runs the program `counters` as its user would.
 
+use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{TcpListener, TcpStream};
 use std::process::{Command, Stdio};
+
+const TEMPORARY_FOLDER: &str = if cfg!(windows) { "TMP" } else { "TMPDIR" };
 
 fn counters(arguments: &str) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_counters"));
@@ -22,21 +25,44 @@ fn expect(command: &mut Command, code: i32, expected: &str) {
 }
 
 #[test]
-fn a_correct_protocol_survives_the_kills() {
+fn a_correct_protocol_survives_the_kills_and_cuts() {
     expect(
         &mut counters("crash-test"),
         0,
-        "The history is linearizable",
+        "linearizable in all 8 runs.\n320 of 320 requests were answered, nodes were killed 18 \
+         times, and the network was cut 12 times",
     );
 }
 
 #[test]
+fn a_cut_loses_messages_and_a_failure_keeps_its_evidence() {
+    let temporary = tempfile::tempdir().unwrap();
+    let mut test = counters("crash-test");
+    test.env("EXPECTS_EVERY_MESSAGE", "1");
+    test.env(TEMPORARY_FOLDER, temporary.path());
+    expect(&mut test, 1, "a message was lost");
+
+    let kept = fs::read_dir(&temporary).unwrap().next().unwrap().unwrap();
+    for (file, expected) in [
+        ("history.txt", "*** cut off node"),
+        ("history.txt", " returns 1"),
+        ("node-1.out", "cannot reach node"),
+        ("node-1.log", "Boot"),
+    ] {
+        let text = fs::read_to_string(kept.path().join(file)).unwrap();
+        assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
+    }
+}
+
+#[test]
 fn any_node_that_answers_before_it_stores_is_caught() {
+    let temporary = tempfile::tempdir().unwrap();
     std::thread::scope(|scope| {
         for node in ["1", "2", "3"] {
             // With so slow a disk, the kill strikes before the sync even on a busy machine.
             let mut test = counters("crash-test --sync-delay 100ms");
             test.env("ANSWERS_EARLY", node);
+            test.env(TEMPORARY_FOLDER, temporary.path());
             scope.spawn(move || expect(&mut test, 1, "broken: linearizable"));
         }
     });
@@ -48,7 +74,8 @@ fn wrong_arguments_are_explained() {
         ("node 4", "the ids are 1 to 3"),
         ("cluster --port 65534", "between 1 and 65533"),
         ("cluster --addresses 127.0.0.1:1", "expected 3 addresses"),
-        ("request Take", "example: '("),
+        ("request Take", "example: '"),
+        ("cut 1,2,3", "at least one node on the other side"),
     ] {
         expect(&mut counters(arguments), 2, expected);
     }
@@ -83,8 +110,9 @@ fn a_cluster_ignores_bad_packets_and_restarts_a_killed_node_from_its_file() {
 
     for packet in [
         b"\xff\x00\n".to_vec(),
+        b"binary 1\n\xff".to_vec(),
         b"Request(1,())\n".to_vec(),
-        b"Message(from:9,to:1,message:1)\n".to_vec(),
+        b"Message(from:9,to:1,message:(1,1))\n".to_vec(),
         format!("Message(other:{}\n", "[".repeat(1 << 20)).into_bytes(),
         vec![b'x'; 17 << 20],
     ] {
@@ -105,6 +133,11 @@ fn a_cluster_ignores_bad_packets_and_restarts_a_killed_node_from_its_file() {
     let greeting = wait_for("node 1: process ");
     assert!(greeting.contains("with 2 records"), "{greeting}");
     expect(&mut command("request --to 3 Increment(1)"), 0, "3\n");
+
+    expect(&mut command("cut 1"), 0, "Cut off node 1");
+    wait_for("node 3: cannot reach node 1");
+    expect(&mut command("heal"), 0, "Healed");
+    wait_for("node 3: can reach all nodes");
 
     // The output ends only when the nodes have noticed that their parent is gone.
     drop(cluster);

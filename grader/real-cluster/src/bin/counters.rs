@@ -1,17 +1,24 @@
 //! The protocol that this package's tests run. Each of three nodes stores one counter, and responds
 //! to the requests for it, whichever node the client has asked.
+//!
+//! The tests plant mistakes through the variables `ANSWERS_EARLY` and `EXPECTS_EVERY_MESSAGE`.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::process::ExitCode;
 
 use serde::{Deserialize, Serialize};
-use testbed::sim::{Boot, Io, NodeId, RequestId, Service, Sim, ms};
+use testbed::sim::{Boot, Fault, Io, NodeId, RequestId, Service, Sim, ms};
 
 /// Increments the counter of this node, and returns its new value.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Increment(NodeId);
 
+#[derive(Default)]
 struct Node {
+    /// The number of messages to each node.
+    sent: BTreeMap<NodeId, u64>,
+    /// The number of the latest message from each node.
+    received: BTreeMap<NodeId, u64>,
     counted: Vec<RequestId>,
     unsynced: VecDeque<(RequestId, usize)>,
 }
@@ -19,15 +26,31 @@ struct Node {
 impl Service for Node {
     type Request = Increment;
     type Response = usize;
-    type Message = RequestId;
+    /// The number of the message on its link, and the request.
+    type Message = (u64, RequestId);
     type Timer = ();
     type Record = RequestId;
 
     fn on_request(&mut self, id: RequestId, request: Increment, io: &mut Io<'_, Self>) {
-        io.send(request.0, id);
+        assert_eq!(
+            self.sent.get(&io.id()),
+            self.received.get(&io.id()),
+            "a request has overtaken this node's messages to itself"
+        );
+        // The copies give a request the chance to do that.
+        for _ in 0..3 {
+            let number = self.sent.entry(request.0).or_default();
+            *number += 1;
+            io.send(request.0, (*number, id));
+        }
     }
 
-    fn on_message(&mut self, _: NodeId, id: RequestId, io: &mut Io<'_, Self>) {
+    fn on_message(&mut self, from: NodeId, (number, id): Self::Message, io: &mut Io<'_, Self>) {
+        let previous = self.received.insert(from, number).unwrap_or_default();
+        if expects_every_message() {
+            assert_eq!(number, previous + 1, "a message was lost");
+        }
+
         if !self.counted.contains(&id) {
             self.counted.push(id);
             io.write(id);
@@ -50,14 +73,23 @@ impl Service for Node {
     }
 }
 
+fn expects_every_message() -> bool {
+    std::env::var_os("EXPECTS_EVERY_MESSAGE").is_some()
+}
+
 fn main() -> ExitCode {
     let boot = |boot: Boot<Vec<RequestId>>| Node {
         counted: boot.durable,
-        unsynced: VecDeque::new(),
+        ..Node::default()
     };
+    let mut faults = vec![Fault::Partition];
+    if !expects_every_message() {
+        faults.push(Fault::Crash);
+    }
     real_cluster::run(|| {
         Sim::new(3, boot)
             .request(|random, _| Increment(1 + random.next() % 3))
+            .faults(faults)
             .retry_after(ms(200))
             .keyed_by(|request| request.0)
             .linearizable([0; 3], |counters, Increment(node)| {

@@ -50,7 +50,7 @@ use std::time::Duration;
 
 pub use history::{Operation, View};
 pub use hosted::{Hosted, Numbered, Timer};
-pub use outside::{ClientEvent, Standalone};
+pub use outside::{ClientEvent, EventsVerdict, Settings, Standalone};
 pub use parallel::{check_in_parallel, search_in_parallel};
 pub use search::Search;
 pub use service::{Command, Io, RequestId, Service};

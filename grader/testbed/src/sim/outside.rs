@@ -1,5 +1,6 @@
 //! What the package `real-cluster` needs in order to run a [`Sim`]'s nodes outside the simulator.
 
+use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 use std::time::Duration;
 
@@ -7,11 +8,13 @@ use super::Sim;
 use super::history::History;
 use super::hosted::Numbered;
 use super::linearizability::Verdict;
+use super::safety::Safety;
 use super::service::{Command, Io, RequestId, Service};
 use super::timeline::Timeline;
 use super::watchdog::Activity;
 use crate::faults::category::Fault;
 use crate::process::{Boot, NodeContext, NodeId};
+use crate::random::Random;
 use crate::random::draws::Draws;
 use crate::time::Time;
 
@@ -49,6 +52,34 @@ pub enum ClientEvent<S: Service> {
     Answered(RequestId, S::Response),
 }
 
+/// The result of [`Sim::check_events`].
+#[doc(hidden)]
+pub enum EventsVerdict {
+    Linearizable,
+    Undecided,
+    /// Holds the timeline of the requests that conflict.
+    Violation(String),
+}
+
+/// The settings of a [`Sim`] that a test of real processes has to follow.
+#[doc(hidden)]
+pub struct Settings {
+    /// The nodes that may crash.
+    pub crashable: Vec<NodeId>,
+    /// If set, crashes are permanent, and a run has at most this many.
+    pub max_stopped: Option<usize>,
+    pub allows_partitions: bool,
+    /// Whether both messages and nodes may be slow, as they are on a busy machine.
+    pub allows_slowness: bool,
+    /// How long faults strike in a run. The protocol's timeouts are chosen to suit this.
+    pub duration: Duration,
+    pub max_requests: usize,
+    /// Whether the responses have to be linearizable.
+    pub has_model: bool,
+    /// The names of the guarantees that need a [`View`](super::View) of the nodes.
+    pub view_guarantees: Vec<Arc<str>>,
+}
+
 #[doc(hidden)]
 impl<S: Service> Sim<S> {
     #[must_use]
@@ -62,12 +93,36 @@ impl<S: Service> Sim<S> {
         self.retry_after
     }
 
-    /// Whether the protocol is meant to cope with a restart of this node.
     #[must_use]
-    pub fn may_restart(&self, node: NodeId) -> bool {
-        self.faults.kinds.contains(&Fault::Crash)
-            && !self.is_crash_stop()
-            && !self.spared.contains(&node)
+    pub fn settings(&self) -> Settings {
+        let allows = |kind| self.faults.kinds.contains(&kind);
+        let may_crash = |node: &NodeId| allows(Fault::Crash) && !self.spared.contains(node);
+        let invariants = self.safety.iter().filter_map(|guarantee| match guarantee {
+            Safety::Invariant { name, .. } => Some(name),
+            Safety::Linearizable(_) => None,
+        });
+        let goals = self.goals.iter().map(|goal| &goal.name);
+        let situations = self.situations.iter().map(|(name, _)| name);
+        Settings {
+            crashable: (1..=self.nodes).filter(may_crash).collect(),
+            max_stopped: self.faults.max_stopped,
+            allows_partitions: allows(Fault::Partition) && self.nodes > 1,
+            allows_slowness: allows(Fault::Delay) && allows(Fault::Pause),
+            duration: self.faults.window,
+            max_requests: self.max_requests,
+            has_model: self.models().next().is_some(),
+            view_guarantees: invariants.chain(goals).chain(situations).cloned().collect(),
+        }
+    }
+
+    /// Draws a request of a random kind, if there is any kind.
+    pub fn draw_request(&self, random: &mut Random, id: RequestId) -> Option<S::Request> {
+        if self.generators.is_empty() {
+            return None;
+        }
+        Some(self.generators[random.below(self.generators.len())](
+            random, id,
+        ))
     }
 
     pub fn boot_standalone(
@@ -98,13 +153,9 @@ impl<S: Service> Sim<S> {
         }
     }
 
+    /// Checks whether these events, in this order, are linearizable.
     #[must_use]
-    pub fn has_model(&self) -> bool {
-        self.models().next().is_some()
-    }
-
-    /// Checks that these events, in this order, are linearizable. Otherwise it explains why not.
-    pub fn check_events(&self, events: &[ClientEvent<S>]) -> Result<(), String> {
+    pub fn check_events(&self, events: &[ClientEvent<S>]) -> EventsVerdict {
         let mut history = History::new(false);
         for (step, event) in (1..).zip(events) {
             match event {
@@ -123,14 +174,13 @@ impl<S: Service> Sim<S> {
 
         let activity = Activity::default();
         match self.check_history(&history, u64::MAX, None, &activity) {
-            Verdict::Linearizable => Ok(()),
-            Verdict::Undecided => Err("undecided: the history is too hard for the checker".into()),
+            Verdict::Linearizable => EventsVerdict::Linearizable,
+            Verdict::Undecided => EventsVerdict::Undecided,
             Verdict::Violation => {
                 let timeline = self
                     .first_violation(&history, &activity)
                     .map(|violation| Timeline::new(&history.operations, &violation).to_string());
-                let timeline = timeline.unwrap_or_default();
-                Err(format!("broken: linearizable\n{}", timeline.trim_end()))
+                EventsVerdict::Violation(timeline.unwrap_or_default())
             }
         }
     }

@@ -1,0 +1,20 @@
+//! A fast encoding for large values, such as a log that changes hands at a failover.
+//!
+//! In an unoptimised build, RON needs longer for 10,000 entries than a protocol's timeouts allow,
+//! and postcard is ten times as fast. But it supports only serde's plain derives, and cannot notice
+//! that a type has changed, so files never use it.
+
+use crate::text::{Value, has_same_bytes};
+
+/// RON is fast enough for smaller values, and gives better errors.
+const MIN_LEN: usize = 2 << 10;
+
+/// Returns `None` if the value is small, or if it would not be read back as it is.
+pub fn encode<T: Value>(value: &T) -> Option<Vec<u8>> {
+    let bytes = postcard::to_allocvec(value).ok()?;
+    if bytes.len() < MIN_LEN {
+        return None;
+    }
+    let copy: T = postcard::from_bytes(&bytes).ok()?;
+    has_same_bytes(&postcard::to_allocvec(&copy).ok()?, &bytes).then_some(bytes)
+}

@@ -1,0 +1,108 @@
+//! The clients of one run, and the history of what they have seen.
+
+use std::collections::BTreeSet;
+use std::fmt::Display;
+use std::hash::{BuildHasher, RandomState};
+use std::sync::mpsc::{self, Receiver, Sender};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use anyhow::{Result, bail};
+use testbed::sim::{ClientEvent, NodeId, Random, RequestId, Sim};
+
+use crate::client::{self, Client, Outcome};
+use crate::network::PacketOf;
+use crate::text::Portable;
+
+pub struct Load<'a, S: Portable> {
+    sim: &'a Sim<S>,
+    pub client: Client,
+    random: Random,
+    sender: Sender<(RequestId, Outcome)>,
+    outcomes: Receiver<(RequestId, Outcome)>,
+    began: Instant,
+    /// The requests whose clients still wait.
+    pub open: BTreeSet<RequestId>,
+    pub answered: BTreeSet<RequestId>,
+    /// The id of the latest request. Ids count from 1.
+    pub last_id: RequestId,
+    pub events: Vec<ClientEvent<S>>,
+    /// The events and the faults as text, each with its time.
+    pub history: String,
+    /// The faults, each with the request that it followed.
+    pub faults: Vec<String>,
+}
+
+impl<'a, S: Portable> Load<'a, S> {
+    pub fn new(sim: &'a Sim<S>, client: Client) -> Self {
+        let (sender, outcomes) = mpsc::channel();
+        Self {
+            sim,
+            client,
+            random: Random::from_seed(RandomState::new().hash_one(())),
+            sender,
+            outcomes,
+            began: Instant::now(),
+            open: BTreeSet::new(),
+            answered: BTreeSet::new(),
+            last_id: 0,
+            events: Vec::new(),
+            history: String::new(),
+            faults: Vec::new(),
+        }
+    }
+
+    /// Sends a request to one of the `nodes`. Returns its id, unless the `Sim` has no requests.
+    pub fn ask(&mut self, nodes: &[NodeId]) -> Result<Option<RequestId>> {
+        let id = self.last_id + 1;
+        let Some(request) = self.sim.draw_request(&mut self.random, id) else {
+            return Ok(None);
+        };
+        let node = self.random.pick(nodes);
+        let line = PacketOf::<S>::Request(id, request.clone()).to_line()?;
+        self.note(format!("#{id} {request:?} is sent to node {node}"));
+        self.events.push(ClientEvent::Asked(node, id, request));
+        self.open.insert(id);
+        self.last_id = id;
+
+        let client = self.client.clone();
+        let sender = self.sender.clone();
+        thread::spawn(move || sender.send((id, client.call(node, &line))));
+        Ok(Some(id))
+    }
+
+    /// Waits up to `limit` for one request to end.
+    pub fn poll(&mut self, limit: Duration) -> Result<()> {
+        let Ok((id, outcome)) = self.outcomes.recv_timeout(limit) else {
+            return Ok(());
+        };
+        self.open.remove(&id);
+        if let Outcome::Answered(line) = outcome {
+            let response = client::response_in::<S>(&line)?;
+            self.note(format!("#{id} returns {response:?}"));
+            self.events.push(ClientEvent::Answered(id, response));
+            self.answered.insert(id);
+        } else {
+            self.note(format!("#{id} gets no response"));
+            if self.client.retry_after.is_some() {
+                let patience = self.client.patience;
+                bail!("request #{id} got no response, although it was retried for {patience:?}");
+            }
+        }
+        Ok(())
+    }
+
+    /// Marks the beginning or the end of a fault in the history.
+    pub fn mark_fault(&mut self, action: impl Display) {
+        self.note(format!("*** {action}"));
+        self.faults.push(match self.last_id {
+            0 => action.to_string(),
+            id => format!("after #{id} was sent: {action}"),
+        });
+    }
+
+    fn note(&mut self, text: String) {
+        let millis = self.began.elapsed().as_millis();
+        self.history += &format!("{millis:>6} ms  {text}\n");
+    }
+}
