@@ -1,5 +1,6 @@
 //! A client, which sends one request and waits for its response.
 
+use std::collections::BTreeMap;
 use std::io::{BufReader, Write};
 use std::net::{Shutdown, SocketAddr};
 use std::process::ExitCode;
@@ -37,21 +38,25 @@ pub enum Outcome {
 impl Client {
     /// Sends a request's `line` to the node `first`, and then to the others in turn.
     pub fn call(&self, first: NodeId, line: &[u8]) -> Outcome {
-        let deadline = Instant::now() + self.patience;
+        let began = Instant::now();
         let (sender, responses) = mpsc::channel();
         let mut addresses = self.addresses.iter().cycle().skip(first as usize - 1);
-        // Earlier attempts stay open, because their responses may only be late.
-        let mut attempts = Vec::new();
+        // The latest attempt at each node stays open, because its response may only be late.
+        let mut attempts = BTreeMap::new();
         let mut outcome = Outcome::Unreachable;
 
-        while let Some(remaining) = deadline.checked_duration_since(Instant::now())
+        while let Some(remaining) = self.patience.checked_sub(began.elapsed())
             && let Some(address) = addresses.next()
         {
             let mut wait = RECONNECT_PAUSE;
             if let Ok(stream) = network::connect(*address).map(Arc::new) {
                 outcome = Outcome::Unanswered;
-                wait = self.retry_after.unwrap_or(remaining).min(remaining);
-                attempts.push(stream.clone());
+                // Retries slow down over time, or they could keep an overloaded cluster down.
+                let timeout = self.retry_after.unwrap_or(remaining);
+                wait = timeout.max(began.elapsed() / 8).min(remaining);
+                if let Some(earlier) = attempts.insert(address, stream.clone()) {
+                    let _ = earlier.shutdown(Shutdown::Both);
+                }
                 let sender = sender.clone();
                 let line = line.to_owned();
                 thread::spawn(move || {
@@ -67,7 +72,7 @@ impl Client {
                 break;
             }
         }
-        for stream in attempts {
+        for stream in attempts.values() {
             let _ = stream.shutdown(Shutdown::Both);
         }
         outcome

@@ -60,6 +60,7 @@ struct Node<S: Portable> {
 
 /// Runs the node `id` until its process ends.
 pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<ExitCode> {
+    let start_signal = options.is_supervised.then(watch_supervisor);
     let address = options.address(id);
     let listener = TcpListener::bind(address).with_context(|| {
         format!("node {id} cannot listen on {address} (see --port and --addresses)")
@@ -107,16 +108,23 @@ pub fn run<S: Portable>(sim: &Sim<S>, id: NodeId, options: &Options) -> Result<E
         "process {process} listens on {address}, with {records} record{plural} from {}",
         path.display()
     ));
-    if options.is_supervised {
-        // The first line of input is the signal to start, and its end is the signal to exit.
-        io::stdin().read_line(&mut String::new())?;
-        thread::spawn(|| {
-            let _ = io::copy(&mut io::stdin(), &mut io::sink());
-            std::process::exit(0)
-        });
+    if let Some(signal) = start_signal {
+        let _ = signal.recv();
     }
     node.serve(&events)
         .with_context(|| format!("node {id} has stopped"))
+}
+
+/// Reads the input, whose first line is the signal to start. When it ends, so does the process.
+fn watch_supervisor() -> Receiver<()> {
+    let (sender, signal) = mpsc::channel();
+    thread::spawn(move || {
+        for _ in io::stdin().lines().map_while(Result::ok) {
+            let _ = sender.send(());
+        }
+        std::process::exit(0)
+    });
+    signal
 }
 
 /// Carries out the syncs in order. Those that have queued up share one call of `fsync`.

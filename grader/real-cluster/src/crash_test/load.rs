@@ -86,7 +86,10 @@ impl<'a, S: Portable> Load<'a, S> {
             self.note(format!("#{id} gets no response"));
             if self.client.retry_after.is_some() {
                 let patience = self.client.patience;
-                bail!("request #{id} got no response, although it was retried for {patience:?}");
+                bail!(
+                    "request #{id} got no response, although it was retried for {patience:?}. If \
+                     this machine is overloaded, your timeouts may just be too short for it."
+                );
             }
         }
         Ok(())

@@ -1,8 +1,8 @@
 //! One run, in which faults strike a new cluster under load.
 //!
 //! A run has no more requests than a simulated one, so that its history can be decided. That is too
-//! few for a steady load, so they are timed around the faults. All waits are fractions of the
-//! `Sim`'s duration. They only set the pace, and none of them fails a run.
+//! few for a steady load, so they are timed around the faults. The limits on waits are fractions of
+//! the `Sim`'s duration. They only set the pace, and none of them fails a run.
 
 use std::time::{Duration, Instant};
 
@@ -56,13 +56,7 @@ pub fn run<S: Portable>(
     let first_after_faults = run.load.last_id + 1;
     run.keep_busy(requests)?;
 
-    run.wait_until(run.duration, |load| load.open.is_empty())?;
-    if let Some(id) = run.load.open.first()
-        && run.load.client.retry_after.is_some()
-    {
-        eprintln!("  request #{id} is still being retried");
-    }
-    run.wait_until(Duration::MAX, |load| load.open.is_empty())?;
+    run.wait_for_retries(|load| load.open.is_empty())?;
     run.cluster.kill(&run.nodes)?;
     Ok(run.load.answered.range(first_after_faults..).count())
 }
@@ -101,16 +95,16 @@ impl<S: Portable> Run<'_, '_, S> {
         let first = self.load.last_id + 1;
         for sent in 0..requests {
             let has_asked = self.load.ask(&self.nodes)?.is_some();
-            // The first response shows that the cluster is ready. Without retries, it may not come.
+            // The first response shows that the cluster is ready.
             let max_open = if sent == 0 { 0 } else { CLIENTS - 1 };
-            let limit = match (self.load.client.retry_after, sent) {
-                (Some(_), _) if has_asked => self.duration,
-                (_, 0) => self.duration / 4,
-                _ => self.duration / 20,
-            };
-            self.wait_until(limit, |load| {
-                has_asked && load.open.range(first..).count() <= max_open
-            })?;
+            let is_ready = |load: &Load<'_, S>| load.open.range(first..).count() <= max_open;
+            if has_asked && self.load.client.retry_after.is_some() {
+                self.wait_for_retries(is_ready)?;
+            } else {
+                // Without retries, a response may never come.
+                let limit = self.duration / if sent == 0 { 4 } else { 20 };
+                self.wait_until(limit, |load| has_asked && is_ready(load))?;
+            }
         }
         Ok(())
     }
@@ -169,6 +163,17 @@ impl<S: Portable> Run<'_, '_, S> {
             });
         }
         Ok(sent)
+    }
+
+    /// Waits until `is_done` returns true, which fails if a client that retries loses its patience.
+    fn wait_for_retries(&mut self, is_done: impl Fn(&Load<'_, S>) -> bool) -> Result<()> {
+        self.wait_until(5 * self.duration, &is_done)?;
+        if !is_done(self.load)
+            && let Some(id) = self.load.open.first()
+        {
+            eprintln!("  request #{id} is still being retried");
+        }
+        self.wait_until(Duration::MAX, is_done)
     }
 
     fn wait_for_response(&mut self, id: Option<RequestId>, limit: Duration) -> Result<()> {
