@@ -3,11 +3,15 @@
 use std::collections::BTreeSet;
 
 use super::members::agree;
+use super::model::Cluster;
 use super::observed::Topic;
 use super::{
     Core, append, appends, applied, ask, check_eq, command, entries, follower, in_setup, leader,
     log_of, matches_up_to, no_progress, no_progress_if, refusal, rules, vote,
 };
+
+const THREE_OF_FIVE: &str = "The leader commits an entry of its own term as soon as a majority \
+                             holds it, and 3 of 5 members are a majority. (1.9)";
 
 #[test]
 fn an_entry_is_committed_when_a_majority_holds_it() {
@@ -82,6 +86,16 @@ fn repeated_and_outdated_answers_confirm_nothing_new() {
         0,
         "The leader must ignore an answer from an older term, because the entry that it confirms \
          may have been overwritten since. (1.3, 1.9)",
+    );
+
+    // A leader that never commits must not pass.
+    node.handle_append_entries_response(5, matches_up_to(2, 1));
+    node.on_heartbeat_timeout();
+    check_eq(
+        &no_progress("commit_index of a leader of 5 after members 4 and 5 confirmed its entry 1"),
+        node.commit_index(),
+        1,
+        THREE_OF_FIVE,
     );
 }
 
@@ -159,8 +173,7 @@ fn a_leader_that_is_elected_again_knows_no_match() {
         ),
         node.commit_index(),
         3,
-        "The leader commits an entry of its own term as soon as a majority holds it, and 3 of 5 \
-         members are a majority. (1.9)",
+        THREE_OF_FIVE,
     );
 }
 
@@ -270,6 +283,16 @@ fn an_entry_of_an_older_term_is_not_committed_by_count() {
         "Member 5 must win term 5 and overwrite entry 2 of term 2. A majority held that entry, \
          but it was never committed. (1.5, 1.7)",
     );
+
+    // A leader that never commits must not pass.
+    nodes[4].propose(command(5, 3));
+    bring_up_to_date(&mut nodes, 5, &[2, 3]);
+    check_eq(
+        &no_progress("commit_index of member 5 after it has sent its entry 3 to members 2 and 3"),
+        nodes[4].commit_index(),
+        3,
+        THREE_OF_FIVE,
+    );
 }
 
 #[test]
@@ -293,6 +316,26 @@ fn an_entry_of_the_leaders_term_commits_all_before_it() {
         "When a majority holds an entry of the leader's own term, the leader commits and applies \
          that entry and all entries before it. (1.9)",
     );
+}
+
+#[test]
+fn members_on_their_own_timers_apply_commands_and_outlive_their_leader() {
+    let mut cluster = Cluster::new();
+    for (command, members) in [("a", "three members"), ("b", "the other two members")] {
+        let fault = cluster.cut_off.map_or(String::new(), |id| {
+            format!("member {id}, the leader, was cut off, and ")
+        });
+        testbed::check(
+            cluster.applies(command),
+            &no_progress(format!(
+                "The roles, terms and applied commands after {fault}{members} ran on their own \
+                 timers and a reliable network, while each new leader was given {command:?}"
+            )),
+            &(cluster.roles(), &cluster.applied),
+            &format!("that {members} elect a leader and apply {command:?} (1.11)"),
+        );
+        cluster.cut_off = cluster.leader();
+    }
 }
 
 #[test]

@@ -2,10 +2,10 @@
 
 use super::{Core, append, ask, check_eq, command, entries, matches_up_to, member, refusal, vote};
 
-/// Gives the member every kind of input, and returns its outputs as text.
-fn history(node: &mut Core) -> Vec<String> {
+/// Lets member 1 of 7 follow, vote, win term 3 and send a heartbeat. Returns its outputs as text.
+fn election(node: &mut Core) -> Vec<String> {
     let mut told = Vec::new();
-    let (answer, outputs) = node.handle_append_entries(append(1, 7, (0, 0), entries(1, &[1]), 1));
+    let (answer, outputs) = node.handle_append_entries(append(1, 7, (0, 0), vec![], 0));
     told.push(format!("{answer:?} {outputs:?}"));
     let (answer, outputs) = node.handle_request_vote(ask(2, 6, (4, 1)));
     told.push(format!("{answer:?} {outputs:?}"));
@@ -16,6 +16,15 @@ fn history(node: &mut Core) -> Vec<String> {
             node.handle_request_vote_response(voter, vote(3, true))
         ));
     }
+    told.push(format!("{:?}", node.on_heartbeat_timeout()));
+    told
+}
+
+/// Like [`election`], but the member has an entry, and goes on to replicate more.
+fn replication(node: &mut Core) -> Vec<String> {
+    let first = node.handle_append_entries(append(1, 7, (0, 0), entries(1, &[1]), 1));
+    let mut told = vec![format!("{first:?}")];
+    told.extend(election(node));
     for index in 2..=4 {
         told.push(format!("{:?}", node.propose(command(3, index))));
         told.push(format!("{:?}", node.on_heartbeat_timeout()));
@@ -38,7 +47,16 @@ fn history(node: &mut Core) -> Vec<String> {
 }
 
 #[test]
+fn the_same_election_gives_the_same_outputs_in_the_same_order() {
+    check_repeats(election);
+}
+
+#[test]
 fn the_same_inputs_give_the_same_outputs_in_the_same_order() {
+    check_repeats(replication);
+}
+
+fn check_repeats(history: fn(&mut Core) -> Vec<String>) {
     let first = history(&mut member(1, 7));
     for run in 2..=8 {
         for (step, (was, now)) in first.iter().zip(history(&mut member(1, 7))).enumerate() {
@@ -53,10 +71,9 @@ fn the_same_inputs_give_the_same_outputs_in_the_same_order() {
     }
     let sent = first.join(" ").matches("SendAppendEntries").count();
     testbed::check(
-        sent >= 24,
-        "The number of AppendEntries that the leader of 7 members sent in a history with four \
-         heartbeats",
+        sent >= 6,
+        &testbed::in_setup("the number of AppendEntries that the leader of 7 members has sent"),
         &sent,
-        "at least 24: each heartbeat goes to six other members (1.8)",
+        "at least 6: a heartbeat goes to every other member (1.8)",
     );
 }

@@ -1,9 +1,11 @@
 //! Criterion "election safety" (Figure 3): at most one leader can be elected in a term.
+//!
+//! These tests propose no commands, because the lesson has elections before it has logs.
 
 use testbed::Bounds;
 
-use super::cluster::{every_order, random_runs};
-use super::members::agree;
+use super::cluster::{every_order, random_elections};
+use super::members::agree_without_commands;
 use super::observed::Topic;
 use super::simulation::node::Wire;
 use super::simulation::properties::ELECTION_SAFETY;
@@ -45,17 +47,15 @@ fn no_heartbeat_frees_a_vote_for_a_second_leader() {
 
 #[test]
 fn four_members_never_elect_two_leaders_in_a_term() {
-    let test = "four_members_never_elect_two_leaders_in_a_term";
-    random_runs(test, 4, 150, &ELECTION_SAFETY);
+    random_elections("four_members_never_elect_two_leaders_in_a_term", 4, 150);
 }
 
 #[test]
 fn five_members_never_elect_two_leaders_in_a_term() {
-    let test = "five_members_never_elect_two_leaders_in_a_term";
-    random_runs(test, 5, 150, &ELECTION_SAFETY);
+    random_elections("five_members_never_elect_two_leaders_in_a_term", 5, 150);
 }
 
 #[test]
 fn no_step_gives_a_second_vote_or_elects_without_a_majority() {
-    agree("election_safety", Topic::ElectionSafety);
+    agree_without_commands("election_safety", Topic::ElectionSafety);
 }

@@ -1,6 +1,6 @@
 //! Criterion "elections" (§5.2, Figure 2 "Candidates" and "Leaders").
 
-use super::members::agree;
+use super::members::{agree, agree_without_commands};
 use super::observed::Topic;
 use super::{append, candidate, check_eq, no_progress, no_progress_if, vote};
 use crate::RaftState;
@@ -101,6 +101,11 @@ fn a_vote_counts_once_and_only_in_its_term() {
         "A vote counts only in the term in which it was given. The candidate has only 2 of 5 \
          votes in its current term. (1.4)",
     );
+}
+
+#[test]
+fn elections_agree_with_the_reference_while_logs_are_empty() {
+    agree_without_commands("elections without commands", Topic::Elections);
 }
 
 #[test]

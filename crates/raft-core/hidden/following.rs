@@ -137,28 +137,29 @@ fn a_follower_confirms_and_commits_only_up_to_the_messages_end() {
         let (response, outputs) = node.handle_append_entries(request);
         let confirmed = response.conflict_index;
         let committed = node.commit_index();
-        let commands = applied(&outputs);
-        let is_behind = confirmed <= Some(2)
-            && committed <= 2
-            && commands == [1_001, 1_002][..committed as usize];
+        // Whether the committed entries are applied is checked by the next test.
+        let mut too_many = applied(&outputs);
+        too_many.retain(|command| ![1_001, 1_002].contains(command));
+        let is_behind = confirmed <= Some(2) && committed <= 2 && too_many.is_empty();
         check_eq(
             &no_progress_if(
                 is_behind,
                 format!(
-                    "(conflict_index, commit_index, applied) of a follower with the log [1, 1, 2, \
-                     2] that gets the entries {terms:?} after entry {} with leader_commit \
-                     {commit}",
+                    "(conflict_index, commit_index, commands applied beyond entry 2) of a \
+                     follower with the log [1, 1, 2, 2] that gets the entries {terms:?} after \
+                     entry {} with leader_commit {commit}",
                     prev.0
                 ),
             ),
-            (confirmed, committed, commands),
-            (Some(2), 2, vec![1_001, 1_002]),
+            (confirmed, committed, too_many),
+            (Some(2), 2, vec![]),
             "A follower confirms and commits only up to the last entry of the request, because \
              its later entries may differ from the leader's. (1.7)",
         );
     }
 }
 
+/// Belongs to the criterion "commitment".
 #[test]
 fn a_follower_applies_each_committed_entry_once_and_in_order() {
     let mut node = member(2, 3);

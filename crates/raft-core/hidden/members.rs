@@ -21,8 +21,9 @@ testbed::sides!("members_side.rs");
 const UNUSUAL_IDS: Ids = &[7, 0, 99, 71, 1 << 32];
 /// The ids that a report uses instead, if the failure also occurs with them.
 const PLAIN_IDS: Ids = &[1, 2, 3, 4, 5];
-/// How many histories are tried.
+/// How many histories are tried with commands, and how many without.
 const SEQUENCES: u32 = 225;
+const SEQUENCES_WITHOUT_COMMANDS: u32 = 75;
 /// How many messages may still arrive late.
 const RECENT: usize = 24;
 /// The limit on messages in one call, beyond which the members are assumed to loop forever.
@@ -109,17 +110,19 @@ impl fmt::Debug for Call {
     }
 }
 
-fn calls() -> BoxedStrategy<Vec<Call>> {
-    let of_any_size =
-        |ids: Ids| prop_oneof![calls_of(&ids[..3]), calls_of(&ids[..4]), calls_of(ids)];
-    let plainer = vec![calls_of(&PLAIN_IDS[..3]), of_any_size(PLAIN_IDS)];
+/// Generates histories in which each call proposes at most `max_commands` commands.
+fn calls(max_commands: usize) -> BoxedStrategy<Vec<Call>> {
+    let of = |ids: Ids| calls_of(ids, max_commands);
+    let of_any_size = |ids: Ids| prop_oneof![of(&ids[..3]), of(&ids[..4]), of(ids)];
+    let plainer = vec![of(&PLAIN_IDS[..3]), of_any_size(PLAIN_IDS)];
     edge::with_plainer(of_any_size(UNUSUAL_IDS), plainer)
 }
 
-fn calls_of(ids: Ids) -> BoxedStrategy<Vec<Call>> {
+fn calls_of(ids: Ids, max_commands: usize) -> BoxedStrategy<Vec<Call>> {
+    let commands = || 0..max_commands + 1;
     let size = ids.len();
     let some = || subsequence(Vec::from_iter(0..size), 0..=size);
-    let election = (0..size, some(), 0..4_usize, some()).prop_map(
+    let election = (0..size, some(), commands(), some()).prop_map(
         move |(member, voters, commands, followers)| Call::Election {
             ids,
             member,
@@ -128,7 +131,7 @@ fn calls_of(ids: Ids) -> BoxedStrategy<Vec<Call>> {
             followers,
         },
     );
-    let heartbeat = (0..size, 0..4_usize, some()).prop_map(move |(member, commands, followers)| {
+    let heartbeat = (0..size, commands(), some()).prop_map(move |(member, commands, followers)| {
         Call::Heartbeat {
             ids,
             member,
@@ -426,9 +429,21 @@ fn compare(
 /// members. Also fails if no history gets far enough to exercise the topic.
 #[track_caller]
 pub(super) fn agree(name: &str, topic: Topic) {
+    agree_in(name, topic, SEQUENCES, 3);
+}
+
+/// Like [`agree`], but all logs stay empty, so that the submission needs no replication yet.
+#[track_caller]
+pub(super) fn agree_without_commands(name: &str, topic: Topic) {
+    agree_in(name, topic, SEQUENCES_WITHOUT_COMMANDS, 0);
+}
+
+#[track_caller]
+fn agree_in(name: &str, topic: Topic, sequences: u32, max_commands: usize) {
+    let calls = move || calls(max_commands);
     let seen = Arc::new(AtomicUsize::new(0));
     let count = Arc::clone(&seen);
-    testbed::compare(name, SEQUENCES, calls, move |calls| {
+    testbed::compare(name, sequences, calls, move |calls| {
         differs(calls, topic, &count)
     });
     let seen = seen.load(Ordering::Relaxed);

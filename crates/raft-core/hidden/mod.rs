@@ -3,8 +3,8 @@
 //!
 //! `members` runs the comparison, using the types in `observed`: `facts` picks the values to
 //! compare, `sent` checks the requests, and `rules` explains a difference. `cluster` runs the
-//! simulations, and this file builds members and messages for the scripts. Each of the other
-//! modules tests one criterion.
+//! simulations, `model` runs three members on their own timers, and this file builds members and
+//! messages for the scripts. Each of the other modules tests one criterion.
 //!
 //! "§5.3" and "Figure 8" in the comments are places in D. Ongaro, J. Ousterhout, "In Search of an
 //! Understandable Consensus Algorithm (Extended Version)", 2014.
@@ -33,6 +33,13 @@ mod timers;
 mod voting;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    dead_code,
+    reason = "the public tests use this driver too, and more of it"
+)]
+#[path = "../public/model/mod.rs"]
+mod model;
 #[path = "../simulation/mod.rs"]
 mod simulation;
 

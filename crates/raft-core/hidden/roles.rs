@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::members::agree;
+use super::members::{agree, agree_without_commands};
 use super::observed::Topic;
 use super::{
     Core, append, ask, candidate, check_eq, election_timers, entries, first_of, follower, leader,
@@ -116,6 +116,11 @@ fn the_greatest_id_is_an_id_like_any_other() {
         win_an_election(5),
         rule,
     );
+}
+
+#[test]
+fn roles_and_terms_agree_with_the_reference_while_logs_are_empty() {
+    agree_without_commands("roles without commands", Topic::Roles);
 }
 
 #[test]

@@ -1,9 +1,13 @@
 //! Criterion "timers" (§5.2, §5.6): which members have a timer, for how long, and what restarts it.
 
-use super::members::agree;
+use std::time::Duration;
+
+use super::members::{agree, agree_without_commands};
+use super::model::Cluster;
 use super::observed::Topic;
 use super::{
-    Core, Outputs, append, ask, check_eq, config, election_timers, leader, member, refusal, vote,
+    Core, Outputs, append, ask, check_eq, config, election_timers, in_setup, leader, member,
+    no_progress, refusal, vote,
 };
 use crate::{RaftConfig, RaftOutput, RaftState};
 
@@ -84,14 +88,47 @@ fn every_way_of_stepping_down_arms_the_timer() {
     }
 }
 
+#[test]
+fn members_that_start_together_elect_a_leader() {
+    with_a_leader(no_progress);
+}
+
+/// Runs three members on their own timers until one leads. `mark` sets the kind of a failure.
+fn with_a_leader(mark: fn(&'static str) -> String) -> Cluster {
+    let mut cluster = Cluster::new();
+    testbed::check(
+        cluster.elects_a_leader(),
+        &mark(
+            "The roles and terms of three members that started together, and then ran on their \
+             own timers and a reliable network",
+        ),
+        &cluster.roles(),
+        "a leader. After a split vote, each candidate must draw a new timeout, and these \
+         timeouts must differ between the members (1.6, 1.11)",
+    );
+    cluster
+}
+
+/// Belongs to the criterion "election safety".
+#[test]
+fn a_leader_stays_in_office_while_nothing_fails() {
+    let mut cluster = with_a_leader(in_setup);
+    cluster.run_for(Duration::from_secs(2));
+    let settled = cluster.roles();
+    cluster.run_for(Duration::from_secs(3));
+    check_eq(
+        "The roles and terms of three members on a reliable network, 5 s after the first leader \
+         was elected, compared with those after 2 s",
+        cluster.roles(),
+        settled,
+        "While nothing fails, no new election may begin. The leader's heartbeats restart the \
+         followers' election timers, and the leader ignores its own. (1.6, 1.11)",
+    );
+}
+
 /// §5.2: "election timeouts are chosen randomly from a fixed interval".
 #[test]
 fn election_timeouts_vary_within_the_range_and_between_members() {
-    members_draw_different_timeouts();
-    timers_follow_the_configuration();
-}
-
-fn members_draw_different_timeouts() {
     let draws = |id: u64| -> Vec<u128> {
         let mut node = Core::new(config(id, &[id, id ^ 1, id ^ 2]));
         (0..24)
@@ -126,6 +163,7 @@ fn members_draw_different_timeouts() {
     }
 }
 
+#[test]
 fn timers_follow_the_configuration() {
     for (min, max, heartbeat) in [(7, 7, 1), (20, 23, 3), (100_000, 5_000_000, 1_500)] {
         let mut node = Core::new(RaftConfig {
@@ -180,6 +218,11 @@ fn timers_follow_the_configuration() {
             );
         }
     }
+}
+
+#[test]
+fn timers_agree_with_the_reference_while_logs_are_empty() {
+    agree_without_commands("timers without commands", Topic::Timers);
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Criterion "voting" (§5.2, §5.4.1, Figure 2 "RequestVote RPC").
 
-use super::members::agree;
+use super::members::{agree, agree_without_commands};
 use super::observed::Topic;
 use super::{
     append, ask, candidate, check_eq, entries, first_of, follower, leader, member, no_progress_if,
@@ -135,6 +135,16 @@ fn a_refusal_spends_no_vote_and_a_repeated_request_gets_the_same_answer() {
 }
 
 #[test]
+fn votes_agree_with_the_reference_while_logs_are_empty() {
+    agree_without_commands("voting without commands", Topic::Voting);
+}
+
+#[test]
 fn votes_agree_with_the_reference() {
     agree("voting", Topic::Voting);
+}
+
+#[test]
+fn no_change_of_a_log_leads_to_a_second_vote_or_a_false_majority() {
+    agree("election_safety", Topic::ElectionSafety);
 }

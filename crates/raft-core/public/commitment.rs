@@ -60,6 +60,24 @@ fn a_majority_of_copies_commits_in_a_cluster_of_any_size() {
     }
 }
 
+/// Section 1.9, hint 4.
+#[test_kit::test]
+fn the_highest_index_that_a_majority_holds_is_committed() {
+    let mut node = member_of(5, 1);
+    elect(&mut node, &[2, 3]);
+    for index in 1..=7 {
+        node.propose(format!("cmd{index}"));
+    }
+    for (follower, index) in [(5, 2), (4, 3), (3, 5), (2, 7)] {
+        confirm(&mut node, follower, index);
+    }
+    assert_eq!(
+        node.commit_index(),
+        5,
+        "the logs of five members match up to 7, 7, 5, 3 and 2, so a majority holds entry 5"
+    );
+}
+
 /// Section 1.9.
 #[test_kit::test]
 fn a_slow_success_confirms_no_newer_entry() {

@@ -8,6 +8,8 @@ mod replication;
 mod syllabus;
 // end generated
 
+mod model;
+
 use crate::{
     AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftConfig, RaftCore,
     RequestVoteRequest, RequestVoteResponse,

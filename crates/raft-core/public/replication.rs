@@ -251,6 +251,43 @@ fn a_new_leader_repairs_any_log() {
     }
 }
 
+/// Section 1.8, hint 2.
+#[test_kit::test]
+fn a_refusal_skips_a_thousand_missing_entries() {
+    let (mut node, mut follower) = (member(1), member(2));
+    node.handle_append_entries(append(1, &[1; 1_000], 0));
+    elect(&mut node, &[3]);
+    let outputs = node.on_heartbeat_timeout();
+    exchange(&mut node, &mut follower, outputs);
+    assert_eq!(
+        follower.log().len(),
+        1_000,
+        "a follower that is 1,000 entries behind should have them all within ten round trips, \
+         because its refusal says where to try next"
+    );
+}
+
+/// Section 1.8, hint 1.
+#[test_kit::test]
+fn a_lost_entry_is_sent_again_after_a_late_success() {
+    let (mut node, mut follower) = (member(1), member(2));
+    node.handle_append_entries(append(1, &[1; 6], 0));
+    follower.handle_append_entries(append(1, &[1; 6], 0));
+    elect(&mut node, &[3]);
+    let heartbeat = node.on_heartbeat_timeout();
+    node.propose("cmd7".to_string());
+    node.on_heartbeat_timeout(); // This message is lost.
+    exchange(&mut node, &mut follower, heartbeat);
+    let outputs = node.on_heartbeat_timeout();
+    exchange(&mut node, &mut follower, outputs);
+    assert_eq!(
+        follower.log().len(),
+        7,
+        "entry 7 was lost, and the success for the heartbeat before it confirms only entry 6, so \
+         the leader should send entry 7 again"
+    );
+}
+
 /// Section 1.8, hint 1.
 #[test_kit::test]
 fn a_refusal_without_an_index_changes_nothing() {

@@ -168,9 +168,14 @@ impl Playable for Node {
                 move |world| random_run::scenario(world, property),
             )
         };
+        let elections = |size| {
+            let name = format!("{size} members and no commands");
+            Scenario::new(name, node::cluster(size, size), random_run::elections)
+        };
         PROPERTIES
             .into_iter()
             .flat_map(|property| [scenario(4, property), scenario(5, property)])
+            .chain([4, 5].map(elections))
             .collect()
     }
 }

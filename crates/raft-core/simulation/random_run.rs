@@ -4,19 +4,36 @@ use testbed::campaign::Fault::{Loss, Partition};
 use testbed::{Check, FaultMix, Network, NodeId, World, ms};
 
 use super::node::Node;
-use super::properties::Property;
+use super::properties::{ELECTION_SAFETY, Property};
 use crate::RaftState;
 
 /// A random history of faults, then a reliable network. The property must hold after every step.
 pub(crate) fn scenario(world: &mut World<Node>, property: &Property) -> Check {
     world.invariant(property.name, (property.rule)());
-    run_with_faults(world)?;
-    recover(world, property)
+    let mut command = 0;
+    run_with_faults(world, |world| propose(world, &mut command))?;
+    let leader = recover(world)?;
+
+    let last = 1_000_000;
+    world.call(leader, |node, _| node.raft.propose(last))?;
+    let reached = property.reached;
+    world.run_until(property.goal, ms(10_000), |world| {
+        reached(world, leader, last).then_some(())
+    })
 }
 
-/// Gives commands to every leader, while the network loses, repeats and delays messages, and cuts members off.
-fn run_with_faults(world: &mut World<Node>) -> Check {
-    let mut command = 0;
+/// Like [`scenario`] for election safety, but without commands, so that all logs stay empty.
+pub(crate) fn elections(world: &mut World<Node>) -> Check {
+    world.invariant(ELECTION_SAFETY.name, (ELECTION_SAFETY.rule)());
+    run_with_faults(world, |_| Ok(()))?;
+    recover(world).map(|_| ())
+}
+
+/// Calls `clients` now and then, while the network loses, repeats and delays messages, and cuts members off.
+fn run_with_faults(
+    world: &mut World<Node>,
+    mut clients: impl FnMut(&mut World<Node>) -> Check,
+) -> Check {
     let bad = Network::new()
         .delay(ms(1), ms(20))
         .loss(0.15)
@@ -24,12 +41,12 @@ fn run_with_faults(world: &mut World<Node>) -> Check {
     world.network(bad.stragglers(0.1, ms(200)));
     for window in [200, 300].repeat(4) {
         world.run_for(ms(150))?;
-        propose(world, &mut command)?;
+        clients(world)?;
         // A leader sends half of all messages, so a fault that is aimed at a message often strikes the leader.
         let faults = FaultMix::new(ms(window)).kinds([Partition, Partition, Partition, Loss]);
         world.random_faults(&faults.aimed());
         world.run_for(ms(150))?;
-        propose(world, &mut command)?;
+        clients(world)?;
     }
     Ok(())
 }
@@ -47,8 +64,8 @@ fn propose(world: &mut World<Node>, command: &mut u32) -> Check {
     Ok(())
 }
 
-/// Makes the network reliable again: from now on there must be progress.
-fn recover(world: &mut World<Node>, property: &Property) -> Check {
+/// Makes the network reliable again, and returns the leader that the members then elect.
+fn recover(world: &mut World<Node>) -> Check<NodeId> {
     world.calm()?;
     // The run now starts the elections itself, so that badly chosen timeouts cannot stall it.
     for id in world.ids() {
@@ -63,14 +80,7 @@ fn recover(world: &mut World<Node>, property: &Property) -> Check {
         world.run_for(ms(200))?;
     }
     let rule = "when the members time out in turn, one of them is elected, and all follow it";
-    let leader = world.run_until(rule, ms(200), followed)?;
-
-    let last = 1_000_000;
-    world.call(leader, |node, _| node.raft.propose(last))?;
-    let reached = property.reached;
-    world.run_until(property.goal, ms(10_000), |world| {
-        reached(world, leader, last).then_some(())
-    })
+    world.run_until(rule, ms(200), followed)
 }
 
 /// The leader that all members follow, in one term.
