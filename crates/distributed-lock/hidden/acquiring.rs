@@ -21,7 +21,7 @@ fn a_lock_is_granted_for_the_lease_that_was_asked_or_the_default() {
 #[test]
 fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
     let mut desk = Desk::open();
-    let token = desk.acquire("door", "alice", 30_000);
+    desk.acquire("door", "alice", 30_000);
     desk.pass(10_000);
     for client in ["bob", "alice"] {
         check(
@@ -35,9 +35,9 @@ fn who_asks_for_a_held_lock_is_told_the_holder_and_changes_nothing() {
     }
     desk.pass(20_000);
     check(
-        "is_valid of alice's token at 30,000 ms, after these requests",
-        desk.valid("door", token),
-        false,
+        "carol asks for the door at 30,000 ms, after these requests",
+        desk.refusal("door", "carol", 10_000),
+        "Acquired",
         "A request that is refused must not change any lease. (1.6)",
     );
 }

@@ -19,6 +19,7 @@ use crate::{Clock, FencingToken, LockClient, LockGuard, LockService, LockService
 const ROUNDS: u32 = 5;
 /// How long to wait for the other thread before assuming that the late thread is blocking it.
 const PATIENCE_MS: u32 = 8;
+const POLL_INTERVAL: Duration = Duration::from_micros(100);
 
 /// A clock that can hold up one call of `now` after the time has been read.
 struct Delayed {
@@ -38,7 +39,7 @@ impl Delayed {
     fn linger(&self) {
         self.inside.store(true, Ordering::SeqCst);
         while !self.asking.load(Ordering::SeqCst) {
-            thread::yield_now();
+            thread::sleep(POLL_INTERVAL);
         }
         for _ in 0..PATIENCE_MS {
             if self.answered.load(Ordering::SeqCst) {
@@ -116,7 +117,7 @@ fn overtake<T>(
     thread::scope(|scope| {
         let late = scope.spawn(late);
         while !clock.inside.load(Ordering::SeqCst) && !late.is_finished() {
-            thread::yield_now();
+            thread::sleep(POLL_INTERVAL);
         }
         clock.clock.pause(passed);
         clock.asking.store(true, Ordering::SeqCst);

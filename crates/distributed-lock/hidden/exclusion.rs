@@ -5,22 +5,14 @@ use std::time::Duration;
 use testbed::{MANY, in_setup};
 
 use super::ledger::{Rule, check_random_requests};
-use super::{Desk, LOCK_COUNT, NANOSECOND, check, ms, names, side_call};
+use super::{Desk, LOCK_COUNT, NANOSECOND, check, is_written, ms, names, side_call};
 use crate::{Clock, LockGuard};
 
 #[test]
 fn a_held_lock_is_refused_to_everybody() {
     let mut desk = Desk::open();
-    no_request_ends_a_lease_early(&mut desk);
-    check_random_requests(Rule::OneHolder);
-    many_locks_stay_held(&mut desk);
-    clean_ups_spare_a_renewed_lease();
-    a_guard_does_not_shorten_a_manual_renewal();
-}
-
-fn no_request_ends_a_lease_early(desk: &mut Desk) {
-    let door = desk.acquire("door", "alice", 10_000);
-    let gate = desk.acquire("gate", "bob", 20_000);
+    desk.acquire("door", "alice", 10_000);
+    desk.acquire("gate", "bob", 20_000);
     desk.pass(9_000);
     for (lock, client) in [
         ("door", "bob"),
@@ -37,18 +29,15 @@ fn no_request_ends_a_lease_early(desk: &mut Desk) {
              because two threads of one client would then hold it at once. (1.3)",
         );
     }
-    for (lock, token) in [("door", door), ("gate", gate)] {
-        let done = in_setup(format!(
-            "is_valid of the holder's token of {lock} after the refusals"
-        ));
-        check(
-            &done,
-            desk.valid(lock, token),
-            true,
-            "A request that is refused must not change any lease. (1.6)",
-        );
-    }
+    check_random_requests(Rule::OneHolder);
+    many_locks_stay_held(&mut desk);
+}
 
+#[test]
+fn no_renewal_or_clean_up_ends_a_lease_early() {
+    let mut desk = Desk::open();
+    let gate = desk.acquire("gate", "bob", 20_000);
+    desk.pass(9_000);
     let promised = desk.try_renew("gate", "bob", gate, Some(60_000));
     if matches!(promised, Ok(69_000)) {
         desk.renew("gate", "bob", gate, Some(1_000));
@@ -62,12 +51,13 @@ fn no_request_ends_a_lease_early(desk: &mut Desk) {
              `expires_at` that it was told. (1.3)",
         );
     }
+    clean_ups_spare_a_renewed_lease();
 }
 
 fn many_locks_stay_held(desk: &mut Desk) {
     let mut locks = names(LOCK_COUNT);
     locks.retain(|lock| desk.ask(lock, "alice", 10_000).is_ok());
-    if side_call(|| desk.clean_up()).is_none() {
+    if is_written(Desk::clean_up) && side_call(|| desk.clean_up()).is_none() {
         return;
     }
     locks.retain(|lock| desk.ask(lock, "bob", 10_000).is_ok());
@@ -99,6 +89,7 @@ fn clean_ups_spare_a_renewed_lease() {
     }
 }
 
+#[test]
 fn a_guard_does_not_shorten_a_manual_renewal() {
     let mut desk = Desk::open();
     let guard = desk.guard("door", "alice", 10_000);
@@ -116,49 +107,44 @@ fn a_guard_does_not_shorten_a_manual_renewal() {
     }
 }
 
-#[test]
-fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
+/// Checks that `is_held` is true a nanosecond before the end of alice's lease, and false at the end.
+fn check_end_of_lease(what: &str, is_held: fn(&mut Desk, &str, u64) -> bool) {
     let mut desk = Desk::open();
     // Start between two milliseconds, to catch a submission that rounds times.
     desk.clock.pass(NANOSECOND * 400_000);
     for (lock, lease) in [("door", 10_000), ("gate", 7_000)] {
         let (token, end) = desk.acquire_until(lock, "alice", lease);
         desk.pass_until(end - NANOSECOND);
-        let rule = "A lease is valid, and its lock is held, as long as the time is before \
-                    `expires_at`. (1.3)";
-        let done = format!("a nanosecond before alice's lease of {lock} ends");
         check(
-            &format!("is_valid {done}"),
-            desk.valid(lock, token),
+            &format!("{what} a nanosecond before alice's lease of {lock} ends"),
+            is_held(&mut desk, lock, token),
             true,
-            rule,
-        );
-        let granted = desk.ask(lock, "bob", 1_000).is_ok();
-        check(
-            &format!("whether bob is granted it {done}"),
-            granted,
-            false,
-            rule,
+            "A lease is valid, and its lock is held, as long as the time is before \
+             `expires_at`. (1.3)",
         );
         desk.clock.pass(NANOSECOND);
         check(
-            &format!("is_valid at expires_at of alice's lease of {lock}"),
-            desk.valid(lock, token),
+            &format!("{what} at expires_at of alice's lease of {lock}"),
+            is_held(&mut desk, lock, token),
             false,
             "A lease has expired as soon as the time reaches `expires_at`, whether or not a \
-             clean-up has run. (1.3)",
-        );
-        let next = desk.ask(lock, "bob", 1_000);
-        check(
-            &format!(
-                "whether bob gets a valid token at expires_at of alice's lease of {lock} ({next:?})"
-            ),
-            next.is_ok_and(|token| desk.valid(lock, token)),
-            true,
-            "The next client must get the lock as soon as the previous lease has reached its \
-             `expires_at`. (1.3)",
+             clean-up has run. The next client must then get the lock. (1.3)",
         );
     }
+}
+
+#[test]
+fn a_lease_ends_at_expires_at_and_needs_nobody_for_that() {
+    check_end_of_lease("whether bob is refused", |desk, lock, _| {
+        desk.ask(lock, "bob", 1_000).is_err()
+    });
+}
+
+#[test]
+fn a_token_is_valid_until_expires_at() {
+    check_end_of_lease("is_valid of alice's token", |desk, lock, token| {
+        desk.valid(lock, token)
+    });
 }
 
 #[test]
@@ -170,7 +156,12 @@ fn a_lease_that_has_ended_is_never_renewed() {
         let mut desk = Desk::open();
         let (token, end) = desk.acquire_until("door", "alice", 10_000);
         if is_released {
-            desk.release("door", "alice", token);
+            check(
+                &in_setup("alice releases her lock"),
+                desk.release("door", "alice", token),
+                "ok",
+                "The holder can release its lock with the token of its grant. (1.7)",
+            );
         } else {
             desk.pass_until(end + ms(late));
         }
@@ -250,13 +241,15 @@ fn who_renews_in_time_keeps_the_lock() {
     let tokens = leases.map(|(lock, client)| desk.acquire(lock, client, 10_000));
     let rule = "A renewal that arrives in time extends the lease, and the token stays the same. A \
                 clean-up must not end the lease before its new `expires_at`. (1.3)";
+    let clean_up = |desk: &mut Desk| (desk.clean_up(), desk.tick());
+    let can_clean_up = is_written(clean_up);
     for round in 1..=5 {
         desk.pass(9_000);
         for ((lock, client), token) in leases.into_iter().zip(tokens) {
             desk.renew(lock, client, token, Some(10_000));
         }
         desk.pass(2_000);
-        if side_call(|| (desk.clean_up(), desk.tick())).is_none() {
+        if can_clean_up && side_call(|| clean_up(&mut desk)).is_none() {
             return;
         }
         for ((lock, client), token) in leases.into_iter().zip(tokens) {

@@ -2,7 +2,7 @@
 //! lock.
 
 use super::ledger::{Rule, check_random_requests};
-use super::{Desk, Random, check, ms, side_call};
+use super::{Desk, Random, check, has_guards, is_written, ms, side_call};
 
 /// A time that outlasts both a lease of 10,000 ms and one of the default length.
 const PAST_THE_LEASE: u64 = 40_000;
@@ -47,16 +47,19 @@ fn tokens_rise_however_leases_end() -> Option<()> {
 
     let token = desk.acquire("b", "alice", 10_000);
     rises(token, "the first grant of another lock");
-    desk.release("a", "alice", first);
-    let token = desk.acquire("a", "alice", 10_000);
-    rises(token, "the next grant to the same client after its release");
+    if is_written(|desk| desk.release("a", "alice", first)) {
+        desk.release("a", "alice", first);
+        let token = desk.acquire("a", "alice", 10_000);
+        rises(token, "the next grant to the same client after its release");
+    }
     desk.stall(PAST_THE_LEASE);
     let token = desk.acquire("b", "alice", 10_000);
     rises(token, "the next grant to the same client after an expiry");
 
-    let guard = desk.guard("a", "alice", 10_000);
-    rises(guard.fencing_token().0, "a grant with a guard");
-    drop(guard);
+    if has_guards() {
+        let guard = desk.guard("a", "alice", 10_000);
+        rises(guard.fencing_token().0, "a grant with a guard");
+    }
 
     // The counter must survive even when the service has forgotten every lock.
     for idle in [PAST_THE_LEASE, 1_000_000, 1 << 33] {
@@ -124,6 +127,7 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
     let mut desk = Desk::open();
     let mut stores: [Store; 3] = Default::default();
     let mut grants: Vec<(usize, u64)> = Vec::new();
+    let can_clean_up = is_written(Desk::clean_up);
     for _ in 0..400 {
         let (lock, client) = (random.below(3), format!("client {}", random.below(3)));
         let lease = 1 + random.below(40) as u64;
@@ -150,56 +154,75 @@ fn only_the_last_holder_of_a_lock_gets_through_to_its_store() {
             );
         }
         desk.pass(random.below(20) as u64);
-        if random.below(4) == 0 && side_call(|| desk.clean_up()).is_none() {
+        if random.below(4) == 0 && can_clean_up && side_call(|| desk.clean_up()).is_none() {
             return;
         }
     }
 }
 
 #[test]
-fn only_the_token_of_the_last_grant_is_taken() {
-    let mut desk = Desk::open();
-    let old = desk.acquire("door", "alice", 10_000);
+fn the_first_token_is_one() {
     check(
         "the first token",
-        old,
+        Desk::open().acquire("door", "alice", 10_000),
         1,
         "The first grant of a service has the token 1. (1.4)",
     );
+}
 
-    desk.release("door", "alice", old);
+const EXACT_TOKEN: &str = "`is_valid`, `renew` and `release` accept only the token of the lock's \
+                           most recent grant. They must refuse both smaller and greater tokens. \
+                           (1.4)";
+
+/// Grants door to alice twice, and then gate. Returns her current token of door, and wrong tokens
+/// with their descriptions, starting with the smaller ones.
+fn right_and_wrong_tokens(desk: &mut Desk) -> (u64, [(u64, String); 5]) {
+    let old = desk.acquire("door", "alice", 10_000);
+    desk.stall(PAST_THE_LEASE);
     let door = desk.acquire("door", "alice", 10_000);
     let gate = desk.acquire("gate", "alice", 10_000);
-    let rule = "`is_valid`, `renew` and `release` accept only the token of the lock's most recent \
-                grant. They must refuse both smaller and greater tokens. (1.4)";
-    for (token, whose) in [
+    let wrong = [
+        (0, "no grant"),
         (old, "alice's previous grant of door"),
         (gate, "alice's grant of gate"),
-        (0, "no grant"),
         (door + (1 << 32), "no grant"),
         (u64::MAX, "no grant"),
-    ] {
-        let done =
-            format!("with token {token}, which belongs to {whose} (the token of door is {door})");
-        let is_valid = desk.valid("door", token);
-        check(&format!("is_valid of door {done}"), is_valid, false, rule);
-        let is_renewed = desk.try_renew("door", "alice", token, None).is_ok();
-        let action = format!("whether alice can renew door {done}");
-        check(&action, is_renewed, false, rule);
-    }
+    ];
+    let describe = |token, whose| format!("token {token} of {whose}, instead of {door}");
+    (
+        door,
+        wrong.map(|(token, whose)| (token, describe(token, whose))),
+    )
+}
 
-    for token in [gate, door + (1 << 32), u64::MAX] {
-        check(
-            &format!("whether alice can release door with token {token} instead of {door}"),
-            desk.release("door", "alice", token) == "ok",
-            false,
-            rule,
-        );
+#[test]
+fn only_the_token_of_the_last_grant_is_valid() {
+    let mut desk = Desk::open();
+    let (right, wrong) = right_and_wrong_tokens(&mut desk);
+    for (token, description) in wrong {
+        let action = format!("is_valid of door with {description}");
+        check(&action, desk.valid("door", token), false, EXACT_TOKEN);
     }
-    check(
-        "is_valid of door's own token",
-        desk.valid("door", door),
-        true,
-        rule,
-    );
+    let is_valid = desk.valid("door", right);
+    check("is_valid of door's own token", is_valid, true, EXACT_TOKEN);
+}
+
+#[test]
+fn only_the_token_of_the_last_grant_is_taken() {
+    let mut desk = Desk::open();
+    let (right, wrong) = right_and_wrong_tokens(&mut desk);
+    for (token, description) in &wrong {
+        let is_renewed = desk.try_renew("door", "alice", *token, None).is_ok();
+        let action = format!("whether alice can renew door with {description}");
+        check(&action, is_renewed, false, EXACT_TOKEN);
+    }
+    // What the release of an earlier grant returns belongs to "releasing".
+    for (token, description) in &wrong[2..] {
+        let is_released = desk.release("door", "alice", *token) == "ok";
+        let action = format!("whether alice can release door with {description}");
+        check(&action, is_released, false, EXACT_TOKEN);
+    }
+    let action = "whether alice can release door with its own token";
+    let is_released = desk.release("door", "alice", right) == "ok";
+    check(action, is_released, true, EXACT_TOKEN);
 }

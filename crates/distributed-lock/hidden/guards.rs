@@ -1,5 +1,6 @@
 //! Criterion "guards": locks that renew and release themselves.
 
+use super::model::{self, Feature};
 use super::{Desk, check, ms, name, names, side_call};
 use crate::LockGuard;
 
@@ -92,16 +93,42 @@ fn a_late_alarm_renews_what_is_still_valid() {
     );
 }
 
-#[test]
-fn a_panic_gives_the_lock_back() {
-    let mut desk = Desk::open();
-    let guard = desk.guard("door", "alice", 10_000);
+fn drop_in_a_panic(guard: LockGuard) {
     let worker = std::thread::spawn(move || {
         let _guard = guard;
         // Unlike `panic!`, this unwinds without printing a message.
         std::panic::resume_unwind(Box::new(()));
     });
     assert!(worker.join().is_err(), "the worker must unwind");
+}
+
+#[test]
+fn a_lock_whose_guard_is_gone_becomes_free() {
+    for how in ["normally", "by a panic"] {
+        let mut desk = Desk::open();
+        let guard = desk.guard("door", "alice", 10_000);
+        desk.pass(7_000);
+        match how {
+            "normally" => drop(guard),
+            _ => drop_in_a_panic(guard),
+        }
+        desk.pass(3_600_000);
+        check(
+            &format!(
+                "whether bob gets door an hour after alice's guard for 10,000 ms was dropped \
+                 {how}, at 7,000 ms"
+            ),
+            desk.ask("door", "bob", 10_000).is_ok(),
+            true,
+            "Once its guard has been dropped, a lock must not stay held forever. (1.5)",
+        );
+    }
+}
+
+#[test]
+fn a_panic_gives_the_lock_back() {
+    let mut desk = Desk::open();
+    drop_in_a_panic(desk.guard("door", "alice", 10_000));
     check(
         "whether bob gets door after the thread with alice's guard has panicked",
         desk.ask("door", "bob", 10_000).is_ok(),
@@ -245,6 +272,7 @@ fn a_guard_goes_on_whatever_else_happens_to_its_lock() {
              other clients release an earlier grant of the lock. (1.5)",
         );
     }
+    model::compare(Feature::Guards);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 use self::Kind::{
     Acquire, CleanUp, DropGuard, EndSession, Guard, Pass, Pause, Release, Renew, Tick,
 };
-use super::{Desk, Random, ms, side_call};
+use super::{Desk, Random, has_guards, is_written, ms, side_call};
 use crate::{Clock, LockGuard};
 
 #[derive(Clone, Copy, PartialEq)]
@@ -30,6 +30,20 @@ enum Kind {
     Tick,
     Pause,
     Pass,
+}
+
+impl Kind {
+    fn is_written(self) -> bool {
+        match self {
+            Release => is_written(|desk| desk.release("door", "alice", 1)),
+            Renew => is_written(|desk| desk.renew("door", "alice", 1, None)),
+            EndSession => is_written(|desk| desk.end_session("alice")),
+            CleanUp => is_written(Desk::clean_up),
+            Tick => is_written(Desk::tick),
+            Guard | DropGuard => has_guards(),
+            Acquire | Pause | Pass => true,
+        }
+    }
 }
 
 struct Grant {
@@ -228,7 +242,6 @@ impl Ledger {
         {
             return None;
         }
-        self.check_leases();
         Some(())
     }
 
@@ -253,13 +266,18 @@ impl Ledger {
     }
 }
 
+/// Checks `rule` on all kinds of calls that the submission has written. Scripted tests need the rest.
 pub(super) fn check_random_requests(rule: Rule) {
+    let mut written = vec![
+        DropGuard, Release, Renew, EndSession, Acquire, Guard, CleanUp, Tick, Pause, Pass,
+    ];
+    written.retain(|kind| kind.is_written());
+    let can_check_leases = is_written(|desk| desk.valid("door", 1));
+
     let mut random = Random::of("ledger");
     for _ in 0..150 {
         // Each run leaves out some kinds of calls, but never `try_acquire`.
-        let mut kinds = vec![
-            DropGuard, Release, Renew, EndSession, Acquire, Guard, CleanUp, Tick, Pause, Pass,
-        ];
+        let mut kinds = written.clone();
         kinds.retain(|_| random.below(3) > 0);
         kinds.push(Acquire);
         let mut ledger = Ledger {
@@ -274,6 +292,9 @@ pub(super) fn check_random_requests(rule: Rule) {
                 // A guard's drop might panic too, on a poisoned mutex.
                 std::mem::forget(ledger);
                 break;
+            }
+            if can_check_leases {
+                ledger.check_leases();
             }
         }
     }

@@ -3,8 +3,12 @@
 //! the service to what it has told its clients.
 //!
 //! Each of the other modules tests one criterion, except that `exclusion`, `threads` and `delays`
-//! share "one holder at a time". `model` compares the service with the reference. The essential
-//! tests take the end of a lease from the service, since its length is an ordinary rule.
+//! share "one holder at a time", and that most tests which need a guard count for "guards". `model`
+//! compares the service with the reference. The essential tests take the end of a lease from the
+//! service, since its length is an ordinary rule.
+//!
+//! A test needs only the lesson's steps up to its own. It mixes in the calls of later steps only if
+//! the submission has written them.
 //!
 //! Results are compared as text, so that failures are easy to read. Times are in milliseconds since
 //! the fixture was created. The tests use whichever tokens the service issued, because the handout
@@ -29,6 +33,7 @@ mod threads;
 // end generated
 
 use std::collections::HashMap;
+use std::mem::ManuallyDrop;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -280,6 +285,24 @@ impl Desk {
 /// does. The scenario should then end, because the service's mutex may be poisoned.
 fn side_call<T>(call: impl FnOnce() -> T) -> Option<T> {
     catch_unwind(AssertUnwindSafe(call)).ok()
+}
+
+/// Whether `call` returns on a new service, and is therefore not a `todo!()`.
+fn is_written<T>(call: impl FnOnce(&mut Desk) -> T) -> bool {
+    side_call(|| drop(call(&mut Desk::open()))).is_some()
+}
+
+fn has_guards() -> bool {
+    is_written(|desk| {
+        // If a method panics, dropping the guard could panic too, and abort the process.
+        let guard = ManuallyDrop::new(desk.try_guard("door", "alice", 10_000).ok()?);
+        let answers = (
+            guard.fencing_token(),
+            guard.time_remaining(),
+            guard.handle(),
+        );
+        Some((answers, ManuallyDrop::into_inner(guard)))
+    })
 }
 
 /// Returns `count` distinct lock names, starting with the edge cases.

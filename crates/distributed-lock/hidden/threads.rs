@@ -8,7 +8,7 @@ use std::thread;
 use testbed::{in_setup, lock, no_progress, race};
 
 use super::clock::TestClock;
-use super::{Desk, check, ms, side_call};
+use super::{Desk, check, is_written, ms};
 use crate::{AcquireResult, FencingToken, LockClient, LockGuard, LockService, LockServiceConfig};
 
 type Shared = Arc<Mutex<LockService>>;
@@ -30,8 +30,8 @@ fn granted(service: &Shared, client: String) -> Option<(String, FencingToken)> {
 
 #[test]
 fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
-    let (service, _clock) = shared();
     for round in 0..20 {
+        let (service, _clock) = shared();
         let winners: Vec<(String, FencingToken)> = thread::scope(|scope| {
             let asking: Vec<_> = (0..8)
                 // In even rounds, all threads belong to the same client.
@@ -60,15 +60,6 @@ fn of_many_threads_that_ask_at_once_one_gets_the_lock() {
             "When several threads ask for a free lock at once, exactly one must get it, even if \
              they all belong to the same client. (1.3)",
         );
-        for (client, token) in winners {
-            let released = lock(&service).release(&"door".to_string(), &client, token);
-            check(
-                &in_setup("the winner releases the lock"),
-                format!("{released:?}"),
-                "Ok(())",
-                "The holder can release its lock with the token of its grant. (1.7)",
-            );
-        }
     }
 }
 
@@ -151,7 +142,7 @@ fn guards_on_many_threads_never_overlap() {
         clock,
         ..bench
     };
-    let can_tick = side_call(|| Desk::open().tick()).is_some();
+    let can_tick = is_written(Desk::tick);
     let guard = bench.first_guard();
     race(
         "running a guard's alarms and methods while the service handles requests",

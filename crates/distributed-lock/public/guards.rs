@@ -70,6 +70,51 @@ fn a_guard_that_wakes_too_late_has_lost_its_lock() {
     );
 }
 
+/// Section 1.5, hint 9.
+#[test_kit::test]
+fn a_guard_renews_when_its_margin_is_left() {
+    for (renewal_margin, renews_at) in [(0.5, 5), (0.2, 8)] {
+        let clock = Arc::new(ManualClock::new());
+        let config = LockServiceConfig {
+            renewal_margin,
+            ..Default::default()
+        };
+        let mut service = LockService::with_clock(config, clock.clone());
+        let guard = LockClient::new("alice".to_string())
+            .acquire_with_auto_renew(&mut service, "door".to_string(), Duration::from_secs(10))
+            .expect("alice should get a guard for the free lock");
+        let seconds_left = [renews_at - 1, 2].map(|seconds| {
+            clock.advance(Duration::from_secs(seconds));
+            guard.time_remaining().as_secs_f64().round() as u64
+        });
+        assert_eq!(
+            seconds_left,
+            [11 - renews_at, 9],
+            "the seconds left one second before and after {renews_at} s: with a margin of \
+             {renewal_margin}, that is when a guard should renew its lease of 10 s"
+        );
+    }
+}
+
+/// Section 1.5, hint 7.
+#[test_kit::test]
+fn a_panic_releases_the_lock() {
+    let (service, _clock, guard) = paused_guard(0);
+    let token = guard.fencing_token();
+    let worker = thread::spawn(move || {
+        let _guard = guard;
+        // Unlike `panic!`, this unwinds without printing a message.
+        std::panic::resume_unwind(Box::new(()));
+    });
+    let _ = worker.join();
+    assert!(
+        !service
+            .is_valid(&"door".to_string(), token)
+            .unwrap_or(false),
+        "a guard should release its lock even if it is dropped while its thread panics"
+    );
+}
+
 /// A clock on which time can pass without any alarm running.
 #[derive(Default)]
 struct PausingClock {
@@ -169,7 +214,7 @@ fn a_delayed_thread_does_not_revive_a_lease() {
                 _ => clock.alarms.advance(Duration::from_secs(5)),
             });
             while clock.paused.load(SeqCst) == paused && !renewal.is_finished() {
-                thread::yield_now();
+                thread::sleep(Duration::from_millis(1));
             }
             guard.time_remaining()
         });

@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::{
-    AcquireResult, FencingToken, LockError, LockService, LockServiceConfig, LockServiceEvent,
-    ManualClock,
+    AcquireResult, Clock, FencingToken, LockError, LockService, LockServiceConfig,
+    LockServiceEvent, ManualClock,
 };
 
 fn service() -> (LockService, Arc<ManualClock>) {
@@ -88,30 +88,36 @@ fn a_tick_tells_of_a_lease_that_ran_out() {
         "alice should get the lock, which is free"
     );
     clock.advance(Duration::from_secs(31));
+    grant(&mut service, "bob");
     let events = service.tick();
     assert!(
         matches!(&events[..], [LockServiceEvent::LockExpired { holder, .. }] if holder == "alice"),
-        "expected exactly one `LockExpired` for alice, whose lease of 30 s has ended; got \
-         {events:?}"
+        "expected exactly one `LockExpired` for alice, whose lease of 30 s has ended, although \
+         bob got the lock before the tick; got {events:?}"
+    );
+    let events = service.tick();
+    assert!(
+        events.is_empty(),
+        "an expiry should be reported only once; got {events:?} from the next tick"
     );
 }
 
 /// Section 1.9.
 #[test_kit::test]
 fn the_end_of_a_session_frees_the_locks_of_one_client() {
-    let (mut service, _clock) = service();
-    assert!(
-        gets(&mut service, "door", "alice"),
-        "alice should get the door, which is free"
-    );
-    assert!(
-        gets(&mut service, "gate", "bob"),
-        "bob should get the gate: alice holds only the door"
-    );
+    let (mut service, clock) = service();
+    for (lock, client) in [("attic", "alice"), ("door", "alice"), ("gate", "bob")] {
+        assert!(
+            gets(&mut service, lock, client),
+            "{client} should get the {lock}, which is free"
+        );
+        clock.advance(Duration::from_secs(10));
+    }
     assert_eq!(
         service.end_session(&"alice".to_string()),
         ["door"],
-        "`end_session` should return exactly the locks that alice held"
+        "`end_session` should return exactly the locks that alice still holds, and her lease of the \
+         attic has expired"
     );
     let held = service.list_locks();
     assert_eq!(
@@ -140,16 +146,24 @@ fn a_lease_has_a_maximum() {
 /// Section 1.10, hint 4.
 #[test_kit::test]
 fn a_holder_is_warned_before_its_lease_ends() {
-    let (mut service, clock) = service();
-    assert!(
-        gets(&mut service, "door", "alice"),
-        "alice should get the lock, which is free"
-    );
+    let clock = Arc::new(ManualClock::new());
+    let config = LockServiceConfig {
+        renewal_margin: 0.2,
+        ..Default::default()
+    };
+    let mut service = LockService::with_clock(config, clock.clone());
+    grant(&mut service, "alice");
     clock.advance(Duration::from_secs(20));
     let events = service.tick();
     assert!(
+        events.is_empty(),
+        "expected no warning while 10 of 30 s are left, since `renewal_margin` is 0.2; got {events:?}"
+    );
+    clock.advance(Duration::from_secs(5));
+    let events = service.tick();
+    assert!(
         matches!(&events[..], [LockServiceEvent::LockExpiringSoon { holder, .. }] if holder == "alice"),
-        "expected exactly one `LockExpiringSoon` for alice: the 10 s that are left are within \
+        "expected exactly one `LockExpiringSoon` for alice: the 5 s that are left are within \
          `renewal_margin`; got {events:?}"
     );
 }
@@ -197,7 +211,18 @@ fn the_holder_is_refused_too() {
 fn a_client_that_returns_gets_a_greater_token() {
     let (mut service, clock) = service();
     let first = grant(&mut service, "alice");
+    assert_eq!(
+        first,
+        FencingToken(1),
+        "the first grant should have the token 1"
+    );
     clock.advance(Duration::from_secs(40));
+    assert!(
+        !service
+            .is_valid(&"door".to_string(), first)
+            .unwrap_or(false),
+        "after 40 s, the token of a lease of 30 s should no longer be valid"
+    );
     let second = grant(&mut service, "alice");
     assert!(
         second > first,
@@ -215,11 +240,12 @@ fn a_duplicate_release_leaves_the_next_lease_alone() {
         .release(&door, &alice, token)
         .expect("the holder should be able to release");
     grant(&mut service, "bob");
-    let _ = service.release(&door, &alice, token);
+    let repeated = service.release(&door, &alice, token);
     assert!(
         !gets(&mut service, "door", "carol"),
         "carol should be refused: a second copy of alice's release does not end bob's lease"
     );
+    repeated.expect("a repeated release should succeed, even if bob holds the lock by then");
 }
 
 /// Section 1.3, hint 9.
@@ -272,21 +298,28 @@ fn only_the_current_grant_releases_or_renews() {
     }
 }
 
-/// Section 1.7, hint 6.
+/// Section 1.7, hints 6 and 8.
 #[test_kit::test]
 fn a_late_renewal_does_not_cut_a_lease_short() {
     let (mut service, clock) = service();
     let (door, alice) = ("door".to_string(), "alice".to_string());
+    let start = clock.now();
     let token = grant(&mut service, "alice");
-    for seconds in [60, 10] {
-        let renewed = service.renew(&door, &alice, token, Some(Duration::from_secs(seconds)));
-        renewed.expect("the holder should be able to renew in time");
-    }
-    clock.advance(Duration::from_secs(59));
+    let ends = [(15, 30), (5, 10)].map(|(wait, extension)| {
+        clock.advance(Duration::from_secs(wait));
+        let end = service.renew(&door, &alice, token, Some(Duration::from_secs(extension)));
+        end.expect("the holder should be able to renew in time") - start
+    });
+    assert_eq!(
+        ends,
+        [Duration::from_secs(45); 2],
+        "the end of the lease after a renewal by 30 s at 15 s, and after one by 10 s at 20 s: an \
+         extension counts from now, but never makes the lease end earlier"
+    );
+    clock.advance(Duration::from_secs(24));
     assert!(
         !gets(&mut service, "door", "bob"),
-        "bob asks after 59 s: expected a refusal, since alice was promised 60 s before her older \
-         renewal by 10 s arrived"
+        "bob asks after 44 s: expected a refusal, since alice was promised 45 s"
     );
 }
 
