@@ -27,7 +27,7 @@ fn a_clock_counts_thousands_of_nodes() {
 fn a_full_count_stays_full() {
     let rule = "A count that has reached u64::MAX stays there. A peer can send that count, so the \
                 next event must neither panic nor wrap around to 0. (1.3)";
-    let Some(full) = clock_with(&[("a", u64::MAX), ("b", u64::MAX - 1)]) else {
+    let Some(full) = clock_with(&[("a", u64::MAX), ("b", u64::MAX - 1), ("c", 1)]) else {
         // If no peer can send such a count, only ordinary ticks are left to check.
         return ticks_agree_with_the_reference();
     };
@@ -41,21 +41,25 @@ fn a_full_count_stays_full() {
         rule,
     );
 
+    // Each receiver knows the nodes of its message, because learning of new ones is graded in 1.4.
     let mut receiver = VectorClock::new();
+    receiver.tick(&a);
+    receiver.tick(&b);
     receiver.merge(&full, &a);
     let counts = (receiver.get(&a), receiver.get(&b));
-    let action = "get(a) and get(b) after a receives {a: u64::MAX, b: u64::MAX - 1}";
+    let action = "get(a) and get(b) after a, whose clock is {a:1, b:1}, receives \
+                  {a: u64::MAX, b: u64::MAX - 1, c:1}";
     check_eq(action, counts, (u64::MAX, u64::MAX - 1), rule);
 
     let mut message = VectorClock::new();
-    message.tick(&"c".to_owned());
+    (0..2).for_each(|_| message.tick(&"c".to_owned()));
     ticked.merge(&message, &a);
     ticked.tick(&b);
     check_eq(
-        "the counts of a, b and c after a clock with a at u64::MAX and b at u64::MAX - 1 receives \
-         {c:1} at a, and b ticks",
+        "the counts of a, b and c after the clock {a: u64::MAX, b: u64::MAX - 1, c:1} receives \
+         {c:2} at a, and b ticks",
         ["a", "b", "c"].map(|node| ticked.get(&node.to_owned())),
-        [u64::MAX, u64::MAX, 1],
+        [u64::MAX, u64::MAX, 2],
         rule,
     );
 }

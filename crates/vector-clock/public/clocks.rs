@@ -25,15 +25,42 @@ fn assert_refused(bytes: &[u8]) {
     );
 }
 
+/// Section 1.3, hint 3.
+#[test_kit::test]
+fn each_node_has_its_own_count() {
+    let mut clock = VectorClock::new();
+    for node in ["Oslo", "Lima", "Lima", "Lima"] {
+        clock.tick(&id(node));
+    }
+    let nodes = clock.known_nodes().into_iter();
+    let counts: Vec<_> = nodes.map(|node| (clock.get(&node), node)).collect();
+    assert_eq!(
+        counts,
+        [(3, id("Lima")), (1, id("Oslo"))],
+        "the clock should know three events of Lima and one of Oslo, and list the nodes in ascending order"
+    );
+}
+
 /// Section 1.8.
 #[test_kit::test]
 fn a_zero_says_the_same_as_no_entry() {
-    let clock = VectorClock::from_bytes(br#"{"a":1,"b":0}"#)
-        .expect("from_bytes should accept this valid clock");
+    let [with_zero, without] = [r#"{"Oslo":0,"Lima":1}"#, r#"{"Lima":1}"#].map(|json| {
+        VectorClock::from_bytes(json.as_bytes()).expect("from_bytes should accept this valid clock")
+    });
     assert_eq!(
-        clock.known_nodes(),
-        ["a"],
-        "only a should be known: a count of 0 means the same as no entry"
+        (with_zero.known_nodes(), with_zero.to_bytes(), with_zero),
+        (vec![id("Lima")], without.to_bytes(), without),
+        "a count of 0 for Oslo should make no difference to `known_nodes`, `to_bytes` or `==`"
+    );
+}
+
+/// Section 1.9, hint 2.
+#[test_kit::test]
+fn a_node_that_is_named_twice_is_refused() {
+    let parsed = VectorClock::from_bytes(br#"{"Lima":1,"Lima":2}"#);
+    assert!(
+        parsed.is_err(),
+        "a clock with two counts for Lima should be refused; got {parsed:?}"
     );
 }
 
@@ -114,6 +141,7 @@ fn all_comparisons_follow_the_table() {
         ("ab", "b", After, Some(Ordering::Greater)),
         ("a", "b", Concurrent, None),
         ("b", "ac", Concurrent, None),
+        ("aa", "abb", Concurrent, None),
         ("aab", "abb", Concurrent, None),
         ("abb", "aab", Concurrent, None),
     ] {
