@@ -25,7 +25,6 @@ fn shapes() -> Vec<Shape> {
 #[test]
 fn purges_agree_with_the_reference_and_forget_any_number_of_keys() {
     many_keys_are_purged_once_all_nodes_answer();
-    a_purge_waits_for_the_hint_of_a_delete();
     testbed::compare_sides!(
         "purges",
         120,
@@ -57,6 +56,7 @@ fn many_keys_are_purged_once_all_nodes_answer() {
     }
 }
 
+#[test]
 fn a_purge_waits_for_the_hint_of_a_delete() {
     let cluster = with_nodes(LeaderlessCluster::new(2, 2, 1), &["a", "b", "c"]);
     cluster.set_available("b", false);
@@ -65,13 +65,18 @@ fn a_purge_waits_for_the_hint_of_a_delete() {
     let _ = block_on(cluster.get("tea"));
 
     // If there is no hint, the mistake belongs to the criterion "handoff".
-    if cluster.inspect("c", |node| node.hints.is_empty()) == Some(false) {
-        let action =
-            "home node b misses a delete, stand-in c keeps the hint, and `get` repairs b: purge()";
+    let has_hint = cluster.inspect("c", |node| !node.hints.is_empty()) == Some(true);
+    let action = "home node b misses a delete, and `get` repairs it: purge()";
+    let (expected, rule) = if has_hint {
         let rule = "`purge` must keep a key while any node has a hint for it, even a hint without \
-                    values. (1.9)";
-        check_eq(action, block_on(cluster.purge()), 0, rule);
-    }
+                    values. Here, the stand-in c has one. (1.9)";
+        (0, rule)
+    } else {
+        let rule = "`purge` must forget a deleted key once all nodes answer and agree, and no node \
+                    has a hint for it. (1.9)";
+        (1, rule)
+    };
+    check_eq(action, block_on(cluster.purge()), expected, rule);
 }
 
 /// The events that follow a write. The test tries them in different orders.

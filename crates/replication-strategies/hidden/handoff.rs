@@ -1,6 +1,6 @@
 //! Criterion "handoff": stand-ins keep writes for home nodes that do not answer.
 
-use testbed::{MANY, block_on, check, check_eq};
+use testbed::{MANY, block_on, check, check_eq, no_progress};
 
 use super::clusters::{Shape, Weights, basic_calls, reference_side, submission_side};
 use super::history::{Rule, check_histories};
@@ -100,6 +100,28 @@ fn an_acknowledged_write_reaches_its_home_nodes() {
     hints_outlast_a_long_absence(MISSED_WRITES, 1);
     hints_outlast_a_long_absence(10, MANY);
     check_histories(Rule::HintsAreKept);
+}
+
+#[test]
+fn a_home_node_that_returns_gets_the_write_that_it_missed() {
+    let cluster = with_nodes(LeaderlessCluster::new(3, 2, 2), &["a", "b", "c", "d", "e"]);
+    cluster.set_available("c", false);
+    let _ = block_on(cluster.put("tea", Some("1"), &VersionVector::new(), time(0)));
+    block_on(cluster.deliver_hints());
+    cluster.set_available("c", true);
+    for _ in 0..100 {
+        block_on(cluster.deliver_hints());
+    }
+
+    let action = "home nodes a, b and c, stand-ins d and e: put \"1\" and deliver_hints() while c \
+                  does not answer, then 100 more calls while it does: the values at c";
+    check_eq(
+        &no_progress(action),
+        values(&cluster, "c", "tea"),
+        vec!["1".to_owned()],
+        "A stand-in keeps a hint for a home node that misses a write, and `deliver_hints` brings \
+         it to that node once both answer. (1.7)",
+    );
 }
 
 /// The nodes in `away` miss a write, and only those in `back` return in time for the first

@@ -5,7 +5,7 @@ use std::fmt;
 
 use chrono::{DateTime, Utc};
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, select, vec};
-use testbed::{Difference, block_on, check_eq, in_setup};
+use testbed::{Difference, block_on, check_eq, in_setup, no_progress};
 
 use super::{DIFFERING_KEYS, keys, time, times};
 use crate::{ConflictResolver, ConflictableValue, LeaderNode, MultiLeaderCluster};
@@ -262,6 +262,27 @@ fn leaders_bring_back_no_replaced_value() {
                 values must never come back. (1.3, 1.5)";
     let seed_label = "a write replaces all that its leader has under the key, for good (1.3, 1.5)";
     check_final_values(seed_label, rule, Forbidden::Return);
+}
+
+#[test]
+fn leaders_that_keep_exchanging_get_every_write() {
+    let cluster = merging_cluster();
+    for leader in LEADERS {
+        let _ = block_on(cluster.write(leader, leader, "1", time(0)));
+    }
+    for _ in 0..100 {
+        run_to_convergence(&cluster, &[]);
+    }
+
+    let counts: Vec<_> = cluster.leaders().iter().map(|it| it.data.len()).collect();
+    let action = "each of three leaders writes a key of its own, and then each pair exchanges 200 \
+                  times: the number of keys at each leader";
+    check_eq(
+        &no_progress(action),
+        counts,
+        vec![3; 3],
+        "`exchange` must give each of the two leaders the writes of both. (1.5)",
+    );
 }
 
 /// Returns the sorted union of the words in two strings.

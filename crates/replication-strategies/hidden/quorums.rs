@@ -49,6 +49,11 @@ fn a_read_finds_each_acknowledged_write_and_none_goes_back() {
     }
 }
 
+#[test]
+fn a_cluster_loses_no_value_that_no_writer_had_seen() {
+    check_histories(Rule::NothingIsLost);
+}
+
 /// Tries the combinations of nodes that get a write, and nodes that answer the next read.
 fn reads_meet_writes(shape: Shape) {
     let sets = subsets(&NODES[..shape.n]);

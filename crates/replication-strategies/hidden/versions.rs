@@ -4,7 +4,6 @@ use testbed::strategy::edge;
 use testbed::{check, check_eq, never_reached};
 
 use super::explore::{Replicas, Writes, names};
-use super::history::{Rule, check_histories};
 use super::{time, values_of};
 use crate::{ConflictableValue, QuorumNode, Record, VersionVector};
 
@@ -48,6 +47,74 @@ fn explore(rule: &str, wrong: impl Fn(Writes, Writes) -> Writes) {
     );
 }
 
+/// Every record that has seen up to two writes of each of the nodes a and b.
+fn small_records() -> Vec<Record> {
+    let mut records = vec![Record::default()];
+    for origin in ["a", "b"] {
+        for version in 1..=2 {
+            // Each record that has seen the previous write may see this one, and keep it or not.
+            for mut record in records.clone() {
+                if record.seen.insert(origin.to_owned(), version).unwrap_or(0) == version - 1 {
+                    records.push(record.clone());
+                    record.values.push(ConflictableValue {
+                        value: format!("{origin}:{version}"),
+                        version,
+                        timestamp: time(0),
+                        origin: origin.to_owned(),
+                    });
+                    records.push(record);
+                }
+            }
+        }
+    }
+    records
+}
+
+#[test]
+fn a_merge_keeps_the_values_that_neither_record_has_replaced() {
+    let has_replaced = |record: &Record, value: &ConflictableValue| {
+        record.seen.get(&value.origin) >= Some(&value.version) && !record.values.contains(value)
+    };
+    let records = small_records();
+    for one in &records {
+        for other in &records {
+            let mut expected = one.clone();
+            expected.values.retain(|value| !has_replaced(other, value));
+            let is_new = |value: &&ConflictableValue| {
+                !has_replaced(one, value) && !one.values.contains(value)
+            };
+            expected
+                .values
+                .extend(other.values.iter().filter(is_new).cloned());
+            for (origin, &version) in &other.seen {
+                let known = expected.seen.entry(origin.clone()).or_default();
+                *known = version.max(*known);
+            }
+
+            let mut merged = one.clone();
+            merged.merge(other);
+            let action = format!("`merge` of {} into {}", describe(other), describe(one));
+            let rule = "`merge` keeps a value if both records have it, or if one has it and the \
+                        other has not seen its write. `seen` then includes the writes of both. (1.3)";
+            check_eq(&action, describe(&merged), describe(&expected), rule);
+        }
+    }
+}
+
+fn describe(record: &Record) -> String {
+    let mut values = values_of(record);
+    values.sort_unstable();
+    let seen = record.seen.iter();
+    let seen: Vec<_> = seen
+        .map(|(origin, version)| format!("{origin}:{version}"))
+        .collect();
+    format!(
+        "(values [{}], seen [{}])",
+        values.join(", "),
+        seen.join(", ")
+    )
+}
+
 const SIBLINGS: usize = 1_100;
 
 /// Concurrent writes of the same text at the same time, with numbers on both sides of 2^32.
@@ -70,7 +137,6 @@ fn siblings(origins: usize) -> Record {
 #[test]
 fn no_value_is_lost_that_no_writer_had_seen() {
     explore(NOTHING_IS_LOST, |found, expected| expected & !found);
-    check_histories(Rule::NothingIsLost);
     many_siblings_survive_a_write();
 }
 

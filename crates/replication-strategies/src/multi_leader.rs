@@ -10,7 +10,6 @@ use chrono::{DateTime, Utc};
 use crate::{ConflictableValue, ReplicationError};
 // solution
 use crate::QuorumNode;
-use crate::node::exchange;
 // end solution
 
 /// How a conflict between concurrent writes is resolved.
@@ -83,7 +82,10 @@ impl MultiLeaderCluster {
             .filter(|node| node.id == one || node.id == other)
             .collect();
         match &mut nodes[..] {
-            [one, other] => exchange(one, other),
+            [one, other] => {
+                send_records(one, other);
+                send_records(other, one);
+            }
             [_] if one == other => {}
             _ => return Err(ReplicationError::NoLeader),
         }
@@ -142,6 +144,12 @@ impl MultiLeaderCluster {
         values.sort_by(|one, other| one.order().cmp(&other.order()));
         let values = values.into_iter();
         values.reduce(|one, other| self.resolve_conflict(&one, &other))
+    }
+}
+
+fn send_records(from: &QuorumNode, to: &mut QuorumNode) {
+    for key in from.keys() {
+        to.merge(&key, &from.record(&key));
     }
 }
 // end solution

@@ -2,7 +2,6 @@
 
 // solution
 use std::collections::{BTreeMap, HashMap};
-use std::hash::{Hash, Hasher};
 // end solution
 
 use chrono::{DateTime, Utc};
@@ -174,7 +173,7 @@ pub(crate) fn exchange(one: &mut QuorumNode, other: &mut QuorumNode) {
 
 fn leaf_of(key: &str) -> usize {
     let mut hasher = Fnv::default();
-    key.hash(&mut hasher);
+    hasher.write_text(key);
     hasher.finish() as usize % LEAVES
 }
 
@@ -183,16 +182,18 @@ fn hash_of(key: &str, record: &Record) -> u64 {
     let mut writes: Vec<_> = record
         .values
         .iter()
-        .map(|value| (&value.origin, value.version))
+        .map(|value| (&value.origin, &value.version))
         .collect();
     writes.sort_unstable();
     let mut hasher = Fnv::default();
-    (key, writes, &record.seen).hash(&mut hasher);
+    hasher.write_text(key);
+    hasher.write_dots(writes.into_iter());
+    hasher.write_dots(record.seen.iter());
     hasher.finish()
 }
 
-/// FNV-1a, with its bits mixed at the end. Nodes compare hashes, so all of them need the same function: that of the
-/// standard library may change with its version.
+/// FNV-1a, with its bits mixed at the end. Nodes compare hashes, so all of them must hash the same bytes in the same
+/// way. The standard library's `Hash` does not ensure that: its bytes depend on the platform and the version of Rust.
 struct Fnv(u64);
 
 impl Default for Fnv {
@@ -201,7 +202,22 @@ impl Default for Fnv {
     }
 }
 
-impl Hasher for Fnv {
+impl Fnv {
+    /// Writes the text and a terminator, which is a byte that UTF-8 never uses.
+    fn write_text(&mut self, text: &str) {
+        self.write(text.as_bytes());
+        self.write(&[0xff]);
+    }
+
+    /// Writes how many dots there are, and then the node and the number of each.
+    fn write_dots<'a>(&mut self, dots: impl ExactSizeIterator<Item = (&'a String, &'a u64)>) {
+        self.write(&(dots.len() as u64).to_le_bytes());
+        for (node, number) in dots {
+            self.write_text(node);
+            self.write(&number.to_le_bytes());
+        }
+    }
+
     fn write(&mut self, bytes: &[u8]) {
         for &byte in bytes {
             self.0 = (self.0 ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
