@@ -31,7 +31,7 @@ pub const SAMPLES: &[Expected] = &[
     ),
     graded(
         "half-finished",
-        "57.33",
+        "54",
         &[
             ("ticks::ticks_agree_with_the_reference", Status::Passed),
             ("ticks::a_full_count_stays_full", Status::Passed),
@@ -42,7 +42,7 @@ pub const SAMPLES: &[Expected] = &[
             ),
         ],
         &[
-            "NOT PASSED  57.33 of 100 points",
+            "NOT PASSED  54 of 100 points",
             "Your code reaches a `todo!()` at src/lib.rs:",
             "not yet implemented",
         ],
