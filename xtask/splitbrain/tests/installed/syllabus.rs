@@ -102,9 +102,11 @@ fn a_released_gradebook_and_workspace_keep_their_versions() {
 
     let workspace = outside.path().join("workspace");
     let update = format!("export --to {}", workspace.display());
-    run(&school, &update, 0, "syllabus version of quorum");
-    let code = std::fs::read_to_string(workspace.join("crates/quorum/src/lib.rs")).unwrap();
-    assert!(code.contains("nodes / 2 + 1"), "the student's code: {code}");
+    run(&school, &update, 0, "updated quorum, leases");
+    let read = |path| std::fs::read_to_string(workspace.join(path)).unwrap();
+    assert!(read("crates/quorum/src/lib.rs").contains("nodes / 2 + 1"));
+    assert!(!read("tools/contracts/quorum.rs").contains("is_decided"));
+    assert!(read("tools/contracts/leases.rs").contains("is_decided"));
 }
 
 #[test]
