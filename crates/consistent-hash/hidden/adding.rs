@@ -2,7 +2,9 @@
 
 use testbed::strategy::{Just, prop_oneof};
 
-use super::rings::{Shown, add, agree_at_size, agree_with_the_reference, remove, with_new_ids};
+use super::rings::{
+    Shown, add, agree_at_size, agree_with_the_reference, remove_if_written, with_new_ids,
+};
 
 #[test]
 fn additions_agree_with_the_reference() {
@@ -13,7 +15,7 @@ fn additions_agree_with_the_reference() {
 #[test]
 fn keys_move_to_a_newcomer_at_each_of_its_positions() {
     let calls = || {
-        let call = prop_oneof![3 => add(vec![0, 1, 2]), 1 => remove()];
+        let call = prop_oneof![3 => add(vec![0, 1, 2]), 1 => remove_if_written()];
         with_new_ids(1..3_usize, 1..4_usize, call)
     };
     agree_with_the_reference("positions of a new node", 90, calls, &[Shown::Moved]);

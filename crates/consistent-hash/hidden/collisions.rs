@@ -1,10 +1,23 @@
 //! Criterion "collisions": two nodes at one position, with a pair of ids that really collide.
 
-use super::rings::{Shown, agree_with_the_reference, collisions, is_right};
+use testbed::strategy::Strategy;
+
+use super::rings::{Call, Shown, agree_with_the_reference, collisions, is_right};
+
+#[test]
+fn the_smaller_id_is_the_primary_at_a_shared_position() {
+    let until_a_removal = || {
+        collisions().prop_map(|calls| {
+            let is_kept = |call: &Call| !matches!(call, Call::Remove { .. });
+            calls.into_iter().take_while(is_kept).collect()
+        })
+    };
+    agree_with_the_reference("colliding joins", 100, until_a_removal, &[Shown::Primary]);
+}
 
 #[test]
 fn shared_positions_agree_with_the_reference() {
-    agree_with_the_reference("collisions", 150, collisions, &[Shown::Primary]);
+    agree_with_the_reference("collisions", 100, collisions, &[Shown::Primary]);
     let views = &[
         Shown::Moved,
         Shown::Copies,

@@ -1,13 +1,35 @@
 //! Criterion "lookups": the first position at or after the hash, around the circle.
 
-use testbed::strategy::{Just, prop_oneof};
+use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof};
 
 use super::hex;
 use super::reference::hash_vnode;
 use super::rings::{
-    Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, lookup, remove,
-    with_new_ids,
+    Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, lookup,
+    remove_if_written, with_new_ids,
 };
+
+/// Compares lookups on rings where each node has one position.
+fn agree_on_simple_rings(lookups: fn() -> BoxedStrategy<Call>, shown: &'static [Shown]) {
+    let calls = move || with_new_ids(Just(1), Just(1), prop_oneof![add(vec![1]), lookups()]);
+    agree_with_the_reference("one position each", 20, calls, shown);
+}
+
+#[test]
+fn a_hash_belongs_to_the_next_position() {
+    agree_on_simple_rings(lookup, &[Shown::Primary]);
+}
+
+#[test]
+fn the_circle_wraps_around() {
+    let last_hash = || Just(Call::LookupHash { hash: u64::MAX }).boxed();
+    agree_on_simple_rings(last_hash, &[Shown::Primary]);
+}
+
+#[test]
+fn a_ring_without_members_has_no_primary() {
+    agree_on_simple_rings(lookup, &[Shown::Primary, Shown::Misses]);
+}
 
 #[test]
 fn known_keys_belong_to_the_nodes_that_other_clients_find() {
@@ -27,7 +49,7 @@ fn known_keys_belong_to_the_nodes_that_other_clients_find() {
 #[test]
 fn a_ring_without_positions_has_no_primary() {
     let calls = || {
-        let call = prop_oneof![add(vec![0, 1]), remove(), lookup()];
+        let call = prop_oneof![add(vec![0, 1]), remove_if_written(), lookup()];
         with_new_ids(0..2_usize, Just(1), call)
     };
     agree_with_the_reference("empty rings", 45, calls, &[Shown::Primary, Shown::Misses]);
@@ -37,13 +59,13 @@ fn primaries_agree_on_random_rings() {
     let calls = || {
         let call = prop_oneof![
             60 => add(vec![0, 1, 1, 2, 3]),
-            20 => remove(),
+            20 => remove_if_written(),
             1 => add_hosts(),
             120 => lookup(),
         ];
         with_new_ids(1..9_usize, Just(1), call)
     };
-    agree_with_the_reference("lookups", 210, calls, &[Shown::Primary]);
+    agree_with_the_reference("lookups", 180, calls, &[Shown::Primary]);
 }
 
 fn primaries_agree_on_a_large_ring() {

@@ -3,7 +3,9 @@
 //! `rings_side.rs` performs them.
 //!
 //! Each of the other modules tests one criterion, except that `shared` and `races` both test the
-//! shared ring, on real threads. This file builds small rings and formats their contents.
+//! shared ring, on real threads. A test needs only the lesson's steps up to its own, so those of the
+//! early steps remove nodes only if `remove_node` is written. This file builds small rings and
+//! formats their contents.
 
 // generated: modules
 mod adding;

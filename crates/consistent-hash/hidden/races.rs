@@ -3,7 +3,7 @@
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Barrier, Mutex, RwLock, TryLockError, mpsc};
 use std::thread;
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 use testbed::lock;
 
@@ -20,17 +20,25 @@ impl Drop for Stop<'_> {
     }
 }
 
+/// Lets another thread run. On a busy machine, yielding may not achieve that, so later turns sleep.
+pub(super) fn give_way(turn: usize) {
+    if turn < 3 {
+        thread::yield_now();
+    } else {
+        thread::sleep(Duration::from_micros(50));
+    }
+}
+
 /// Waits briefly for a condition, and gives up silently, since it may never become true.
 pub(super) fn until(mut condition: impl FnMut() -> bool) {
-    // Mostly spin, because on a busy machine each yield can cost a whole time slice.
-    for _ in 0..25 {
+    for turn in 0..15 {
         for _ in 0..200 {
             if condition() {
                 return;
             }
             std::hint::spin_loop();
         }
-        thread::yield_now();
+        give_way(turn);
     }
 }
 
@@ -97,7 +105,7 @@ fn find_torn_read(
             // running.
             let before = looks.load(Ordering::SeqCst);
             while looks.load(Ordering::SeqCst) == before && !reader.is_finished() {
-                thread::yield_now();
+                until(|| looks.load(Ordering::SeqCst) > before);
             }
             let closed = lock(&gate);
             let guard = owned.read();

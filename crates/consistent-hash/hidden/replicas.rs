@@ -4,13 +4,13 @@ use testbed::strategy::{BoxedStrategy, prop_oneof, select};
 
 use super::rings::{
     Call, Shown, add, add_hosts, agree_at_size, agree_with_the_reference, long_walks, lookup,
-    remove, with_new_ids,
+    remove_if_written, with_new_ids,
 };
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
     let call = prop_oneof![
         60 => add(vec![0, 1, 1, 3]),
-        25 => remove(),
+        25 => remove_if_written(),
         2 => add_hosts(),
         60 => lookup(),
     ];

@@ -2,11 +2,12 @@
 
 use std::collections::HashSet;
 use std::fmt;
+use std::panic::catch_unwind;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, select, vec};
 
-use super::keys;
 use super::reference::hash_vnode;
+use super::{keys, ring};
 
 /// Node ids, deliberately unsorted.
 const IDS: [&str; 8] = ["n2", "n10", "n1#1", "N1", "é", "n1", "", "n1 "];
@@ -87,6 +88,9 @@ pub(super) enum Shown {
     Distinct,
     /// What `simulate_add` and `simulate_remove` predict before each change.
     Forecast,
+    /// The counts in the statistics, for the members that have keys.
+    Counts,
+    /// All counts in the statistics, and their deviation.
     Statistics,
     /// Extends `Primary` to a ring without positions, and `Moved` to the removal of an unknown id.
     /// Otherwise these calls may panic, because that breaks no essential rule.
@@ -117,6 +121,11 @@ pub(super) fn can_replace() -> bool {
     agrees_with_nodes(&["n2", "n1", "n1", "n1", "n1", "n2"], &[Shown::Primary])
 }
 
+/// Returns whether `remove_node` is written.
+fn can_remove() -> bool {
+    catch_unwind(|| ring(1, 1, &["a", "b"]).remove_node("a")).is_ok()
+}
+
 /// Adds and then removes the nodes `ids`, and compares what is `shown` after each change.
 fn agrees_with_nodes(ids: &[&str], shown: &'static [Shown]) -> bool {
     let weights = [2, 3, 1, 0].into_iter().cycle();
@@ -125,7 +134,8 @@ fn agrees_with_nodes(ids: &[&str], shown: &'static [Shown]) -> bool {
         weight,
         address: 1,
     });
-    let removes = ids.iter().map(|id| Call::Remove { id: id.to_string() });
+    let leavers = if can_remove() { ids } else { &[] };
+    let removes = leavers.iter().map(|id| Call::Remove { id: id.to_string() });
 
     let mut calls = vec![Call::New {
         virtual_nodes: 4,
@@ -212,15 +222,18 @@ pub(super) fn agree_at_size(
         virtual_nodes: 1,
         replication_factor,
     }];
-    for change in [
+    let mut changes = vec![
         Call::AddHosts { count: hosts },
         Call::Add {
             id: id(),
             weight,
             address: 1,
         },
-        Call::Remove { id: id() },
-    ] {
+    ];
+    if can_remove() {
+        changes.push(Call::Remove { id: id() });
+    }
+    for change in changes {
         calls.push(change);
         calls.extend_from_slice(&looks);
     }
@@ -254,6 +267,11 @@ pub(super) fn add_hosts() -> BoxedStrategy<Call> {
 
 pub(super) fn remove() -> BoxedStrategy<Call> {
     id().prop_map(|id| Call::Remove { id })
+}
+
+/// Like [`remove`], but generates lookups instead if `remove_node` is not written.
+pub(super) fn remove_if_written() -> BoxedStrategy<Call> {
+    if can_remove() { remove() } else { lookup() }
 }
 
 /// Generates a lookup of a key or a hash. Many of the hashes are at or next to a virtual node.

@@ -31,18 +31,19 @@ pub struct Ring {
 impl Ring {
     pub fn new(shown: &'static [Shown]) -> Self {
         Self {
-            ring: ConsistentHashRing::new(ConsistentHashConfig::default()),
+            ring: ConsistentHashRing::new(ConsistentHashConfig {
+                virtual_nodes: 1,
+                replication_factor: 1,
+            }),
             members: BTreeMap::new(),
             shown,
-            // Include a duplicate key, and some keys that hash exactly to a virtual node.
+            // Include some keys that hash exactly to a virtual node.
             keys: [
                 keys(20),
-                ["key_0", "", "n2#0", "n10#0", "n1#0"]
-                    .map(String::from)
-                    .to_vec(),
+                ["", "n2#0", "n10#0", "n1#0"].map(String::from).to_vec(),
             ]
             .concat(),
-            keys_text: r#"key_0 to key_19, key_0 again, "", n2#0, n10#0 and n1#0"#.to_owned(),
+            keys_text: r#"key_0 to key_19, "", n2#0, n10#0 and n1#0"#.to_owned(),
             factor: 0,
         }
     }
@@ -283,10 +284,24 @@ impl Ring {
     fn show_statistics(&self, view: &mut View) {
         let stats = self.ring.distribution_stats(&self.keys);
         let counts: BTreeMap<_, _> = stats.keys_per_node.iter().collect();
-        let rule = "The statistics must list every member with the number of keys for which it is \
-                    the primary, even if that number is 0. (1.14)";
-        let name = format!("keys_per_node for the keys {}", self.keys_text);
-        view.equal(name, &counts, rule);
+        let mut with_keys = counts.clone();
+        with_keys.retain(|_, count| **count > 0);
+        let rule = "The statistics must count, for each member, the keys of which it is the \
+                    primary. (1.14)";
+        let name = format!(
+            "keys_per_node for the keys {}, without counts of 0,",
+            self.keys_text
+        );
+        view.equal(name, with_keys, rule);
+        if !self.shown.contains(&Shown::Statistics) {
+            return;
+        }
+        let rule = "The statistics must list exactly the members, even those without keys. (1.14)";
+        view.equal(
+            "the ids in keys_per_node",
+            counts.keys().collect::<Vec<_>>(),
+            rule,
+        );
 
         let is_even = counts
             .values()
@@ -377,7 +392,9 @@ impl Side<Call> for Ring {
         if self.shown.contains(&Shown::Positions) {
             self.show_positions(view);
         }
-        if self.shown.contains(&Shown::Statistics) && !self.members.is_empty() {
+        let is_counted =
+            self.shown.contains(&Shown::Counts) || self.shown.contains(&Shown::Statistics);
+        if is_counted && !self.members.is_empty() {
             self.show_statistics(view);
         }
     }

@@ -203,6 +203,23 @@ fn the_weight_multiplies_the_positions() {
     }
 }
 
+/// Section 1.14.
+#[test_kit::test]
+fn virtual_nodes_even_out_the_shares() {
+    let keys: Vec<String> = (0..5_000).map(|number| format!("key_{number}")).collect();
+    for (virtual_nodes, shares) in [(1, [55.1, 41.5, 3.4]), (150, [34.6, 31.3, 34.1])] {
+        let stats = ring(virtual_nodes, 3, &["a", "b", "c"]).distribution_stats(&keys);
+        for (id, share) in ["a", "b", "c"].into_iter().zip(shares) {
+            let count = stats.keys_per_node.get(id).copied().unwrap_or(0);
+            assert!(
+                (count as f64 / 50.0 - share).abs() < 2.5,
+                "with {virtual_nodes} positions per node, {id} should be the primary of about {share}% \
+                 of 5,000 keys; got {count}"
+            );
+        }
+    }
+}
+
 /// Section 1.7. Clockwise, the positions are b#0, c#0, b#1, a#1, a#0 and c#1.
 #[test_kit::test]
 fn the_walk_skips_machines_that_have_a_copy() {

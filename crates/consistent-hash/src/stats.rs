@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
-/// How a set of keys is distributed over the nodes. The formula of the deviation, and the results
-/// without any keys, are optional.
+/// How a set of keys is distributed over the nodes. Not graded: the formula of the deviation, and
+/// the results without any keys.
 #[derive(Debug, Clone)]
 pub struct DistributionStats {
     /// The number of keys of which each node is the primary. Members without keys are listed with 0.
