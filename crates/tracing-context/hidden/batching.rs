@@ -3,9 +3,10 @@
 use std::sync::Arc;
 use std::{mem, thread};
 
-use testbed::{MANY, check, check_eq};
+use testbed::{MANY, check, check_eq, no_progress};
 
 use super::backend::{Backend, FLUSH, FULL_BATCH, Stuck};
+use super::if_implemented;
 use super::numbered_spans::{describe_range, end_all, end_varied, tracer};
 use super::overlaps::Trigger;
 use super::scheduling::{PATIENCE, begin_call, drop_in_a_panic, join, let_other_threads_run, poll};
@@ -120,6 +121,45 @@ fn spans_end_during(trigger: Trigger, waiting: usize) {
 }
 
 #[test]
+fn the_tracer_keeps_exporting_by_itself() {
+    let backend = Backend::new();
+    let tracer = tracer(backend.clone()).with_batching(2, 10);
+    // Any export will do, however late it is and whichever spans it has.
+    let check_exports = |situation: &str| {
+        let calls_before = backend.state().calls;
+        let has_exported = poll(5 * PATIENCE, || {
+            end_all(&tracer, 0..1);
+            backend.state().calls > calls_before
+        });
+        check_eq(
+            &no_progress(format!(
+                "whether export() is called within ten seconds {situation}, while spans keep ending"
+            )),
+            has_exported,
+            true,
+            "The tracer must keep exporting without a flush, even after a slow or failed export. \
+             (1.11)",
+        );
+    };
+
+    let stuck = backend.stick();
+    check_exports("of with_batching(2, 10)");
+    end_all(&tracer, 0..7);
+    drop(stuck);
+    check_exports("of a slow export, behind which 7 spans have piled up");
+
+    for outage in 1..=2 {
+        backend.set_down(true);
+        check_exports(&format!("of the start of outage {outage}"));
+        backend.set_down(false);
+        // The first flush may do no more than wait for the export that fails.
+        tracer.flush();
+        tracer.flush();
+        check_exports(&format!("of the flush that follows outage {outage}"));
+    }
+}
+
+#[test]
 fn full_batches_are_exported_without_a_flush() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone()).with_batching(4, 100);
@@ -177,7 +217,7 @@ fn a_batch_is_full_by_what_waits() {
         end_all(&tracer, flushed + 3..flushed + 4);
         check_eq(
             &format!("dropped(), after a flush of {flushed} spans and 4 more, with room for 6"),
-            tracer.dropped(),
+            if_implemented(|| tracer.dropped()).unwrap_or(0),
             0,
             "The tracer may drop a span only if the buffer is full. Spans that have been exported \
              no longer take up room. (1.13)",

@@ -13,7 +13,7 @@ use super::backend::{
 };
 use super::if_implemented;
 use super::numbered_spans::{end_all, tracer};
-use super::scheduling::{ROUNDS, begin_call, join};
+use super::scheduling::{ROUNDS, begin_call, give_way, join};
 use crate::{ActiveSpan, AlwaysOnSampler, Clock, Tracer};
 
 const DURING_SHUTDOWN: &str =
@@ -57,15 +57,15 @@ fn concurrent_late_spans_are_all_counted(tracer: Arc<Tracer>) {
     );
 }
 
-/// Busy-waits, in order to react within nanoseconds, but yields now and then to other threads.
+/// Busy-waits, in order to react within nanoseconds, but now and then gives way to other threads.
 fn spin_until(is_set: impl Fn() -> bool) {
-    const SPINS_PER_YIELD: u64 = 10_000;
+    const SPINS_PER_TURN: usize = 10_000;
     for spins in 1.. {
         if is_set() {
             return;
         }
-        match spins % SPINS_PER_YIELD {
-            0 => thread::yield_now(),
+        match spins % SPINS_PER_TURN {
+            0 => give_way(spins / SPINS_PER_TURN),
             _ => std::hint::spin_loop(),
         }
     }

@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Duration;
 
-use testbed::strategy::prop_oneof;
 use testbed::{MANY, check, check_eq};
 
 use super::accounting::{FOREVER, Shutdown, shut_down_after_outage};
@@ -28,23 +27,15 @@ const LATER_SPANS: [usize; 4] = [0, 0, 1, 7];
 
 #[test]
 fn all_spans_are_exported_and_none_twice() {
-    let calls = || prop_oneof![until_closed(), with_outages(false)];
-    testbed::compare_bounds!("delivery", 45, calls, Service::default());
-    for trigger in Trigger::ALL {
-        a_backlog_is_exported(trigger);
-        a_failed_batch_is_exported(trigger);
-    }
+    testbed::compare_bounds!("delivery", 22, until_closed, Service::default());
+    Trigger::ALL.into_iter().for_each(a_backlog_is_exported);
 
     // These scenarios mostly sleep, so they run side by side.
     thread::scope(|scope| {
-        let mut scenarios = Vec::new();
-        for trigger in Trigger::ALL {
+        let scenarios = Trigger::ALL.map(|trigger| {
             let overlap = Overlap::new(Rival::TracerThread, trigger).with_delay(OVER_A_SECOND);
-            scenarios.push(scope.spawn(|| overlap.check()));
-        }
-        for spans in [1, 5] {
-            scenarios.push(scope.spawn(move || a_flush_works_after_a_pause(spans)));
-        }
+            scope.spawn(|| overlap.check())
+        });
         scenarios.into_iter().for_each(join);
     });
 }
@@ -122,8 +113,19 @@ fn a_flush_works_after_a_pause(spans: usize) {
 #[test]
 fn a_span_that_is_lost_is_never_reported_as_exported() {
     a_failed_shutdown_reports_its_losses();
-    a_batch_that_keeps_failing_does_not_vanish();
-    jaeger_losses::check_all();
+    Trigger::ALL
+        .into_iter()
+        .for_each(a_failed_batch_is_exported);
+
+    thread::scope(|scope| {
+        // These two mostly sleep, so they run beside the others.
+        let pauses = [1, 5].map(|spans| scope.spawn(move || a_flush_works_after_a_pause(spans)));
+        let calls = || with_outages(false);
+        testbed::compare_bounds!("delivery in outages", 23, calls, Service::default());
+        a_batch_that_keeps_failing_does_not_vanish();
+        jaeger_losses::check_all();
+        pauses.into_iter().for_each(join);
+    });
 }
 
 fn a_failed_shutdown_reports_its_losses() {

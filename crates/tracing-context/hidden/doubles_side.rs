@@ -46,7 +46,7 @@ pub struct BackendState {
 
 impl Backend {
     pub fn state(&self) -> MutexGuard<'_, BackendState> {
-        self.state.lock().unwrap()
+        testbed::lock(&self.state)
     }
 
     /// Makes the next `accepts` exports succeed, and the `refuses` after them fail.

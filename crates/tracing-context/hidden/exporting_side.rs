@@ -123,14 +123,21 @@ impl Service {
         );
     }
 
+    /// Returns `dropped()` once there has been an outage, so that other runs do not need it. Call
+    /// this before locking the backend, which the tracer's thread may be waiting for.
+    fn dropped_in_outages(&self) -> Option<u64> {
+        let tracer = self.tracer.as_ref()?;
+        self.has_failed.then(|| tracer.dropped())
+    }
+
     /// Checks the essential rule: no span is left behind or exported twice.
     fn observe_delivery(&self, view: &mut View) {
+        let dropped = self.dropped_in_outages().unwrap_or(0) as usize;
         let state = self.backend.state();
         let exported: HashSet<&String> = state.taken.iter().map(|span| &span.name).collect();
         if !self.has_overflowed && !self.is_closed {
             // Keeping spans during an outage is a separate rule.
             let was_offered = |name| exported.contains(&name) || state.refused.contains(&name);
-            let dropped = self.tracer.as_ref().map_or(0, Tracer::dropped) as usize;
             let is_counted = self.has_failed && exported.len() + dropped >= self.ended;
             view.holds(
                 "every span that has ended reached the exporter before the exporter's shutdown()",
@@ -148,6 +155,7 @@ impl Service {
 
     /// Records the results that must equal the reference's.
     fn observe_backend(&self, view: &mut View) {
+        let dropped = self.dropped_in_outages();
         let state = self.backend.state();
         view.equal(
             "whether all batches are small enough",
@@ -162,17 +170,23 @@ impl Service {
         );
 
         if !self.has_overflowed {
+            let rule = if self.is_closed {
+                "The tracer must export nothing more after its shutdown. (1.12)"
+            } else if self.has_failed {
+                "If a batch fails, the tracer must keep it, and retry it at the next flush. (1.13)"
+            } else {
+                "A flush, shutdown or drop must export every span that has ended. (1.12)"
+            };
             view.text(
                 "the list of exported spans (numbered as they end)",
                 describe_names(state.taken.iter().map(|span| span.name.clone()).collect()),
-                "A flush must export every span that has ended. If a batch fails, the tracer must \
-                 keep it and retry it. (1.12, 1.13)",
+                rule,
             );
         }
-        if let Some(tracer) = &self.tracer {
+        if let Some(dropped) = dropped {
             view.equal(
                 "the number of exported spans plus dropped()",
-                state.taken.len() as u64 + tracer.dropped(),
+                state.taken.len() as u64 + dropped,
                 EXPORTED_OR_COUNTED,
             );
         }

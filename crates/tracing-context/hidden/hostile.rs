@@ -21,6 +21,7 @@ static HAS_BAGGAGE: LazyLock<bool> = LazyLock::new(|| {
 
 #[test]
 fn no_header_makes_a_service_panic() {
+    check_that_headers_are_used();
     for_each_text("hostile::no_header_makes_a_service_panic", |text| {
         let explain = |action: &str| {
             format!("{action} caused a panic, so any client could stop the service. (1.8)")
@@ -32,11 +33,11 @@ fn no_header_makes_a_service_panic() {
         catch_unwind(|| parse(text))
             .map_err(|_| explain("Parsing this text as an id, traceparent or tracestate"))
     });
-    check_that_headers_are_used();
 }
 
 #[test]
 fn nothing_is_sent_that_could_be_another_header() {
+    check_that_headers_are_used();
     for_each_text(
         "hostile::nothing_is_sent_that_could_be_another_header",
         |text| {
@@ -57,7 +58,6 @@ fn nothing_is_sent_that_could_be_another_header() {
             )
         },
     );
-    check_that_headers_are_used();
 }
 
 /// A library that reads and sends nothing would be safe, but has not earned these points.

@@ -3,6 +3,7 @@
 //!
 //! Redirects and bodies that cannot be read only cost points, so `answers` tests them.
 
+use std::io::Write;
 use std::net::TcpStream;
 use std::panic::catch_unwind;
 use std::sync::Arc;
@@ -30,6 +31,7 @@ pub(super) fn check_all() {
     no_span_is_left_out();
     an_error_status_is_a_failure();
     a_missing_answer_is_a_failure();
+    a_late_answer_confirms_no_other_batch();
     a_shutdown_counts_a_refused_batch();
 }
 
@@ -68,7 +70,7 @@ fn check_success(status: &'static str, body: &'static str, spans: Vec<Span>) {
     );
 }
 
-fn check_failure(jaeger: JaegerExporter, situation: &str) {
+fn check_failure(jaeger: &JaegerExporter, situation: &str) {
     check_eq(
         &format!("whether export() is Ok if the receiver {situation}"),
         jaeger.export(two_spans()).is_ok(),
@@ -121,27 +123,42 @@ fn an_error_status_is_a_failure() {
         "504 Gateway Timeout",
     ] {
         let (endpoint, _) = receiver(&[(status, "{}"); REPEATS]);
-        check_failure(JaegerExporter::new(endpoint), &format!("answers {status}"));
+        check_failure(&JaegerExporter::new(endpoint), &format!("answers {status}"));
     }
 }
 
 fn a_missing_answer_is_a_failure() {
     let (endpoint, _) = receiver(&[(DISCONNECT, ""); REPEATS]);
-    check_failure(JaegerExporter::new(endpoint), "closes the connection");
+    check_failure(&JaegerExporter::new(endpoint), "closes the connection");
 
     // The client's end of a connection reserves a port on which nothing listens.
-    let (listener, endpoint) = listen();
+    let (listener, _) = listen();
     let client = TcpStream::connect(listener.local_addr().unwrap()).unwrap();
     let closed_port = format!("http://{}", client.local_addr().unwrap());
-    check_failure(JaegerExporter::new(closed_port), "refuses the connection");
+    check_failure(&JaegerExporter::new(closed_port), "refuses the connection");
+}
 
+fn a_late_answer_confirms_no_other_batch() {
+    let (listener, endpoint) = listen();
+    let Some(jaeger) = if_implemented(|| JaegerExporter::new(endpoint).with_timeout(ms(30))) else {
+        return;
+    };
+    listener.set_nonblocking(true).unwrap();
     // Ignoring the timeout loses no span, so the listener closes in the end.
+    let listener = Arc::new(listener);
+    let while_open = Arc::downgrade(&listener);
     thread::spawn(move || {
         thread::sleep(ms(500));
         drop(listener);
     });
-    if let Some(impatient) = if_implemented(|| JaegerExporter::new(endpoint).with_timeout(ms(30))) {
-        check_failure(impatient, "does not answer within the timeout");
+    check_failure(&jaeger, "does not answer within the timeout");
+
+    if let Some(Ok((mut first, _))) = while_open.upgrade().map(|listener| listener.accept()) {
+        let _ = first.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+        check_failure(
+            &jaeger,
+            "answers 200 only to the previous export, which has timed out",
+        );
     }
 }
 

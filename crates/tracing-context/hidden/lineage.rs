@@ -7,6 +7,7 @@ use testbed::{Random, check_eq, check_text};
 
 use super::backend::Backend;
 use super::header_inputs::{ALL_FLAGS, remote_context};
+use super::if_implemented;
 use super::numbered_spans::{ALL_KINDS, HAS_DETAILS};
 use super::otlp_json::{id, spans};
 use super::receiver::{OK, REPEATS, receiver};
@@ -33,7 +34,9 @@ pub(super) fn for_each_child(check: Check) {
     let mut random = Random::of("lineage");
     for sampler in samplers {
         let backend = Backend::new();
-        let tracer = Tracer::new("test", sampler, backend.clone()).with_batching(4, 8);
+        // The lesson's first tracer has neither batches nor a shutdown.
+        let new_tracer = || Tracer::new("test", sampler.clone(), backend.clone());
+        let tracer = if_implemented(|| new_tracer().with_batching(4, 8)).unwrap_or_else(new_tracer);
         let mut tree = Tree {
             tracer: &tracer,
             random: &mut random,
@@ -47,8 +50,9 @@ pub(super) fn for_each_child(check: Check) {
         tree.grow(Situation::Overflowing);
         drop(stuck);
 
-        let _ = tracer.shutdown();
-        tree.grow(Situation::ShutDown);
+        if if_implemented(|| tracer.shutdown()).is_some() {
+            tree.grow(Situation::ShutDown);
+        }
     }
 }
 

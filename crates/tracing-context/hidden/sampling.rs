@@ -10,7 +10,7 @@ use super::backend::Backend;
 use super::header_inputs::{context, parent_header, remote_context};
 use super::if_implemented;
 use super::lineage::for_each_child;
-use crate::{AlwaysOffSampler, AlwaysOnSampler, Sampler, Tracer};
+use crate::{AlwaysOffSampler, AlwaysOnSampler, Sampler, TraceFlags, Tracer};
 
 const INHERITS: &str = "A child span must inherit its parent's sampling decision, whatever the \
     child's sampler would say, so that the trace has no gaps. (1.10)";
@@ -137,7 +137,7 @@ fn a_link_does_not_override_the_sampler() {
     let tracer = Tracer::new("test", Arc::new(AlwaysOffSampler), Backend::new());
     let root = tracer
         .span("root")
-        .with_link(context(&parent_header("01")))
+        .with_link(remote_context(TraceFlags::SAMPLED))
         .start();
     check_eq(
         "is_sampled() of a root with a link to a sampled span, under `AlwaysOffSampler`",
@@ -151,7 +151,10 @@ fn a_link_does_not_override_the_sampler() {
 #[test]
 fn what_is_not_sampled_is_neither_exported_nor_lost() {
     agree_with_the_reference("what is not sampled", Focus::Exports);
+    if_implemented(a_late_span_is_counted_only_if_it_is_sampled);
+}
 
+fn a_late_span_is_counted_only_if_it_is_sampled() {
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), Backend::new());
     let _ = tracer.shutdown();
     drop(tracer.span_with_parent("late", &remote_context(0)).start());

@@ -81,9 +81,11 @@ impl Side<Call> for Service {
         }
         if let Focus::Exports = self.focus {
             self.tracer.flush();
+            // The lesson comes to `dropped` after sampling.
+            let dropped = if_implemented(|| self.tracer.dropped()).unwrap_or(0);
             view.equal(
                 "the number of exported spans, and dropped()",
-                (self.backend.state().taken.len(), self.tracer.dropped()),
+                (self.backend.state().taken.len(), dropped),
                 "Sampled spans are exported. Spans that are not sampled must be neither exported \
                  nor counted in `dropped()`. (1.10)",
             );

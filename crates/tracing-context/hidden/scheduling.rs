@@ -26,6 +26,17 @@ pub(super) fn let_other_threads_run(times: usize) {
     }
 }
 
+/// Yields in the first turns of a waiting loop, and sleeps in later ones, so that the awaited
+/// thread gets to run on a busy machine.
+pub(super) fn give_way(turn: usize) {
+    const YIELDING_TURNS: usize = 16;
+    if turn < YIELDING_TURNS {
+        thread::yield_now();
+    } else {
+        thread::sleep(Duration::from_micros(50));
+    }
+}
+
 /// Runs `call` on a thread of its own, and gives it time to return or to block.
 pub(super) fn begin_call<'scope, T: Send + 'scope>(
     scope: &'scope Scope<'scope, '_>,
@@ -38,9 +49,9 @@ pub(super) fn begin_call<'scope, T: Send + 'scope>(
         call()
     });
     // With a channel, this thread would wake up and preempt the other one just before its call.
-    while !has_begun.load(Ordering::SeqCst) {
-        thread::yield_now();
-    }
+    (0..)
+        .take_while(|_| !has_begun.load(Ordering::SeqCst))
+        .for_each(give_way);
     let_other_threads_run(TURNS_TO_BLOCK);
     thread
 }

@@ -12,7 +12,7 @@ use testbed::{MANY, check_eq};
 
 use super::backend::{Backend, FLUSH};
 use super::doubles::submission_side::Wall;
-use super::header_inputs::{context, parent_header, remote_context};
+use super::header_inputs::remote_context;
 use super::jaeger_losses::can_export;
 use super::lineage::{check_parents_reach_jaeger, for_each_child};
 use super::numbered_spans::{HAS_DETAILS, tracer};
@@ -316,7 +316,7 @@ fn a_large_span_loses_nothing() {
     let mut builder = tracer.span(long.clone());
     for number in 0..MANY {
         builder = builder
-            .with_link(context(&parent_header("01")))
+            .with_link(remote_context(TraceFlags::SAMPLED))
             .with_attribute(format!("a{number}"), 1);
     }
     let mut span = builder.start();

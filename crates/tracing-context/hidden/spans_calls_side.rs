@@ -281,7 +281,7 @@ impl Side<Call> for Service {
             Call::SetClock(seconds) => *self.clock.0.lock().unwrap() = at(*seconds),
             Call::Start(start) => {
                 self.start(start);
-                let rule = "`service_name` must return the name that the tracer was given. (1.2)";
+                let rule = "`service_name` must return the name that the tracer was given. (1.9)";
                 view.equal("service_name()", self.tracer.service_name(), rule);
             }
             Call::Change(..) | Call::End(..) if self.active.is_empty() => {}

@@ -26,7 +26,7 @@ struct State {
     outage: Range<usize>,
     failures: usize,
     is_hanging: bool,
-    has_begun_export: bool,
+    begun_exports: usize,
     shutdowns: usize,
 }
 
@@ -61,21 +61,25 @@ impl Backend {
     }
 
     pub fn begins_export_within(&self, timeout: Duration) -> bool {
-        let is_idle = |state: &mut State| !state.has_begun_export;
+        let is_idle = |state: &mut State| state.begun_exports == 0;
         let (state, _) = self
             .changed
             .wait_timeout_while(self.state(), timeout, is_idle)
             .unwrap();
-        state.has_begun_export
+        state.begun_exports > 0
     }
 
     pub fn wait_for_first_export(&self) {
-        drop(self.wait_while(|state| !state.has_begun_export));
+        drop(self.wait_while(|state| state.begun_exports == 0));
     }
 
     /// Waits until `export` or `shutdown` has been called.
     pub fn wait_for_first_call(&self) {
-        drop(self.wait_while(|state| !state.has_begun_export && state.shutdowns == 0));
+        drop(self.wait_while(|state| state.begun_exports == 0 && state.shutdowns == 0));
+    }
+
+    pub fn begun_exports(&self) -> usize {
+        self.state().begun_exports
     }
 
     pub fn failures(&self) -> usize {
@@ -128,7 +132,7 @@ impl Backend {
 
 impl SpanExporter for Backend {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
-        self.state().has_begun_export = true;
+        self.state().begun_exports += 1;
         self.changed.notify_all();
         let mut state = self.wait_while(|state| state.is_hanging);
 

@@ -1,6 +1,8 @@
 //! The export of spans that have ended.
 
 use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
 
 use super::backend::{Backend, ENDLESS, end_spans};
 use super::runs::{LONG, run_once};
@@ -27,6 +29,44 @@ fn a_full_batch_goes_out_by_itself_and_a_failed_one_is_kept() {
             [2, 1],
             "the batch that failed should be kept, and retried by the next flush"
         );
+    });
+}
+
+/// Section 1.11, hints 4 and 5.
+#[test_kit::test]
+fn the_tracer_keeps_exporting_by_itself() {
+    run_once(|run| {
+        let backend = Arc::new(Backend::default());
+        let tracer = backend.tracer(run, 2, 10);
+        let await_export = || {
+            run.step("spans keep ending, so the tracer should call `export` without a flush");
+            let before = backend.begun_exports();
+            while backend.begun_exports() == before {
+                end_spans(&tracer, 0..1);
+                thread::sleep(Duration::from_millis(1));
+            }
+        };
+
+        let hang = backend.hang();
+        await_export();
+        run.step("7 spans pile up behind that export, which is slow");
+        end_spans(&tracer, 0..7);
+        drop(hang);
+        await_export();
+
+        for _ in 0..2 {
+            run.step("the tracer is flushed, and the backend goes down");
+            tracer.flush();
+            backend.plan_outage(0, ENDLESS);
+            await_export();
+            // This flush waits for the export, so that it fails before the backend recovers.
+            tracer.flush();
+
+            run.step("the backend recovers, and the tracer is flushed");
+            backend.plan_outage(0, 0);
+            tracer.flush();
+            await_export();
+        }
     });
 }
 
@@ -65,7 +105,7 @@ fn requests_go_on_while_the_backend_hangs() {
             if flush {
                 run.case("another thread flushes, which should export a batch that is not full");
                 let tracer = Arc::clone(&tracer);
-                std::thread::spawn(move || {
+                thread::spawn(move || {
                     end_spans(&tracer, 5..6);
                     tracer.flush();
                 });

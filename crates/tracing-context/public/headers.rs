@@ -23,11 +23,22 @@ fn each_flag_is_a_bit_of_its_own() {
             "for the flags {bits:02x}, `is_sampled` should test only bit 0x01, and `is_random` \
              only bit 0x02"
         );
+    }
+}
 
-        let header = format!("{}{bits:02x}", &HEADER[..53]);
+/// Section 1.4, hints 3 and 4.
+#[test_kit::test]
+fn unknown_flags_and_later_versions_are_read() {
+    let ids = &HEADER[3..52];
+    for (header, is_sampled) in [
+        (format!("00-{ids}-02"), false),
+        (format!("00-{ids}-03"), true),
+        (format!("00-{ids}-09"), true),
+        (format!("01-{ids}-01-more"), true),
+    ] {
         assert_eq!(
             TraceContext::from_traceparent(&header).map(|context| context.flags.is_sampled()),
-            Some(expected.0),
+            Some(is_sampled),
             "{header} should be accepted, and only bit 0x01 should decide whether it is sampled"
         );
     }
@@ -100,18 +111,21 @@ fn a_new_member_of_a_trace_state_comes_first() {
 /// Section 1.7.
 #[test_kit::test]
 fn baggage_is_encoded_where_it_must_be() {
-    let mut baggage = Baggage::new();
-    baggage.set("serverNode", "DF 28");
-    assert_eq!(
-        baggage.to_header(),
-        "serverNode=DF%2028",
-        "a space in a value should be percent-encoded: the header does not allow it"
-    );
-    assert_eq!(
-        Baggage::from_header("serverNode=DF%2028").get("serverNode"),
-        Some("DF 28"),
-        "a percent-encoded value should be decoded when the header is read"
-    );
+    for (value, encoded) in [("Paris, Texas", "Paris%2C%20Texas"), ("%2C", "%252C")] {
+        let header = format!("city={encoded}");
+        let mut baggage = Baggage::new();
+        baggage.set("city", value);
+        assert_eq!(
+            baggage.to_header().to_lowercase(),
+            header.to_lowercase(),
+            "a comma, a space and a `%` in the value {value:?} should be percent-encoded"
+        );
+        assert_eq!(
+            Baggage::from_header(&header).get("city"),
+            Some(value),
+            "the value in {header:?} should be decoded once when the header is read"
+        );
+    }
 }
 
 /// Section 1.6.
@@ -134,6 +148,14 @@ fn the_bank_continues_below_the_span_of_the_shop() {
         (bank.flags.is_sampled(), bank.trace_state.as_str()),
         (true, "rojo=1"),
         "the flags and the state should travel with the ids"
+    );
+
+    headers.insert("tracestate".to_string(), "garbled".to_string());
+    let received = W3CTraceContextPropagator.extract(&headers);
+    assert_eq!(
+        received.map(|context| (context.span_id, context.trace_state)),
+        Some((shop.span_id, String::new())),
+        "a malformed `tracestate` should be dropped, and the trace should be kept"
     );
 }
 

@@ -4,19 +4,17 @@ use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};
 use std::sync::mpsc::{Receiver, channel};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, UNIX_EPOCH};
 
 use super::runs::{LONG, run_once};
 use crate::{JaegerExporter, SpanBuilder, SpanExporter, SpanId};
-
-const SHORT_TIMEOUT: Duration = Duration::from_millis(50);
 
 struct Request {
     head: String,
     body: String,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy)]
 enum Answer {
     Http {
         status: u16,
@@ -25,8 +23,6 @@ enum Answer {
     /// Status 200, with a body that is shorter than announced.
     Truncated,
     Disconnect,
-    /// No answer until well after `SHORT_TIMEOUT`.
-    Silence,
 }
 
 impl Answer {
@@ -34,7 +30,7 @@ impl Answer {
         match self {
             Self::Http { status, .. } => (200..300).contains(&status),
             Self::Truncated => true,
-            Self::Disconnect | Self::Silence => false,
+            Self::Disconnect => false,
         }
     }
 }
@@ -86,10 +82,6 @@ fn serve(answer: Answer) -> (String, Receiver<Request>) {
                 Answer::Http { status, body } => response(status, body.len(), body),
                 Answer::Truncated => response(200, 100, "{"),
                 Answer::Disconnect => continue,
-                Answer::Silence => {
-                    thread::sleep(10 * SHORT_TIMEOUT);
-                    continue;
-                }
             };
             let _ = stream.write_all(text.as_bytes());
         }
@@ -102,14 +94,19 @@ fn serve(answer: Answer) -> (String, Receiver<Request>) {
 fn a_span_is_posted_to_jaeger() {
     let (endpoint, requests) = serve(Answer::Http {
         status: 200,
-        body: "{}",
+        body: r#"{"partialSuccess": {"rejectedSpans": "1"}}"#,
     });
     let mut span = SpanBuilder::new("GET /carts").start().end();
     span.context.span_id = SpanId(0x5678);
     span.context.parent_span_id = Some(SpanId(0x1234));
-    JaegerExporter::new(endpoint)
-        .export(vec![span])
-        .expect("the export should succeed: the receiver answers 200");
+    span.start_time = UNIX_EPOCH + Duration::from_secs(9);
+    let exporter = JaegerExporter::new(endpoint);
+    let result = exporter.export(vec![span]);
+    assert_eq!(
+        (result.is_ok(), exporter.rejected()),
+        (true, 1),
+        "a partial success should be `Ok`, and `rejected()` should count its span; got {result:?}"
+    );
 
     let Request { head, body } = requests
         .recv_timeout(LONG)
@@ -127,10 +124,11 @@ fn a_span_is_posted_to_jaeger() {
     for field in [
         r#""spanId":"0000000000005678""#,
         r#""parentSpanId":"0000000000001234""#,
+        r#""startTimeUnixNano":"9000000000""#,
     ] {
         assert!(
             compact.contains(field),
-            "the body should have {field}, so that Jaeger can build the tree; got {body}"
+            "the body should have {field}; got {body}"
         );
     }
 }
@@ -145,7 +143,7 @@ fn the_status_decides_whether_an_export_has_succeeded() {
         r#"{"partialSuccess": {"rejectedSpans": "2", "errorMessage": "too old"}}"#,
     ];
     run_once(|run| {
-        let mut answers = vec![Answer::Disconnect, Answer::Silence, Answer::Truncated];
+        let mut answers = vec![Answer::Disconnect, Answer::Truncated];
         answers.extend(BODIES.map(|body| Answer::Http { status: 200, body }));
         for status in [202, 204, 300, 400, 404, 413, 429, 500, 503] {
             answers.push(Answer::Http { status, body: "" });
@@ -156,17 +154,37 @@ fn the_status_decides_whether_an_export_has_succeeded() {
                 "two spans are exported, and the answer is {answer:?}"
             ));
             let (endpoint, _) = serve(answer);
-            let mut exporter = JaegerExporter::new(endpoint);
-            if answer == Answer::Silence {
-                exporter = exporter.with_timeout(SHORT_TIMEOUT);
-            }
             let spans = ["order", "charge"].map(|name| SpanBuilder::new(name).start().end());
-            let result = exporter.export(spans.into());
+            let result = JaegerExporter::new(endpoint).export(spans.into());
             assert_eq!(
                 result.is_ok(),
                 answer.is_success(),
                 "`export` should return `Ok` exactly if the status is 2xx (1.14); got {result:?}"
             );
         }
+    });
+}
+
+/// Section 1.14, hint 3.
+#[test_kit::test]
+fn a_late_answer_confirms_no_other_batch() {
+    run_once(|run| {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        listener.set_nonblocking(true).unwrap();
+        let endpoint = format!("http://{}", listener.local_addr().unwrap());
+        let exporter = JaegerExporter::new(endpoint).with_timeout(Duration::from_millis(50));
+        let check_failure = || {
+            let result = exporter.export(vec![SpanBuilder::new("order").start().end()]);
+            result.expect_err("`export` should fail if its own request gets no answer (1.14)");
+        };
+
+        run.step("an export gets no answer, and should time out");
+        check_failure();
+        run.step("the receiver answers that export with 200, but does not answer the next one");
+        let mut first = listener.accept();
+        if let Ok((stream, _)) = &mut first {
+            let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n");
+        }
+        check_failure();
     });
 }

@@ -1,9 +1,14 @@
 //! Spans, from their start to their export.
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
+use std::thread;
 
 use super::backend::Backend;
-use crate::{AlwaysOffSampler, AlwaysOnSampler, SpanBuilder, Tracer};
+use crate::{
+    AlwaysOffSampler, AlwaysOnSampler, RatioSampler, Sampler, SpanBuilder, TraceContext, TraceId,
+    Tracer,
+};
 
 /// Section 1.10, hint 4.
 #[test_kit::test]
@@ -83,26 +88,29 @@ fn the_root_decides_for_the_whole_trace() {
 /// Section 1.4, hint 5.
 #[test_kit::test]
 fn a_grandchild_is_below_the_child_and_not_below_the_root() {
-    let tracer = Tracer::new(
-        "test",
-        Arc::new(AlwaysOnSampler),
-        Arc::new(Backend::default()),
-    );
-    let order = tracer.span("order").start();
-    let charge = tracer.span_with_parent("charge", order.context()).start();
-    let query = tracer.span_with_parent("query", charge.context()).start();
+    let order = TraceContext::new_root();
+    let reservation = order.child();
+    let postage = reservation.child();
     assert_eq!(
-        (
-            charge.context().parent_span_id,
-            query.context().parent_span_id
-        ),
-        (
-            Some(order.context().span_id),
-            Some(charge.context().span_id)
-        ),
-        "the parent of \"charge\" should be \"order\", and the parent of \"query\" should be \
-         \"charge\""
+        (reservation.parent_span_id, postage.parent_span_id),
+        (Some(order.span_id), Some(reservation.span_id)),
+        "the parent of a child should be the root, and that of a grandchild should be the child"
     );
+}
+
+/// Section 1.10, hint 5.
+#[test_kit::test]
+fn a_ratio_sampler_keeps_the_ids_whose_last_56_bits_are_high() {
+    let sampler = RatioSampler::new(0.25);
+    let mut context = TraceContext::new_root();
+    for (id, expected) in [(0xc1 << 48, true), (0xffbf << 48, false)] {
+        context.trace_id = TraceId(id);
+        assert_eq!(
+            sampler.should_sample(&context, "order"),
+            expected,
+            "{id:#x} should be sampled exactly if its last 56 bits are at least 0xc0000000000000"
+        );
+    }
 }
 
 /// Section 1.9. `end` consumes the span, so `Drop` runs after it.
@@ -112,6 +120,12 @@ fn ended_and_dropped_spans_arrive_once_each() {
     let tracer = Tracer::new("test", Arc::new(AlwaysOnSampler), backend.clone());
     tracer.span("ended").start().end();
     drop(tracer.span("dropped").start());
+    let span = tracer.span("dropped in a panic").start();
+    let request = thread::spawn(move || {
+        let _span = span;
+        resume_unwind(Box::new("the request crashes"));
+    });
+    let _ = request.join();
     tracer.flush();
 
     let spans = backend.spans();
@@ -119,7 +133,7 @@ fn ended_and_dropped_spans_arrive_once_each() {
     names.sort_unstable();
     assert_eq!(
         names,
-        ["dropped", "ended"],
+        ["dropped", "dropped in a panic", "ended"],
         "a flush should export each span once, however it ended"
     );
 }
