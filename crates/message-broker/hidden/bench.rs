@@ -1,11 +1,12 @@
 //! Runs a scenario on the submission, and records each call with its result.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use super::call::{self, Call, group_by_partition, name_of};
 use super::model::client::{POLL_TIMEOUT, TestClock, if_implemented, join, read_all};
-use super::{id, message, topic};
+use super::{config, id, message, topic};
 use crate::{
     BrokerConfig, BrokerError, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset,
     PartitionId, PublishResult,
@@ -34,6 +35,8 @@ pub(super) struct Bench {
     pub(super) polled: Vec<ConsumedMessage>,
     /// The number of groups that `read_topic` has used.
     readers: usize,
+    /// The number of partitions of each topic that `Create` has made.
+    partitions: BTreeMap<String, u32>,
 }
 
 impl Bench {
@@ -49,6 +52,7 @@ impl Bench {
             stored: Vec::new(),
             polled: Vec::new(),
             readers: 0,
+            partitions: BTreeMap::new(),
         }
     }
 
@@ -249,12 +253,21 @@ impl Bench {
         let group = id(self.group);
         let broker = &mut self.broker;
         let done = match call {
-            Call::Create(name, partitions) => broker.create_topic(topic(name, partitions)),
+            Call::Create(name, partitions) => broker
+                .create_topic(topic(name, partitions))
+                .map(|()| _ = self.partitions.insert(id(name), partitions)),
             Call::Delete(name) => broker.delete_topic(&id(name)),
             Call::Publish(to, count) => {
                 self.stored.clear();
+                let keys = match self.partitions.get(to) {
+                    Some(&partitions) if partitions > 1 => keys_that_spread(partitions),
+                    _ => vec![None],
+                };
                 for _ in 0..count {
-                    let new = message(&format!("m{}", self.published));
+                    let new = Message {
+                        key: keys[self.published % keys.len()].clone(),
+                        ..message(&format!("m{}", self.published))
+                    };
                     self.published += 1;
                     self.stored.push(broker.publish(&id(to), new)?);
                 }
@@ -282,6 +295,32 @@ impl Bench {
         };
         done.map(|()| id("Ok"))
     }
+}
+
+/// Returns keys that reach each partition when they are used in turn. Messages without a key should
+/// do so by themselves. If they do not on a scratch broker, keys are found by trial, so that the
+/// mistake costs points only in "publishing".
+fn keys_that_spread(partitions: u32) -> Vec<Option<Vec<u8>>> {
+    let mut broker = MessageBroker::with_clock(config(), Arc::new(TestClock::new()));
+    _ = broker.create_topic(topic("t", partitions));
+    let mut partition_of = |number: u32, key| {
+        let probe = Message {
+            key,
+            ..message(&number.to_string())
+        };
+        broker.publish(&id("t"), probe).ok().map(|it| it.partition)
+    };
+
+    let reached: BTreeSet<_> = (0..partitions).map(|it| partition_of(it, None)).collect();
+    if reached.len() == partitions as usize {
+        return vec![None];
+    }
+    let mut keys = BTreeMap::new();
+    for number in partitions..20 * partitions {
+        let key = Some(number.to_string().into_bytes());
+        keys.insert(partition_of(number, key.clone()), key);
+    }
+    keys.into_values().collect()
 }
 
 fn or_nothing(text: &str) -> &str {

@@ -173,17 +173,26 @@ fn a_partition_moves_on_behind_dead_letters() {
 /// With a `max_delivery_attempts` of 0, no message becomes a dead letter.
 #[test]
 fn a_limit_of_zero_gives_nothing_up() {
-    let mut bench = Bench::with(with_max_attempts(0), 1, &["c"]);
-    bench.run(Publish("t", 1));
     // A broker might stand in for "no limit" with a number such as 255 or 1,000.
-    for _ in 0..1_100 {
-        bench.expect(
-            Poll("c", 10),
-            "t:0 [0]",
-            "When `max_delivery_attempts` is 0, there is no limit, so a nacked message is always \
-             delivered again. (1.2)",
+    const MAX_NACKS: usize = 1_100;
+
+    for limit in [2, 0] {
+        let mut bench = Bench::with(with_max_attempts(limit), 1, &["c"]);
+        bench.run(Publish("t", 1));
+        let mut nacks = 0;
+        while nacks < MAX_NACKS && bench.run(Poll("c", 10)) == "t:0 [0]" {
+            bench.run(Nack("c", &[("t:0", 0)]));
+            nacks += 1;
+        }
+        bench.check(
+            &format!("whether the broker has given up on the message after {nacks} nacks"),
+            nacks < MAX_NACKS,
+            limit != 0,
+            &format!(
+                "A message that keeps failing becomes a dead letter, unless \
+                 `max_delivery_attempts`, here {limit}, is 0. (1.2, 1.11)"
+            ),
         );
-        bench.run(Nack("c", &[("t:0", 0)]));
     }
 }
 

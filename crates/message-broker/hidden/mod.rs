@@ -12,6 +12,9 @@
 //! - The `model` checks the essential rules on runs that mix all features. It is shared with the
 //!   public tests, in `public/model`.
 //!
+//! The tests of a criterion need no later step of the lesson than its own, with at most one
+//! exception. Until step 5, a group has one member, so they use a solo `scene`.
+//!
 //! In all messages, `t:0 [3, 4]` means the offsets 3 and 4 of partition 0 of topic t.
 
 // generated: modules

@@ -4,6 +4,7 @@ use super::Call::{
     Acknowledge, Cleanup, Commit, Create, Delete, Join, Leave, Nack, Poll, Publish, Seek,
 };
 use super::call::Offsets;
+use super::model::client::if_implemented;
 use super::model::rules;
 use super::progress::{self, Essential, Scene};
 use super::random_calls::{self, MaxPartitions};
@@ -143,6 +144,18 @@ fn what_was_not_delivered_cannot_be_committed() {
             (1, random_calls::joins()),
         ]
     });
+}
+
+#[test]
+fn commits_stay_in_range_while_members_come_and_go() {
+    // A broker that delivers nothing would keep the rule too.
+    let mut bench = Bench::with(config(), 1, &["c"]);
+    bench.run(Publish("t", 1));
+    let delivered = bench.drain("c", 10);
+    let what = testbed::no_progress("offsets delivered");
+    let rule = "A poll must deliver the messages that are waiting. (1.5)";
+    bench.check(&what, delivered, "t:0 [0]", rule);
+
     check_rule(&rules::COMMITS);
 }
 
@@ -174,19 +187,18 @@ fn a_place_that_does_not_exist_is_named() {
 
 #[track_caller]
 fn check_reports_refused(bench: &mut Bench, offsets: Offsets<'_>, errors: &[&str], rule: &str) {
-    for report in [Acknowledge, Nack, Commit] {
+    for report in [Acknowledge, Commit] {
         bench.expect_one_of(report("c", offsets), errors, rule);
     }
+    if_implemented(|| bench.expect_one_of(Nack("c", offsets), errors, rule));
 }
 
 #[test]
 fn every_report_is_answered_and_committed_as_by_the_reference() {
-    a_partly_valid_report_changes_nothing();
-
     let scene = Scene {
         compares_answers: true,
         compares_committed: true,
-        ..Scene::new(config())
+        ..Scene::solo(config())
     };
     let name = "offsets::every_report_is_answered_and_committed_as_by_the_reference";
     let runs = 150;
@@ -196,11 +208,11 @@ fn every_report_is_answered_and_committed_as_by_the_reference() {
             (4, random_calls::polls()),
             (4, random_calls::acks(MaxPartitions(3))),
             (4, random_calls::commits(MaxPartitions(3))),
-            (1, random_calls::joins()),
         ]
     });
 }
 
+#[test]
 fn a_partly_valid_report_changes_nothing() {
     // The broker may copy the offsets into a `HashMap` of its own, whose order is random. It then
     // meets the valid one first in only half of the calls.
@@ -208,13 +220,13 @@ fn a_partly_valid_report_changes_nothing() {
 
     let valid = ("t:0", 1);
     let undelivered = ("t:1", 9);
-    let not_owned = ("u:0", 0);
+    let not_owned = ("u:0", 1);
     let unknown = ("x:0", 0);
     for invalid in [undelivered, not_owned, unknown] {
         for offsets in [[valid, invalid], [invalid, valid]].repeat(REPETITIONS) {
-            for report in [Commit, Acknowledge, Nack] {
-                check_changes_nothing(report("c", &offsets));
-            }
+            check_changes_nothing(Commit("c", &offsets));
+            check_changes_nothing(Acknowledge("c", &offsets));
+            if_implemented(|| check_changes_nothing(Nack("c", &offsets)));
         }
     }
 }

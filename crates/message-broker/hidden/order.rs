@@ -1,4 +1,5 @@
-//! Criterion "order": each partition is delivered in order, whatever happens to it.
+//! Criterion "order": each partition is delivered in order, whatever happens to it. The histories
+//! need groups with several members, so their points count towards "promises".
 
 use std::collections::BTreeMap;
 

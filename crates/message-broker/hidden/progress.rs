@@ -1,7 +1,7 @@
 //! Makes random calls on the submission and on the reference, and compares the progress of their
 //! groups.
 
-use testbed::strategy::{BoxedStrategy, one_of, vec};
+use testbed::strategy::{BoxedStrategy, Strategy, one_of, vec};
 use testbed::{Side, Step, View};
 
 use super::NEVER_MS;
@@ -22,7 +22,8 @@ pub(super) fn compare(
     scene: Scene,
     kinds: impl FnOnce() -> Vec<Weighted> + Send + 'static,
 ) {
-    let calls = || sequences_of(kinds());
+    let is_solo = scene.is_solo;
+    let calls = move || sequences_of(kinds(), is_solo);
     testbed::compare(name, sequences, calls, move |calls: &[Call]| {
         let (mut reference, mut submission) = worlds(&scene);
         let mut refused = Vec::new();
@@ -66,7 +67,8 @@ fn skips_if_refused(scene: &Scene, call: &Call) -> bool {
         && scene.config.session_timeout_ms >= NEVER_MS
 }
 
-/// Checks one essential rule over random calls, and ignores all other differences.
+/// Checks one essential rule over random calls, and ignores all other differences. Each group has a
+/// single member, because the `model` checks the same rules for larger groups.
 #[track_caller]
 pub(super) fn check_essential(
     name: &str,
@@ -77,7 +79,7 @@ pub(super) fn check_essential(
 ) {
     let mut scene = Scene {
         essential: Some(rule),
-        ..Scene::new(config)
+        ..Scene::solo(config)
     };
     // With `AtMostOnce`, a poll commits too, so group h tries that way to lower the offset.
     if rule == Essential::NeverBack {
@@ -85,7 +87,7 @@ pub(super) fn check_essential(
     }
     check_delivers_and_commits(&scene);
 
-    let calls = || sequences_of(kinds());
+    let calls = || sequences_of(kinds(), true);
     testbed::compare(name, sequences, calls, move |calls: &[Call]| {
         let calls = specified_calls(&scene, calls);
         let (mut reference, mut submission) = worlds(&scene);
@@ -94,8 +96,13 @@ pub(super) fn check_essential(
     });
 }
 
-fn sequences_of(kinds: Vec<Weighted>) -> BoxedStrategy<Vec<Call>> {
-    vec(one_of(kinds), 1..40)
+fn sequences_of(kinds: Vec<Weighted>, is_solo: bool) -> BoxedStrategy<Vec<Call>> {
+    let sequences = vec(one_of(kinds), 1..40);
+    if !is_solo {
+        return sequences;
+    }
+    let adapt = |calls: Vec<Call>| calls.into_iter().filter_map(Call::for_solo_scene).collect();
+    sequences.prop_map(adapt).boxed()
 }
 
 /// Sets up the reference and the submission.

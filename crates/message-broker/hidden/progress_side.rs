@@ -15,7 +15,7 @@ use super::brokers::{
 use super::model::client::UNREACHED_ATTEMPTS;
 use super::random_calls::{ALL, Call, PLACES};
 use super::reading::Reading;
-use super::scene::{Essential, GROUPS, Scene};
+use super::scene::{Essential, Scene};
 use super::{message, reasons, topic};
 use crate::{DeliverySemantics, Message, Offset, TopicConfig};
 
@@ -82,7 +82,7 @@ impl Side<Call> for World {
             }
             Call::PassAndJoin { ms } => {
                 self.broker.pass(Duration::from_millis(ms));
-                consumers().for_each(|by| self.join(by));
+                self.join_all();
             }
             Call::CleanUp => self.show_cleanup(view),
             Call::ReadDeadLetters { topic } => self.show_dead_letters(topic, view),
@@ -90,7 +90,7 @@ impl Side<Call> for World {
 
         self.follow_generations();
         if self.scene.essential.is_some() || self.scene.compares_committed {
-            for group in GROUPS {
+            for &group in self.scene.groups() {
                 let rule = reasons::for_committed(
                     call,
                     self.refusal.is_some(),
@@ -125,7 +125,7 @@ impl World {
             committed: BTreeMap::new(),
             last_moves: BTreeMap::new(),
         };
-        consumers().for_each(|by| world.join(by));
+        world.join_all();
         world.follow_generations();
         world
     }
@@ -148,7 +148,8 @@ impl World {
             }
             Call::Join(by) => self.may_fail_by_joining(*by),
             Call::PassAndJoin { ms } if *ms < config.session_timeout_ms => {
-                consumers().any(|by| self.may_fail_by_joining(by))
+                let mut consumers = self.scene.consumers().into_iter();
+                consumers.any(|by| self.may_fail_by_joining(by))
             }
             _ => false,
         }
@@ -176,8 +177,13 @@ impl World {
 
     /// Restarts the readings of each group that has begun a new generation.
     fn follow_generations(&mut self) {
-        for group in GROUPS {
-            let generation = self.broker.generation(group).unwrap_or(0);
+        for &group in self.scene.groups() {
+            // In a solo scene, only `join` begins a generation, and it forgets the old number.
+            let generation = if self.scene.is_solo {
+                0
+            } else {
+                self.broker.generation(group).unwrap_or(0)
+            };
             if self.generations.insert(group, generation) == Some(generation) {
                 continue;
             }
@@ -189,7 +195,12 @@ impl World {
             // Unless a member calls again, a broker may blame its later death on the messages that
             // this rebalance took from it.
             if self.scene.is_about_dead_letters() {
-                for by in consumers().filter(|by| by.group == group) {
+                for by in self
+                    .scene
+                    .consumers()
+                    .into_iter()
+                    .filter(|by| by.group == group)
+                {
                     let _ = self.broker.poll(by, 0);
                 }
             }
@@ -208,7 +219,9 @@ impl World {
             Call::Report { by, call, .. } if *call == Report::Nack => vec![by.group],
             Call::Seek { by, .. } | Call::Join(by) | Call::Leave(by) => vec![by.group],
             Call::Rebalance { group } => vec![*group],
-            Call::PassAndPoll { .. } | Call::WorkFor { .. } | Call::CleanUp => GROUPS.to_vec(),
+            Call::PassAndPoll { .. } | Call::WorkFor { .. } | Call::CleanUp => {
+                self.scene.groups().to_vec()
+            }
             _ => Vec::new(),
         };
         for group in groups {
@@ -223,6 +236,13 @@ impl World {
         };
         let semantics = self.scene.semantics_of(by.group);
         let _ = self.broker.join(by, topics, semantics);
+        self.generations.remove(by.group);
+    }
+
+    fn join_all(&mut self) {
+        for by in self.scene.consumers() {
+            self.join(by);
+        }
     }
 
     pub(super) fn publish(&mut self, topic: &str, each: usize) -> Vec<Answer<Offset>> {
@@ -264,7 +284,12 @@ impl World {
 
     fn pass_and_poll(&mut self, ms: u64, silent: Option<Consumer>, view: &mut View) {
         self.broker.pass(Duration::from_millis(ms));
-        for by in consumers().filter(|by| Some(*by) != silent) {
+        for by in self
+            .scene
+            .consumers()
+            .into_iter()
+            .filter(|by| Some(*by) != silent)
+        {
             self.show_poll(by, ALL, view);
         }
     }
@@ -349,7 +374,8 @@ impl World {
         if !self.scene.compares_answers {
             return;
         }
-        let is_owner = places.iter().all(|place| self.broker.owns(by, *place));
+        let is_owner =
+            self.scene.is_solo || places.iter().all(|place| self.broker.owns(by, *place));
         let shown = match answer {
             Err(_) if places.len() > 1 || !is_owner => "refused".to_owned(),
             answer => text_of(answer),
@@ -419,11 +445,6 @@ impl World {
         let rule = self.scene.dead_letters.unwrap_or_default();
         view.text(format!("the list of messages in {name}"), shown, rule);
     }
-}
-
-fn consumers() -> impl Iterator<Item = Consumer> {
-    let members = |group| ["ann", "ben"].map(|name| Consumer { name, group });
-    GROUPS.into_iter().flat_map(members)
 }
 
 fn describe_dead_letter(letter: &Delivered) -> String {

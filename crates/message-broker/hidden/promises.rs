@@ -133,17 +133,11 @@ fn each_guarantee_commits_when_the_reference_does() {
             DeliverySemantics::ExactlyOnce,
         ],
         compares_committed: true,
-        ..Scene::new(config())
+        ..Scene::solo(config())
     };
     let name = "promises::each_guarantee_commits_when_the_reference_does";
     let runs = 50;
     progress::compare(name, runs, scene, || {
-        vec![
-            (3, random_calls::publishes()),
-            (5, random_calls::polls()),
-            (2, random_calls::joins()),
-            (1, random_calls::leaves()),
-            (1, random_calls::rebalances()),
-        ]
+        vec![(3, random_calls::publishes()), (5, random_calls::polls())]
     });
 }

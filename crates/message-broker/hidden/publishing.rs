@@ -1,12 +1,16 @@
 //! Criterion "publishing": partitions, ids, sizes and batches.
 
+use std::collections::BTreeSet;
+
 use testbed::{MANY, check_eq, check_items};
 
 use super::Call::{Cleanup, Create, Join, Poll};
 use super::brokers::compare;
-use super::random_publishes::{LIMIT, SETUP, World, actions};
+use super::random_publishes::{LIMIT, SETUP, World, actions, publishes};
 use super::{Bench, WEEKS, config, id, message, topic};
-use crate::{BrokerConfig, DeliverySemantics, Message, Offset, PublishResult, TopicConfig};
+use crate::{
+    BrokerConfig, DeliverySemantics, Message, Offset, PartitionId, PublishResult, TopicConfig,
+};
 
 const MIB: usize = 1 << 20;
 const HASH_RULE: &str = "A message with a key goes to the partition given by the key's 64-bit \
@@ -49,15 +53,73 @@ fn check_partition(key: &[u8], partitions: u32, expected: u32) {
     bench.check(&what, stored.partition, expected, HASH_RULE);
 }
 
-#[test]
-fn each_message_is_stored_where_the_reference_stores_it() {
-    let settings = BrokerConfig {
+fn with_size_limit() -> BrokerConfig {
+    BrokerConfig {
         max_message_size: LIMIT,
         ..config()
-    };
+    }
+}
+
+fn sized(name: &str, size: usize) -> Message {
+    Message {
+        payload: vec![0; size],
+        ..message(name)
+    }
+}
+
+#[test]
+fn each_message_is_stored_where_the_reference_stores_it() {
     let name = "publishing::each_message_is_stored_where_the_reference_stores_it";
-    let runs = 120;
-    compare(name, runs, settings, SETUP, actions, World::new);
+    let runs = 80;
+    compare(name, runs, with_size_limit(), SETUP, publishes, World::new);
+}
+
+#[test]
+fn each_message_is_delivered_as_it_was_published() {
+    let name = "publishing::each_message_is_delivered_as_it_was_published";
+    let runs = 40;
+    compare(name, runs, with_size_limit(), SETUP, actions, World::new);
+}
+
+/// Each topic has its own turns, which batches follow too, and a refused message uses none.
+#[test]
+fn messages_without_a_key_go_to_each_partition_in_turn() {
+    let mut bench = Bench::with(with_size_limit(), 3, &[]);
+    bench.run(Create("u", 2));
+    let mut in_t = Vec::new();
+    let mut in_u = Vec::new();
+    // This many rounds overflow an 8-bit counter.
+    for round in 0..300 {
+        let [a, b, c, d, e] = ["a", "b", "c", "d", "e"].map(|name| format!("{name}{round}"));
+        in_t.push(bench.publish("t", message(&a)).partition);
+        let oversized = bench.broker.publish(&id("t"), sized(&b, LIMIT + 1));
+        in_t.extend(oversized.map(|it| it.partition));
+        let batch = bench
+            .broker
+            .publish_batch(&id("t"), vec![message(&c), message(&d)]);
+        in_t.extend(batch.unwrap_or_default().iter().map(|it| it.partition));
+        in_u.push(bench.publish("u", message(&e)).partition);
+    }
+    check_turns("t", &in_t, 3);
+    check_turns("u", &in_u, 2);
+}
+
+/// A round may visit the partitions in any order.
+#[track_caller]
+fn check_turns(topic: &str, partitions: &[PartitionId], count: usize) {
+    for round in partitions.chunks_exact(count) {
+        check_eq(
+            &format!(
+                "the number of partitions of {topic} reached by {count} consecutive messages \
+                 without a key, which went to {round:?} (the test repeats: a message to t, one \
+                 that is too large, a batch of two, and a message to u)"
+            ),
+            round.iter().collect::<BTreeSet<_>>().len(),
+            count,
+            "Messages without a key must go to each partition of their topic in turn \
+             (round-robin). (1.4)",
+        );
+    }
 }
 
 #[test]
@@ -66,9 +128,7 @@ fn a_large_batch_is_stored_whole_and_once() {
         retention_ms: 2 * WEEKS,
         ..config()
     };
-    let mut bench = Bench::with(settings, 3, &[]);
-    bench.semantics = DeliverySemantics::AtMostOnce;
-    bench.run(Join("c", &["t"]));
+    let mut bench = Bench::with(settings, 1, &[]);
 
     // The ids differ only after a long prefix, in case the broker truncates them.
     let prefix = "m".repeat(300);
@@ -77,7 +137,7 @@ fn a_large_batch_is_stored_whole_and_once() {
         .collect();
 
     one_oversized_message_spoils_the_batch(&mut bench, &batch);
-    let stored = publish_round_robin(&mut bench, &batch);
+    let stored = publish_whole(&mut bench, &batch);
     ids_are_remembered_for_weeks(&mut bench, &batch, &stored);
 }
 
@@ -98,12 +158,11 @@ fn one_oversized_message_spoils_the_batch(bench: &mut Bench, batch: &[Message]) 
         Some(format!("Message too large: {} > {MIB}", MIB + "key".len())),
         rule,
     );
-    let stored = bench.read_topic("t").len();
-    check_eq(&format!("the messages in t after {call}"), stored, 0, rule);
+    let next = bench.publish("t", message("next")).offset;
+    check_eq(&format!("the next offset after {call}"), next, 0, rule);
 }
 
-/// Publishes the batch, and checks that it is spread evenly over the three partitions.
-fn publish_round_robin(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResult> {
+fn publish_whole(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResult> {
     let result = bench.broker.publish_batch(&id("t"), batch.to_vec());
     check_eq(
         &format!("the error for a batch of {MANY} small messages with long ids"),
@@ -114,20 +173,22 @@ fn publish_round_robin(bench: &mut Bench, batch: &[Message]) -> Vec<PublishResul
 
     let stored = result.unwrap_or_default();
     let offsets: Vec<Offset> = stored.iter().map(|it| it.offset).collect();
-    let expected: Vec<Offset> = (0..MANY as Offset).map(|number| number / 3).collect();
+    let expected: Vec<Offset> = (1..=MANY as Offset).collect();
     check_items(
-        "the offsets of a batch with long ids and no keys, in a topic with 3 partitions",
+        "the offsets of a batch with long ids, in a partition that has one message",
         &offsets,
         &expected,
-        "Messages without a key must go to each partition in turn (round-robin), and each \
-         partition numbers its messages from 0. (1.4)",
+        "Each message with a new id gets the next offset of its partition. (1.4)",
     );
     bench.record(&format!("publish_batch() of {MANY} messages"), "Ok");
     stored
 }
 
 fn ids_are_remembered_for_weeks(bench: &mut Bench, batch: &[Message], stored: &[PublishResult]) {
-    bench.run(Poll("c", MANY));
+    bench.semantics = DeliverySemantics::AtMostOnce;
+    if bench.attempt_if_implemented(Join("c", &["t"])) {
+        bench.attempt_if_implemented(Poll("c", MANY));
+    }
     bench.pass(WEEKS);
     bench.attempt_if_implemented(Cleanup);
     for number in [0, MANY / 2, MANY - 1] {
@@ -151,32 +212,18 @@ fn a_size_limit_may_be_zero_or_large() {
             max_message_size: Some(limit),
             ..topic("t", 1)
         });
-        bench.run(Join("c", &["t"]));
-        // The poll shows which messages were stored. Other tests check what `publish` returns.
-        for (name, size) in [("a", limit), ("b", limit + 1), ("c", limit)] {
-            let _ = bench.broker.publish(
-                &id("t"),
-                Message {
-                    payload: vec![0; size],
-                    ..message(name)
-                },
-            );
-        }
-        bench.run(Poll("c", 10));
-
-        let sizes: Vec<usize> = bench
-            .polled
-            .iter()
-            .map(|it| it.message.payload.len())
-            .collect();
+        let sizes = [("a", limit), ("b", limit + 1), ("c", limit)];
+        let offsets = sizes.map(|(name, size)| {
+            let stored = bench.broker.publish(&id("t"), sized(name, size));
+            stored.ok().map(|it| it.offset)
+        });
         check_eq(
             &format!(
-                "the payload sizes that a poll delivers, after publishing {limit}, {} and {limit} \
-                 bytes",
+                "the offsets of messages with {limit}, {} and {limit} bytes",
                 limit + 1
             ),
-            sizes,
-            vec![limit; 2],
+            offsets,
+            [Some(0), None, Some(1)],
             &format!(
                 "The broker must accept messages up to the topic's `max_message_size`, here \
                  {limit}, and refuse larger ones. (1.4)"

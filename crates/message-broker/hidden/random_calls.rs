@@ -26,8 +26,9 @@ pub(super) const ANN: Consumer = Consumer {
     name: "ann",
     group: "g",
 };
-const BEN: Consumer = Consumer { name: "ben", ..ANN };
-const ANN_OF_H: Consumer = Consumer { group: "h", ..ANN };
+pub(super) const BEN: Consumer = Consumer { name: "ben", ..ANN };
+pub(super) const BEN_ALONE: Consumer = Consumer { group: "i", ..BEN };
+pub(super) const ANN_OF_H: Consumer = Consumer { group: "h", ..ANN };
 
 #[derive(Clone)]
 pub(super) enum Call {
@@ -82,6 +83,28 @@ pub(super) enum Call {
     ReadDeadLetters {
         topic: &'static str,
     },
+}
+
+impl Call {
+    /// Adapts the call to a scene in which ben has a group of his own. A report on the other
+    /// member's partitions has no place there.
+    pub(super) fn for_solo_scene(mut self) -> Option<Self> {
+        if let Call::Report { by, offsets, .. } = &self
+            && (*by == BEN) != (offsets[0].0 == PLACES[BENS_PLACE])
+        {
+            return None;
+        }
+        if let Call::Poll { by, .. }
+        | Call::Report { by, .. }
+        | Call::Seek { by, .. }
+        | Call::Join(by)
+        | Call::Leave(by) = &mut self
+            && *by == BEN
+        {
+            *by = BEN_ALONE;
+        }
+        Some(self)
+    }
 }
 
 impl fmt::Debug for Call {

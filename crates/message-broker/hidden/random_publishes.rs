@@ -1,25 +1,22 @@
-//! Random messages and batches, for the comparison in `publishing`.
+//! Random messages and batches, for the comparisons in `publishing`.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fmt;
 use std::time::{Duration, Instant};
 
-use testbed::strategy::{BoxedStrategy, Strategy, any, option, prop_oneof, select, vec};
+use testbed::strategy::{BoxedStrategy, Strategy, any, one_of, option, select, vec};
 use testbed::{Side, View};
 
 use super::brokers::{Broker, Consumer, text_of};
 use super::{message, topic};
 use crate::{DeliverySemantics, Message, Offset, PartitionId, TopicConfig};
 
-pub(super) const SETUP: &str = "the topic \"in turn\" has 3 partitions, \"keys\" 7, \"many keys\" \
-    64, \"small\" and \"large\" have one.";
+pub(super) const SETUP: &str = "the topic \"keys\" has 7 partitions, \"many keys\" has 64, and \
+    \"small\" and \"large\" have one.";
 const SIZE_RULE: &str = "A publish or a batch is refused if a message's key, payload and headers \
     together exceed `max_message_size`: 10 bytes in `small`, 100 in `large`, and 40 in the other \
     topics. (1.4)";
 
-/// The only topic in which messages without keys have several partitions to go to. It gets no keys
-/// or repeated ids, because brokers may differ in whether those use up a turn.
-const ROUND_ROBIN: &str = "in turn";
 /// The size that messages may have in most topics. "small" and "large" have limits of their own.
 pub(super) const LIMIT: usize = 40;
 const SMALL_LIMIT: usize = 10;
@@ -47,16 +44,14 @@ impl Draft {
             _ => LIMIT,
         };
         let key = match topic {
-            ROUND_ROBIN => None,
             "small" | "large" => self.key,
             // Without a key, brokers could choose different partitions.
             _ => self.key.or(Some("none")),
         };
         let key_size = key.map_or(0, str::len);
-        // A broker may accept or refuse an oversized message whose id it knows.
-        let needs_new_id = topic == ROUND_ROBIN || self.size > limit;
         Self {
-            id: if needs_new_id { None } else { self.id },
+            // A broker may accept or refuse an oversized message whose id it knows.
+            id: if self.size > limit { None } else { self.id },
             key,
             size: self.size.max(key_size),
             has_header: self.has_header && self.size >= key_size + HEADER_SIZE,
@@ -85,7 +80,7 @@ impl fmt::Debug for Draft {
 pub(super) enum Action {
     Publish(&'static str, Draft),
     PublishBatch(&'static str, Vec<Draft>),
-    /// A consumer that acknowledges nothing reads the topic from the beginning.
+    /// The topic's consumer, which acknowledges nothing, reads the messages that are new to it.
     Read(&'static str),
 }
 
@@ -96,7 +91,7 @@ impl fmt::Debug for Action {
             Action::PublishBatch(topic, drafts) => {
                 write!(f, "publish_batch({topic:?}, {drafts:?})")
             }
-            Action::Read(topic) => write!(f, "a consumer reads all of {topic:?}"),
+            Action::Read(topic) => write!(f, "a consumer reads what is new in {topic:?}"),
         }
     }
 }
@@ -126,17 +121,22 @@ fn draft() -> impl Strategy<Value = Draft> {
     })
 }
 
+/// Publishes to all topics, and never reads.
+pub(super) fn publishes() -> BoxedStrategy<Vec<Action>> {
+    let kinds = publishes_to(&["keys", "many keys", "small", "large"]);
+    vec(one_of(kinds), 1..30)
+}
+
+/// Publishes to the topics with one partition, and reads them.
 pub(super) fn actions() -> BoxedStrategy<Vec<Action>> {
-    let topics = || {
-        select(vec![
-            ROUND_ROBIN,
-            ROUND_ROBIN,
-            "keys",
-            "many keys",
-            "small",
-            "large",
-        ])
-    };
+    let topics = ["small", "large"];
+    let mut kinds = publishes_to(&topics);
+    kinds.push((3, select(topics.to_vec()).prop_map(Action::Read).boxed()));
+    vec(one_of(kinds), 1..30)
+}
+
+fn publishes_to(topics: &[&'static str]) -> Vec<(u32, BoxedStrategy<Action>)> {
+    let topics = || select(topics.to_vec());
     let one = (topics(), draft())
         .prop_map(|(topic, draft)| Action::Publish(topic, draft.adapt_to(topic)));
     let batch = (topics(), vec(draft(), 0..5));
@@ -144,22 +144,20 @@ pub(super) fn actions() -> BoxedStrategy<Vec<Action>> {
         let drafts = drafts.into_iter().map(|draft| draft.adapt_to(topic));
         Action::PublishBatch(topic, drafts.collect())
     });
-    let read = topics().prop_map(Action::Read);
-    vec(prop_oneof![5 => one, 3 => batch, 3 => read], 1..30)
+    vec![(5, one.boxed()), (3, batch.boxed())]
 }
 
 pub(super) struct World {
     broker: Box<dyn Broker>,
     start: Instant,
     published: usize,
-    /// For each offset, the partitions of `ROUND_ROBIN` that have a message there.
-    in_turn: BTreeMap<Offset, BTreeSet<PartitionId>>,
+    /// The topics that a consumer has joined for.
+    joined: BTreeSet<&'static str>,
 }
 
 impl World {
     pub(super) fn new(mut broker: Box<dyn Broker>) -> Self {
         let topics = [
-            (ROUND_ROBIN, 3, None),
             ("keys", 7, None),
             ("many keys", 64, None),
             ("small", 1, Some(SMALL_LIMIT)),
@@ -175,7 +173,7 @@ impl World {
             broker,
             start: Instant::now(),
             published: 0,
-            in_turn: BTreeMap::new(),
+            joined: BTreeSet::new(),
         }
     }
 
@@ -201,34 +199,6 @@ impl World {
         }
     }
 
-    /// Shows where a message was stored. Round-robin may visit the partitions in any order.
-    fn show_location(
-        &mut self,
-        topic: &str,
-        (partition, offset): (PartitionId, Offset),
-        view: &mut View,
-    ) {
-        let rule = "Each partition numbers its messages 0, 1, 2 and so on. If a message with the \
-                    same id is already stored, the publish returns the offset of that message. \
-                    (1.4)";
-        view.equal("`offset` of the result", offset, rule);
-        if topic == ROUND_ROBIN {
-            let is_new = self.in_turn.entry(offset).or_default().insert(partition);
-            let rule = "Messages without a key must go to each partition in turn (round-robin). \
-                        (1.4)";
-            view.holds(
-                "the message went to a partition whose turn it was",
-                is_new,
-                rule,
-            );
-        } else {
-            let rule = "A new message goes to the partition given by its key's FNV-1a hash, modulo \
-                        the number of partitions. Publishing an id again returns the partition of \
-                        the first copy. (1.4)";
-            view.equal("`partition` of the result", partition, rule);
-        }
-    }
-
     fn describe(&self, message: &Message) -> String {
         let text = |bytes: &[u8]| bytes.escape_ascii().to_string();
         let key = message.key.as_deref().map(text);
@@ -241,15 +211,16 @@ impl World {
         )
     }
 
-    fn read(&mut self, topic: &str, view: &mut View) {
+    fn read(&mut self, topic: &'static str, view: &mut View) {
         let reader = Consumer {
             name: "reader",
-            group: "readers",
+            group: topic,
         };
-        let semantics = DeliverySemantics::AtLeastOnce;
-        let joined = self.broker.join(reader, &[topic], semantics);
-        let polled = joined.and_then(|()| self.broker.drain(reader));
-        let _ = self.broker.leave(reader);
+        if self.joined.insert(topic) {
+            let semantics = DeliverySemantics::AtLeastOnce;
+            let _ = self.broker.join(reader, &[topic], semantics);
+        }
+        let polled = self.broker.drain(reader);
         let mut messages: Vec<String> = polled
             .unwrap_or_default()
             .into_iter()
@@ -262,6 +233,17 @@ impl World {
     }
 }
 
+/// Shows where a message was stored. The offset is right only if the partition is, so it comes last.
+fn show_location((partition, offset): (PartitionId, Offset), view: &mut View) {
+    let rule = "A new message goes to the partition given by its key's FNV-1a hash, modulo the \
+                number of partitions. Publishing an id again returns the partition of the first \
+                copy. (1.4)";
+    view.equal("`partition` of the result", partition, rule);
+    let rule = "Each partition numbers its messages 0, 1, 2 and so on. Only a message whose id is \
+                already stored gets an earlier offset, that of the first copy. (1.4)";
+    view.equal("`offset` of the result", offset, rule);
+}
+
 impl Side<Action> for World {
     fn apply(&mut self, action: &Action, view: &mut View) {
         match action {
@@ -270,7 +252,7 @@ impl Side<Action> for World {
                 let stored = self.broker.publish(topic, message);
                 view.text("the result", text_of(stored.map(drop)), SIZE_RULE);
                 if let Ok(place) = stored {
-                    self.show_location(topic, place, view);
+                    show_location(place, view);
                 }
             }
             Action::PublishBatch(topic, drafts) => {
@@ -281,7 +263,7 @@ impl Side<Action> for World {
                     let rule = "`publish_batch` must return one result for each message of the \
                                 batch, in the same order. (1.4)";
                     view.equal("`message_id` of a result", id, rule);
-                    self.show_location(topic, (partition, offset), view);
+                    show_location((partition, offset), view);
                 }
             }
             Action::Read(topic) => self.read(topic, view),

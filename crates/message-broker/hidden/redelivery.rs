@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use super::Call::{Acknowledge, Nack, Poll, Publish};
-use super::progress::{self, Scene};
+use super::progress::{self, Scene, Weighted};
 use super::random_calls::{self, MaxPartitions};
 use super::{Bench, WEEKS, config};
 use crate::{BrokerConfig, Clock, ManualClock};
@@ -148,25 +148,42 @@ fn concurrent_advances_add_up() {
     );
 }
 
-/// Both brokers redeliver the same messages after random nacks, timeouts and rebalances.
+/// Both brokers redeliver the same messages after random nacks and timeouts.
 #[test]
 fn what_comes_back_is_what_the_reference_delivers_again() {
     let scene = Scene {
         compares_answers: true,
-        ..Scene::new(settings())
+        ..Scene::solo(settings())
     };
     let name = "redelivery::what_comes_back_is_what_the_reference_delivers_again";
-    let runs = 200;
+    let runs = 130;
+    progress::compare(name, runs, scene, nacks_and_timeouts);
+}
+
+/// A new generation ends the timers and deliveries of all members.
+#[test]
+fn nothing_times_out_or_is_settled_after_a_rebalance() {
+    let scene = Scene {
+        compares_answers: true,
+        ..Scene::new(settings())
+    };
+    let name = "redelivery::nothing_times_out_or_is_settled_after_a_rebalance";
+    let runs = 70;
     progress::compare(name, runs, scene, || {
-        vec![
-            (3, random_calls::publishes()),
-            (4, random_calls::polls()),
-            (3, random_calls::acks(MaxPartitions(2))),
-            (3, random_calls::nacks(MaxPartitions(3))),
-            (2, random_calls::pauses_then_polls()),
-            (5, random_calls::rounds_of_work()),
-            (1, random_calls::commits(MaxPartitions(2))),
-            (1, random_calls::rebalances()),
-        ]
+        let mut kinds = nacks_and_timeouts();
+        kinds.extend([(2, random_calls::rebalances()), (2, random_calls::joins())]);
+        kinds
     });
+}
+
+fn nacks_and_timeouts() -> Vec<Weighted> {
+    vec![
+        (3, random_calls::publishes()),
+        (4, random_calls::polls()),
+        (3, random_calls::acks(MaxPartitions(2))),
+        (3, random_calls::nacks(MaxPartitions(3))),
+        (2, random_calls::pauses_then_polls()),
+        (5, random_calls::rounds_of_work()),
+        (1, random_calls::commits(MaxPartitions(2))),
+    ]
 }

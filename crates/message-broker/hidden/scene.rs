@@ -1,5 +1,7 @@
 //! The setup of a comparison in `progress`.
 
+use super::brokers::Consumer;
+use super::random_calls::{ANN, ANN_OF_H, BEN, BEN_ALONE};
 use crate::{BrokerConfig, DeliverySemantics};
 
 pub(super) const GROUPS: [&str; 2] = ["g", "h"];
@@ -10,6 +12,9 @@ pub(super) struct Scene {
     pub(super) config: BrokerConfig,
     /// The semantics of group g and of group h.
     pub(super) semantics: [DeliverySemantics; 2],
+    /// Whether each group has a single member, as in steps 3 and 4 of the lesson. Such a scene
+    /// needs neither `assignment` nor `generation`.
+    pub(super) is_solo: bool,
     /// The rule for dead letters, in a comparison that is about them.
     pub(super) dead_letters: Option<&'static str>,
     /// Compares the results of acknowledgements, commits, nacks and seeks.
@@ -30,11 +35,20 @@ impl Scene {
                 DeliverySemantics::AtLeastOnce,
                 DeliverySemantics::ExactlyOnce,
             ],
+            is_solo: false,
             dead_letters: None,
             compares_answers: false,
             compares_committed: false,
             compares_stored: false,
             essential: None,
+        }
+    }
+
+    /// Sets up a comparison in which each group has a single member.
+    pub(super) fn solo(config: BrokerConfig) -> Self {
+        Self {
+            is_solo: true,
+            ..Self::new(config)
         }
     }
 
@@ -51,6 +65,21 @@ impl Scene {
         self.dead_letters.is_some()
     }
 
+    pub(super) fn groups(&self) -> &'static [&'static str] {
+        if self.is_solo {
+            &["g", "h", "i"]
+        } else {
+            &GROUPS
+        }
+    }
+
+    pub(super) fn consumers(&self) -> Vec<Consumer> {
+        if self.is_solo {
+            return vec![ANN, ANN_OF_H, BEN_ALONE];
+        }
+        vec![ANN, BEN, ANN_OF_H, Consumer { group: "h", ..BEN }]
+    }
+
     pub(super) fn semantics_of(&self, group: &str) -> DeliverySemantics {
         let [of_g, of_h] = self.semantics;
         if group == "h" { of_h } else { of_g }
@@ -65,11 +94,16 @@ impl Scene {
             }
             None => "",
         };
+        let ben = if self.is_solo {
+            "Group i, with the semantics of g, has only ben, who"
+        } else {
+            "In both, ben"
+        };
         format!(
             "ack_timeout_ms is {}, session_timeout_ms {}, max_delivery_attempts {}. Topic t has \
              two partitions, u and v have one. In each of the groups g and h, ann has joined for t \
-             and v, and ben for u. `t:0 [3]` is offset 3 of partition 0 of t. The semantics of g \
-             and h are {:?}.{heartbeats}",
+             and v. {ben} has joined for u. `t:0 [3]` is offset 3 of partition 0 of t. The \
+             semantics of g and h are {:?}.{heartbeats}",
             config.ack_timeout_ms,
             config.session_timeout_ms,
             config.max_delivery_attempts,

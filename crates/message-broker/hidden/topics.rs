@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
+use testbed::strategy::{BoxedStrategy, Strategy, any, one_of, select, vec};
 use testbed::{Side, View};
 
 use super::Call::{Acknowledge, Cleanup, Create, Delete, Join, Leave, Nack, Poll, Publish};
-use super::brokers::{self, Broker, Consumer, offsets_of, text_of};
+use super::brokers::{self, Broker, Consumer, text_of};
 use super::scene::GROUPS;
 use super::{Bench, config, id, message, topic};
 use crate::{BrokerConfig, DeliverySemantics, TopicConfig};
@@ -140,18 +140,32 @@ fn partitions_of(broker: &dyn Broker, topic: &str) -> Option<u32> {
     })
 }
 
-fn changes() -> BoxedStrategy<Vec<Change>> {
+/// Which calls a comparison makes.
+#[derive(PartialEq, Eq)]
+enum Calls {
+    CreateAndPublish,
+    All,
+}
+
+fn changes(calls: Calls) -> BoxedStrategy<Vec<Change>> {
     let topic = || select(TOPICS.to_vec());
     let partitions = select(vec![0_u32, 1, 2, 3, 70]);
-    let create = (topic(), partitions);
-    let consume = (select(vec!["g", "h", ""]), topic(), any::<bool>());
-    let change = prop_oneof![
-        2 => create.prop_map(|(topic, partitions)| Change::Create { topic, partitions }),
-        2 => topic().prop_map(|topic| Change::Delete { topic }),
-        3 => topic().prop_map(|topic| Change::Publish { topic }),
-        4 => consume.prop_map(|(group, topic, leaves)| Change::Consume { group, topic, leaves }),
-    ];
-    vec(change, 1..30)
+    let create =
+        (topic(), partitions).prop_map(|(topic, partitions)| Change::Create { topic, partitions });
+    let publish = topic().prop_map(|topic| Change::Publish { topic });
+    let mut kinds = vec![(2, create.boxed()), (3, publish.boxed())];
+    if calls == Calls::All {
+        let delete = topic().prop_map(|topic| Change::Delete { topic });
+        let consume = (select(vec!["g", "h", ""]), topic(), any::<bool>()).prop_map(
+            |(group, topic, leaves)| Change::Consume {
+                group,
+                topic,
+                leaves,
+            },
+        );
+        kinds.extend([(2, delete.boxed()), (4, consume.boxed())]);
+    }
+    vec(one_of(kinds), 1..30)
 }
 
 struct World {
@@ -205,11 +219,11 @@ impl Side<Change> for World {
                 let by = Consumer { name: "ann", group };
                 let joined = broker.join(by, &[topic], DeliverySemantics::AtMostOnce);
                 let polled = joined.and_then(|()| broker.drain(by));
-                let shown = polled.map_or_else(str::to_owned, |polled| offsets_of(&polled));
+                let shown = polled.map_or_else(str::to_owned, |all| all.len().to_string());
                 let rule = "A group continues where it left off in a topic. If the topic is \
                             deleted and created again, the group starts at offset 0 of the new \
                             topic. (1.3)";
-                view.text("the result of poll()", shown, rule);
+                view.text("the number of messages that ann receives", shown, rule);
                 if leaves {
                     let _ = broker.leave(by);
                 }
@@ -240,8 +254,15 @@ fn show_topics(broker: &dyn Broker, view: &mut View) {
 #[test]
 fn defaults_topics_and_counts_are_those_of_the_reference_even_with_many_topics() {
     the_defaults_match_the_prototype();
-    topics_and_counts_match_the_reference();
+    let name = "topics::topics_and_counts_are_those_of_the_reference";
+    compare_topics(name, 30, Calls::CreateAndPublish);
     over_a_thousand_topics_keep_their_settings();
+}
+
+#[test]
+fn the_counts_follow_groups_deletions_and_cleanups() {
+    let name = "topics::the_counts_follow_groups_deletions_and_cleanups";
+    compare_topics(name, 90, Calls::All);
     dropped_messages_are_not_counted();
 }
 
@@ -285,14 +306,13 @@ fn the_defaults_match_the_prototype() {
     check_default!(dead_letter_suffix);
 }
 
-fn topics_and_counts_match_the_reference() {
+fn compare_topics(name: &str, runs: u32, calls: Calls) {
     let settings = BrokerConfig {
         default_partitions: DEFAULT_PARTITIONS,
         ..config()
     };
-    let name = "topics::topics_and_counts_are_those_of_the_reference";
     let setup = "there is no topic, and default_partitions is 6.";
-    let runs = 120;
+    let changes = || changes(calls);
     brokers::compare(name, runs, settings, setup, changes, |broker| World {
         broker,
         published: 0,

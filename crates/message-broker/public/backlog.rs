@@ -1,14 +1,12 @@
 //! More messages, partitions, members and time than the random runs have.
 
 use std::collections::HashSet;
-use std::sync::Arc;
 use std::time::Duration;
 
 use super::model::client::read_all;
 use super::model::trace::Trace;
-use super::watch;
-use super::{join, poll, publish, topic};
-use crate::{BrokerConfig, ManualClock, MessageBroker};
+use super::{broker_with_clock, join, poll, publish, watch};
+use crate::BrokerConfig;
 
 const ROUNDS: usize = 10;
 const ORDERS_PER_ROUND: usize = 500;
@@ -24,16 +22,12 @@ fn thousands_of_orders_outlast_all_their_workers() {
 
 /// All workers crash with orders in flight, and ann takes over two months later.
 fn take_over(partitions: u32, workers: usize, trace: &Trace) -> Result<(), String> {
-    let clock = Arc::new(ManualClock::new());
     let config = BrokerConfig {
         // No order fails often enough to become a dead letter.
         max_delivery_attempts: 1_000,
         ..Default::default()
     };
-    let mut broker = MessageBroker::with_clock(config, clock.clone());
-    broker
-        .create_topic(topic("t", partitions))
-        .expect("creating a topic with a new name should succeed");
+    let (mut broker, clock) = broker_with_clock(config, partitions);
 
     // Each round changes the trace, which shows `watch` that the broker is still working.
     for round in 0..ROUNDS {

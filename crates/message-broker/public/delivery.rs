@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use super::{at, broker, id, offsets, poll, publish};
+use super::model::scenarios;
+use super::{at, broker, broker_with_clock, id, join, offsets, poll, publish};
 use crate::{BrokerConfig, BrokerError, DeliverySemantics};
 
 /// Section 1.5.
@@ -168,5 +169,45 @@ fn a_nack_leaves_earlier_orders_unfinished() {
         broker.get_committed_offsets(&id("group")),
         at("t", 1),
         "the committed offset should stay at 1: a nack of 2 does not acknowledge 1"
+    );
+}
+
+/// Section 1.9, hints 3 and 4.
+#[test_kit::test]
+fn new_orders_do_not_postpone_the_timeout() {
+    if let Err(failure) = scenarios::polls_do_not_postpone_the_timeout() {
+        panic!("{failure}");
+    }
+}
+
+/// Section 1.10, hint 2.
+#[test_kit::test]
+fn a_busy_partition_does_not_starve_another() {
+    let mut broker = broker(BrokerConfig::default(), "t", 2, &["ann"]);
+    publish(&mut broker, "t", 10);
+    let mut served = [(); 2].map(|()| poll(&mut broker, "ann", 1)[0].partition);
+    served.sort_unstable();
+    assert_eq!(
+        served,
+        [0, 1],
+        "two polls for one message should serve both partitions, since each has orders waiting"
+    );
+}
+
+/// Section 1.11, hints 1 and 8. Order 0 crashes five workers, who also hold orders 1 and 2.
+#[test_kit::test]
+fn only_the_order_that_crashes_its_workers_is_given_up() {
+    let (mut broker, clock) = broker_with_clock(BrokerConfig::default(), 1);
+    publish(&mut broker, "t", 3);
+    for worker in ["ann", "bob", "cat", "dan", "eve"] {
+        join(&mut broker, worker, "t");
+        poll(&mut broker, worker, 10);
+        clock.advance(Duration::from_secs(50));
+    }
+    join(&mut broker, "fay", "t");
+    assert_eq!(
+        offsets(&mut broker, "fay"),
+        [1, 2],
+        "after five deaths, only offset 0 should be a dead letter: it was the first in flight"
     );
 }

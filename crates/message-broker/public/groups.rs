@@ -1,10 +1,9 @@
 //! Consumers that share partitions, and take them over from each other.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use super::{at, broker, id, join, offsets, poll, publish, topic};
-use crate::{BrokerConfig, BrokerError, DeliverySemantics, ManualClock, MessageBroker};
+use super::{at, broker, broker_with_clock, create, id, join, offsets, poll, publish};
+use crate::{BrokerConfig, BrokerError, DeliverySemantics};
 
 /// Section 1.7, hints 1 and 2.
 #[test_kit::test]
@@ -60,11 +59,7 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
         DeliverySemantics::AtLeastOnce,
         DeliverySemantics::ExactlyOnce,
     ] {
-        let clock = Arc::new(ManualClock::new());
-        let mut broker = MessageBroker::with_clock(BrokerConfig::default(), clock.clone());
-        broker
-            .create_topic(topic("t", 2))
-            .expect("creating a topic with a new name should succeed");
+        let (mut broker, clock) = broker_with_clock(BrokerConfig::default(), 2);
         publish(&mut broker, "t", 2);
         for worker in ["ann", "bob"] {
             broker
@@ -98,9 +93,7 @@ fn the_order_of_a_crashed_worker_is_not_lost() {
 #[test_kit::test]
 fn a_former_owner_cannot_commit() {
     let mut broker = broker(BrokerConfig::default(), "t", 1, &["ann"]);
-    broker
-        .create_topic(topic("returns", 1))
-        .expect("creating a topic with a new name should succeed");
+    create(&mut broker, "returns", 1);
     publish(&mut broker, "t", 3);
     poll(&mut broker, "ann", 3);
     join(&mut broker, "ann", "returns");
@@ -109,11 +102,42 @@ fn a_former_owner_cannot_commit() {
 
     let acknowledged = broker.acknowledge(&id("group"), &id("ann"), at("t", 2));
     let committed = broker.commit_offsets(&id("group"), &id("ann"), at("t", 3));
-    for (call, result) in [("acknowledge", acknowledged), ("commit_offsets", committed)] {
+    let nacked = broker.nack(&id("group"), &id("ann"), at("t", 0));
+    for (call, result) in [
+        ("acknowledge", acknowledged),
+        ("commit_offsets", committed),
+        ("nack", nacked),
+    ] {
         assert!(
             matches!(result, Err(BrokerError::ConsumerNotRegistered(_))),
             "expected `ConsumerNotRegistered` from ann's `{call}`: bob is the owner; got \
              {result:?}"
         );
     }
+}
+
+/// Section 1.6, hint 1.
+#[test_kit::test]
+fn two_workers_share_four_topics_of_one_partition() {
+    let mut broker = broker(BrokerConfig::default(), "a", 1, &[]);
+    for name in ["b", "c", "d"] {
+        create(&mut broker, name, 1);
+    }
+    for worker in ["ann", "bob"] {
+        let topics = ["a", "b", "c", "d"].map(id).to_vec();
+        broker
+            .join_group(
+                id("group"),
+                id(worker),
+                topics,
+                DeliverySemantics::AtLeastOnce,
+            )
+            .expect("joining a group for existing topics should succeed");
+    }
+    let owned = broker.assignment(&id("group"), &id("bob"));
+    assert_eq!(
+        owned.expect("bob should be a member").len(),
+        2,
+        "bob should own two of the four partitions: shares are counted over all topics"
+    );
 }

@@ -27,8 +27,7 @@ fn polls_never_skip_or_reorder_messages() {
 fn accepted_messages_arrive_and_refused_ones_do_not() {
     check(&rules::NO_LOSS);
     watch(|trace| {
-        trace.push("Scenarios with frequent polls, similar messages, a batch, and dead letters");
-        scenarios::polls_do_not_postpone_the_timeout()?;
+        trace.push("Scenarios with similar messages, a batch, and dead letters");
         scenarios::similar_messages_all_arrive()?;
         scenarios::a_large_batch_is_all_or_nothing()?;
         scenarios::dead_letters_are_not_lost_either()

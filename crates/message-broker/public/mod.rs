@@ -15,11 +15,12 @@ mod model;
 
 use std::collections::HashMap;
 use std::panic::{self, AssertUnwindSafe};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use crate::{
-    BrokerConfig, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset, PartitionId,
-    TopicId,
+    BrokerConfig, ConsumedMessage, DeliverySemantics, ManualClock, Message, MessageBroker, Offset,
+    PartitionId, TopicId,
 };
 use model::client::{id, topic};
 use model::trace::Trace;
@@ -54,13 +55,24 @@ fn make_message(payload: &str) -> Message {
 /// A broker with one topic, and consumers in one group with at-least-once delivery.
 fn broker(config: BrokerConfig, name: &str, partitions: u32, consumers: &[&str]) -> MessageBroker {
     let mut broker = MessageBroker::new(config);
-    broker
-        .create_topic(topic(name, partitions))
-        .expect("creating a topic with a new name should succeed");
+    create(&mut broker, name, partitions);
     for consumer in consumers {
         join(&mut broker, consumer, name);
     }
     broker
+}
+
+/// A broker with the topic t, and the clock that it reads.
+fn broker_with_clock(config: BrokerConfig, partitions: u32) -> (MessageBroker, Arc<ManualClock>) {
+    let clock = Arc::new(ManualClock::new());
+    let mut broker = MessageBroker::with_clock(config, clock.clone());
+    create(&mut broker, "t", partitions);
+    (broker, clock)
+}
+
+fn create(broker: &mut MessageBroker, name: &str, partitions: u32) {
+    let created = broker.create_topic(topic(name, partitions));
+    created.expect("creating a topic with a new name should succeed");
 }
 
 fn join(broker: &mut MessageBroker, consumer: &str, topic: &str) {

@@ -1,10 +1,9 @@
 //! Topics, publishing and retention.
 
-use std::sync::Arc;
 use std::time::Duration;
 
-use super::{broker, id, make_message, publish, topic};
-use crate::{BrokerConfig, BrokerError, ManualClock, MessageBroker, TopicConfig};
+use super::{broker, broker_with_clock, id, join, make_message, offsets, publish, topic};
+use crate::{BrokerConfig, BrokerError, TopicConfig};
 
 /// Section 1.3.
 #[test_kit::test]
@@ -30,8 +29,7 @@ fn there_is_nothing_to_publish_to_without_a_topic() {
 /// Section 1.12.
 #[test_kit::test]
 fn old_messages_are_dropped() {
-    let clock = Arc::new(ManualClock::new());
-    let mut broker = MessageBroker::with_clock(BrokerConfig::default(), clock.clone());
+    let (mut broker, clock) = broker_with_clock(BrokerConfig::default(), 1);
     let short = TopicConfig {
         retention_ms: Some(0),
         ..topic("short", 1)
@@ -45,6 +43,13 @@ fn old_messages_are_dropped() {
         broker.cleanup_expired(),
         3,
         "all three messages should be dropped: they are older than the topic's retention of 0 ms"
+    );
+    publish(&mut broker, "short", 1);
+    join(&mut broker, "ann", "short");
+    assert_eq!(
+        offsets(&mut broker, "ann"),
+        [3],
+        "the next message should have offset 3, although offsets 0 to 2 are gone"
     );
 }
 
@@ -63,5 +68,42 @@ fn a_retried_order_is_stored_once() {
         places,
         [0, 1, 0],
         "a new id should get the next offset, and a repeated id the offset of its first publish"
+    );
+}
+
+/// Section 1.4, hint 2.
+#[test_kit::test]
+fn a_batch_whose_third_order_is_too_large_stores_nothing() {
+    let config = BrokerConfig {
+        max_message_size: 10,
+        ..Default::default()
+    };
+    let mut broker = broker(config, "t", 1, &[]);
+    let batch = ["green", "black", "a whole chest of tea"].map(make_message);
+    let refused = broker.publish_batch(&id("t"), batch.to_vec());
+    assert!(
+        matches!(refused, Err(BrokerError::MessageTooLarge { .. })),
+        "expected `MessageTooLarge` for a batch with 20 bytes in one message; got {refused:?}"
+    );
+    assert_eq!(
+        broker.stats().total_messages,
+        0,
+        "the two messages before the large one should not be stored either"
+    );
+}
+
+/// Section 1.4.
+#[test_kit::test]
+fn messages_without_a_key_take_turns() {
+    let mut broker = broker(BrokerConfig::default(), "t", 3, &[]);
+    let mut partitions = ["a", "b", "c"].map(|payload| {
+        let stored = broker.publish(&id("t"), make_message(payload));
+        stored.expect("publishing should succeed").partition
+    });
+    partitions.sort_unstable();
+    assert_eq!(
+        partitions,
+        [0, 1, 2],
+        "three messages without a key should go to the three partitions, one to each"
     );
 }

@@ -75,6 +75,20 @@ impl Ledger {
             .any(|it| it.record.partition == record.partition && it.record.offset == record.offset)
     }
 
+    /// Finds a message that was given the partition and offset of an earlier one.
+    pub fn find_shared_place(&self) -> Option<Record> {
+        let mut places = BTreeSet::new();
+        let mut records = self.entries.iter().map(|it| it.record);
+        records.find(|it| !places.insert((it.partition, it.offset)))
+    }
+
+    /// Keeps only the first message at each partition and offset.
+    pub fn forget_shared_places(&mut self) {
+        let mut places = BTreeSet::new();
+        self.entries
+            .retain(|it| places.insert((it.record.partition, it.record.offset)));
+    }
+
     /// The messages from offset `from` on that are neither acknowledged nor dead letters.
     pub fn unfinished(&self, partition: Partition, from: Offset) -> impl Iterator<Item = Record> {
         self.entries

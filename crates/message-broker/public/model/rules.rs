@@ -187,6 +187,13 @@ fn check_order(step: &Step<'_>) -> Result<(), String> {
 
 /// A publish that succeeds stores each of its new messages.
 fn check_whole_batch(step: &Step<'_>) -> Result<(), String> {
+    if let Some(record) = step.not_stored {
+        return Err(format!(
+            "id {} is new, so its message should be stored, but the publish returned {record:?}, \
+             where another message is, and no consumer receives it (1.4, 1.14)",
+            record.id
+        ));
+    }
     if let (Call::Publish { topic, ids, .. }, Ok(_)) = (step.call, step.outcome)
         && let Some(id) = ids.iter().find(|&&id| !step.after.has_id(topic, id))
     {

@@ -89,7 +89,7 @@ pub fn dead_letters_are_not_lost_either() -> Result<(), String> {
     }
 }
 
-/// A consumer that polls more often than its messages time out still gets them again.
+/// A consumer that gets new messages more often than old ones time out still gets those again.
 pub fn polls_do_not_postpone_the_timeout() -> Result<(), String> {
     for semantics in [
         DeliverySemantics::AtLeastOnce,
@@ -99,8 +99,9 @@ pub fn polls_do_not_postpone_the_timeout() -> Result<(), String> {
             if count_redeliveries(semantics, limit) < 2 {
                 return Err(format!(
                     "t:0[1] is never acknowledged, so it should be delivered again and again, but \
-                     polls every 20 s for 20 minutes did not get it twice (1.9)\nThe semantics is \
-                     {semantics:?}, `ack_timeout_ms` is 30,000 and `max_unacked_messages` {limit}."
+                     polls every 20 s for 20 minutes did not get it twice (1.9)\nA new message was \
+                     published before each poll. The semantics is {semantics:?}, `ack_timeout_ms` \
+                     is 30,000 and `max_unacked_messages` {limit}."
                 ));
             }
         }
@@ -123,7 +124,8 @@ fn count_redeliveries(semantics: DeliverySemantics, max_unacked_messages: usize)
     _ = broker.acknowledge(&group, &ann, [((id("t"), 0), 0)].into());
 
     let mut polled = Vec::new();
-    for _ in 0..60 {
+    for round in 0..60 {
+        _ = broker.publish(&id("t"), message(&round.to_string()));
         clock.advance(Duration::from_secs(20));
         polled.extend(
             broker

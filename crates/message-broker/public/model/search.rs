@@ -21,6 +21,8 @@ pub struct Step<'a> {
     /// The ledger before the call, except that it knows of any rebalance and new dead letters.
     pub before: &'a Ledger,
     pub after: &'a Ledger,
+    /// A new message that the call has mistaken for a duplicate, and not stored.
+    pub not_stored: Option<Record>,
 }
 
 impl Step<'_> {
@@ -122,6 +124,12 @@ impl<'a> Run<'a> {
         self.step(Call::By("ann", Action::PollAndAcknowledgeAll))
     }
 
+    /// The number of messages that a new group receives.
+    fn message_count(&mut self) -> usize {
+        let group = format!("counter {}", self.calls.len());
+        self.driver.message_count(&group)
+    }
+
     /// Makes a call, updates the ledger, and checks the rule.
     fn step(&mut self, mut call: Call) -> Result<(), String> {
         if self.is_abandoned {
@@ -160,11 +168,17 @@ impl<'a> Run<'a> {
             Ok(records) => self.ledger.note_success(&call, records, self.settings),
             Err(_) => self.ledger.note_refusal(&call),
         }
+        let mut not_stored = None;
+        if let Call::Publish { .. } = call
+            && let Some(record) = self.ledger.find_shared_place()
+            && self.message_count() < self.ledger.entries.len()
+        {
+            not_stored = Some(record);
+            // This breaks only the rule against losses, so the others must not expect the message.
+            self.ledger.forget_shared_places();
+        }
         self.is_abandoned = match call {
-            Call::Cleanup => {
-                let group = format!("counter {}", self.calls.len());
-                self.driver.message_count(&group) > self.ledger.entries.len()
-            }
+            Call::Cleanup => self.message_count() > self.ledger.entries.len(),
             Call::Publish { .. } => outcome
                 .iter()
                 .flatten()
@@ -179,6 +193,7 @@ impl<'a> Run<'a> {
             outcome: &outcome,
             before: &before,
             after: &self.ledger,
+            not_stored,
         };
         let verdict = self.checks.iter().try_for_each(|check| check(&step));
         // A report may cut a long trace short, so the decisive call also comes first.
