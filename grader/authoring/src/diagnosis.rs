@@ -48,7 +48,7 @@ impl<'a> Diagnoser<'a> {
     /// Returns findings to add to `verdict` if known mistakes explain every failed test. On an
     /// internal error, it prints a note to standard error and returns nothing.
     pub fn diagnose(&mut self, verdict: &Verdict) -> Vec<Finding> {
-        if !self.course.has_diagnosis() || !verdict.is_diagnosable() {
+        if !verdict.is_diagnosable_in(self.course) {
             return Vec::new();
         }
         let found = catch_unwind(AssertUnwindSafe(|| self.compare(verdict)));

@@ -61,6 +61,7 @@ impl Patch {
 
 impl Pool {
     /// Varies each story, and runs it on its mutant, on the reference and on every correct variant.
+    /// For a syllabus version, only the stories whose mutant breaks its statement become topics.
     ///
     /// # Errors
     ///
@@ -71,9 +72,10 @@ impl Pool {
         let variants = mutant::fit_folder(&exercise.folder.join("honest"), &complete)?;
         let mut variants: Vec<Patch> = variants.into_iter().map(|(_, it)| Patch::new(it)).collect();
         let mut mutants = BTreeMap::new();
-        for (story, name) in patches::mutant_names(exercise)? {
-            let fit = patches::fit_mutant(exercise, &name, &complete)?;
-            mutants.insert(story, Patch::new(fit));
+        let names = patches::mutant_names(exercise)?;
+        for (story, name) in &names {
+            let fit = patches::fit_mutant(exercise, name, &complete)?;
+            mutants.insert(story.clone(), Patch::new(fit));
         }
 
         // Build one simulation with all versions that can share a binary.
@@ -114,7 +116,7 @@ impl Pool {
             legend: variations.legend,
             ..Self::default()
         };
-        for (narration, scripts) in variations.stories {
+        for (mut narration, scripts) in variations.stories {
             let patch = mutants.get(&narration.name).ok_or_else(|| {
                 format!(
                     "{} lacks the story `{}`",
@@ -122,10 +124,17 @@ impl Pool {
                     narration.name
                 )
             })?;
+            let correct = correct_by_script.drain(..scripts.len());
+            if exercise.is_of_syllabus() {
+                let Some(section) = syllabus_section(exercise, &names[&narration.name]) else {
+                    continue;
+                };
+                narration.sections = vec![section.to_owned()];
+            }
             let runs: Vec<Run> = version(patch)?
                 .trace(&scripts)?
                 .into_iter()
-                .zip(correct_by_script.drain(..scripts.len()))
+                .zip(correct)
                 .map(|(mutant, correct)| Run { mutant, correct })
                 .collect();
             let selection = runs::select(&runs);
@@ -140,7 +149,7 @@ impl Pool {
                 near_misses: selection.near_misses,
             });
         }
-        let lesson = exercise.folder.join(crate::lesson::FILE);
+        let lesson = exercise.version_folder().join(crate::lesson::FILE);
         if lesson.exists() {
             pool.open_questions = open::read(&rules::text::read(&lesson)?);
         }
@@ -152,5 +161,35 @@ impl Pool {
     #[must_use]
     pub fn places_in(&self, submission: &rules::source::Files) -> Vec<Place> {
         oral::places(&self.landmarks, submission)
+    }
+}
+
+/// Returns the section of a syllabus version's statement that this `mutant` breaks, if any.
+fn syllabus_section<'a>(exercise: &'a Exercise, mutant: &str) -> Option<&'a str> {
+    let test = exercise.syllabus_version()?.mutants.get(mutant)?;
+    let mut criteria = exercise.spec.criteria.iter();
+    let criterion = criteria.find(|criterion| criterion.tests.contains(test))?;
+    Some(rules::catalogue::section_number(&criterion.passage))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{patches, syllabus_section};
+    use crate::fixtures::real_course;
+
+    #[test]
+    fn a_syllabus_version_with_stories_has_the_two_topics_of_a_sheet() {
+        let course = real_course().with_syllabus(&[]).unwrap();
+        for name in course.syllabus_exercises() {
+            let exercise = course.exercise(&name).unwrap();
+            if rules::stories::sections(&exercise.folder).is_none() {
+                continue;
+            }
+            let mut topics = patches::mutant_names(&exercise).unwrap();
+            topics.retain(|_, mutant| syllabus_section(&exercise, mutant).is_some());
+            assert!(topics.len() >= 2, "{name} has only {topics:?}");
+            // The syllabus has no Lamport clocks, and accepts Raft's unsafe commit.
+            assert!(!topics.contains_key("back-in-time") && !topics.contains_key("late-answer"));
+        }
     }
 }

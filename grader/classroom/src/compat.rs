@@ -12,13 +12,13 @@ use crate::exam::{Exam, Papers, Printed};
 use crate::feedback::write;
 use crate::run::Run;
 use crate::standings::Standings;
-use crate::summary::summary_with_settings;
+use crate::summary::{Concerns, summary_with_concerns};
 
 /// Formats the summary of a run. `standings` covers the run's exercises. `all` covers the whole
 /// gradebook, because new rules can change the points in any exercise.
 #[must_use]
 pub fn summary(run: &Run, standings: &[Standings], all: &[Standings], took: Duration) -> String {
-    summary_with_settings(run, standings, all, took, Vec::new())
+    summary_with_concerns(run, standings, all, took, Concerns::default())
 }
 
 /// Writes all feedback to a folder or zip in the layout that the platform imports. If one of the

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use grader::course::Exercise;
 use grader::source::Files;
 use grader::submission::{self, Submission, SubmissionError};
+use grader::version::Versions;
 use platforms::download::HandIn;
 
 use crate::order::Class;
@@ -16,6 +17,8 @@ pub(crate) struct Opened<'a> {
     pub(crate) submissions: Vec<(&'a Exercise, Result<Submission, SubmissionError>)>,
     /// The student's own tests, for each exercise that grades them.
     pub(crate) test_files: BTreeMap<String, Files>,
+    /// The versions that the submissions say they were written for.
+    pub(crate) stated_versions: Versions,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
     is_unpacked: bool,
@@ -33,6 +36,7 @@ impl<'a> Opened<'a> {
             path: PathBuf::new(),
             submissions: Vec::new(),
             test_files: BTreeMap::new(),
+            stated_versions: Versions::new(),
             questions: Vec::new(),
             is_unpacked: false,
         };
@@ -98,6 +102,9 @@ impl<'a> Opened<'a> {
                                 exercise.name.clone(),
                                 listed.test_files(&exercise.name, known)?,
                             );
+                        }
+                        if let Some(version) = listed.stated_version(&submission) {
+                            self.stated_versions.insert(exercise.name.clone(), version);
                         }
                         Ok(submission)
                     }),

@@ -81,6 +81,9 @@ pub struct Overlays {
 struct Choice {
     /// The overlay that applies unless this run replaces it.
     remembered: Overlay,
+    /// An empty overlay that replaces the remembered one, if that was made for the exercise's other
+    /// version and does not fit the new one.
+    reset: Option<Overlay>,
     /// The exercise's part of the folder that was passed to `--overlay`.
     named: Option<Overlay>,
     /// The spec that `class.toml` names for the exercise.
@@ -97,7 +100,8 @@ impl Choice {
         if !self.is_asked_for {
             return &self.remembered;
         }
-        let overlay = self.named.as_ref().unwrap_or(&self.remembered);
+        let replacement = self.named.as_ref().or(self.reset.as_ref());
+        let overlay = replacement.unwrap_or(&self.remembered);
         match &self.of_class {
             // A spec must not drop the instructor's tests.
             Some(spec) if !has_tests(overlay) => spec,
@@ -135,6 +139,7 @@ impl Overlays {
         let asked_for = exercises.iter().map(|name| course.package_of(name));
         let asked_for: Vec<&str> = asked_for.collect::<Result<_, _>>()?;
         let unrecorded = gradebook.unrecorded_overlays()?;
+        let versions = gradebook.versions()?;
         let parts: Vec<_> = parts
             .iter()
             .map(Gradebook::overlays)
@@ -147,6 +152,7 @@ impl Overlays {
             let used = from_shards.iter().filter(|part| part.is_used);
             let mut choice = Choice {
                 remembered: stored.remove(name).unwrap_or_default(),
+                reset: None,
                 named: newly_named.remove(name),
                 of_class: None,
                 is_asked_for: asked_for.is_empty() || asked_for.contains(&name),
@@ -163,6 +169,12 @@ impl Overlays {
                 let exercise = name.to_owned();
                 let folder = folder.clone();
                 return Err(OverlayError::NotRecorded { exercise, folder });
+            }
+            if course.chosen_version(name).unwrap_or_default()
+                != versions.get(name).copied().unwrap_or_default()
+                && !fits(course, name, &choice.remembered)?
+            {
+                choice.reset = Some(Overlay::default());
             }
             choices.insert(name.to_owned(), choice);
         }
@@ -231,7 +243,9 @@ impl Overlays {
             // If the run failed, the new overlay may be the cause, so keep one that has worked.
             let has_worked = run.faults.is_empty();
             let mut overlay = match &choice.named {
-                _ if is_graded && (has_worked || !was_used) => choice.for_grading(),
+                _ if is_graded && (has_worked || !was_used || choice.reset.is_some()) => {
+                    choice.for_grading()
+                }
                 Some(named) if named.files == choice.remembered.files => named,
                 _ => &choice.remembered,
             }
@@ -257,10 +271,10 @@ impl Overlays {
             }
         }
         gradebook.keep_overlays(&overlays)?;
-        Ok((
-            apply(&self.course, overlays.iter(), &mut self.copies)?,
-            notes,
-        ))
+        // An exercise that this run has not graded keeps its version, whatever the rules say now.
+        let course = self.course.clone().without_versions();
+        let course = course.or_versions(&gradebook.versions()?)?;
+        Ok((apply(&course, overlays.iter(), &mut self.copies)?, notes))
     }
 
     /// Returns the notes of [`remember`](Self::remember) that warn of an edited overlay or spec
@@ -354,6 +368,14 @@ fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
     Ok(overlay)
 }
 
+/// Whether the spec of `overlay` is valid for the course's version of the `exercise`.
+fn fits(course: &Course, exercise: &str, overlay: &Overlay) -> Result<bool, OverlayError> {
+    let mut copies = Vec::new();
+    let name = exercise.to_owned();
+    let course = apply(course, [(&name, overlay)].into_iter(), &mut copies)?;
+    Ok(course.exercise(exercise).is_ok())
+}
+
 /// Whether `folder` still has the files of `overlay`.
 fn is_unchanged(folder: &Path, exercise: &str, overlay: &Overlay) -> bool {
     grader::course::overlay_files(folder, exercise).is_ok_and(|files| files == overlay.files)
@@ -445,6 +467,13 @@ fn path_of(overlay: &Overlay) -> std::path::Display<'_> {
 
 /// Returns a note for the instructor about the overlay that now applies to an exercise.
 fn note(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
+    if is_graded && choice.reset.is_some() && overlay.folder.is_none() {
+        return Some(format!(
+            "`{name}` is graded with the course's spec, and no longer with {}, which was made for \
+             its other version.",
+            path_of(&choice.remembered)
+        ));
+    }
     let folder = overlay.folder.as_deref()?;
     if choice.named.is_some() && overlay.files.is_empty() && !choice.remembered.files.is_empty() {
         return Some(format!(

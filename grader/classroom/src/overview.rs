@@ -107,6 +107,10 @@ fn add_ungraded(
                 Some(Ungraded::LeftAside) => {
                     "This submission is a draft or contains only text, so it is not graded."
                 }
+                Some(Ungraded::GradedAsOtherVersion) => {
+                    "This submission was graded with the other version of the exercise, so it \
+                     does not count until you grade it again."
+                }
                 Some(_) => "The last run gave no verdict; its output says why.",
                 None => continue,
             };

@@ -9,11 +9,7 @@ use crate::message::truncate;
 pub(crate) const HEADING: &str = "these settings look mistyped or have no effect";
 
 /// Describes each setting in `rules` that looks mistyped or has no effect, and says what to do.
-///
-/// # Errors
-///
-/// The gradebook cannot be read.
-pub fn ineffective_settings(
+pub(crate) fn ineffective_settings(
     gradebook: &Gradebook,
     rules: &Rules,
     course: &Course,

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use gradebook::standing::Lateness;
-use gradebook::{Gradebook, GradebookError};
+use gradebook::{Gradebook, GradebookError, Rules, Student, Ungraded};
+use grader::course::Course;
 use grader::score::{Outcome, Status};
 use grader::tools::command;
 use platforms::person::{Id, IdKind, Person};
@@ -14,20 +15,60 @@ use crate::page::stats::median;
 use crate::run::{Question, Run};
 use crate::standings::{Entry, Standings, has_current_tests};
 use crate::tables::key;
-use crate::{reasons, settings};
+use crate::{reasons, settings, versions};
 
 /// The maximum number of lines under one heading. The rest are only counted.
 const MAX_LISTED: usize = 20;
 
-/// Formats the summary of a run, including the settings that are `ineffective`. `standings` covers
-/// the run's exercises, and `all` the whole gradebook.
+/// What needs the instructor's attention, besides the results of a run.
+#[derive(Debug, Default)]
+pub struct Concerns {
+    /// The settings that look mistyped or have no effect.
+    pub ineffective: Vec<String>,
+    mixed_versions: Vec<String>,
+    /// Each student and exercise whose submission belongs to the other version, with the reason.
+    other_version: Vec<(Student, String, Ungraded)>,
+}
+
+impl Concerns {
+    /// Looks for them in the `gradebook` and the `rules`, after this `run`.
+    ///
+    /// # Errors
+    ///
+    /// The gradebook cannot be read.
+    pub fn find(
+        run: &Run,
+        gradebook: &Gradebook,
+        rules: &Rules,
+        course: &Course,
+    ) -> Result<Self, GradebookError> {
+        let students = gradebook.students()?;
+        let mut other_version = Vec::new();
+        for name in run.exercises.iter().map(|exercise| &exercise.name) {
+            let corrections = gradebook.corrections(name)?;
+            let mut reasons = gradebook.ungraded(name)?;
+            reasons.retain(|key, it| it.is_other_version() && !corrections.contains_key(key));
+            other_version.extend(students.iter().filter_map(|student| {
+                Some((student.clone(), name.clone(), *reasons.get(&student.key)?))
+            }));
+        }
+        Ok(Self {
+            ineffective: settings::ineffective_settings(gradebook, rules, course)?,
+            mixed_versions: versions::warnings(gradebook, rules, course)?,
+            other_version,
+        })
+    }
+}
+
+/// Formats the summary of a run. `standings` covers the run's exercises, and `all` the whole
+/// gradebook.
 #[must_use]
-pub fn summary_with_settings(
+pub fn summary_with_concerns(
     run: &Run,
     standings: &[Standings],
     all: &[Standings],
     took: Duration,
-    ineffective: Vec<String>,
+    concerns: Concerns,
 ) -> String {
     let known = match run.known {
         0 => String::new(),
@@ -43,7 +84,7 @@ pub fn summary_with_settings(
     for results in standings {
         text += &statistics_line(results);
     }
-    text + "\n" + &attention(attention_groups(run, standings, all, ineffective))
+    text + "\n" + &attention(attention_groups(run, standings, all, concerns))
 }
 
 /// Lists the students who have left the course. The text is empty if there are none.
@@ -120,7 +161,7 @@ fn attention_groups(
     run: &Run,
     standings: &[Standings],
     all: &[Standings],
-    ineffective: Vec<String>,
+    concerns: Concerns,
 ) -> Vec<Group> {
     let question = |question: &Question| {
         let who: Vec<String> = question.people.iter().map(display_name).collect();
@@ -144,6 +185,14 @@ fn attention_groups(
     };
     let list_students =
         |test: &dyn Fn(&Entry) -> Option<String>| list_by_exercise(&|_, entry| test(entry));
+    let other_version = concerns
+        .other_version
+        .iter()
+        .map(|(student, exercise, reason)| {
+            let name = display_name(&student.person);
+            format!("{name}, {exercise}: {}", reason.outcome())
+        });
+    let submitted_nothing = submitted_nothing(run, standings, &concerns);
 
     let groups = [
         (
@@ -161,6 +210,12 @@ fn attention_groups(
         (
             "no verdict: your decision is needed",
             run.questions.iter().map(question).collect(),
+        ),
+        (versions::HEADING, concerns.mixed_versions),
+        (
+            "the class takes one version of the exercise, full or syllabus, but these submissions \
+             belong to the other; grade them again with the right version, or use `correct`",
+            other_version.collect(),
         ),
         (
             "nothing gradable found",
@@ -189,7 +244,7 @@ fn attention_groups(
             "these extensions in the rules do not match exactly one student; check their ids",
             run.extended_strangers.clone(),
         ),
-        (settings::HEADING, ineffective),
+        (settings::HEADING, concerns.ineffective),
         (
             "names are hidden, so these grades cannot be written to any file; show the names on \
              the platform, download again, and repeat the command",
@@ -206,7 +261,7 @@ fn attention_groups(
             "not graded",
             run.left_aside.iter().map(ToString::to_string).collect(),
         ),
-        ("submitted nothing", submitted_nothing(run, standings)),
+        ("submitted nothing", submitted_nothing),
     ];
     groups
         .into_iter()
@@ -232,13 +287,15 @@ fn is_anonymous(person: &Person) -> bool {
 }
 
 /// Lists the students who have no submission in this download or an earlier one.
-fn submitted_nothing(run: &Run, standings: &[Standings]) -> Vec<String> {
+fn submitted_nothing(run: &Run, standings: &[Standings], concerns: &Concerns) -> Vec<String> {
     // Any of them might own an anonymous submission.
     if !run.hidden.is_empty() {
         return Vec::new();
     }
     let entries = standings.iter().flat_map(|results| &results.entries);
-    let ids = entries.flat_map(|entry| &entry.student.person.ids);
+    let others = concerns.other_version.iter().map(|(student, ..)| student);
+    let students = entries.map(|entry| &entry.student).chain(others);
+    let ids = students.flat_map(|student| &student.person.ids);
     let present: BTreeSet<&Id> = ids
         .filter(|id| !id.kind.belongs_to_one_assignment())
         .collect();

@@ -382,8 +382,8 @@ pub(crate) fn identity_cells(person: &Person) -> Vec<Value> {
 
 /// A row without a verdict.
 fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) -> Vec<Value> {
-    let is_open = matches!(reason, Some(Ungraded::OtherShard | Ungraded::NoVerdict))
-        && absent.correction.is_none();
+    let is_open =
+        reason.is_some_and(|reason| reason != Ungraded::LeftAside) && absent.correction.is_none();
     let correction = absent.correction.as_ref();
     let points = correction.map(|correction| f64::from(correction.points));
     let mut row = identity_cells(&absent.student.person);

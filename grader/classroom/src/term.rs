@@ -30,6 +30,7 @@ use crate::error::ClassError;
 use crate::people;
 use crate::settings::ineffective_settings;
 use crate::summary::display_name;
+use crate::versions;
 
 // The former name, kept for compatibility.
 #[doc(hidden)]
@@ -120,6 +121,7 @@ enum Topic {
     NewExtension,
     OldGradebook,
     AwaitsCanvas,
+    MixedVersions,
     UnmatchedExtensions,
     IneffectiveSettings,
     OtherOnPlatform,
@@ -257,6 +259,9 @@ impl<'a> Term<'a> {
             Exercises::new(gradebook, course, &weighting, &sources, rosters, &mut notes)?;
         for id in unmatched_extensions(gradebook, rules)? {
             notes.add(Topic::UnmatchedExtensions, id);
+        }
+        for line in versions::warnings(gradebook, rules, course)? {
+            notes.add(Topic::MixedVersions, line);
         }
         for line in ineffective_settings(gradebook, rules, course)? {
             notes.add(Topic::IneffectiveSettings, line);

@@ -5,10 +5,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use gradebook::{Gradebook, GradebookError, HandedIn};
+use gradebook::{Gradebook, GradebookError, GradedAs, HandedIn};
 use grader::authoring::diagnosis::Diagnoser;
 use grader::course::Exercise;
-use grader::grade::{self, Examiner, digest_of};
+use grader::grade::{self, Examiner, digest_of, note_other_version};
 use grader::run::ShortenedBecause;
 use grader::score::{Outcome, Provenance, Verdict};
 use grader::source::Files;
@@ -129,9 +129,8 @@ impl<'a> Worker<'a> {
         examined.questions = std::mem::take(&mut opened.questions);
         examined.verdicts.reserve_exact(opened.submissions.len());
         for (exercise, submission) in std::mem::take(&mut opened.submissions) {
-            let test_files = opened.test_files.get(&exercise.name);
             let Some((attempt, origin)) =
-                self.examine_exercise(upload, exercise, &opened.path, submission, test_files)?
+                self.examine_exercise(upload, exercise, &opened, submission)?
             else {
                 examined.refused.push(exercise.name.clone());
                 continue;
@@ -148,14 +147,15 @@ impl<'a> Worker<'a> {
         &mut self,
         upload: &HandIn,
         exercise: &Exercise,
-        path: &Path,
+        opened: &Opened<'_>,
         submission: Result<Submission, SubmissionError>,
-        test_files: Option<&Files>,
     ) -> Result<Option<(HandedIn, Origin)>, GradebookError> {
+        let path = &opened.path;
+        let test_files = opened.test_files.get(&exercise.name);
         let (content, graded) = match submission {
             Ok(sources) => {
                 let Some(mut graded) =
-                    self.look_up_or_grade(exercise, path, &upload.label, &sources, test_files)?
+                    self.look_up_or_grade(exercise, opened, &upload.label, &sources)?
                 else {
                     return Ok(None);
                 };
@@ -167,9 +167,13 @@ impl<'a> Worker<'a> {
             Err(error) => {
                 let why = replace_path(&error.to_string(), path, &upload.label);
                 let content = digest_of(&Files::from([(exercise.name.clone(), why)]));
+                let mut fingerprint = content.clone();
+                if exercise.is_of_syllabus() {
+                    fingerprint += " in the syllabus version";
+                }
                 let graded = Graded {
                     verdict: self.run_examiner(exercise, path, Err(error)),
-                    fingerprint: content.clone(),
+                    fingerprint,
                     origin: Origin::Stopped,
                 };
                 (content, graded)
@@ -184,7 +188,12 @@ impl<'a> Worker<'a> {
         relabel(&mut verdict, path, &upload.label);
         if !verdict.outcome.is_our_fault() {
             if origin == Origin::Stopped {
-                self.gradebook().keep_result(&fingerprint, &verdict)?;
+                let graded_as = GradedAs {
+                    version: exercise.version(),
+                    is_for_other_version: false,
+                };
+                self.gradebook()
+                    .keep_result_as(&fingerprint, &verdict, graded_as)?;
             }
             // The gradebook has the full verdict by now, so free the memory of its details.
             verdict.criteria = Vec::new();
@@ -210,11 +219,13 @@ impl<'a> Worker<'a> {
     fn look_up_or_grade(
         &mut self,
         exercise: &Exercise,
-        path: &Path,
+        opened: &Opened<'_>,
         label: &str,
         sources: &Submission,
-        test_files: Option<&Files>,
     ) -> Result<Option<Graded>, GradebookError> {
+        let path = &opened.path;
+        let test_files = opened.test_files.get(&exercise.name);
+        let stated = opened.stated_versions.get(&exercise.name).copied();
         let may_run = self.context.sandbox.permits(exercise);
         // A fingerprint needs the exercise's libraries, which can take minutes to build.
         if !may_run && !self.gradebook().has_results(&exercise.name)? {
@@ -250,6 +261,9 @@ impl<'a> Worker<'a> {
                 mutants.unwrap_or_default()
             );
         }
+        if let Some(stated) = stated.filter(|stated| *stated != exercise.version()) {
+            fingerprint += &format!(" written for the {stated} version");
+        }
 
         // Wait for any worker that is grading identical sources, and then try the cache.
         let _turn = self.context.in_flight.take(&fingerprint);
@@ -278,6 +292,17 @@ impl<'a> Worker<'a> {
             let score = score.unwrap_or_else(|_| Err(BUG.to_owned()));
             verdict = grade::with_student_tests(&exercise.spec, verdict, score);
         }
+        let course = self.context.order.course;
+        let graded_as = GradedAs {
+            version: exercise.version(),
+            is_for_other_version: note_other_version(
+                &mut verdict,
+                course,
+                exercise,
+                &sources.files,
+                stated,
+            ),
+        };
         relabel(&mut verdict, path, label);
         let mistakes = self.tools(exercise).diagnoser.diagnose(&verdict);
         verdict.add_known_mistakes(mistakes);
@@ -287,7 +312,8 @@ impl<'a> Worker<'a> {
             fingerprint
         };
         if !verdict.outcome.is_our_fault() {
-            self.gradebook().keep_result(&fingerprint, &verdict)?;
+            self.gradebook()
+                .keep_result_as(&fingerprint, &verdict, graded_as)?;
         }
         Ok(Some(Graded {
             verdict,

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use rules::source::{Files, SourceTree, names_of_tests};
 use rules::spec::Spec;
+use rules::version::Version;
 
 use super::splits::Splits;
 use super::{
@@ -41,6 +42,13 @@ impl Exercise {
     #[must_use]
     pub fn is_of_syllabus(&self) -> bool {
         self.syllabus.is_some()
+    }
+
+    /// Returns the version that is in use.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn version(&self) -> Version {
+        Version::syllabus_if(self.is_of_syllabus())
     }
 
     /// Returns the folder with the texts, tests and stories of the version that is in use.

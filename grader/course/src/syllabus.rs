@@ -1,5 +1,4 @@
-//! Chooses between the two versions of an exercise: the full one, and the one that the syllabus
-//! prints.
+//! Reads the version of an exercise that the syllabus prints.
 //!
 //! The syllabus version shares the reference and the mutants. Its contract is `syllabus.rs` and its
 //! spec is in `syllabus.json`, both beside the full spec. Its statement and tests are in the
@@ -8,7 +7,6 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::catalogue::{self, Catalogue};
 use rules::outline::Hours;
 use rules::spec::Spec;
 use serde::Deserialize;
@@ -57,104 +55,6 @@ impl SyllabusVersion {
 
 #[doc(hidden)]
 impl Course {
-    /// Chooses the syllabus version of the `exercises`, or of all that have one if none is named.
-    /// Call this before adding a spec, which is checked against the chosen version.
-    ///
-    /// # Errors
-    ///
-    /// Fails if an exercise is unknown, or has no such version.
-    pub fn with_syllabus(mut self, exercises: &[String]) -> Result<Self, CourseError> {
-        let names = match exercises {
-            [] => self.syllabus_exercises(),
-            names => names.to_vec(),
-        };
-        for name in &names {
-            self = self.with_version(name, true)?;
-        }
-        Ok(self)
-    }
-
-    /// Adds the `versions` that the file or folder `origin` has chosen, where `true` stands for the
-    /// syllabus version.
-    ///
-    /// # Errors
-    ///
-    /// Fails if an exercise lacks that version, or if the other one has already been chosen.
-    pub fn with_versions(
-        mut self,
-        origin: &Path,
-        versions: impl IntoIterator<Item = (String, bool)>,
-    ) -> Result<Self, CourseError> {
-        for (name, is_syllabus) in versions {
-            if self.chosen_version(&name) == Some(!is_syllabus) {
-                let (has, wanted) = match is_syllabus {
-                    true => ("syllabus", "full"),
-                    false => ("full", "syllabus"),
-                };
-                return Err(CourseError::Unreadable {
-                    path: origin.to_owned(),
-                    fault: format!(
-                        "has the {has} version of `{name}`, but the {wanted} version was asked \
-                         for; use the same version in the command, class.toml and the workspace"
-                    ),
-                });
-            }
-            self = self.with_version(&name, is_syllabus)?;
-        }
-        Ok(self)
-    }
-
-    /// Adds the versions that the `workspace` has, if that folder is a workspace.
-    ///
-    /// # Errors
-    ///
-    /// Fails as [`with_versions`](Self::with_versions) does.
-    pub fn with_versions_of(self, workspace: &Path) -> Result<Self, CourseError> {
-        let text = read(&workspace.join(catalogue::PATH)).unwrap_or_default();
-        let exercises =
-            serde_json::from_str(&text).map_or(Vec::new(), |it: Catalogue| it.exercises);
-        let mut versions: BTreeMap<String, bool> = exercises
-            .into_iter()
-            .map(|it| (it.spec.package.clone(), it.spec.is_of_syllabus()))
-            .collect();
-        versions.retain(|name, _| self.package_of(name).is_ok());
-        self.with_versions(workspace, versions)
-    }
-
-    fn with_version(mut self, name: &str, is_syllabus: bool) -> Result<Self, CourseError> {
-        let package = self.package_of(name)?.to_owned();
-        if is_syllabus {
-            let Some(version) = self.syllabus_version(&package)? else {
-                return Err(CourseError::Unreadable {
-                    path: PathBuf::from(package),
-                    fault: format!(
-                        "has no syllabus version; these exercises have one: {}",
-                        self.syllabus_exercises().join(", ")
-                    ),
-                });
-            };
-            let places = self.outline.exercises.iter_mut();
-            for place in places.filter(|place| place.package == package) {
-                place.hours = Some(version.hours);
-                place.prerequisites.clear();
-            }
-        }
-        self.versions.insert(package, is_syllabus);
-        Ok(self)
-    }
-
-    /// Returns whether an exercise's syllabus version was chosen, or `None` if neither version was.
-    #[must_use]
-    pub fn chosen_version(&self, package: &str) -> Option<bool> {
-        self.versions.get(package).copied()
-    }
-
-    /// Whether an exercise is used in its syllabus version.
-    #[must_use]
-    pub fn uses_syllabus(&self, package: &str) -> bool {
-        self.chosen_version(package) == Some(true)
-    }
-
     /// Returns the names of the exercises that have a syllabus version, in course order.
     #[must_use]
     pub fn syllabus_exercises(&self) -> Vec<String> {

@@ -11,6 +11,7 @@ use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::results;
 use crate::store::Gradebook;
+use crate::versions::{COUNTS, GradedAs};
 
 /// A graded submission for one exercise, ready to be recorded as an [`Attempt`].
 #[derive(Debug, Clone)]
@@ -117,23 +118,22 @@ impl Gradebook {
     ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         // The score for a student's own tests appears only in the report, so such results are never
         // shared.
-        let sql = "SELECT attempt.*, report, iif(instr(report, '\"student_tests\"'), NULL, \
-                   outcome || ( SELECT group_concat(test || ':' || status) FROM test_outcome t \
-                   WHERE t.fingerprint = attempt.fingerprint)) AS statuses FROM attempt JOIN \
-                   result USING (fingerprint) WHERE +attempt.exercise = ? ORDER BY student, \
-                   number, content";
+        let sql = format!(
+            "SELECT attempt.*, report, iif(instr(report, '\"student_tests\"'), NULL, outcome || ( \
+             SELECT group_concat(test || ':' || status) FROM test_outcome t WHERE t.fingerprint = \
+             attempt.fingerprint)) AS statuses FROM attempt JOIN result USING (fingerprint) WHERE \
+             +attempt.exercise = ?1 AND {COUNTS} ORDER BY student, number, content"
+        );
         let mut shared: HashMap<String, Verdict> = HashMap::new();
-        let is_syllabus = self.chosen_version(exercise)? == Some(true);
-        let rows: Vec<_> = self.select(sql, [exercise], |row| {
+        let rows = self.select(&sql, [exercise], |row| {
             let statuses: Option<String> = row.get("statuses")?;
             if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
-                return read_attempt(row, verdict.clone()).map(|it| Some(Ok(it)));
+                return read_attempt(row, verdict.clone()).map(Ok);
             }
 
             let stored = match self.verdict(&row.get::<_, String>("report")?) {
-                Ok(verdict) if verdict.is_of_syllabus() != is_syllabus => return Ok(None),
                 Ok(verdict) => verdict,
-                Err(damaged) => return Ok(Some(Err(damaged))),
+                Err(damaged) => return Ok(Err(damaged)),
             };
             let scored = score(&stored);
             let is_rescored = scored.is_some();
@@ -146,9 +146,9 @@ impl Gradebook {
             if is_rescored && let Some(statuses) = statuses {
                 shared.insert(statuses, verdict.clone());
             }
-            read_attempt(row, verdict).map(|it| Some(Ok(it)))
+            read_attempt(row, verdict).map(Ok)
         })?;
-        by_student(rows.into_iter().flatten().collect())
+        by_student(rows)
     }
 
     fn attempts_between(
@@ -159,17 +159,17 @@ impl Gradebook {
     ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         // The `+` makes SQLite use the index on students. The index on exercises may match every
         // row.
-        let sql = "SELECT * FROM attempt JOIN result USING (fingerprint) WHERE +attempt.exercise \
-                   = ? AND student BETWEEN ? AND ? ORDER BY student, number, content";
-        let is_syllabus = self.chosen_version(exercise)? == Some(true);
-        let rows: Vec<_> = self.select(sql, params![exercise, first, last], |row| {
+        let sql = format!(
+            "SELECT * FROM attempt JOIN result USING (fingerprint) WHERE +attempt.exercise = ?1 \
+             AND student BETWEEN ?2 AND ?3 AND {COUNTS} ORDER BY student, number, content"
+        );
+        let rows = self.select(&sql, params![exercise, first, last], |row| {
             match self.verdict(&row.get::<_, String>("report")?) {
-                Ok(verdict) if verdict.is_of_syllabus() != is_syllabus => Ok(None),
-                Ok(verdict) => read_attempt(row, verdict).map(|it| Some(Ok(it))),
-                Err(damaged) => Ok(Some(Err(damaged))),
+                Ok(verdict) => read_attempt(row, verdict).map(Ok),
+                Err(damaged) => Ok(Err(damaged)),
             }
         })?;
-        by_student(rows.into_iter().flatten().collect())
+        by_student(rows)
     }
 
     /// Returns the sorted names of the exercises that have an attempt or a correction.
@@ -265,7 +265,8 @@ pub(crate) fn record(
             .execute(params![student, submission.exercise])?;
         }
         for submission in submissions() {
-            results::keep(tx, &submission.fingerprint, &submission.verdict)?;
+            let full = GradedAs::default();
+            results::keep(tx, &submission.fingerprint, &submission.verdict, full)?;
             store_attempt(tx, student, submission)?;
         }
     }

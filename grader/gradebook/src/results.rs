@@ -2,11 +2,13 @@
 
 use grader::report::{Format, Style, json, render};
 use grader::score::Verdict;
+use grader::version::Version;
 use rusqlite::{Connection, OptionalExtension, params};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::{Gradebook, variant_name};
+use crate::versions::GradedAs;
 
 /// How many results of another gradebook are in memory at a time.
 const IMPORT_BATCH_SIZE: usize = 100;
@@ -55,7 +57,7 @@ impl Gradebook {
             .map_err(|error| self.wrap_error(error))
     }
 
-    /// Caches a verdict, unless the fingerprint already has one.
+    /// Caches a verdict on a full exercise, unless the fingerprint already has one.
     ///
     /// # Errors
     ///
@@ -65,6 +67,21 @@ impl Gradebook {
         fingerprint: &str,
         verdict: &Verdict,
     ) -> Result<(), GradebookError> {
+        self.keep_result_as(fingerprint, verdict, GradedAs::default())
+    }
+
+    /// Works like [`keep_result`](Self::keep_result) for either version of an exercise.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    #[doc(hidden)]
+    pub fn keep_result_as(
+        &mut self,
+        fingerprint: &str,
+        verdict: &Verdict,
+        graded_as: GradedAs,
+    ) -> Result<(), GradebookError> {
         let replaces = self.distrusted.remove(fingerprint);
         self.transaction(|tx| {
             if replaces {
@@ -72,7 +89,7 @@ impl Gradebook {
                 tx.pragma_update(None, "defer_foreign_keys", true)?;
                 tx.execute("DELETE FROM result WHERE fingerprint = ?", [fingerprint])?;
             }
-            keep(tx, fingerprint, verdict)
+            keep(tx, fingerprint, verdict, graded_as)
         })
     }
 
@@ -85,15 +102,23 @@ impl Gradebook {
     pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookError> {
         let mut query = other
             .connection
-            .prepare("SELECT fingerprint, report FROM result")
+            .prepare("SELECT fingerprint, report, is_syllabus, is_for_other_version FROM result")
             .map_err(|error| other.wrap_error(error))?;
         let mut verdicts = query
-            .query_map([], |row| Ok((row.get(0)?, row.get(1)?)))
+            .query_map([], |row| row.try_into())
             .map_err(|error| other.wrap_error(error))?
             .map(|row| {
-                let (fingerprint, report): (String, String) =
-                    row.map_err(|error| other.wrap_error(error))?;
-                Ok((fingerprint, other.verdict(&report)?))
+                let (fingerprint, report, is_syllabus, is_for_other_version): (
+                    String,
+                    String,
+                    _,
+                    _,
+                ) = row.map_err(|error| other.wrap_error(error))?;
+                let graded_as = GradedAs {
+                    version: Version::syllabus_if(is_syllabus),
+                    is_for_other_version,
+                };
+                Ok((fingerprint, other.verdict(&report)?, graded_as))
             });
         let mut taken = 0;
         loop {
@@ -104,7 +129,9 @@ impl Gradebook {
             }
             self.transaction(|tx| {
                 let mut results = batch.iter();
-                results.try_for_each(|(fingerprint, verdict)| keep(tx, fingerprint, verdict))
+                results.try_for_each(|(fingerprint, verdict, graded_as)| {
+                    keep(tx, fingerprint, verdict, *graded_as)
+                })
             })?;
             taken += batch.len();
         }
@@ -126,7 +153,12 @@ impl Gradebook {
     }
 }
 
-pub(crate) fn keep(tx: &Connection, fingerprint: &str, verdict: &Verdict) -> rusqlite::Result<()> {
+pub(crate) fn keep(
+    tx: &Connection,
+    fingerprint: &str,
+    verdict: &Verdict,
+    graded_as: GradedAs,
+) -> rusqlite::Result<()> {
     let provenance = verdict.provenance.as_ref();
     let report = render(
         std::slice::from_ref(verdict),
@@ -136,8 +168,8 @@ pub(crate) fn keep(tx: &Connection, fingerprint: &str, verdict: &Verdict) -> rus
     let added = tx
         .prepare_cached(
             "INSERT OR IGNORE INTO result \
-             (fingerprint, exercise, outcome, course, toolchain, graded_at, seconds, report) \
-             VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+             (fingerprint, exercise, outcome, course, toolchain, graded_at, seconds, report, \
+             is_syllabus, is_for_other_version) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
         )?
         .execute(params![
             fingerprint,
@@ -148,6 +180,8 @@ pub(crate) fn keep(tx: &Connection, fingerprint: &str, verdict: &Verdict) -> rus
             provenance.map_or("", |provenance| &provenance.graded_at),
             verdict.times.total_ms / 1000.0,
             report,
+            graded_as.version == Version::Syllabus,
+            graded_as.is_for_other_version,
         ])?;
     if added == 0 {
         return Ok(());

@@ -9,6 +9,8 @@ mod typos;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use grader::course::Course;
+use grader::version::{Version, Versions};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
@@ -125,7 +127,7 @@ impl Rules {
                 step: file.step,
                 late: file.late,
                 spec: None,
-                syllabus: None,
+                syllabus: file.syllabus,
             },
             exercises: file.exercises,
             extensions: file.extensions,
@@ -167,13 +169,18 @@ impl Rules {
         self.exercises.keys().map(String::as_str).chain(extended)
     }
 
-    /// Returns whether the class takes the syllabus version, for each exercise whose rules say so.
+    /// Returns the versions that the rules choose. The top-level setting applies only to those
+    /// exercises of the `course` that have two.
     #[doc(hidden)]
     #[must_use]
-    pub fn versions(&self) -> BTreeMap<String, bool> {
+    pub fn versions(&self, course: &Course) -> Versions {
+        let with_two = course.syllabus_exercises().into_iter();
+        let common = with_two.filter_map(|name| Some((name, self.common.syllabus?)));
         let exercises = self.exercises.iter();
-        exercises
-            .filter_map(|(name, terms)| Some((name.clone(), terms.syllabus?)))
+        let own = exercises.filter_map(|(name, terms)| Some((name.clone(), terms.syllabus?)));
+        common
+            .chain(own)
+            .map(|(name, is_syllabus)| (name, Version::syllabus_if(is_syllabus)))
             .collect()
     }
 

@@ -181,4 +181,15 @@ CREATE TABLE version (
     is_syllabus INTEGER NOT NULL
 ) STRICT, WITHOUT ROWID;
 ",
+    "
+-- The version that the result was graded with, and whether the code was written for the other one.
+ALTER TABLE result ADD COLUMN is_syllabus INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE result ADD COLUMN is_for_other_version INTEGER NOT NULL DEFAULT 0;
+-- Format 6 had the version only in the title. If a finished run has stored no version for the
+-- exercise, such a title is the instructor's own.
+UPDATE result SET is_syllabus = 1
+    WHERE iif(json_valid(report), report ->> '$.verdicts[0].title', '') GLOB '* (syllabus version)'
+    AND (exercise IN (SELECT exercise FROM version)
+        OR fingerprint NOT IN (SELECT fingerprint FROM attempt));
+",
 ];

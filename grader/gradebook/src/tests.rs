@@ -447,13 +447,17 @@ fn the_example_in_the_manual_is_understood() {
 }
 
 /// Gradebooks from earlier releases. Never change them, since every later release must open them.
-const FORMATS: [&str; 6] = [
+const FORMATS: [&str; 7] = [
     include_str!("tests/format-1.sql"),
     include_str!("tests/format-2.sql"),
     include_str!("tests/format-3.sql"),
     include_str!("tests/format-4.sql"),
     include_str!("tests/format-5.sql"),
     include_str!("tests/format-6.sql"),
+    concat!(
+        include_str!("tests/format-6.sql"),
+        include_str!("tests/format-6-to-7.sql")
+    ),
 ];
 
 /// Each column, as `table.column`.
@@ -491,8 +495,10 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert!(book.result("result of b").unwrap().is_some());
         let seed = (number >= 4).then_some("our secret");
         assert_eq!(book.seed("quorum").unwrap().as_deref(), seed);
-        let version = (number >= 5).then_some(true);
-        assert_eq!(book.chosen_version("leases").unwrap(), version);
+        let version = (number >= 5).then_some(grader::version::Version::Syllabus);
+        assert_eq!(book.versions().unwrap().remove("leases"), version);
+        let reason = (number >= 6).then_some(crate::Ungraded::ForOtherVersion);
+        assert_eq!(book.ungraded("quorum").unwrap().remove(&ada.key), reason);
         // From the third format on, it says what was uploaded, and with which overlay.
         let has_records = number >= 2;
         assert_eq!(

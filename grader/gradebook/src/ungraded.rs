@@ -18,10 +18,16 @@ pub enum Ungraded {
     NoVerdict,
     /// The submission is a draft, or has no files.
     LeftAside,
+    /// The submission was graded with the version of the exercise that the class does not take.
+    GradedAsOtherVersion,
+    /// The submission was written for the version that the class does not take. It has a verdict,
+    /// which may not do it justice.
+    ForOtherVersion,
 }
 
 impl Ungraded {
-    const ALL: [Self; 3] = [Self::OtherShard, Self::NoVerdict, Self::LeftAside];
+    /// The reasons that a run stores. The others follow from the attempts.
+    const STORED: [Self; 3] = [Self::OtherShard, Self::NoVerdict, Self::LeftAside];
 
     /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
     #[must_use]
@@ -30,12 +36,22 @@ impl Ungraded {
             Self::OtherShard => "in another shard",
             Self::NoVerdict => "no verdict",
             Self::LeftAside => "draft or text only",
+            Self::GradedAsOtherVersion => "graded with the other version",
+            Self::ForOtherVersion => "written for the other version",
         }
+    }
+
+    /// Whether the submission belongs to the version of the exercise that the class does not take.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_other_version(self) -> bool {
+        matches!(self, Self::GradedAsOtherVersion | Self::ForOtherVersion)
     }
 }
 
 impl Gradebook {
-    /// The students without a verdict in the last run of an exercise.
+    /// The students without a verdict in the last run of an exercise, and those whose submission
+    /// belongs to its other version.
     ///
     /// # Errors
     ///
@@ -45,13 +61,23 @@ impl Gradebook {
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookError> {
         let sql = "SELECT student, reason FROM ungraded WHERE exercise = ?";
-        self.select(sql, [exercise], |row| {
+        let mut ungraded: BTreeMap<_, _> = self.select(sql, [exercise], |row| {
             let reason: String = row.get(1)?;
-            let known = Ungraded::ALL
+            let known = Ungraded::STORED
                 .into_iter()
                 .find(|known| known.outcome() == reason);
             Ok((row.get(0)?, known.unwrap_or(Ungraded::NoVerdict)))
-        })
+        })?;
+        for (student, reason) in self.with_other_version(exercise)? {
+            // A newer submission that still awaits its verdict matters more.
+            if ungraded
+                .get(&student)
+                .is_none_or(|it| *it == Ungraded::LeftAside)
+            {
+                ungraded.insert(student, reason);
+            }
+        }
+        Ok(ungraded)
     }
 
     /// Removes the students who only stood in for a folder that matched no one on the roster, once
@@ -69,7 +95,7 @@ impl Gradebook {
         self.transaction(|tx| tx.execute(sql, []).map(drop))
     }
 
-    /// Replaces what [`ungraded`](Self::ungraded) returns.
+    /// Replaces the students without a verdict that [`ungraded`](Self::ungraded) returns.
     ///
     /// # Errors
     ///

@@ -1,23 +1,40 @@
 //! Which version of an exercise the class takes. Attempts that were graded with the other version
 //! stay in the file, but do not count.
 
+use std::collections::BTreeMap;
+
+use grader::version::{Version, Versions};
 use rusqlite::params;
 
 use crate::error::GradebookError;
+use crate::identity::StudentKey;
 use crate::store::Gradebook;
+use crate::ungraded::Ungraded;
+
+/// The condition that a `result` was graded with the class's version of the exercise `?1`.
+pub(crate) const COUNTS: &str =
+    "(result.is_syllabus = coalesce((SELECT is_syllabus FROM version WHERE exercise = ?1), 0))";
+
+/// What is stored with a result about the versions of its exercise.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct GradedAs {
+    /// The version whose tests ran.
+    pub version: Version,
+    /// Whether the submission was written for the other version.
+    pub is_for_other_version: bool,
+}
 
 #[doc(hidden)]
 impl Gradebook {
-    /// Returns whether the class takes the syllabus version of an exercise, or `None` if no version
-    /// was ever chosen.
+    /// Returns the version that the class takes, for each exercise whose version was ever chosen.
     ///
     /// # Errors
     ///
     /// The file cannot be read.
-    pub fn chosen_version(&self, exercise: &str) -> Result<Option<bool>, GradebookError> {
-        let sql = "SELECT is_syllabus FROM version WHERE exercise = ?";
-        let mut versions: Vec<bool> = self.select(sql, [exercise], |row| row.get(0))?;
-        Ok(versions.pop())
+    pub fn versions(&self) -> Result<Versions, GradebookError> {
+        self.select("SELECT exercise, is_syllabus FROM version", [], |row| {
+            Ok((row.get(0)?, Version::syllabus_if(row.get(1)?)))
+        })
     }
 
     /// Stores the version that an exercise was graded with.
@@ -25,12 +42,9 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be written.
-    pub fn keep_version(
-        &mut self,
-        exercise: &str,
-        is_syllabus: bool,
-    ) -> Result<(), GradebookError> {
+    pub fn keep_version(&mut self, exercise: &str, version: Version) -> Result<(), GradebookError> {
         let sql = "INSERT OR REPLACE INTO version (exercise, is_syllabus) VALUES (?, ?)";
+        let is_syllabus = version == Version::Syllabus;
         self.transaction(|tx| tx.execute(sql, params![exercise, is_syllabus]).map(drop))
     }
 
@@ -40,9 +54,31 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn count_other_version(&self, exercise: &str) -> Result<usize, GradebookError> {
-        let sql = "SELECT 1 FROM attempt WHERE exercise = ?";
-        let all: Vec<bool> = self.select(sql, [exercise], |row| row.get(0))?;
-        let counting = self.scored_attempts(exercise, |_| None)?;
-        Ok(all.len() - counting.values().flatten().count())
+        let sql = format!(
+            "SELECT 1 FROM attempt JOIN result USING (fingerprint) \
+             WHERE attempt.exercise = ?1 AND NOT {COUNTS}"
+        );
+        let attempts: Vec<bool> = self.select(&sql, [exercise], |row| row.get(0))?;
+        Ok(attempts.len())
+    }
+
+    /// Returns the students whose latest submission was graded with the other version, or was
+    /// written for it.
+    pub(crate) fn with_other_version(
+        &self,
+        exercise: &str,
+    ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookError> {
+        let sql = format!(
+            "SELECT student, max(is_current AND NOT {COUNTS}) OR NOT max({COUNTS}) AS is_hidden \
+             FROM attempt JOIN result USING (fingerprint) WHERE attempt.exercise = ?1 \
+             GROUP BY student HAVING is_hidden OR max(is_current AND is_for_other_version)"
+        );
+        self.select(&sql, [exercise], |row| {
+            let reason = match row.get("is_hidden")? {
+                true => Ungraded::GradedAsOtherVersion,
+                false => Ungraded::ForOtherVersion,
+            };
+            Ok((row.get("student")?, reason))
+        })
     }
 }

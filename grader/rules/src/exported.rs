@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::catalogue;
 use crate::source::Files;
+use crate::version::{Version, Versions};
 
 mod comments;
 mod limit;
@@ -34,6 +35,14 @@ pub struct Record {
     #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules: Option<String>,
+    /// The version of each exercise that has two. Releases up to 0.5.0 did not write this.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub versions: Versions,
+    /// The version that an exercise had at first, if it has ever moved to the other one.
+    #[doc(hidden)]
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub first_versions: Versions,
     /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
     /// the course's location here. Such a location is kept, because another computer may depend on
     /// it, and changing it could cause a merge conflict there.
@@ -145,7 +154,9 @@ pub struct Package {
 pub fn is_supplied(path: &str) -> bool {
     let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
     let folders = ["examples/", "proto/", "public/", "simulation/", "stories/"];
-    files.contains(&path) || folders.iter().any(|folder| path.starts_with(folder))
+    path == Version::FILE
+        || files.contains(&path)
+        || folders.iter().any(|folder| path.starts_with(folder))
 }
 
 /// Hashes a file with FNV-1a, to detect whether it was edited. A byte order mark and the style of

@@ -22,26 +22,6 @@ pub use model::{
 pub use SpecError as SpecFault;
 
 impl Spec {
-    /// The end of the title of an exercise's syllabus version. It tells the two versions apart in
-    /// reports, gradebooks and workspaces.
-    #[doc(hidden)]
-    pub const SYLLABUS_TITLE: &str = " (syllabus version)";
-
-    /// Whether this is the spec of an exercise's syllabus version.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_of_syllabus(&self) -> bool {
-        self.title.ends_with(Self::SYLLABUS_TITLE)
-    }
-
-    /// Returns the spec with the title of a syllabus version.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn marked_as_syllabus(mut self) -> Self {
-        self.title += Self::SYLLABUS_TITLE;
-        self
-    }
-
     /// Reads and checks a spec.
     ///
     /// # Errors

@@ -1,6 +1,9 @@
-//! Formats the summary that `export` and `start` print after an update.
+//! Formats what `export` and `start` print about an update, and about the exercises' versions.
 
 use std::path::Path;
+
+use course::Course;
+use rules::version::Version;
 
 use crate::export;
 
@@ -27,6 +30,9 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     if !renewal.added.is_empty() {
         text += &format!("added {}\n", renewal.added.join(", "));
     }
+    for (name, version) in &renewal.moved {
+        text += &format!("moved {name} to its {version} version\n");
+    }
     text += &format_list(
         "replaced files that may have been edited; the earlier versions are kept as",
         &backup_lines(renewal),
@@ -51,6 +57,56 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
             "the prototype of {name} has changed: run `cargo xtask check {name}` in the workspace \
              to see what to change in src/\n"
         );
+    }
+    text
+}
+
+/// Says which version each of the `exercises` in the workspace at `to` has, unless all are full.
+/// If `all_were_wanted`, it also names those that could not be added beside them.
+#[doc(hidden)]
+#[must_use]
+pub fn describe_versions(
+    course: &Course,
+    exercises: &[String],
+    to: &Path,
+    all_were_wanted: bool,
+) -> String {
+    let with_version = |version| {
+        let mut names = exercises.to_vec();
+        names.retain(|name| course.version_of(name) == version);
+        names.join(", ")
+    };
+    let syllabus = with_version(Some(Version::Syllabus));
+    if syllabus.is_empty() {
+        return String::new();
+    }
+    let mut left_out = course.written();
+    left_out.retain(|name| {
+        (all_were_wanted || to.join("crates").join(name).is_dir())
+            && course
+                .syllabus_parts_of(name)
+                .is_ok_and(|parts| !parts.is_empty())
+    });
+
+    let mut text = format!("these exercises are in their syllabus version: {syllabus}\n");
+    for (heading, names) in [
+        (
+            "these are in their full version, which `--syllabus` would change",
+            with_version(Some(Version::Full)),
+        ),
+        (
+            "these have no syllabus version, and stay as they are",
+            with_version(None),
+        ),
+        (
+            "these are left out, because they build on full versions; any work in their folders \
+             is kept, and `--full` brings them back",
+            left_out.join(", "),
+        ),
+    ] {
+        if !names.is_empty() {
+            text += &format!("{heading}: {names}\n");
+        }
     }
     text
 }

@@ -6,7 +6,7 @@ use course::Course;
 use course::files::{repository_around, run_git};
 
 use crate::export::{self, ExportError};
-use crate::renewal::describe;
+use crate::renewal::{describe, describe_versions};
 
 /// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do
 /// next. The workspace will call `program` for a grade; without one, it calls `cargo xtask`
@@ -17,25 +17,27 @@ use crate::renewal::describe;
 /// As for [`export::start`].
 pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
+    let course = &course.clone().or_versions_of(to)?;
     let (exported, renewal) = export::start(course, to, program.as_deref())?;
     export::remember_course(course, program.as_deref());
     if let Err(note) = make_repository(to) {
         eprintln!("note: {note}");
     }
 
+    let versions = describe_versions(course, &exported.exercises, to, true);
     let enter = format!("    cd {}", quoted(to));
     let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
         let news = renewal
             .map(|renewal| describe(&renewal, to))
             .unwrap_or_default();
-        return Ok(format!("{news}\n{enter}\n    cargo xtask next\n"));
+        return Ok(format!("{news}{versions}\n{enter}\n    cargo xtask next\n"));
     };
     let has_lesson = exported
         .files
         .contains(&format!("crates/{first}/LESSON.md"));
     let page = if has_lesson { "LESSON.md" } else { "README.md" };
     Ok(format!(
-        "Your workspace is ready, and its README.md explains the commands.\n\
+        "{versions}Your workspace is ready, and its README.md explains the commands.\n\
          Begin with crates/{first}/{page}. Its tests fail until you write the code:\n\n\
          {enter}\n    cargo test -p {first}\n\n\
          `cargo xtask watch` runs the same tests whenever you save, and explains their failures.\n\

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 
 use rules::source::Files;
+use rules::version::Version;
 
 use crate::course::Entry;
 
@@ -118,6 +119,16 @@ impl HandIn {
             ignored: unused::unused_files(&self.listing, &candidate, &files),
             files,
         })
+    }
+
+    /// Returns the version of the exercise that one of its submissions says it was written for.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn stated_version(&self, submission: &Submission) -> Option<Version> {
+        let folder = submission.folder.strip_prefix(&self.path).ok()?;
+        let path = folder.join(Version::FILE);
+        let path = path.to_string_lossy().replace('\\', "/");
+        Version::parse(&self.listing.text(&path)?)
     }
 
     /// Reads the files that may contain the student's own tests, which are the Rust files in `src/`

@@ -30,12 +30,7 @@ pub use learner::*;
 #[command(after_help = help::AFTER_HELP)]
 pub(crate) enum Command {
     /// Create a workspace in which you take the course and get your grades
-    Start {
-        /// A new folder outside the checkout, or an earlier workspace, which is updated and keeps
-        /// your edits
-        #[arg(value_name = "DIR")]
-        folder: PathBuf,
-    },
+    Start(StartArgs),
     /// Show the exercises with their numbers
     List,
     /// Run a cluster of the reference solution, and deliver, drop or delay its messages

@@ -13,9 +13,10 @@ use crate::session::Session;
 
 /// Adds known mistakes to the `verdicts`. On any error, it prints a note and leaves them unchanged.
 pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, host: &dyn Host) {
-    if course.has_diagnosis()
-        && verdicts.iter().any(Verdict::is_diagnosable)
-        && let Err(error) = try_add(verdicts, course, options, host)
+    let mut verdicts: Vec<&mut Verdict> = verdicts.iter_mut().collect();
+    verdicts.retain(|verdict| verdict.is_diagnosable_in(course));
+    if !verdicts.is_empty()
+        && let Err(error) = try_add(&mut verdicts, course, options, host)
     {
         anstream::eprintln!(
             "note: the comparison with known mistakes was skipped: {error}. This does not affect \
@@ -26,7 +27,7 @@ pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, host
 
 #[cfg(feature = "diagnosis")]
 fn try_add(
-    verdicts: &mut [Verdict],
+    verdicts: &mut [&mut Verdict],
     course: &Course,
     options: &Options,
     _host: &dyn Host,
@@ -42,7 +43,7 @@ fn try_add(
 
 #[cfg(not(feature = "diagnosis"))]
 fn try_add(
-    verdicts: &mut [Verdict],
+    verdicts: &mut [&mut Verdict],
     course: &Course,
     options: &Options,
     host: &dyn Host,

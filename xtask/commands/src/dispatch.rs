@@ -58,13 +58,13 @@ pub(crate) fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
         Command::Dist => host.dist(),
 
         #[cfg(feature = "start")]
-        Command::Start { folder } => crate::start::run(folder, host),
+        Command::Start(arguments) => crate::start::run(arguments, host),
         #[cfg(feature = "start")]
         Command::WriteSolution { exercise, folder } => {
             crate::start::write_solution(exercise, folder, host)
         }
         #[cfg(not(feature = "start"))]
-        Command::Start { .. } | Command::WriteSolution { .. } => {
+        Command::Start(_) | Command::WriteSolution { .. } => {
             host.hand_over(crate::host::Feature::Start)
         }
 

@@ -213,7 +213,7 @@ pub fn build_own(
 /// Opens the course with the versions of the workspace that contains an exercise's `folder`.
 fn session_for_own(folder: &Path, host: &dyn Host) -> Result<Session, Failure> {
     let workspace = folder.join("../..");
-    Session::new(host)?.map(|course| course.with_versions_of(&workspace).map_err(Failure::setup))
+    Session::new(host)?.map(|course| course.or_versions_of(&workspace).map_err(Failure::setup))
 }
 
 /// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its

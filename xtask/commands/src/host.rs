@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use rules::version::Versions;
 use verdict::course::{Course, CourseError};
 
 use crate::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
@@ -97,8 +98,8 @@ pub(crate) fn find_checkout(here: &Path) -> Result<Course, Failure> {
 /// What a `class.toml` says about each exercise's rubric.
 #[derive(Debug, Default)]
 pub struct ClassSpecs {
-    /// Whether the class takes the syllabus version, by exercise.
-    pub versions: BTreeMap<String, bool>,
+    /// The versions that the class takes.
+    pub versions: Versions,
     /// The path of the instructor's spec, by exercise.
     pub specs: BTreeMap<String, PathBuf>,
 }

@@ -5,13 +5,17 @@ use std::path::Path;
 
 use starter::export::{self, ExportError};
 
+use crate::args::StartArgs;
 use crate::exit::{Failure, SUCCESS};
 use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(to: &Path, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &StartArgs, host: &dyn Host) -> Result<u8, Failure> {
+    let session = Session::new(host)?
+        .with_syllabus(arguments.syllabus, &arguments.exercises)?
+        .with_full(arguments.full, &arguments.exercises)?;
+    let to = &arguments.folder;
     let course = session.course();
     // The workspace can rebuild a checkout's program with cargo. For any other program, it has to
     // remember the path of the executable.

@@ -42,7 +42,10 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     {
         return Ok(code);
     }
-    let has_flag = arguments
+    // The program `start` knows these two flags, but no others.
+    let mut words = arguments.to_vec();
+    words.retain(|word| word != "--syllabus" && word != "--full");
+    let has_flag = words
         .iter()
         .any(|argument| argument.as_encoded_bytes().starts_with(b"-"));
     let name = match arguments {
@@ -52,8 +55,8 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
         _ => "xtask",
     };
     let program = cargo::build_in_checkout(root, &[name])?;
-    match arguments {
-        [verb, workspace] if verb == "start" && !has_flag => {
+    match &words[..] {
+        [verb, workspace, ..] if verb == "start" && !has_flag => {
             let code = wait_for(&program, arguments)?;
             if code == 0 {
                 // Ignore an error: without this record, the workspace builds its own commands.

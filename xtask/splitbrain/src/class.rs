@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Run, Sandbox,
-    Standings, without_leavers,
+    Class, ClassError, Concerns, Intake, Order, OverlayError, Overlays, Part, Progress, Run,
+    Sandbox, Standings, without_leavers,
 };
 use commands::args::{ClassArgs, GradeArgs};
 use commands::confinement::Confinement;
@@ -84,10 +84,11 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let maximum = maximum_of_grades(flags)?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
+    let gradebooks = [&gradebook_path].into_iter().chain(&flags.results_of);
     let session = Session::new(host)?
         .with_diagnosis(!arguments.no_diagnosis)
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
-        .map(|course| versions::choose(course, &rules, &rules_path, &gradebook_path, flags))?;
+        .map(|course| versions::choose(course, &rules, &rules_path, gradebooks))?;
     let mut request = Request {
         arguments,
         class,
@@ -128,19 +129,18 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let current = without_leavers(&all, &leavers);
 
     // Print the summary, which covers only the students who are still enrolled.
-    let mut ineffective =
-        classroom::ineffective_settings(&gradebook, rules, &course).map_err(Failure::setup)?;
+    let mut concerns = Concerns::find(&run, &gradebook, rules, &course).map_err(Failure::setup)?;
+    let ineffective = &mut concerns.ineffective;
     ineffective.extend(overlay_notes.extract_if(.., |note| overlays.unapplied().contains(note)));
     let graded: Vec<String> = run.exercises.iter().map(|it| it.name.clone()).collect();
     ineffective.extend(specs::unused(&course, &rules_path, &graded));
     ineffective.extend(seeds.discarded_shards(&run));
-    ineffective.extend(versions::warnings(&course, rules, &gradebook)?);
-    output::print(&classroom::summary_with_settings(
+    output::print(&classroom::summary_with_concerns(
         &run,
         &without_leavers(&standings, &leavers),
         &current,
         began.elapsed(),
-        ineffective,
+        concerns,
     ))?;
     output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
     let spec_notes = run.exercises.iter().flat_map(Exercise::notes_on_spec);
@@ -354,7 +354,7 @@ pub fn read_rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> 
     Rules::read(&path).map_err(Failure::usage)
 }
 
-fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
+pub fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
     named.map_or_else(|| beside(class, "class.toml"), Path::to_owned)
 }
 

@@ -14,10 +14,14 @@ use grader::authoring::exam::Scope;
 use grader::deep_stack::on_a_deep_stack;
 use grader::output_file::Outlet;
 
-use crate::class::{beside, failure, read_rules};
+use crate::class::{beside, failure};
+use crate::versions;
 
 pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+    let named = std::slice::from_ref(&arguments.exercise);
+    let session = Session::new(host)?.with_syllabus(arguments.syllabus, named)?;
+    let class = arguments.class.as_ref().unwrap_or(&arguments.roster[0]);
+    let (session, rules) = versions::of_class(session, arguments.rules.as_deref(), class)?;
     let exercise = session.playable(&arguments.exercise)?;
     let outline = session.course().outline();
     let scope = match &arguments.plan {
@@ -38,7 +42,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
             exercises: std::slice::from_ref(&exercise.name),
             path,
             rosters: &arguments.roster,
-            rules: &read_rules(arguments.rules.as_deref(), path)?,
+            rules: &rules,
             prefix: arguments.prefix.as_deref(),
         };
         on_a_deep_stack(|| exam.add_hand_ins(&class))
@@ -98,6 +102,12 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
             "{} was missing, and has been written again",
             lost.display()
         ));
+    }
+
+    if exercise.is_of_syllabus() && papers.added > 0 {
+        let note = "the sheets ask only about rules of the syllabus version, and have no open \
+                    question, because that version has no lesson";
+        exam.notes.push(note.to_owned());
     }
 
     // Write the key first, so that a failure cannot leave a sheet without its answers.

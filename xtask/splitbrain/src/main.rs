@@ -65,7 +65,7 @@ impl Host for Splitbrain {
         let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
         Ok(ClassSpecs {
             specs: specs::named_in(&rules, path, course)?,
-            versions: rules.versions(),
+            versions: rules.versions(course),
         })
     }
 

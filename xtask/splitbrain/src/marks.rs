@@ -37,11 +37,13 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
 
     // A spec that has changed since then is reported, and is applied only by grading again.
     let class_specs = specs::named_in(&rules, &rules_path, &course)?;
-    let of_rules = Session::new(host)?.course().clone();
-    let of_rules = of_rules.with_versions(&rules_path, rules.versions());
-    versions::recall(of_rules.map_err(Failure::usage)?, &gradebook)?
-        .with_class_specs(&rules_path, &class_specs)
-        .map_err(Failure::usage)?;
+    let of_rules = session.course().clone().without_versions();
+    versions::recall(
+        versions::choose(of_rules, &rules, &rules_path, [])?,
+        &gradebook,
+    )?
+    .with_class_specs(&rules_path, &class_specs)
+    .map_err(Failure::usage)?;
     overlays
         .add_class_specs(&class_specs)
         .map_err(overlay_failure)?;
@@ -50,7 +52,6 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     unnamed.retain(|name| !class_specs.contains_key(name));
     let mut warnings = overlays.changed_since_grading();
     warnings.extend(specs::unused(&course, &rules_path, &unnamed));
-    warnings.extend(versions::warnings(&course, &rules, &gradebook)?);
 
     let mut files = file_roles(arguments, &gradebook_path, &rules_path, &rules);
     files.reads_course(&course);

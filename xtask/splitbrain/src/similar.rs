@@ -8,16 +8,19 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-use crate::class::{beside, read_rules, usage_or_setup};
+use crate::class::{beside, usage_or_setup};
+use crate::versions;
 
 pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+    let session = Session::new(host)?.with_syllabus(arguments.syllabus, &arguments.exercises)?;
+    let (session, rules) =
+        versions::of_class(session, arguments.rules.as_deref(), &arguments.class)?;
     let class = Class {
         course: session.course(),
         exercises: &arguments.exercises,
         path: &arguments.class,
         rosters: &arguments.roster,
-        rules: &read_rules(arguments.rules.as_deref(), &arguments.class)?,
+        rules: &rules,
         prefix: arguments.prefix.as_deref(),
     };
     let to = match &arguments.to {

@@ -1,93 +1,74 @@
-//! Chooses each exercise's version. The gradebook remembers it, so that a later run without
-//! `--syllabus` does not fall back to the full exercise.
+//! Chooses the versions of a class's exercises. The gradebook remembers them, so that a later run
+//! without `--syllabus` does not fall back to the full exercise.
 
 use std::path::{Path, PathBuf};
 
 use classroom::Run;
-use commands::args::ClassArgs;
 use commands::exit::Failure;
+use commands::session::Session;
 use gradebook::{Gradebook, Rules};
 use grader::course::Course;
+use grader::version::Version;
 
-/// Adds the versions of a class run. Those of `--syllabus` and the `rules` must agree, and take
-/// precedence over the gradebook's, and then over those of the shards.
-pub fn choose(
+use crate::class::{beside, read_rules, rules_path};
+
+/// Adds the versions of a class. Those of `--syllabus` and the `rules` must agree, and take
+/// precedence over those of the `gradebooks`, which need not exist.
+pub fn choose<'a>(
     course: Course,
     rules: &Rules,
     rules_path: &Path,
-    gradebook: &Path,
-    flags: &ClassArgs,
+    gradebooks: impl IntoIterator<Item = &'a PathBuf>,
 ) -> Result<Course, Failure> {
     classroom::check_names(rules, &course).map_err(Failure::usage)?;
-    let with_rules = course.with_versions(rules_path, rules.versions());
+    let versions = rules.versions(&course);
+    let with_rules = course.with_class_versions(rules_path, &versions);
     let mut course = with_rules.map_err(Failure::usage)?;
-    let shards = flags.results_of.iter().map(PathBuf::as_path);
-    for path in [gradebook].into_iter().chain(shards) {
-        if path.is_file() {
-            course = recall(course, &Gradebook::open(path).map_err(Failure::usage)?)?;
-        }
+    for path in gradebooks.into_iter().filter(|path| path.is_file()) {
+        course = recall(course, &Gradebook::open(path).map_err(Failure::usage)?)?;
     }
     Ok(course)
 }
 
+/// Reads the rules that are `named` or lie beside `class`, and adds the class's versions to the
+/// `session`. This is for commands that have no `--gradebook`.
+pub fn of_class(
+    session: Session,
+    named: Option<&Path>,
+    class: &Path,
+) -> Result<(Session, Rules), Failure> {
+    let rules = read_rules(named, class)?;
+    let path = rules_path(named, class);
+    let gradebooks = [class, &path].map(|file| beside(file, "gradebook.db"));
+    let session = session.map(|course| choose(course, &rules, &path, &gradebooks))?;
+    Ok((session, rules))
+}
+
 /// Adds the gradebook's versions to the `course`, except where the command or the rules choose one.
-pub fn recall(mut course: Course, gradebook: &Gradebook) -> Result<Course, Failure> {
-    for name in course.syllabus_exercises() {
-        if course.chosen_version(&name).is_none()
-            && let Some(stored) = gradebook.chosen_version(&name).map_err(Failure::setup)?
-        {
-            let with_stored = course.with_versions(Path::new("the gradebook"), [(name, stored)]);
-            course = with_stored.map_err(Failure::setup)?;
-        }
-    }
-    Ok(course)
+pub fn recall(course: Course, gradebook: &Gradebook) -> Result<Course, Failure> {
+    let stored = gradebook.versions().map_err(Failure::setup)?;
+    course.or_versions(&stored).map_err(Failure::setup)
 }
 
 /// Stores the versions of the exercises that `run` has graded, and returns notes for the instructor.
 pub fn remember(run: &Run, course: &Course, book: &mut Gradebook) -> Result<Vec<String>, Failure> {
+    let has_syllabus = course.written().iter().any(|it| course.uses_syllabus(it));
     let mut notes = Vec::new();
     for name in run.exercises.iter().map(|exercise| &exercise.name) {
-        let Some(is_syllabus) = course.chosen_version(name) else {
-            continue;
-        };
-        book.keep_version(name, is_syllabus)
-            .map_err(Failure::setup)?;
-        if is_syllabus {
-            notes.push(format!(
+        if let Some(version) = course.chosen_version(name) {
+            book.keep_version(name, version).map_err(Failure::setup)?;
+        }
+        match course.version_of(name) {
+            Some(Version::Syllabus) => notes.push(format!(
                 "`{name}` is graded as the syllabus prints it, which the gradebook remembers. To \
                  grade the full exercise instead, write `syllabus = false` under \
                  [exercises.{name}] in class.toml."
-            ));
+            )),
+            None if has_syllabus => notes.push(format!(
+                "`{name}` has no syllabus version, so it is graded as usual."
+            )),
+            _ => {}
         }
     }
     Ok(notes)
-}
-
-/// Warns of a version in the `rules` that has not been applied, and of attempts that do not count
-/// because they were graded with the other version.
-pub fn warnings(course: &Course, rules: &Rules, book: &Gradebook) -> Result<Vec<String>, Failure> {
-    let mut warnings = Vec::new();
-    for name in course.syllabus_exercises() {
-        let stored = book.chosen_version(&name).map_err(Failure::setup)?;
-        if let Some(&wanted) = rules.versions().get(&name)
-            && wanted != stored.unwrap_or_default()
-            && book.has_results(&name).map_err(Failure::setup)?
-        {
-            warnings.push(format!(
-                "The rules say `syllabus = {wanted}` for `{name}`, but it was graded with the \
-                 other version. To apply the rules, grade `{name}` again."
-            ));
-        }
-        if stored.is_none() {
-            continue;
-        }
-        let count = book.count_other_version(&name);
-        if let count @ 1.. = count.map_err(Failure::setup)? {
-            warnings.push(format!(
-                "The other version of `{name}` was used for {count} of its attempts, which \
-                 therefore do not count. Grade the downloads that contain them again."
-            ));
-        }
-    }
-    Ok(warnings)
 }

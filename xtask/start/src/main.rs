@@ -2,14 +2,15 @@
 //! command calls.
 //!
 //! This is the first program that a learner waits for, so it parses its few arguments by hand to
-//! compile faster. The launcher sends any call with a flag, such as `--help`, to `xtask` instead.
+//! compile faster. The launcher sends a call with any flag other than `--syllabus` or `--full`, such
+//! as `--help`, to `xtask` instead.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
 use std::path::Path;
 use std::process::ExitCode;
 
-use course::{Course, CourseError};
+use course::{Course, CourseError, Version};
 use starter::export::{self, ExportError};
 
 // These exit codes match those in `commands::exit`.
@@ -18,7 +19,8 @@ const SETUP_FAULT: u8 = 3;
 const BUG: u8 = 70;
 
 const USAGE_MESSAGE: &str = "`start` takes one argument, the folder for your workspace: \
-                           cargo xtask start ../my-course";
+                           cargo xtask start ../my-course\n\
+                           To choose a version, add either `--syllabus` or `--full`.";
 
 struct Failure {
     code: u8,
@@ -55,9 +57,7 @@ fn main() -> ExitCode {
 
 fn run(arguments: &[OsString]) -> Result<(), Failure> {
     match arguments {
-        [verb, to] if verb == "start" && !to.is_empty() => {
-            print(&starter::start::run(&find_course()?, Path::new(to), None)?)
-        }
+        [verb, rest @ ..] if verb == "start" => start(rest),
         [verb] if verb == "list" => print(&find_course()?.listing()),
         [verb, exercise, to] if verb == "write-solution" => {
             let exercise = exercise.to_string_lossy();
@@ -66,6 +66,23 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
         }
         _ => Err(Failure::new(USAGE, USAGE_MESSAGE)),
     }
+}
+
+fn start(arguments: &[OsString]) -> Result<(), Failure> {
+    let flag = |word: &OsString| Version::parse(word.to_str()?.strip_prefix("--")?);
+    let versions: Vec<Version> = arguments.iter().filter_map(flag).collect();
+    let mut words = arguments.iter().filter(|word| flag(word).is_none());
+    let to = words.next().filter(|to| !to.is_empty());
+    let exercises: Vec<String> = words.map(|word| word.to_string_lossy().into()).collect();
+    let (course, to) = match (to, &versions[..]) {
+        (Some(to), []) if exercises.is_empty() => (find_course()?, to),
+        (Some(to), [version]) => {
+            let course = find_course()?.choosing(*version, &exercises);
+            (course.map_err(|error| Failure::new(USAGE, error))?, to)
+        }
+        _ => return Err(Failure::new(USAGE, USAGE_MESSAGE)),
+    };
+    print(&starter::start::run(&course, Path::new(to), None)?)
 }
 
 fn find_course() -> Result<Course, Failure> {

@@ -202,6 +202,7 @@ pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failur
              `cargo xtask hint` if you are stuck"
         )));
     }
+    note_full_exercise(workspace, exercise, "the reference");
     let code = run(program.args(["write-solution", package]).arg(folder))?;
     if code == SUCCESS {
         terminal::print(&wrap(
@@ -227,6 +228,7 @@ pub fn hunt(
         "a hunt needs the reference solutions, which a workspace from an instructor does not \
          have; use `play` to run your own code",
     )?;
+    note_full_exercise(workspace, exercise, "the cluster in a hunt");
     program.args(["hunt", &exercise.spec.package]).args(number);
     run(program
         .stdin(Stdio::inherit())
@@ -234,11 +236,26 @@ pub fn hunt(
         .arg(std::env::current_dir().unwrap_or_else(|_| workspace.root().to_owned())))
 }
 
+/// Warns a learner who has the syllabus version that `what` is shared with the full exercise.
+fn note_full_exercise(workspace: &Workspace, exercise: &Exercise, what: &str) {
+    if workspace.is_of_syllabus(exercise) {
+        terminal::note(&format!(
+            "{what} implements the full exercise, which has more rules than your syllabus version"
+        ));
+    }
+}
+
 pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
     let mut program = link::program(
         workspace,
         "ask your instructor for the book; the lessons and handouts are in crates/",
     )?;
+    let mut exercises = workspace.exercises().iter();
+    if exercises.any(|exercise| workspace.is_of_syllabus(exercise)) {
+        terminal::note(
+            "the book has the full exercises; the handout of a syllabus version is in crates/",
+        );
+    }
     program.arg("book");
     if open {
         program.arg("--open");

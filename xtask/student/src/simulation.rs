@@ -115,8 +115,13 @@ fn require_package<'a>(
         [] => String::new(),
         others => format!("; these exercises have one: {}", others.join(", ")),
     };
+    let version = if workspace.is_of_syllabus(exercise) {
+        "the syllabus version of "
+    } else {
+        ""
+    };
     Err(Failure::usage(format!(
-        "{} has no {what}{advice}",
+        "{version}{} has no {what}{advice}",
         exercise.spec.package
     )))
 }

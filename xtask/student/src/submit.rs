@@ -6,6 +6,7 @@ use std::path::Path;
 use rules::catalogue::Exercise;
 use rules::exported::is_supplied;
 use rules::source::Files;
+use rules::version::Version;
 use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, System, ZipWriter};
@@ -25,7 +26,11 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
         unreadable,
     } = sources::rust_files(&folder)?;
     files.extend(library.clone());
-    let archive = pack(package, &files).map_err(Failure::bug)?;
+    let mut packed = files.clone();
+    if let Some(version) = workspace.version(exercise) {
+        packed.insert(Version::FILE.to_owned(), format!("{version}\n"));
+    }
+    let archive = pack(package, &packed).map_err(Failure::bug)?;
     let name = format!("{package}.zip");
     // Write the archive before checking it, in case the student is close to a deadline.
     state::replace(&workspace.root().join(&name), &archive)?;

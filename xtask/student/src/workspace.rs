@@ -9,6 +9,7 @@ use rules::listing::is_same_number;
 use rules::outline::{self, Chapter, Outline, Placement, Quizzes};
 use rules::source::{DEEPEST, Files, SourceTree};
 use rules::text::{decode, nearest};
+use rules::version::Version;
 use serde::de::DeserializeOwned;
 
 use crate::exit::Failure;
@@ -70,6 +71,16 @@ impl Workspace {
     /// Whether this is a learner's workspace from `start`, rather than a class's from `export`.
     pub fn is_learners(&self) -> bool {
         self.course_link().is_some()
+    }
+
+    /// Returns the version of an exercise that has two.
+    pub fn version(&self, exercise: &Exercise) -> Option<Version> {
+        let versions = &self.record.as_ref()?.versions;
+        versions.get(&exercise.spec.package).copied()
+    }
+
+    pub fn is_of_syllabus(&self, exercise: &Exercise) -> bool {
+        self.version(exercise) == Some(Version::Syllabus)
     }
 
     /// The command that follows a successful check.

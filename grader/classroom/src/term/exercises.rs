@@ -211,7 +211,11 @@ impl<'a> Exercises<'a> {
 
     /// Returns the cell for what the student has submitted so far.
     fn cell(&self, case: &Case<'_>, notes: &mut Notes) -> Cell {
-        let ungraded = case.graded.ungraded.get(&case.student.key);
+        let mut ungraded = case.graded.ungraded.get(&case.student.key);
+        // With full points, the version of a submission cannot have cost anything.
+        ungraded.take_if(|reason| {
+            reason.is_other_version() && case.counted.points == Points::from(COURSE_MAXIMUM)
+        });
         match (case.work.correction, ungraded, &case.counted.standing) {
             (Some(correction), ..) if case.counted.points < correction.points => {
                 Cell::earned(case.counted.points).with_remark(&format!(

@@ -14,6 +14,7 @@ use crate::settings;
 use crate::summary::{Group, attention, display_name};
 use crate::tables::IDS;
 use crate::upload::{Overwrite, saved_at};
+use crate::versions;
 
 const PLATFORM_MARK: &str = "platform mark";
 
@@ -304,6 +305,7 @@ impl Topic {
             Self::UnmatchedExtensions => {
                 "these extensions in the rules do not match exactly one student; check their ids"
             }
+            Self::MixedVersions => versions::HEADING,
             Self::IneffectiveSettings => settings::HEADING,
             Self::LateWithoutPenalty => {
                 "these late submissions count in full; to deduct points, set [late] and `due` \

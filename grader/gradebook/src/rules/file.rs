@@ -22,6 +22,7 @@ pub(super) struct File {
     pub(super) maximum: Option<f64>,
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
+    pub(super) syllabus: Option<bool>,
     #[serde(default, deserialize_with = "whole_number::deserialize")]
     pub(super) late_days: Option<u32>,
     #[serde(default)]

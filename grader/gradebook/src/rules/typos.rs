@@ -85,6 +85,7 @@ impl Typo {
             "maximum",
             "step",
             "late-days",
+            "syllabus",
         ];
         top_level.contains(&key).then_some(Self::MisplacedKey)
     }

@@ -60,7 +60,7 @@ pub(super) fn files(course: &Course, exercises: &[Exercise]) -> Result<Files, Ex
     let mut pages = files.clone();
     pages.retain(|path, _| path.ends_with(".md"));
     for exercise in exercises {
-        let lesson = (LESSON, exercise.folder.join(LESSON));
+        let lesson = (LESSON, exercise.version_folder().join(LESSON));
         for (name, path) in [lesson, ("README.md", exercise.handout_path())] {
             if path.is_file() {
                 pages.insert(format!("crates/{}/{name}", exercise.name), read(&path)?);

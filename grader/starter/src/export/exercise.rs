@@ -4,6 +4,7 @@ use std::path::Path;
 
 use course::{Course, Exercise, SIMULATION};
 use rules::source::Files;
+use rules::version::Version;
 
 use super::error::ExportError;
 use super::leak;
@@ -37,6 +38,9 @@ pub(super) fn files(
         files.extend(files_in(exercise, "stories/recorded", "json")?);
     }
     files.insert("Cargo.toml".to_owned(), manifest);
+    if let Some(version) = course.version_of(&exercise.name) {
+        files.insert(Version::FILE.to_owned(), format!("{version}\n"));
+    }
 
     let withheld = leak::Withheld {
         reference: super::starter_source(exercise)?,

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
+use rules::catalogue::{self, Catalogue};
 use rules::source::{Files, SourceTree};
 
 mod solution;
@@ -102,19 +103,31 @@ pub(super) struct SharedFiles<'a> {
     /// The distinct words in `files` that contain a hyphen or a colon. Nearly all hidden names do,
     /// so this short list rules most of them out without a full search.
     compounds: String,
+    /// The exercises in the catalogue, which lists their public tests.
+    listed: Vec<catalogue::Exercise>,
 }
 
 impl<'a> SharedFiles<'a> {
     pub(super) fn new(files: &'a Files) -> Self {
         let words: BTreeSet<&str> = files.values().flat_map(|text| compounds(text)).collect();
         let compounds = words.into_iter().collect::<Vec<_>>().join(" ");
-        Self { files, compounds }
+        let catalogue = files.get(catalogue::PATH);
+        let catalogue = catalogue.and_then(|text| serde_json::from_str::<Catalogue>(text).ok());
+        Self {
+            files,
+            compounds,
+            listed: catalogue.map_or(Vec::new(), |it| it.exercises),
+        }
     }
 
     /// The first line that names a hidden test or a mutant.
     pub(super) fn find_name(&self, exercise: &str, withheld: &Withheld) -> Option<Leak> {
         let mut names = hidden_names(withheld);
         names.retain(|name| compounds(&name.text).all(|word| self.compounds.contains(word)));
+        // A public test of another exercise may happen to have the same name.
+        let others = self.listed.iter().filter(|it| it.spec.package != exercise);
+        let public = others.flat_map(|other| &other.public_tests);
+        names.retain(|name| !public.clone().any(|test| test.name.contains(&name.text)));
         find_name(exercise, self.files, &names)
     }
 }

@@ -37,6 +37,10 @@ pub(super) fn text(
         reading += "\nA *syllabus version* asks only for what the syllabus prints, which is the \
                     description that this course was written from. It has no lesson and no \
                     stories, so `why` and `play` do not apply to it.";
+        if is_learners {
+            reading += " To move on to the full exercise, run `cargo xtask start WORKSPACE EXERCISE \
+                        --full` in the course.";
+        }
     }
     let rules: String = RULES.iter().map(|rule| rule_row(rule)).collect();
     let commands = if has_commands {

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use rules::catalogue;
 use rules::exported::{Given, Record, is_same_code};
 use rules::source::Files;
+use rules::version::Versions;
 
 use super::destination::{read_text, replace};
 use super::earlier::{self, Earlier};
@@ -43,6 +44,8 @@ pub struct Renewal {
     pub overlay: Option<PathBuf>,
     /// Each exercise for which a single spec was used, with that file.
     pub(crate) specs: Vec<(String, PathBuf)>,
+    /// The new version of each exercise that has moved to its other one.
+    pub(crate) moved: Versions,
 }
 
 /// Updates the workspace to the course's `files`, which contain these `exercises`. `present` lists
@@ -69,7 +72,16 @@ pub(super) fn apply(
     for name in present {
         carry_over_results(workspace, earlier, &mut record, name, files);
     }
+    record.versions = super::versions(course, exercises);
     let mut renewal = summarise(workspace, earlier, &record, present, files);
+    for (name, before) in course::Course::versions_in(workspace) {
+        if let Some(&now) = record.versions.get(&name).filter(|now| **now != before) {
+            record.first_versions.entry(name.clone()).or_insert(before);
+            renewal.changed_contracts.retain(|other| *other != name);
+            renewal.changed_tests.retain(|other| *other != name);
+            renewal.moved.insert(name, now);
+        }
+    }
     let added = exercises.iter().filter(|name| !present.contains(name));
     renewal.added = added.cloned().collect();
     renewal.obsolete.append(&mut plan.obsolete);
@@ -80,6 +92,8 @@ pub(super) fn apply(
     // Save what we have inferred, which a half-updated workspace would no longer reveal.
     let mut interim = earlier.record.clone();
     interim.left_out.clone_from(&record.left_out);
+    interim.versions.clone_from(&record.versions);
+    interim.first_versions.clone_from(&record.first_versions);
     write_record(workspace, &interim)?;
 
     // Write these two files last, because resuming an update needs their old versions.
@@ -120,7 +134,9 @@ fn summarise(
     files: &Files,
 ) -> Renewal {
     let mut renewal = Renewal::default();
-    for name in present {
+    let is_exported = |name: &&String| files.contains_key(&format!("crates/{name}/Cargo.toml"));
+    for name in present.iter().filter(is_exported) {
+        renewal.updated.push(name.clone());
         let path = catalogue::contract_path(name);
         if let (Some(old), Some(new)) = (read_text(&workspace.join(&path)), files.get(&path))
             && !is_equivalent(&path, &old, new)
@@ -131,10 +147,10 @@ fn summarise(
             renewal.changed_tests.push(name.clone());
         }
     }
-    renewal.updated = present.to_vec();
     for name in earlier.starters.keys() {
         let folder = format!("crates/{name}");
-        let is_withdrawn = !files.contains_key(&format!("{folder}/Cargo.toml"));
+        // A present exercise is still in the course, even if it lacks the full version of a part.
+        let is_withdrawn = !is_exported(&name) && !present.contains(name);
         if is_withdrawn && workspace.join(&folder).is_dir() {
             renewal.obsolete.push(folder);
         }

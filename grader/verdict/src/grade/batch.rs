@@ -9,6 +9,7 @@ use super::examiner::Examiner;
 use super::options::Options;
 use super::provenance;
 use super::stopped::Stopped;
+use super::syllabus_notes::note_other_version;
 use super::verdict::{stopped, verdict_without_spec};
 use crate::course::{Course, CourseError};
 use crate::score::Verdict;
@@ -102,10 +103,15 @@ fn read_and_grade(
             // Each exercise gets its own thread, so that a panic affects only this verdict.
             Ok(exercise) => on_a_deep_stack(|| {
                 let mut examiner = Examiner::new(course, options.clone());
-                match path {
-                    Some(_) => examiner.examine(&exercise, &origin, submission),
-                    None => examiner.examine_reference(&exercise, &origin, submission),
+                let Some((_, hand_in)) = &submitted else {
+                    return examiner.examine_reference(&exercise, &origin, submission);
+                };
+                let mut verdict = examiner.examine(&exercise, &origin, submission.clone());
+                if let (Ok(hand_in), Ok(sources)) = (hand_in, &submission) {
+                    let stated = hand_in.stated_version(sources);
+                    note_other_version(&mut verdict, course, &exercise, &sources.files, stated);
                 }
+                verdict
             })
             .unwrap_or_else(|error| {
                 let why = Stopped::grader_error(&error.to_string());

@@ -1,10 +1,12 @@
 //! Tells a student how the grade relates to the syllabus: what the course has added to the full
-//! exercise, and what a pass in the syllabus version does not show.
+//! exercise, and what a pass in the syllabus version does not show, and whether the code was written
+//! for the other version.
 
 use std::path::Path;
 
 use rules::contract::{self, Contract};
 use rules::source::{Files, SourceTree};
+use rules::version::Version;
 use sandbox::tools::command;
 
 use crate::course::{Course, Exercise};
@@ -36,11 +38,7 @@ pub(super) fn add(
             "{what} spec/ERRATA.md#{name} explains each correction. If your assignment is the \
              exercise as the syllabus prints it, use this command:"
         );
-        let grade = format!(
-            "{} grade {name} --syllabus --submission {}",
-            command(),
-            quoted(&origin.to_string_lossy())
-        );
+        let grade = grade_command(name, Version::Syllabus, origin);
         Finding::new(Finding::BEYOND_SYLLABUS, message, Some(&grade))
     };
     let is_added = |rule: &str| version.added_rules.keys().any(|it| rule.contains(it));
@@ -50,7 +48,7 @@ pub(super) fn add(
         return verdict.findings.push(note(what));
     }
     match verdict.outcome {
-        Outcome::ContractBroken | Outcome::Refused if lacks_only_additions(exercise, files) => {
+        _ if share_of_missing_additions(verdict, exercise, files).is_some() => {
             let what = "Your code has the syllabus's whole API, but not what the course has added.";
             verdict.findings.insert(0, note(what));
         }
@@ -62,13 +60,77 @@ pub(super) fn add(
     }
 }
 
-/// Whether the sources meet the syllabus's contract, but not the full one.
-fn lacks_only_additions(exercise: &Exercise, files: &Files) -> bool {
-    let Ok(tree) = SourceTree::parse(files).map(|tree| tree.without_tests()) else {
-        return false;
+/// Returns whether the submission with these `files` was written for the other version of its
+/// exercise. If the submission has `stated` that version, the `verdict` gets a note that says so.
+pub fn note_other_version(
+    verdict: &mut Verdict,
+    course: &Course,
+    exercise: &Exercise,
+    files: &Files,
+    stated: Option<Version>,
+) -> bool {
+    let name = &exercise.name;
+    match (course.version_of(name), stated) {
+        (Some(graded), Some(stated)) if stated != graded => {
+            let message = format!(
+                "It comes from a workspace with the {stated} version of `{name}`, but was graded \
+                 as the {graded} version. In a class, ask your instructor which one counts. To \
+                 grade the {stated} version, use this command:"
+            );
+            let grade = grade_command(name, stated, Path::new(&verdict.submission));
+            let findings = &mut verdict.findings;
+            findings.retain(|finding| finding.subject != Finding::BEYOND_SYLLABUS);
+            // Findings about failed tests must come first, but any others may be too many to show.
+            let at = findings
+                .iter()
+                .take_while(|it| it.is_about_failed_tests())
+                .count();
+            let note = Finding::new(Finding::OTHER_VERSION, message, Some(&grade));
+            findings.insert(at, note);
+            true
+        }
+        // A student who has only forgotten an item or two was still writing the full exercise.
+        (Some(Version::Full), None) => {
+            share_of_missing_additions(verdict, exercise, files).is_some_and(|share| share > 0.5)
+        }
+        _ => false,
+    }
+}
+
+fn grade_command(exercise: &str, version: Version, origin: &Path) -> String {
+    let flag = match version {
+        Version::Full => "",
+        Version::Syllabus => " --syllabus",
     };
-    let meets = |path: &Path| {
-        Contract::load(path).is_ok_and(|contract| contract::check(&tree, &contract).is_empty())
-    };
-    meets(&exercise.syllabus_path()) && !meets(&exercise.contract_path())
+    let origin = quoted(&origin.to_string_lossy());
+    format!("{} grade {exercise}{flag} --submission {origin}", command())
+}
+
+/// If untested sources meet the syllabus's contract but not the full one, returns the share of the
+/// course's added items that they lack.
+fn share_of_missing_additions(
+    verdict: &Verdict,
+    exercise: &Exercise,
+    files: &Files,
+) -> Option<f64> {
+    if !matches!(verdict.outcome, Outcome::ContractBroken | Outcome::Refused) {
+        return None;
+    }
+    let tree = SourceTree::parse(files).ok()?.without_tests();
+    let syllabus = Contract::load(&exercise.syllabus_path()).ok()?;
+    let full = Contract::load(&exercise.contract_path()).ok()?;
+    let missing = contract::check(&tree, &full).len();
+    if missing == 0 || !contract::check(&tree, &syllabus).is_empty() {
+        return None;
+    }
+    let printed = syllabus.paths();
+    let mut added = full.paths();
+    // The members of a missing type are not reported on their own.
+    added.retain(|path| {
+        let owner = path.split_once("::").map(|(owner, _)| owner.to_owned());
+        !printed.contains(path)
+            && !path.starts_with("impl ")
+            && owner.is_none_or(|owner| printed.contains(&owner))
+    });
+    Some(missing as f64 / added.len().max(1) as f64)
 }

@@ -83,7 +83,7 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
         prose(&provenance)
     ));
     let word = words::verdict(verdict);
-    let summary = prose(&words::summary(verdict));
+    let summary = escaped(&sanitize::long_line(&words::summary(verdict)));
     let line = format!("**{word}**: {}. {summary}", words::score(verdict));
     blocks.push(line.trim_end().to_owned());
     if let Some(entries) = unfinished::entries(verdict) {

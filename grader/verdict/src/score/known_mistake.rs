@@ -3,6 +3,7 @@
 
 use super::points::Points;
 use super::verdict::{Finding, Outcome, Verdict};
+use crate::course::Course;
 use crate::run::Status;
 
 impl Verdict {
@@ -19,15 +20,22 @@ impl Verdict {
     /// Returns whether it is worth comparing the submission's failures with those of the mutants.
     ///
     /// The submission must have some points and fail several tests, all of them by assertions. A
-    /// panic or a timeout leaves no value to compare. The mutants name only the full exercise's tests.
+    /// panic or a timeout leaves no value to compare.
     #[must_use]
     pub fn is_diagnosable(&self) -> bool {
         let tests = self.graded_criteria().flat_map(|row| &row.tests);
         let mut failed = tests.filter(|test| !test.passed());
         self.outcome == Outcome::Graded
-            && !self.is_of_syllabus()
             && self.points > Some(Points::ZERO)
             && failed.clone().count() > 1
             && failed.all(|test| test.status == Status::Failed && test.place.is_none())
+    }
+
+    /// Whether the `course` should name this verdict's known mistakes. A syllabus version has none,
+    /// because the mutants name only the full exercise's tests.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_diagnosable_in(&self, course: &Course) -> bool {
+        course.has_diagnosis() && !course.uses_syllabus(&self.exercise) && self.is_diagnosable()
     }
 }

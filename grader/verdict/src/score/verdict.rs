@@ -105,13 +105,6 @@ impl Verdict {
         findings
     }
 
-    /// Whether the submission was graded with the exercise's syllabus version.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn is_of_syllabus(&self) -> bool {
-        self.title.ends_with(rules::spec::Spec::SYLLABUS_TITLE)
-    }
-
     /// Returns the criteria that count. One with 0 points is left out, although its results are
     /// stored.
     pub fn graded_criteria(&self) -> impl Iterator<Item = &Row> + Clone {
@@ -249,6 +242,8 @@ impl Finding {
     pub(crate) const NOT_SHOWN: &str = "What a pass does not show";
     /// The subject of the note that a submission lacks only what the course has added.
     pub(crate) const BEYOND_SYLLABUS: &str = "The course asks for more than the syllabus";
+    /// The subject of the note that a submission comes from a workspace with the other version.
+    pub(crate) const OTHER_VERSION: &str = "This was written for the other version of the exercise";
 
     /// Creates a finding that has no location in the submission.
     #[must_use]

@@ -1,8 +1,7 @@
 //! Finds the crates in a submission, and the exercise that each is named after.
 
 use super::label::exercise_named;
-use super::listing::{Entry, Listing};
-use super::text;
+use super::listing::Listing;
 use crate::course;
 
 /// A library crate in a listing.
@@ -89,11 +88,7 @@ pub(super) fn identity(
 
 /// Returns the package name from the manifest in `folder`.
 fn package_name(listing: &Listing, folder: &str) -> Option<String> {
-    let path = format!("{folder}Cargo.toml");
-    let Some(Entry::Text(content)) = listing.entries.get(&path) else {
-        return None;
-    };
-    let text = text::decode(&path, &content.bytes(&path).ok()?).ok()?;
+    let text = listing.text(&format!("{folder}Cargo.toml"))?;
     let manifest: toml_edit::DocumentMut = text.parse().ok()?;
     let name = manifest.get("package")?.get("name")?;
     Some(name.as_str()?.to_owned())

@@ -50,10 +50,13 @@ pub struct SimilarArgs {
     /// The list of participants; may be given more than once
     #[arg(long, value_name = "FILE")]
     pub roster: Vec<PathBuf>,
-    /// The file that says which of a student's submissions counts [default: class.toml beside the
-    /// class, if there is one]
+    /// The file that says which version and which of a student's submissions count [default:
+    /// class.toml beside the class, if there is one]
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
+    /// Ignore the starter of the syllabus version [default: as the rules or the gradebook say]
+    #[arg(long)]
+    pub syllabus: bool,
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
     #[arg(long, value_name = "TEXT")]
     pub prefix: Option<String>,
@@ -94,10 +97,13 @@ pub struct ExamArgs {
     /// code to ask about
     #[arg(long, value_name = "DIR|ZIP")]
     pub class: Option<PathBuf>,
-    /// The file that says which of a student's submissions counts [default: class.toml beside the
-    /// class, if there is one]
-    #[arg(long, value_name = "FILE", requires = "class")]
+    /// The file that says which version and which of a student's submissions count [default:
+    /// class.toml beside the class or else the first roster, if there is one]
+    #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
+    /// Ask only about the syllabus version [default: as the rules or the gradebook say]
+    #[arg(long)]
+    pub syllabus: bool,
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
     #[arg(long, value_name = "TEXT", requires = "class")]
     pub prefix: Option<String>,

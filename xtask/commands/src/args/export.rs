@@ -28,10 +28,13 @@ pub struct ExportArgs {
     )]
     pub gradescope: Option<PathBuf>,
     /// Export the exercises as the syllabus prints them. If none is named, these are all that have
-    /// such a version. A workspace keeps its version
+    /// such a version. A workspace remembers it
     #[arg(long)]
     pub syllabus: bool,
-    /// Use the specs that this class.toml names [default: that of the earlier export, or class.toml
+    /// Move the exercises of a workspace to their full version. Edited code is kept
+    #[arg(long, conflicts_with = "syllabus")]
+    pub full: bool,
+    /// Use the versions and specs that this class.toml names [default: that of the earlier export, or class.toml
     /// in the current folder]
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,

@@ -2,7 +2,26 @@
 
 use std::path::PathBuf;
 
-use clap::Args;
+use clap::{ArgGroup, Args};
+
+/// Arguments of `start`.
+#[derive(Debug, Args)]
+#[command(group = ArgGroup::new("exercise_version").args(["syllabus", "full"]))]
+pub(crate) struct StartArgs {
+    /// A new folder outside the checkout, or an earlier workspace, which is updated and keeps
+    /// your edits
+    #[arg(value_name = "DIR")]
+    pub(crate) folder: PathBuf,
+    /// The exercises that --syllabus or --full applies to [default: all that have two versions]
+    #[arg(requires = "exercise_version")]
+    pub(crate) exercises: Vec<String>,
+    /// Take the exercises as the syllabus prints them, which is shorter. The workspace remembers it
+    #[arg(long)]
+    pub(crate) syllabus: bool,
+    /// Move a workspace to the full exercises. Your code is kept
+    #[arg(long)]
+    pub(crate) full: bool,
+}
 
 /// Arguments of `play`.
 #[derive(Debug, Args)]

@@ -32,11 +32,11 @@ pub(super) fn apply(
     // A spec is checked against its exercise's version, so the versions come first.
     let session = session.map(|mut course| {
         if let Some((path, chosen)) = &rules {
-            let with_versions = course.with_versions(path, chosen.versions.clone());
+            let with_versions = course.with_class_versions(path, &chosen.versions);
             course = with_versions.map_err(Failure::usage)?;
         }
         match workspace {
-            Some(workspace) => course.with_versions_of(workspace).map_err(Failure::usage),
+            Some(workspace) => course.or_versions_of(workspace).map_err(Failure::usage),
             None => Ok(course),
         }
     })?;

@@ -2,9 +2,10 @@
 
 use crate::check;
 use crate::school::Namespaces::Allowed;
-use crate::school::{School, WRONG};
+use crate::school::{RIGHT, School, WRONG};
 
 const ONLY_MAJORITY: &str = "pub fn majority(nodes: usize) -> usize { nodes / 2 + 1 }\n";
+const SCHEME: &str = "[[final.groups]]\nitems = [\"quorum\"]\n";
 const VERSION: &str = r#"{
     "hours": [1, 2],
     "not_shown": "A pass does not show that votes decide.",
@@ -47,6 +48,12 @@ fn a_report_names_the_version_that_a_submission_was_written_for() {
     run(&school, "grade quorum --submission ada.rs", 1, advised);
     run(&school, advised, 0, "A pass does not show that votes");
     run(&school, "grade leases --syllabus", 2, "have one: quorum");
+
+    // Only the workspace's file reveals that this code, which has the whole API, is for the other.
+    school.write("bob/src/lib.rs", WRONG);
+    school.write("bob/exercise-version.txt", "syllabus\n");
+    let says = "from a workspace with the syllabus version";
+    run(&school, "grade quorum --submission bob", 1, says);
 }
 
 #[test]
@@ -57,7 +64,13 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
     run(&school, "grade quorum --class early", 0, "");
     let switch = "grade quorum --class late --syllabus --csv all.csv";
     run(&school, switch, 0, "was used for 1 of its attempts");
-    assert!(!school.points("all.csv").contains(&"ada 60".to_owned()));
+    assert!(
+        school
+            .read("all.csv")
+            .contains("graded with the other version")
+    );
+    school.write("class.toml", SCHEME);
+    run(&school, "grade --final marks.csv", 1, "1 of 2 students");
 
     school.write("ours.json", r#"{"criteria": {"halves": 100}}"#);
     let without_flag = "grade quorum --class early --spec ours.json --csv all.csv";
@@ -69,7 +82,57 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
 }
 
 #[test]
-fn a_workspace_keeps_its_version() {
+fn a_submission_for_the_other_version_keeps_its_mark_open() {
+    let school = school();
+    school.write("class.toml", SCHEME);
+    for (student, code, stated) in [
+        ("ada", WRONG, Some("syllabus")),
+        ("bob", WRONG, Some("full")),
+        ("cy", ONLY_MAJORITY, None),
+        ("di", RIGHT, Some("syllabus")),
+    ] {
+        school.write(&format!("hw/{student}/src/lib.rs"), code);
+        if let Some(version) = stated {
+            school.write(&format!("hw/{student}/exercise-version.txt"), version);
+        }
+    }
+    let grade = "grade quorum --class hw";
+    run(&school, grade, 0, "use `correct` (3)\n    ada");
+    // Bob has the right version, and Di has lost no points.
+    run(&school, "grade --final marks.csv", 1, "2 of 4 students");
+
+    // The new line applies only to an exercise that is graded again.
+    school.write("class.toml", &format!("syllabus = true\n{SCHEME}"));
+    run(
+        &school,
+        "grade --final marks.csv",
+        1,
+        "grade `quorum` again",
+    );
+    run(&school, grade, 0, "use `correct` (1)\n    bob");
+    run(&school, "grade --final marks.csv", 0, "4 of 4 students");
+    run(&school, "grade leases --class hw", 0, "no syllabus version");
+}
+
+#[test]
+fn neither_a_title_nor_a_remembered_spec_decides_the_version() {
+    let school = school();
+    school.write("hw/ada/src/lib.rs", WRONG);
+    let spec = r#"{"title": "Lab (syllabus version)", "criteria": {"majorities": 60}}"#;
+    school.write("ours.json", spec);
+    let grade = "grade quorum --class hw --csv all.csv";
+    run(&school, &format!("{grade} --spec ours.json"), 0, "");
+    assert_eq!(school.points("all.csv"), ["ada 60"]);
+
+    school.write("class.toml", "syllabus = true\n");
+    run(&school, "grade leases --class hw --csv all.csv", 0, "");
+    assert_eq!(school.points("all.csv"), ["ada 60", "ada 60"]);
+    run(&school, grade, 0, "made for its other version");
+    assert_eq!(school.points("all.csv"), ["ada 100", "ada 60"]);
+}
+
+#[test]
+fn a_workspace_keeps_its_version_until_it_is_moved() {
     let school = school();
     let outside = tempfile::tempdir().unwrap();
     let export = |flags: &str, folder: &str| {
@@ -81,8 +144,17 @@ fn a_workspace_keeps_its_version() {
     let starter = starter.unwrap();
     assert!(starter.contains("todo!()") && !starter.contains("is_decided"));
 
-    run(&school, &export("", "b"), 0, "");
-    run(&school, &export("--syllabus ", "b"), 2, "the full version");
+    let code = outside.path().join("a/crates/quorum/src/lib.rs");
+    std::fs::write(&code, ONLY_MAJORITY).unwrap();
+    let read = |path| std::fs::read_to_string(outside.path().join("a").join(path)).unwrap();
+    for (flag, version) in [("--full ", "full"), ("--syllabus ", "syllabus")] {
+        let says = format!("moved quorum to its {version} version");
+        run(&school, &export(flag, "a"), 0, &says);
+        assert_eq!(read("crates/quorum/src/lib.rs"), ONLY_MAJORITY);
+        assert_eq!(read("crates/quorum/exercise-version.txt").trim(), version);
+        let contract = read("tools/contracts/quorum.rs");
+        assert_eq!(contract.contains("is_decided"), version == "full");
+    }
 }
 
 /// The archive has a gradebook and a workspace of release 0.5.0. Both use the syllabus version of
@@ -107,6 +179,44 @@ fn a_released_gradebook_and_workspace_keep_their_versions() {
     assert!(read("crates/quorum/src/lib.rs").contains("nodes / 2 + 1"));
     assert!(!read("tools/contracts/quorum.rs").contains("is_decided"));
     assert!(read("tools/contracts/leases.rs").contains("is_decided"));
+}
+
+#[test]
+fn an_exercise_that_builds_on_a_full_version_joins_the_workspace_only_with_it() {
+    let school = school();
+    let manifest = school.read("crates/leases/Cargo.toml");
+    let dependency = "\n[dependencies.quorum]\npath = \"../quorum\"\n";
+    school.write("crates/leases/Cargo.toml", &(manifest + dependency));
+    let outside = tempfile::tempdir().unwrap();
+    let to = outside.path().join("course");
+    let to = to.display();
+    for _ in 0..2 {
+        run(
+            &school,
+            &format!("start {to} --syllabus"),
+            0,
+            "brings them back: leases",
+        );
+    }
+    let remedy = "exercises.quorum.syllabus = false";
+    run(&school, &format!("export leases --to {to}"), 2, remedy);
+    run(
+        &school,
+        &format!("start {to} quorum --full"),
+        0,
+        "added leases",
+    );
+}
+
+#[test]
+fn the_real_syllabus_versions_share_a_workspace_with_the_other_exercises() {
+    let school = school();
+    school.write("class.toml", "syllabus = true\n");
+    let mut export = school.command(Allowed, "splitbrain");
+    export.current_dir(crate::checkout()).arg("export");
+    export.arg("--rules").arg(school.path("class.toml"));
+    export.arg("--to").arg(school.path("workspace"));
+    check(&export.output().unwrap(), 0, "have no syllabus version");
 }
 
 #[test]

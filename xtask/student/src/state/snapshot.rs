@@ -68,6 +68,7 @@ impl Snapshot {
         for (exercise, change) in changes.into_iter().chain(last) {
             let result = serde_json::to_vec(&(&exercise, &change)).map_err(Failure::bug)?;
             entries.push(Entry {
+                version: None,
                 id: format!("snapshot-{}", checksum(&result)),
                 time: 0,
                 exercise,

@@ -306,3 +306,33 @@ fn no_history_of_three_computers_loses_a_result() {
         );
     }
 }
+
+/// The two texts are samples of the stored formats, so never change them.
+#[test]
+fn each_version_of_an_exercise_has_its_own_results() {
+    const JOURNAL: &str = r#"{"id":"a","time":1,"exercise":"clock","graded":{"points":100.0,"passed":true}}
+{"id":"b","time":2,"exercise":"clock","version":"full","graded":{"points":40.0,"passed":false}}
+"#;
+    const EXPORT: &str =
+        r#"{"versions": {"clock": "full"}, "first_versions": {"clock": "syllabus"}}"#;
+    let journal = ("progress/old.jsonl".into(), JOURNAL.into());
+    let computer = Computer::with(&Contents::from([journal]));
+    let export = |text: &str| computer.write(&[("tools/exported.json".into(), text.into())].into());
+    let points = || {
+        computer
+            .shown()
+            .progress("clock")
+            .graded
+            .map(|it| it.points)
+    };
+    assert_eq!(points(), Some(100.0));
+
+    export(EXPORT);
+    assert_eq!(points(), Some(40.0));
+    let grade = ("clock".to_owned(), Kind::Grade.change(30));
+    add_at(computer.root(), 3, vec![grade]).unwrap();
+    assert_eq!(points(), Some(30.0));
+
+    export(&EXPORT.replace("full", "syllabus"));
+    assert_eq!(points(), Some(100.0));
+}

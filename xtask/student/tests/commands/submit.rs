@@ -1,6 +1,7 @@
 //! Tests the archive that `submit` writes, and its warnings.
 
-use verdict::submission::Submission;
+use rules::version::Version;
+use verdict::submission::{HandIn, Submission};
 
 use crate::workspace::{FIRST_STEPS, NODES, VOTES, Workspace};
 
@@ -25,6 +26,19 @@ fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
             .files
     };
     assert_eq!(read("quorum.zip"), read("crates/quorum"));
+}
+
+#[test]
+fn the_zip_states_the_version_of_an_exercise_that_has_two() {
+    let workspace = Workspace::with(|course| {
+        let version = r#"{"hours": [1, 2], "spec": {}, "mutants": {}, "added_rules": {}}"#;
+        test_support::files::write(&course.join("spec/quorum/syllabus.json"), version);
+    });
+    workspace.run("submit").expect(0, &["quorum.zip: 3 files"]);
+    let zip = HandIn::open(&workspace.root().join("quorum.zip")).unwrap();
+    let submission = zip.submission("quorum", &[]).unwrap();
+    assert_eq!(zip.stated_version(&submission), Some(Version::Full));
+    assert_eq!(submission.ignored, [""; 0]);
 }
 
 #[test]

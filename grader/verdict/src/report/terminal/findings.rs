@@ -57,7 +57,8 @@ pub(super) fn add_finding(page: &mut Page, finding: &Finding) {
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
         // A command stays on one line, so that it can be copied.
-        if finding.suggests_replay() || finding.subject == Finding::BEYOND_SYLLABUS {
+        let suggests_grading = [Finding::BEYOND_SYLLABUS, Finding::OTHER_VERSION];
+        if finding.suggests_replay() || suggests_grading.contains(&finding.subject.as_str()) {
             page.line(&format!("{arrow}{}", sanitize::line(remedy)));
         } else {
             page.paragraph(&arrow, "      ", Tone::Plain, remedy);
