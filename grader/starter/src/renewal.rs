@@ -91,7 +91,7 @@ pub fn describe_versions(
     let mut text = format!("these exercises are in their syllabus version: {syllabus}\n");
     for (heading, names) in [
         (
-            "these are in their full version, which `--syllabus` would change",
+            "these have one too, but are in their full version",
             with_version(Some(Version::Full)),
         ),
         (

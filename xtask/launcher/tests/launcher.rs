@@ -103,6 +103,7 @@ fn only_start_list_and_write_solution_do_without_the_grader() {
     for (arguments, program) in [
         (&["start", "../workspace"][..], "start"),
         (&["start"], "start"),
+        (&["start", "--syllabus", "../workspace"], "start"),
         (&["list"], "start"),
         (&["write-solution", "raft-core", "here"], "start"),
         (&["start", "--help"], "xtask"),

@@ -30,6 +30,8 @@ fn a_new_workspace_and_an_update_both_end_with_what_to_do_next() {
     check(&start(), 0, "\n    cargo test -p quorum\n");
     assert!(workspace.join("crates/quorum/src/lib.rs").is_file());
     check(&start(), 0, "\n    cargo xtask next\n");
+    let with_flag = ["start", "--syllabus", workspace.to_str().unwrap(), "quorum"];
+    check(&run(home.path(), &with_flag), 2, "has no syllabus version");
 }
 
 /// Creates a workspace whose `.git` is an empty folder, lets `prepare` change it, and runs `start`

@@ -158,7 +158,7 @@ fn settings_that_match_nothing_in_the_gradebook_or_the_course_are_reported() {
         ),
     ] {
         let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
-        let lines = crate::ineffective_settings(&gradebook, &rules, &course).unwrap();
+        let lines = crate::settings::ineffective_settings(&gradebook, &rules, &course).unwrap();
         assert!(lines.len() == 1 && lines[0].contains(expected), "{lines:?}");
     }
 }

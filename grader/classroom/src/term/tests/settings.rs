@@ -13,7 +13,7 @@ fn check(edit: &str, rules: &str, expected: &[&str]) {
     let (gradebook, course, _folder) = open(&format!("{sql}{edit}"));
     let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
     let rules = Rules::parse(&text, "class.toml".as_ref()).unwrap();
-    let lines = crate::ineffective_settings(&gradebook, &rules, &course).unwrap();
+    let lines = crate::settings::ineffective_settings(&gradebook, &rules, &course).unwrap();
     assert_eq!(lines.len(), expected.len(), "{lines:?}");
     for (line, expected) in lines.iter().zip(expected) {
         assert!(line.contains(expected), "expected `{expected}`: {line}");
