@@ -13,6 +13,8 @@ use scripted_network::{CallRecord, Client, Sent, response_to};
 
 const DROP_AFTER_MS: u64 = 5;
 const MINUTE: Duration = Duration::from_secs(60);
+/// Far longer than the day that a call is given.
+const MONTH: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Whether a call returns a response that arrives immediately.
 pub fn answered_call_returns() -> bool {
@@ -21,6 +23,22 @@ pub fn answered_call_returns() -> bool {
         (Some(Ok(body)), Some(sent)) => body.as_bytes() == response_to(sent.request.key).body,
         _ => false,
     }
+}
+
+/// Whether any of many calls returns its response after the first try has lost it. One is enough,
+/// so that a mistake in the budget does not count as never retrying.
+pub fn lost_response_is_asked_for_again() -> bool {
+    let mut client = Client::new();
+    let tries = [Fate::RESPONSE_LOST, Fate::Response].map(Try::immediate);
+    (0..100).any(|_| matches!(client.call(&tries, MONTH).outcome, Some(Ok(_))))
+}
+
+/// Whether a call returns, however late, if none of its tries ever gets a result.
+pub fn unanswered_call_returns() -> bool {
+    let silence = Try::immediate(Fate::Never {
+        request_arrives: false,
+    });
+    Client::new().call(&[silence], MONTH).outcome.is_some()
 }
 
 /// The number of different keys that this many answered calls use.

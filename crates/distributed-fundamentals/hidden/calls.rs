@@ -2,7 +2,7 @@
 //! out twice.
 
 use testbed::strategy::Strategy;
-use testbed::{MANY, check, in_setup};
+use testbed::{MANY, check, in_setup, no_progress, not_returned};
 
 use super::random_calls::{batches, calls, calls_with_a_dropped_pause, long_calls};
 use super::receivers;
@@ -72,6 +72,34 @@ fn no_call_returns_the_response_to_another_one() {
 #[test]
 fn an_error_says_whether_it_may_have_happened() {
     keeps_the_essential_rule("outcomes", Focus::Outcomes);
+}
+
+#[test]
+fn a_call_retries_and_never_waits_forever() {
+    let succeeded = submission_side::lost_response_is_asked_for_again();
+    check(
+        succeeded == reference_side::lost_response_is_asked_for_again(),
+        &no_progress(
+            "whether any of 100 calls succeeds, if each gets `PacketLost` for its first try and \
+             would get its response for the second",
+        ),
+        &succeeded,
+        "true, because a call must try again while it has tries, budget and time left (1.5)",
+    );
+
+    // The retry is of use only if the receiver repeats its response.
+    receivers::agree_on_keys(&[7, 7]);
+
+    let returned = submission_side::unanswered_call_returns();
+    check(
+        returned == reference_side::unanswered_call_returns(),
+        &not_returned(
+            "whether a call whose `time` is one day has returned after a month, if no try ever \
+             gets a result",
+        ),
+        &returned,
+        "true, because a call must stop waiting for a try that gets no response (1.5)",
+    );
 }
 
 #[test]

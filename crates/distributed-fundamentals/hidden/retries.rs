@@ -197,7 +197,7 @@ fn a_full_budget_saves_nothing() {
     );
 }
 
-/// Extreme values are confined to this test, so that an overflow costs points only once.
+/// The other tests of `backoff` and of the budget leave extreme values to this one.
 #[test]
 fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
     agree("limits", 200, || {
@@ -217,7 +217,6 @@ fn nothing_overflows_after_many_tries_or_at_the_greatest_values() {
             6 => Just(Action::MayRetry { times: 100 }),
         ]
     });
-    pauses_do_not_overflow();
 }
 
 /// A service that refuses every connection.
@@ -229,22 +228,40 @@ impl Transport for RefusingService {
     }
 }
 
-async fn time_failing_operation(retries: &PartialFailureHandler) -> u128 {
-    let start = Instant::now();
-    let _: Result<(), ()> = retries.with_retry(|| async { Err(()) }).await;
-    start.elapsed().as_millis()
+/// The function whose pause is measured.
+#[derive(Clone, Copy)]
+enum Retrier {
+    WithRetry,
+    CallerWithKeyZero,
+    /// Each caller uses its id as both the seed and the first key.
+    CallerWithSeedAsKey,
 }
 
-async fn time_refused_call(retries: PartialFailureHandler, key: u64) -> u128 {
-    let start = Instant::now();
-    let mut caller = Caller::new(
-        Arc::new(RefusingService),
-        retries,
-        RetryBudget::new(10),
-        key,
-    );
-    let _ = caller.call(b"tea", Duration::from_secs(60)).await;
-    start.elapsed().as_millis()
+impl Retrier {
+    fn name(self) -> &'static str {
+        match self {
+            Self::WithRetry => "`with_retry`",
+            Self::CallerWithKeyZero => "`Caller::call`, with 0 as `first_key`,",
+            Self::CallerWithSeedAsKey => "`Caller::call`, with the seed as `first_key`,",
+        }
+    }
+
+    /// Lets every try fail at once, and returns how many milliseconds that takes.
+    async fn time_failing_tries(self, retries: PartialFailureHandler) -> u128 {
+        let start = Instant::now();
+        let key = match self {
+            Self::WithRetry => {
+                let _: Result<(), ()> = retries.with_retry(|| async { Err(()) }).await;
+                return start.elapsed().as_millis();
+            }
+            Self::CallerWithKeyZero => 0,
+            Self::CallerWithSeedAsKey => retries.seed,
+        };
+        let budget = RetryBudget::new(10);
+        let mut caller = Caller::new(Arc::new(RefusingService), retries, budget, key);
+        let _ = caller.call(b"tea", Duration::from_secs(60)).await;
+        start.elapsed().as_millis()
+    }
 }
 
 /// The largest number of pauses that are within 20 ms of each other.
@@ -256,45 +273,30 @@ fn largest_cluster(pauses_ms: &[u128]) -> usize {
     pauses_ms.iter().map(cluster_from).max().unwrap_or(0)
 }
 
-enum FirstKey {
-    Zero,
-    /// Each caller uses its id as both the seed and the first key.
-    Seed,
-}
-
 /// Lets 100 callers with different seeds retry once. How their pauses are drawn is not graded, as
 /// long as they differ.
-async fn pauses_are_spread_out(backoff_base_ms: u64, first_key: FirstKey) {
-    let mut operations = Vec::new();
-    let mut calls = Vec::new();
-    for seed in 0..100 {
-        let retries = PartialFailureHandler {
-            seed,
-            backoff_base_ms,
-            max_backoff: Duration::from_secs(1),
-            retry_count: 2,
-            ..PartialFailureHandler::default()
+fn pauses_are_spread_out(retrier: Retrier) {
+    let runtime = testbed::paused_runtime!();
+    // The second base exceeds `max_backoff`, so jitter that is added before the cap would be lost.
+    for backoff_base_ms in [1_000, 8_000] {
+        let pause = |seed| {
+            runtime.block_on(retrier.time_failing_tries(PartialFailureHandler {
+                seed,
+                backoff_base_ms,
+                max_backoff: Duration::from_secs(1),
+                retry_count: 2,
+                ..PartialFailureHandler::default()
+            }))
         };
-        let key = match first_key {
-            FirstKey::Zero => 0,
-            FirstKey::Seed => seed,
-        };
-        operations.push(time_failing_operation(&retries).await);
-        calls.push(time_refused_call(retries, key).await);
-    }
+        let pauses: Vec<u128> = (0..100).map(pause).collect();
 
-    let first_key = match first_key {
-        FirstKey::Zero => "0",
-        FirstKey::Seed => "the seed",
-    };
-    for (function, pauses) in [("with_retry", operations), ("Caller::call", calls)] {
         let together = largest_cluster(&pauses);
         check(
             together <= 75,
             &format!(
-                "the largest number of pauses of {function} that are within 20 ms of each other, \
-                 for the seeds 0 to 99, `backoff_base_ms` {backoff_base_ms}, `max_backoff` 1 s, \
-                 and {first_key} as `first_key`"
+                "the largest number of pauses of {} that are within 20 ms of each other, for the \
+                 seeds 0 to 99, `backoff_base_ms` {backoff_base_ms} and `max_backoff` 1 s",
+                retrier.name()
             ),
             &together,
             "at most 75, because each pause must be drawn at random, using `seed`, between \
@@ -303,12 +305,17 @@ async fn pauses_are_spread_out(backoff_base_ms: u64, first_key: FirstKey) {
     }
 }
 
-#[tokio::test(start_paused = true)]
-async fn who_fails_together_does_not_return_together() {
-    pauses_are_spread_out(1_000, FirstKey::Zero).await;
-    // This base exceeds `max_backoff`, so jitter that is added before the cap would be lost.
-    pauses_are_spread_out(8_000, FirstKey::Zero).await;
-    pauses_are_spread_out(1_000, FirstKey::Seed).await;
+#[test]
+fn who_fails_together_does_not_return_together() {
+    pauses_are_spread_out(Retrier::WithRetry);
+}
+
+/// This is the only test of the criterion that needs a `Caller`, which the lesson introduces later.
+#[test]
+fn the_pauses_of_a_call_are_random_and_never_overflow() {
+    pauses_are_spread_out(Retrier::CallerWithKeyZero);
+    pauses_are_spread_out(Retrier::CallerWithSeedAsKey);
+    pauses_do_not_overflow();
 }
 
 #[test]

@@ -1,34 +1,72 @@
-//! One case for links, retries, detectors and failures.
+//! First cases for links, retries, detectors and failures.
 
 use std::time::Duration;
 
 use crate::{FailureDetector, FailureMode, Link, Observation, PartialFailureHandler, failure_mode};
 
-/// Section 1.3.
+/// Section 1.3, hints 1 and 2.
 #[test_kit::test]
 fn nothing_arrives_at_once() {
     let link = Link::new(b"key");
-    let time = link.transfer_time(0);
-    assert!(
-        time > Duration::from_millis(10),
-        "even an empty message should take more than the 10 ms of latency: its packet has a \
-         header; got {time:?}"
+    for (message, wire_bytes) in [(0, 40), (100, 140), (100_000, 102_760)] {
+        assert_eq!(
+            link.wire_bytes(message),
+            wire_bytes,
+            "a message of {message} bytes should take at least one packet, and each packet of up \
+             to 1,460 bytes should add a header of 40"
+        );
+        let time = link.transfer_time(message);
+        let expected = Duration::from_millis(10) + Duration::from_micros(wire_bytes);
+        assert!(
+            time.abs_diff(expected) <= Duration::from_micros(1),
+            "a message of {message} bytes should take {expected:?}, which is 10 ms of latency and \
+             1 µs for each byte on the wire; got {time:?}"
+        );
+    }
+}
+
+/// Section 1.3, hint 4.
+#[test_kit::test]
+fn nobody_can_change_10_to_90() {
+    let bank = Link::new(b"key");
+    let mut message = Link::new(b"key").seal(b"pay 10");
+    assert_eq!(
+        bank.open(&message),
+        Some(b"pay 10".to_vec()),
+        "the bank should accept a message that was sealed with its key"
+    );
+
+    message.payload = b"pay 90".to_vec();
+    assert_eq!(
+        bank.open(&message),
+        None,
+        "the bank should reject a message that was changed after it was sealed"
+    );
+    assert_eq!(
+        bank.open(&Link::new(b"guess").seal(b"pay 90")),
+        None,
+        "the bank should reject a message that was sealed with another key"
     );
 }
 
 /// Section 1.6, hint 2.
 #[test_kit::test]
 fn a_node_that_is_silent_is_suspected() {
-    let detector = FailureDetector::new(300);
-    assert!(
-        detector.is_node_alive(Duration::from_millis(200)),
-        "with a timeout of 300 ms, the node should count as alive after 200 ms: only two of three \
-         intervals have passed"
+    let ms = Duration::from_millis;
+    let mut detector = FailureDetector::new(300);
+    detector.heartbeat(ms(100));
+    detector.heartbeat(ms(200));
+    assert_eq!(
+        [499, 500].map(|now| detector.is_node_alive(ms(now))),
+        [true, false],
+        "with a timeout of 300 ms and heartbeats at 100 and 200 ms, the node should count as alive \
+         at 499 ms, and be suspected at 500 ms"
     );
+
+    detector.heartbeat(ms(600));
     assert!(
-        !detector.is_node_alive(Duration::from_millis(400)),
-        "with a timeout of 300 ms, the node should be suspected after 400 ms: three intervals \
-         have passed without a heartbeat"
+        detector.is_node_alive(ms(600)),
+        "a heartbeat at 600 ms should end the suspicion"
     );
 }
 

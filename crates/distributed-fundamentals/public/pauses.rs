@@ -29,10 +29,11 @@ async fn callers_that_fail_together_spread_out() {
         pauses.push(start.elapsed().as_millis());
     }
 
+    // The limits allow for timers, which round to whole milliseconds.
     pauses.sort_unstable();
     let (shortest, longest) = (pauses[0], pauses[99]);
     assert!(
-        longest - shortest >= 20,
+        shortest >= 497 && longest <= 1_003 && longest - shortest >= 20,
         "with the seeds 0 to 99, the pauses should spread from 500 to 1000 ms; got {shortest} to \
          {longest} ms"
     );
