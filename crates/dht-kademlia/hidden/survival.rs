@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use testbed::{MANY, check, check_eq, lock};
 
-use super::peers::{id, peer};
+use super::peers::{id, introduce, peer};
 use super::storage::{
     K, KEYS, LOCAL, MEMBERS, Network, Others, entry, key_of, node_among, store_many,
     store_receivers, value_of,
@@ -23,6 +23,7 @@ pub(super) fn check_all_scenarios() {
         }
     }
     put_makes_k_copies_in_networks_of_any_size();
+    a_node_that_is_cut_off_confirms_no_value();
     a_node_keeps_every_value();
     wrong_data_does_not_overwrite_a_copy();
 }
@@ -186,6 +187,26 @@ fn put_makes_k_copies_in_networks_of_any_size() {
             ),
             &copies,
             "at least k, because a value must still be found after any k - 1 nodes have failed \
+             (1.8)",
+        );
+    }
+}
+
+/// Only the success is wrong here. Another test checks the kind of the error.
+fn a_node_that_is_cut_off_confirms_no_value() {
+    let mut dht = Dht::with_transport(peer(LOCAL), Arc::new(World::new(|_, _| None)));
+    introduce(dht.node(), MEMBERS);
+    let put = run(dht.node().put(key_of(KEYS[0]), vec![7]));
+    // Forgetting the silent nodes is a lesser mistake, after which the node would be alone.
+    introduce(dht.node(), MEMBERS);
+    let stored = run(dht.store(b"a page")).map(drop);
+
+    for (call, result) in [("put", put), ("store", stored)] {
+        check(
+            result.is_err(),
+            &format!("`{call}` at a node that knows nine others, none of which answers"),
+            &result,
+            "an error, because no other node has the value, so it is lost when this one fails \
              (1.8)",
         );
     }

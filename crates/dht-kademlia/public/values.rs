@@ -52,6 +52,18 @@ async fn a_value_outlives_two_of_its_three_nodes() {
     );
 }
 
+/// Section 1.8.
+#[test_kit::test]
+async fn a_put_that_no_node_answers_fails() {
+    let mut writer = node(5, &wired(&[]));
+    introduce(&mut writer, &[12, 24, 36]);
+    let result = writer.put(Key::from_bytes(b"key"), b"tea".to_vec()).await;
+    assert!(
+        result.is_err(),
+        "none of the three known nodes answers, so `put` cannot make k copies and should fail"
+    );
+}
+
 /// Section 1.9. Node 1 answers first, with forged data. Node 2 leads to node 3, which has the data.
 #[test_kit::test]
 async fn fetch_looks_past_a_liar() {
