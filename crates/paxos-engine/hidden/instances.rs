@@ -159,6 +159,31 @@ async fn an_acceptor_that_was_away_keeps_its_promise() {
 }
 
 #[tokio::test]
+async fn retries_get_a_value_chosen_once_all_acceptors_are_up() {
+    // A proposer that ignores every `Nack` needs only five retries to catch up.
+    const MAX_RETRIES: usize = 1_000;
+
+    for (early, late) in EARLY_AND_LATE {
+        for up in 0..=4 {
+            let (mut instance, mut result) = propose_late((early, late), up, true).await;
+            for _ in 0..MAX_RETRIES {
+                if !matches!(result, ConsensusResult::Chosen(_)) {
+                    result = instance.propose(value("y")).await;
+                }
+            }
+            let action = testbed::no_progress(format!(
+                "Proposer {early} proposes five times while {up} of 4 acceptors are up. Then all \
+                 recover, and proposer {late} proposes. The result of its retry {MAX_RETRIES}"
+            ));
+            let expected = "`Chosen`. While all acceptors are up, a proposer that keeps retrying \
+                must get a value chosen. (1.7)";
+            let is_chosen = matches!(result, ConsensusResult::Chosen(_));
+            check(is_chosen, &action, &result, expected);
+        }
+    }
+}
+
+#[tokio::test]
 async fn whoever_comes_late_is_told_the_greater_number() {
     let x = ConsensusResult::Chosen(value("x"));
     for (early, late) in EARLY_AND_LATE {

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
-use testbed::{MANY, check_items, in_setup, no_progress_if};
+use testbed::{MANY, check_items, in_setup, no_progress, no_progress_if};
 
 use super::calls::LogCall as Call;
 use super::explore::text;
@@ -201,33 +201,59 @@ fn the_next_leader_runs_phase_1_once_for_all_slots() {
 
 #[test]
 fn slots_that_were_only_begun_leave_no_gap() {
-    let mut log = log_with_leader(3);
-    // Slots 0 and 2 reach only acceptor 0, and slot 1 reaches all three. Then acceptor 0 fails.
+    let mut log = PaxosLog::new(3);
+    elect(&mut log, 1, &in_setup("lead(1)"));
+    // Slots 0 and 2 reach only acceptor 0, and slot 1 reaches all three.
     append_at_one(&mut log, 0, "x");
     log.append(value("x"));
     append_at_one(&mut log, 0, "x");
     log.fail_acceptor(0);
+    elect(&mut log, 2, &in_setup("lead(2) without acceptor 0"));
+    log.recover_acceptor(0);
 
-    elect(&mut log, 2, "lead(2) without acceptor 0");
-    let slot = log.append(value("last")).unwrap_or_default();
+    let history = "Of 3 acceptors, the first append reaches only acceptor 0, the second reaches \
+        all, and the third reaches only acceptor 0. The next leader is elected without acceptor 0, \
+        which then recovers.";
+    let slot = log.append(value("last"));
+    let action = no_progress(format!("{history} The new leader's append"));
+    let expected = "a slot, because all acceptors are up (1.8)";
+    check(slot.is_some(), &action, &slot, expected);
+
+    let slot = slot.unwrap_or_default();
     let found = first_slots(&log, slot + 1);
-    let action = format!(
-        "Of 3 acceptors, the first append reaches only acceptor 0, the second reaches all, and the \
-         third reaches only acceptor 0. The next leader is elected without acceptor 0, and appends \
-         in slot {slot}. The results of chosen(0) to chosen({slot})"
-    );
-    let is_whole = slot >= 2 && found.iter().all(Option::is_some);
     check(
-        is_whole,
-        &action,
+        found.iter().all(Option::is_some),
+        &format!(
+            "{history} The new leader appends in slot {slot}. The results of chosen(0) to \
+             chosen({slot})"
+        ),
         &found,
-        "a value in every slot, with the new one in slot 2 or 3. A new leader must leave no gap in \
-         the log. (1.8)",
+        "a value in every slot. A new leader must leave no slot open before the one in which it \
+         appends, because a reader would wait there forever. (1.8)",
     );
+}
+
+/// Whether `count` appends in a row leave their values to the next leader, although they reach only
+/// one acceptor. It is safe to send nothing without a majority, so no essential test relies on this.
+fn leaves_slots_unfinished(count: u64) -> bool {
+    let mut log = PaxosLog::new(3);
+    elect(&mut log, 1, &in_setup("lead(1)"));
+    for _ in 0..count {
+        append_at_one(&mut log, 0, "x");
+    }
+    log.fail_acceptor(2);
+    elect(&mut log, 2, &in_setup("lead(2) without acceptor 2"));
+    log.chosen(count - 1) == Some(value("x"))
 }
 
 #[test]
 fn a_value_that_was_only_begun_is_proposed_again() {
+    // To the new leader, a chosen value that only one acceptor reports looks unfinished too.
+    change_leader_after(3, 0);
+    if !leaves_slots_unfinished(1) {
+        return;
+    }
+
     // Each leader must end up with a greater number than its predecessors, whatever its id and
     // however many rounds they used.
     for leaders in [(1, 2), (2, 1), (1, 1), (1 << 32, 0)] {
@@ -440,12 +466,14 @@ fn chosen_values_have_a_majority(test: &str, hears_failed: bool) {
 #[test]
 fn a_long_log_is_whole_after_a_change_of_leader() {
     change_leader_after(1_100, 0);
-    change_leader_after(40, 270);
+    if leaves_slots_unfinished(2) {
+        change_leader_after(40, 270);
+    }
 }
 
 #[test]
 fn a_new_leader_takes_over_thousands_of_slots() {
-    change_leader_after(MANY, 0);
+    change_leader_after(MANY, 2);
 }
 
 /// Checks that a new leader keeps `chosen` values that a majority has accepted, and finishes
