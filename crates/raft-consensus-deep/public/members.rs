@@ -1,4 +1,4 @@
-//! Three members on a network that loses nothing.
+//! Three members on a network that loses only the messages to a stopped member.
 
 use std::collections::{HashSet, VecDeque};
 
@@ -11,6 +11,8 @@ struct Cluster {
     applied: Vec<Vec<Vec<u8>>>,
     /// The sender, the receiver and the content of each message in flight.
     messages: VecDeque<(u64, u64, Message)>,
+    /// A member that gets neither ticks nor messages.
+    stopped: Option<u64>,
 }
 
 impl Cluster {
@@ -22,6 +24,7 @@ impl Cluster {
             disks: vec![disk; 3],
             applied: vec![Vec::new(); 3],
             messages: VecDeque::new(),
+            stopped: None,
         }
     }
 
@@ -34,17 +37,25 @@ impl Cluster {
         for effect in effects {
             match effect {
                 Effect::Write(write) => save(&mut self.disks[at], write),
+                Effect::Send { to, .. } if self.stopped == Some(to) => {}
                 Effect::Send { to, message } => self.messages.push_back((id, to, message)),
                 Effect::Apply { command, .. } => self.applied[at].push(command),
-                Effect::Load(_) => unreachable!("no member has taken a snapshot"),
+                // A snapshot in these tests holds a single command.
+                Effect::Load(command) => self.applied[at] = vec![command],
             }
         }
     }
 
-    /// Ticks every member `ticks` times, and delivers all messages after each.
+    fn propose(&mut self, id: u64, command: &[u8]) {
+        let effects = self.member(id).propose(command.to_vec());
+        self.perform(id, effects);
+    }
+
+    /// Ticks every running member `ticks` times, and delivers all messages after each.
     fn run(&mut self, ticks: usize) {
+        let stopped = self.stopped;
         for _ in 0..ticks {
-            for id in 1..=3 {
+            for id in (1..=3).filter(|&id| stopped != Some(id)) {
                 let effects = self.member(id).tick();
                 self.perform(id, effects);
             }
@@ -100,8 +111,7 @@ fn a_command_survives_a_restart_of_all_members() {
     let mut cluster = Cluster::new();
     cluster.run(200);
     let leader = cluster.leader().expect("a leader after 2 s");
-    let effects = cluster.member(leader).propose(b"x = 1".to_vec());
-    cluster.perform(leader, effects);
+    cluster.propose(leader, b"x = 1");
     cluster.run(10);
     assert_eq!(
         cluster.applied,
@@ -120,6 +130,34 @@ fn a_command_survives_a_restart_of_all_members() {
         vec![vec![b"x = 1".to_vec()]; 3],
         "after the restart, each member should apply the command again, once: its entry is on the \
          disks"
+    );
+}
+
+/// Section 1.8.
+#[test_kit::test]
+fn a_member_catches_up_from_a_snapshot_under_a_stable_leader() {
+    let mut cluster = Cluster::new();
+    cluster.run(200);
+    let leader = cluster.leader().expect("a leader after 2 s");
+    let term = cluster.member(leader).current_term();
+    cluster.stopped = (1..=3).find(|&id| id != leader);
+    cluster.propose(leader, b"x = 1");
+    cluster.run(30);
+    let effects = cluster.member(leader).take_snapshot(b"x = 1".to_vec());
+    cluster.perform(leader, effects);
+    cluster.propose(leader, b"y = 2");
+
+    cluster.stopped = None;
+    cluster.run(600);
+    assert_eq!(
+        cluster.applied,
+        vec![vec![b"x = 1".to_vec(), b"y = 2".to_vec()]; 3],
+        "after 6 s, the member that was away should have the snapshot and the command after it"
+    );
+    assert_eq!(
+        (cluster.leader(), cluster.member(leader).current_term()),
+        (Some(leader), term),
+        "a leader whose messages arrive should stay the leader of its term (1.3)"
     );
 }
 
