@@ -69,8 +69,13 @@ pub(super) fn with_all_replies() -> BoxedStrategy<Vec<Call>> {
         2 => select(vec![HUGE_ERROR, -HUGE_ERROR]).prop_map(Reply::Wrong),
         2 => invalid(),
     ];
-    let call = prop_oneof![6 => sync(reply), 3 => pass(), 1 => machine(), 1 => intersect()];
+    let call = prop_oneof![6 => sync(reply), 3 => pass(), 1 => machine()];
     calls(machine(), call)
+}
+
+/// Calls of `intersect`, which need no client.
+pub(super) fn intersections() -> BoxedStrategy<Vec<Call>> {
+    vec(intersect(), 1..4)
 }
 
 /// Calls on a machine whose clock drifts. No server is wrong.

@@ -184,6 +184,17 @@ fn show_sync_result(result: Result<f64, NTPError>, view: &mut View) {
     }
 }
 
+/// Calls `intersect` without creating a client.
+pub struct Intersections;
+
+impl Side<Call> for Intersections {
+    fn apply(&mut self, call: &Call, view: &mut View) {
+        if let Call::Intersect(intervals) = call {
+            show_intersection(intervals, view);
+        }
+    }
+}
+
 fn show_intersection(intervals: &[(f64, f64)], view: &mut View) {
     let actual = intersect(intervals);
     // Adding 0.0 turns -0.0 into 0.0, so that both print alike.

@@ -4,9 +4,8 @@ use std::fmt;
 
 use testbed::strategy::{BoxedStrategy, Strategy, any, prop_oneof, select, vec};
 
-use super::world::{TICK, WRAPAROUND, at};
+use super::world::{TICK, WRAPAROUND};
 use super::{check, outside};
-use crate::{NtpSample, NtpTimestamp};
 
 /// A request to a server and its reply. All times are in seconds.
 #[derive(Clone, Copy)]
@@ -101,8 +100,6 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         later: earlier.wrapping_add_signed(by >> shift),
         earlier,
     });
-    let seconds = (0..4_200_000_000_u64, 0..512_u16)
-        .prop_map(|(whole, ticks)| whole as f64 + f64::from(ticks) * TICK);
 
     let starts = vec![0.0, WRAPAROUND - 0.5, WRAPAROUND, WRAPAROUND - 1e9];
     let offsets = vec![0.0, 10.0, -10.0, 0.125, 1e9, -1e9, 2e9];
@@ -111,7 +108,6 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
     let call = prop_oneof![
         4 => sample(starts, offsets, reply_delays),
-        1 => seconds.prop_map(Call::TimestampOf),
         1 => since,
     ];
     vec(call, 1..8)
@@ -123,6 +119,16 @@ fn measurements_agree_with_the_reference() {
 }
 
 #[test]
+fn a_timestamp_counts_the_seconds_since_1900() {
+    let calls = || {
+        let seconds = (0..4_200_000_000_u64, 0..512_u16)
+            .prop_map(|(whole, ticks)| whole as f64 + f64::from(ticks) * TICK);
+        vec(seconds.prop_map(Call::TimestampOf), 1..4)
+    };
+    testbed::compare_sides!("timestamps", 100, calls, Samples);
+}
+
+#[test]
 fn the_best_sample_is_the_quickest_of_the_last_eight() {
     testbed::compare_sides!("best samples", 150, best_samples, Samples);
 }
@@ -130,8 +136,7 @@ fn the_best_sample_is_the_quickest_of_the_last_eight() {
 #[test]
 fn the_truth_lies_within_the_bounds_however_lopsided_the_ways() {
     // The request takes no time and the reply 1 s.
-    let [t1, t2, t3, t4] = [0.0, 7.0, 7.5, 1.5].map(|seconds| NtpTimestamp::of(at(seconds)));
-    let bounds = NtpSample { t1, t2, t3, t4 }.bounds();
+    let bounds = submission_side::sample([0.0, 7.0, 7.5, 1.5]).bounds();
     check(
         outside(bounds, 7.0) == 0.0,
         "bounds() for a server that is 7 s ahead, where the request takes no time and the reply \

@@ -5,14 +5,16 @@ use std::time::{Duration, SystemTime};
 use testbed::{Side, View};
 
 use super::super::world::at;
-use super::super::{ROUNDING, outside};
+use super::super::{ROUNDING, outside, reference};
 use super::{Call, RoundTrip};
 use api::{NtpSample, NtpTimestamp, best_sample};
 
 pub struct Samples;
 
-fn sample(times: [f64; 4]) -> NtpSample {
-    let [t1, t2, t3, t4] = times.map(|seconds| NtpTimestamp::of(at(seconds)));
+/// The sample with these four times. The reference converts them, since `of` has its own test.
+pub fn sample(times: [f64; 4]) -> NtpSample {
+    let stamp = |seconds| NtpTimestamp(reference::NtpTimestamp::of(at(seconds)).0);
+    let [t1, t2, t3, t4] = times.map(stamp);
     NtpSample { t1, t2, t3, t4 }
 }
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use testbed::in_setup;
 use testbed::strategy::BoxedStrategy;
+use testbed::{in_setup, no_progress};
 
 use super::client_calls::{self, Call, DRIFT_PPM};
 use super::world::{Forgery, Reply, World};
@@ -18,6 +18,12 @@ const TOLERANCE: f64 = 1e-3;
 const CLOCK_AHEAD: f64 = 7.0;
 
 testbed::sides!("client_side.rs");
+
+#[test]
+fn intersect_keeps_every_offset_that_a_majority_allows() {
+    let calls = client_calls::intersections;
+    testbed::compare_sides!("intersections", 150, calls, Intersections);
+}
 
 #[test]
 fn the_client_agrees_with_the_reference() {
@@ -75,6 +81,7 @@ fn the_bounds_hold_the_truth_and_grow_with_time() {
     the_future_has_not_passed();
     check_random_bounds("bounds", 200, client_calls::with_drift);
     check_random_bounds("failed syncs", 40, client_calls::with_a_failed_sync);
+    commit_wait_ends_once_the_server_replies();
 }
 
 /// Very wide bounds contain the true time trivially. A client that ignores the reply needs bounds
@@ -119,6 +126,31 @@ fn the_future_has_not_passed() {
     check_after(
         &client,
         "when the clock has then gained 14 ppm for 1,000,000 s",
+    );
+}
+
+/// A client that always answers `false` is safe, but no write that waits for it is ever confirmed.
+fn commit_wait_ends_once_the_server_replies() {
+    let (world, mut client) = new_client(1);
+    let written = world.in_seconds(0.0);
+    for reply in [Reply::Missing, Reply::Right] {
+        world.now().replies = vec![reply];
+        for _ in 0..10 {
+            world.pass(3600.0);
+            let _ = world.sync(client.sync());
+        }
+    }
+
+    let has_passed = client.has_passed(written);
+    check(
+        has_passed,
+        &no_progress(
+            "has_passed() of a time 20 hours ago, after ten calls of sync() without a reply, and \
+             ten with a reply that has the true time",
+        ),
+        &has_passed,
+        "true, because `has_passed(time)` is true once the earliest possible time, `bounds().0`, \
+         is later than `time` (1.3, 1.4)",
     );
 }
 

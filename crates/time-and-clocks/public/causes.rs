@@ -41,6 +41,13 @@ fn a_receipt_is_later_than_its_message() {
         at(1301, 0),
         "the wall clock has overtaken all known times, so the hybrid clock should follow it again"
     );
+
+    machine.set_wall_ms(900);
+    assert_eq!(
+        clock.now(),
+        at(1301, 1),
+        "the wall clock was set back, so the next event should count on from the previous one"
+    );
 }
 
 /// Section 1.6, hint 1.

@@ -1,5 +1,7 @@
 //! What one request and its reply say about another clock.
 
+use std::time::{Duration, SystemTime};
+
 use crate::{NtpSample, NtpTimestamp, best_sample};
 
 /// The sample with these four times, in milliseconds.
@@ -47,6 +49,18 @@ fn the_bounds_hold_on_both_sides_of_2036() {
              `since` should return a signed difference, even across the wraparound at 2^32 s"
         );
     }
+}
+
+/// Section 1.3, hint 3.
+#[test_kit::test]
+fn timestamps_count_from_1900() {
+    let time = SystemTime::UNIX_EPOCH + Duration::from_millis(500);
+    let NtpTimestamp(stamp) = NtpTimestamp::of(time);
+    let ms = (stamp as f64 * 1000.0 / 2_f64.powi(32)).round();
+    assert_eq!(
+        ms, 2_208_988_800_500.0,
+        "half a second after `UNIX_EPOCH`, the timestamp in ms should be 2,208,988,800.5 s"
+    );
 }
 
 /// Section 1.3, hint 2.

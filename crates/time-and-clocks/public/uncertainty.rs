@@ -90,6 +90,12 @@ async fn the_bounds_widen_while_the_clock_drifts() {
             &machine,
             &format!("an hour after the last `sync`, with a clock that drifts by {ppm} ppm"),
         );
+        let width = client.bounds().map(|(from, to)| seconds_between(from, to));
+        assert!(
+            width.is_some_and(|width| (width - 0.118).abs() < 0.001),
+            "the bounds were 10 ms wide, and each side should grow by 15 ppm of the hour, which \
+             makes 0.118 s; got {width:?}"
+        );
 
         machine.disconnect("a");
         assert_eq!(
@@ -148,10 +154,13 @@ async fn an_old_sample_is_less_certain_than_it_was() {
 async fn a_write_waits_out_the_uncertainty() {
     let machine = Machine::new(0);
     let mut client = machine.client(&[("a", 0)]);
+    machine.disconnect("a");
+    let _ = client.sync().await;
+    machine.connect("a", 0);
     client
         .sync()
         .await
-        .expect("`sync` should succeed, because the server replies");
+        .expect("`sync` should succeed, because the server replies after missing one request");
     let (_, latest) = client
         .bounds()
         .expect("`bounds` should be `Some`, because `sync` has succeeded");
