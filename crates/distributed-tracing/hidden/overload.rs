@@ -104,6 +104,40 @@ fn ending_a_span_does_not_wait_for_a_flush_or_a_shutdown() {
         );
 }
 
+/// It does not matter here whether a batch leaves because it is full or because it has waited, nor
+/// which spans it has.
+#[test]
+fn exports_go_on_without_a_flush_after_a_slow_and_a_failed_one() {
+    let mut config = limits(64, 8);
+    config.scheduled_delay = Duration::from_millis(20);
+    let fixture = Fixture::new(config, 1);
+    let probe = &fixture.probes[0];
+    probe.script([Outcome::Confirm, Outcome::Fail, Outcome::Panic]);
+    let expect_calls = |calls: usize, situation: &str| {
+        let count_calls = || {
+            fixture.end_spans(0..8);
+            probe.batch_sizes().len().min(calls)
+        };
+        eventually(
+            &format!("the number of calls of the exporter while spans keep ending, {situation}"),
+            count_calls,
+            calls,
+            "Spans must keep reaching the exporter without a flush or shutdown, even after a slow \
+             or failed export. (1.6, 1.7)",
+        );
+    };
+
+    // The queue overflows during the first export.
+    probe.hold_after(0);
+    expect_calls(1, "without a flush");
+    fixture.end_spans(0..100);
+    probe.release();
+    expect_calls(
+        5,
+        "if the first is slow, the second fails and the third panics",
+    );
+}
+
 #[test]
 fn each_span_is_exported_once_or_counted_as_lost() {
     let fixture = Fixture::new(limits(32, 1), 1);
