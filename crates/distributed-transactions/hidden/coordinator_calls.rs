@@ -114,6 +114,16 @@ impl fmt::Debug for Interruption {
     }
 }
 
+/// Generates only calls of `execute`, in which neither the log nor the coordinator fails.
+pub(super) fn executions() -> BoxedStrategy<Vec<Call>> {
+    let execute = plans().prop_map(|plans| Call::Execute {
+        plans,
+        log_fails: None,
+        interruption: None,
+    });
+    after_new((1..5_usize, vec(execute, 1..4)).boxed())
+}
+
 pub(super) fn uninterrupted_calls() -> BoxedStrategy<Vec<Call>> {
     calls(Just(None).boxed())
 }
@@ -144,7 +154,12 @@ fn calls(interruption: BoxedStrategy<Option<Interruption>>) -> BoxedStrategy<Vec
         2 => (Just(LARGE_COUNT), vec(call, 1..4)),
         1 => (1..3_usize, many_transactions),
     ];
+    after_new(participants_and_calls)
+}
 
+fn after_new(
+    participants_and_calls: BoxedStrategy<(usize, Vec<Call>)>,
+) -> BoxedStrategy<Vec<Call>> {
     let timeout = select(vec![50, 1_000, 7_200_000]).prop_map(Duration::from_millis);
     (timeout, participants_and_calls).prop_map(|(timeout, (participants, mut calls))| {
         let new = Call::New {

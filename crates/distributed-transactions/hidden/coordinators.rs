@@ -1,21 +1,37 @@
 //! Criterion "coordinators": one outcome, whatever crashes and whichever messages are lost.
 
+use std::pin::pin;
 use std::time::Duration;
 
-use testbed::{Difference, Recording, Step, no_progress_if};
-use tokio::time::timeout;
+use testbed::strategy::BoxedStrategy;
+use testbed::{Difference, Recording, Step, check_eq, in_setup, no_progress, no_progress_if};
+use tokio::time::{sleep, timeout};
 
 use super::cluster::{Cluster, Outcome};
-use super::coordinator_calls::{Call, calls_with_interruptions, uninterrupted_calls};
-use super::duties::check_execute;
+use super::coordinator_calls::{Call, calls_with_interruptions, executions, uninterrupted_calls};
+use super::duties::{check_execute, check_voting};
 use super::fate::Fate;
 use super::guarantees::{Recipients, check_all_told, check_one_outcome, check_told};
 use super::network::{Network, Plan};
 use super::{BrokenRule, large_cases, links, until_broken};
-use crate::TwoPCError;
+use crate::{TwoPCError, TwoPCPhase};
 
 /// A check that runs after each call.
 type Check = fn(&Network, Outcome) -> Result<(), BrokenRule>;
+type Calls = fn() -> BoxedStrategy<Vec<Call>>;
+
+const JOB: &str = "Once all messages arrive again, every call must return, `resume` must return \
+    `true`, and a transaction in which all vote yes must commit. (1.4)";
+
+#[test]
+fn the_votes_decide_a_transaction() {
+    check_runs(executions, |network, outcome| match outcome {
+        Outcome::Executed { txn, result, took } => {
+            check_voting(network, &txn, result.as_ref(), took)
+        }
+        _ => Ok(()),
+    });
+}
 
 #[test]
 fn coordinators_agree_with_the_reference_and_handle_extreme_sizes_and_timeouts() {
@@ -37,7 +53,12 @@ fn resume_repeats_the_decisions_and_reports_whether_all_have_confirmed() {
 }
 
 fn check_all_runs(check_duties: Check) {
-    testbed::compare("coordinators", 150, uninterrupted_calls, move |calls| {
+    check_runs(uninterrupted_calls, check_duties);
+    check_large_cases(check_duties);
+}
+
+fn check_runs(calls: Calls, check_duties: Check) {
+    testbed::compare("coordinators", 150, calls, move |calls| {
         let mut cluster = None;
         // Unlike `until_broken`, this treats a panic as a failure.
         testbed::lockstep_with(calls, |call, expected, actual| {
@@ -48,7 +69,6 @@ fn check_all_runs(check_duties: Check) {
             Step::Compare
         })
     });
-    check_large_cases(check_duties);
 }
 
 fn a_timeout_of_zero_aborts_at_once() {
@@ -62,7 +82,7 @@ fn a_timeout_of_zero_aborts_at_once() {
 
     let execute = async { timeout(Duration::from_millis(20), coordinator.execute(&txn)).await };
     let result = testbed::paused_runtime!().block_on(execute).ok();
-    testbed::check_eq(
+    check_eq(
         "execute() after 20 ms, with a timeout of zero and a silent participant",
         result,
         Some(Err(TwoPCError::Aborted)),
@@ -71,23 +91,62 @@ fn a_timeout_of_zero_aborts_at_once() {
     );
 }
 
+/// Fails on a coordinator that asks no participant, or always panics, and so would break no rule.
+fn check_that_votes_are_requested() {
+    let mut cluster = Cluster::new(1, Duration::from_secs(1));
+    cluster.apply(&Call::Execute {
+        plans: vec![Plan::YES],
+        log_fails: None,
+        interruption: None,
+    });
+    let asked = cluster.network.state().asked.len();
+    let action = in_setup("the number of participants, out of one, that execute() has asked");
+    let rule = "`execute` asks every participant for its vote. (1.4)";
+    check_eq(&action, asked, 1, rule);
+}
+
+#[test]
+fn a_transaction_commits_only_if_all_vote_yes() {
+    check_that_votes_are_requested();
+    check_outcomes(60, executions);
+}
+
 #[test]
 fn there_is_one_outcome_whatever_is_lost_and_whoever_crashes() {
-    const CHECK: Check = |network, _| check_one_outcome(network);
+    check_outcomes(150, calls_with_interruptions);
+    check_large_cases(has_one_outcome);
+}
 
-    testbed::compare_with_picture(
-        "one outcome",
-        150,
-        calls_with_interruptions,
-        |calls| check_calls(calls, CHECK),
-        |calls| record(calls, CHECK),
-    );
-    check_large_cases(CHECK);
+fn check_outcomes(sequences: u32, calls: Calls) {
+    let check = |calls: &[Call]| check_calls(calls, has_one_outcome);
+    let draw = |calls: &[Call]| record(calls, has_one_outcome);
+    testbed::compare_with_picture("one outcome", sequences, calls, check, draw);
+}
+
+fn has_one_outcome(network: &Network, _: Outcome) -> Result<(), BrokenRule> {
+    check_one_outcome(network)
+}
+
+#[test]
+fn execute_tells_every_participant_the_decision() {
+    check_that_votes_are_requested();
+    check_telling(60, executions);
 }
 
 #[test]
 fn every_participant_is_told_the_decision() {
-    const CHECK: Check = |network, outcome| match outcome {
+    check_telling(190, calls_with_interruptions);
+    check_large_cases(has_told_all);
+}
+
+fn check_telling(sequences: u32, calls: Calls) {
+    let check = |calls: &[Call]| check_calls(calls, has_told_all);
+    let draw = |calls: &[Call]| record(calls, has_told_all);
+    testbed::compare_with_picture("told", sequences, calls, check, draw);
+}
+
+fn has_told_all(network: &Network, outcome: Outcome) -> Result<(), BrokenRule> {
+    match outcome {
         Outcome::SetUp | Outcome::Interrupted => Ok(()),
         // After a failed write, the coordinator may have left the decision to `resume`.
         Outcome::Executed {
@@ -104,16 +163,70 @@ fn every_participant_is_told_the_decision() {
         Outcome::Resumed { result, .. } => {
             check_all_told(network, Recipients::Reachable).map_err(stall_if(result.is_none()))
         }
-    };
+    }
+}
 
-    testbed::compare_with_picture(
-        "told",
-        190,
-        calls_with_interruptions,
-        |calls| check_calls(calls, CHECK),
-        |calls| record(calls, CHECK),
-    );
-    check_large_cases(CHECK);
+#[tokio::test(start_paused = true)]
+async fn a_transaction_commits_once_all_messages_arrive_again() {
+    let network = Network::new(2, Duration::from_secs(1));
+    let mut coordinator = links::coordinator(&network);
+    for prepare in [Fate::AT_ONCE, Fate::IsLost] {
+        let plan = Plan {
+            able: true,
+            prepare,
+            decision: Fate::IsLost,
+        };
+        let txn = network.begin_execute(&[Plan::YES, plan], None);
+        let call = format!("execute() with a participant that is {plan:?}");
+        let _ = finish(&network, &call, coordinator.execute(&txn)).await;
+    }
+
+    let txn = network.begin_execute(&[Plan::YES], None);
+    let call = "execute() with participants that vote yes at once, after two other transactions";
+    let result = finish(&network, call, coordinator.execute(&txn)).await;
+    check_eq(&no_progress(call), result, Ok(()), JOB);
+
+    // The decision may be sent in the background.
+    sleep(Duration::from_secs(60)).await;
+    let committed = network.state().transactions[&txn].told_commit.len();
+    let action = no_progress(format!("the number of participants that commit in {call}"));
+    check_eq(&action, committed, 2, JOB);
+}
+
+#[tokio::test(start_paused = true)]
+async fn recovery_ends_once_all_messages_arrive_again() {
+    const MAX_CALLS: usize = 100;
+
+    let network = Network::new(2, Duration::from_secs(1));
+    for last in [TwoPCPhase::Commit, TwoPCPhase::Prepare, TwoPCPhase::Abort] {
+        network.leave_behind(last, false);
+    }
+    let mut coordinator = links::coordinator(&network);
+    network.begin_resume(&[Fate::AT_ONCE, Fate::IsLost]);
+    let call = "resume() with a participant whose decisions are lost";
+    finish(&network, call, coordinator.resume()).await;
+
+    network.begin_resume(&[Fate::AT_ONCE]);
+    let mut is_confirmed = false;
+    for _ in 0..MAX_CALLS {
+        is_confirmed = is_confirmed || finish(&network, "resume()", coordinator.resume()).await;
+    }
+    let call = format!("call {MAX_CALLS} of resume(), with participants that confirm at once");
+    check_eq(&no_progress(call), is_confirmed, true, JOB);
+}
+
+/// Waits for a `call`. If it takes a minute, the network stops losing messages.
+async fn finish<T>(network: &Network, name: &str, call: impl Future<Output = T>) -> T {
+    let mut call = pin!(call);
+    if let Ok(result) = timeout(Duration::from_secs(60), &mut call).await {
+        return result;
+    }
+    network.begin_resume(&[Fate::AT_ONCE]);
+    let Ok(result) = timeout(Duration::from_secs(24 * 60 * 60), call).await else {
+        let name = no_progress(name);
+        panic!("{name} has not returned a day after the last message was lost. {JOB}");
+    };
+    result
 }
 
 /// Marks the failure as a stall if the call has not returned, since it might yet keep the rule.

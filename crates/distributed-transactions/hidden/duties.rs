@@ -27,9 +27,20 @@ const SEND_DECISION: &str = "The coordinator must tell every participant the dec
 const SEND_NOTHING: &str = "If writing the `Commit` record fails, the record may or may not be on \
     disk. The coordinator must then send neither a commit nor an abort. (1.4)";
 
+/// Like [`check_voting`], but also checks that each record was logged before its request was sent.
+pub(super) fn check_execute(
+    network: &Network,
+    txn: &str,
+    result: Option<&Result<(), TwoPCError>>,
+    took: Duration,
+) -> Result<(), BrokenRule> {
+    check_voting(network, txn, result, took)?;
+    check_logged_first(&network.state())
+}
+
 /// Checks the result, duration and messages of a call of `execute`. `result` is `None` if the call
 /// did not return.
-pub(super) fn check_execute(
+pub(super) fn check_voting(
     network: &Network,
     txn: &str,
     result: Option<&Result<(), TwoPCError>>,
@@ -60,13 +71,12 @@ pub(super) fn check_execute(
     check_asked_at_once(&state)?;
     check_duration(&state, network.timeout, took)?;
     match expected {
-        Ok(()) => check_decision_sent(&state, network.participants, txn, Request::Commit)?,
+        Ok(()) => check_decision_sent(&state, network.participants, txn, Request::Commit),
         Err(TwoPCError::Aborted) => {
-            check_decision_sent(&state, network.participants, txn, Request::Abort)?
+            check_decision_sent(&state, network.participants, txn, Request::Abort)
         }
-        Err(TwoPCError::InDoubt) => check_no_decision_sent(&state, txn)?,
+        Err(TwoPCError::InDoubt) => check_no_decision_sent(&state, txn),
     }
-    check_logged_first(&state)
 }
 
 fn log_fails_at(state: &State, phase: TwoPCPhase) -> bool {

@@ -16,7 +16,8 @@ use super::services::{Entry, Event, Services};
 const TIME_LIMIT: Duration = Duration::from_secs(1_000_000_000);
 
 const ALL_OR_NONE: &str = "Either every step of a saga takes effect exactly once, or all the \
-    steps that took effect are compensated in reverse order. (1.6)";
+    steps that took effect are compensated in reverse order. The saga returns `Ok` only in the \
+    first case. (1.6)";
 
 /// A common interface to both sides' orchestrators, which uses the reference's types.
 pub(super) trait Orchestrator {
@@ -48,6 +49,11 @@ impl Outcome {
         self.entries
             .iter()
             .any(|entry| matches!(entry, Entry::Logged(event) if event.kind == Kind::StepStarted))
+    }
+
+    fn has_met_a_fault(&self) -> bool {
+        let has_failed = |entry: &Entry| matches!(entry, Entry::Action(_, Some(_)));
+        self.log_failed.is_some() || self.entries.iter().any(has_failed)
     }
 
     /// Returns the actions and compensations in the diary, without the logged events.
@@ -156,8 +162,8 @@ impl<O: Orchestrator> Sagas<O> {
         })
     }
 
-    /// Checks that a saga that has ended has all its steps in effect, or none. What it returns is
-    /// an ordinary rule.
+    /// Checks that a saga that has ended has all its steps in effect, or none. Which error it returns
+    /// is an ordinary rule.
     pub(super) fn all_or_none(&self, outcome: &Outcome) -> Result<(), BrokenRule> {
         let mut state = self.services.state();
         let effects = state.effects.entry(outcome.saga).or_default();
@@ -182,9 +188,10 @@ impl<O: Orchestrator> Sagas<O> {
             Some(_) if effects.has_returned_ok => {
                 "all steps in effect, since the saga returned Ok earlier"
             }
-            Some(_) if outcome.made == "execute()" && outcome.diary.is_empty() => {
+            Some(Ok(())) => "all steps in effect, since the saga has returned Ok",
+            Some(_) if outcome.made == "execute()" && !outcome.has_met_a_fault() => {
                 what = testbed::no_progress(what);
-                "that the first step begins"
+                "all steps in effect, since nothing has failed"
             }
             Some(_) if effects.in_effect.is_empty() => return Ok(()),
             Some(_) => "all steps in effect or none, since the saga has ended",

@@ -1,7 +1,7 @@
 //! Criterion "participants": a yes is binding, and an outcome is final.
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{Recording, Steps};
+use testbed::{Recording, Steps, check_eq, no_progress};
 
 use super::diagram::{self, COORDINATOR, participant};
 use super::{BrokenRule, until_broken};
@@ -109,8 +109,13 @@ fn check_transition(
 
 #[test]
 fn who_has_said_yes_waits_however_long() {
-    // Vote once outside `until_broken`, so that a `prepare` that always panics fails the test.
-    TwoPhaseParticipant::restore(Working).prepare(true);
+    // A participant that always votes no, or always panics, would pass the random calls below.
+    check_eq(
+        &no_progress("prepare(true) of a new participant"),
+        TwoPhaseParticipant::restore(Working).prepare(true),
+        ParticipantVote::VoteCommit,
+        "A participant that is able to commit must vote yes, or nothing ever commits. (1.3)",
+    );
 
     testbed::compare("binding votes", 220, calls, |calls| {
         let mut participant = None;

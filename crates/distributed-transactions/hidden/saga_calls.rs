@@ -152,6 +152,8 @@ impl fmt::Debug for Call {
     }
 }
 
+pub(super) type Calls = fn() -> BoxedStrategy<Vec<Call>>;
+
 pub(super) fn calls() -> BoxedStrategy<Vec<Call>> {
     let runs = vec(run(), 1..8);
     let steps = prop_oneof![1 => 0..STEPS.len(), 3 => Just(STEPS.len()), 1 => Just(MANY_STEPS)];
@@ -159,6 +161,11 @@ pub(super) fn calls() -> BoxedStrategy<Vec<Call>> {
         calls.insert(0, Call::New { steps });
         calls
     })
+}
+
+/// Generates calls that run a single saga once, and so never resume it.
+pub(super) fn executions() -> BoxedStrategy<Vec<Call>> {
+    calls().prop_map(|calls| calls[..2].to_vec())
 }
 
 fn run() -> BoxedStrategy<Call> {

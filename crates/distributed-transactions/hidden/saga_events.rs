@@ -6,7 +6,7 @@ use testbed::{MANY, Step, View, check_eq, check_items, race};
 
 use super::orchestrators::{Sagas, join_lines};
 use super::reference;
-use super::saga_calls::{Kind, SAGAS, calls};
+use super::saga_calls::{Calls, Kind, SAGAS, calls, executions};
 use super::sagas::{reference_side, submission_side};
 use super::services::Event;
 use crate::{EventLog, SagaEvent, SagaEventStore, rebuild_state};
@@ -29,7 +29,16 @@ const IS_IN_DOUBT: &str = "`is_in_doubt` is true when the given saga's last step
 const MAX_SHOWN_EVENTS: usize = 8;
 
 #[test]
+fn execute_logs_what_begins_and_what_has_ended() {
+    compare_logs(executions);
+}
+
+#[test]
 fn the_log_says_what_begins_and_what_has_ended() {
+    compare_logs(calls);
+}
+
+fn compare_logs(calls: Calls) {
     testbed::compare("saga events", 150, calls, |calls| {
         let mut reference = Sagas::<reference_side::Tested>::new();
         let mut submission = Sagas::<submission_side::Tested>::new();
@@ -89,6 +98,7 @@ fn each_saga_has_a_state_of_its_own() {
             Step::Compare
         })
     });
+    rebuild_state_reads_both_ends_of_a_long_log();
 }
 
 /// A log of events, with a copy in the types of each side.
@@ -180,7 +190,6 @@ fn the_store_keeps_every_event() {
     events.extend([repeated.clone(), repeated]);
 
     a_long_log_is_stored_whole(&events);
-    rebuild_state_reads_both_ends_of_a_long_log(&events);
     concurrent_appends_are_all_stored();
 }
 
@@ -205,9 +214,10 @@ fn a_long_log_is_stored_whole(events: &[SagaEvent]) {
     );
 }
 
-fn rebuild_state_reads_both_ends_of_a_long_log(events: &[SagaEvent]) {
+fn rebuild_state_reads_both_ends_of_a_long_log() {
+    let events: Vec<_> = (0..MANY).map(step_started).collect();
     for saga in [0, MANY - 1] {
-        let done = rebuild_state(events, &saga.to_string()).done;
+        let done = rebuild_state(&events, &saga.to_string()).done;
         check_eq(
             &format!("`done` of saga {saga} of {MANY}, which has started a step"),
             done,

@@ -7,7 +7,7 @@ use testbed::{Step, View, check, lock};
 use tokio::time::Instant;
 
 use super::orchestrators::{Outcome, Sagas, join_lines};
-use super::saga_calls::{Call, Fault, Kind, LogFails, Refusal, Trouble, calls};
+use super::saga_calls::{Call, Calls, Fault, Kind, LogFails, Refusal, Trouble, calls, executions};
 use super::{reference, until_broken};
 use crate::{SagaError, SagaOrchestrator};
 
@@ -94,13 +94,23 @@ fn show_actions(outcome: &Outcome, view: &mut View) {
 }
 
 #[test]
+fn execute_agrees_with_the_reference() {
+    compare(executions, Aspect::Actions);
+}
+
+#[test]
+fn execute_returns_what_has_stopped_it() {
+    compare(executions, Aspect::Result);
+}
+
+#[test]
 fn sagas_agree_with_the_reference() {
-    compare(Aspect::Actions);
+    compare(calls, Aspect::Actions);
 }
 
 #[test]
 fn a_saga_returns_what_has_stopped_it() {
-    compare(Aspect::Result);
+    compare(calls, Aspect::Result);
 }
 
 #[derive(Clone, Copy)]
@@ -109,7 +119,7 @@ enum Aspect {
     Result,
 }
 
-fn compare(aspect: Aspect) {
+fn compare(calls: Calls, aspect: Aspect) {
     testbed::compare("sagas", 230, calls, move |calls| {
         let mut reference = Sagas::<reference_side::Tested>::new();
         let mut submission = Sagas::<submission_side::Tested>::new();
@@ -141,8 +151,7 @@ fn compare(aspect: Aspect) {
     });
 }
 
-#[test]
-fn a_crash_after_any_event_leaves_all_or_nothing() {
+fn check_all_or_nothing(calls: Calls) {
     testbed::compare("all or nothing", 300, calls, |calls| {
         let mut sagas = Sagas::<submission_side::Tested>::new();
         until_broken(calls, |call| match sagas.apply(call) {
@@ -150,6 +159,17 @@ fn a_crash_after_any_event_leaves_all_or_nothing() {
             None => Ok(()),
         })
     });
+}
+
+#[test]
+fn execute_leaves_all_or_nothing() {
+    check_long_sagas(&[run(SECOND)]);
+    check_all_or_nothing(executions);
+}
+
+#[test]
+fn a_crash_after_any_event_leaves_all_or_nothing() {
+    check_all_or_nothing(calls);
     a_long_saga_resumes_after_others_have_run();
     a_long_compensation_resumes_after_a_log_failure();
     a_long_compensation_resumes_after_a_dropped_call();

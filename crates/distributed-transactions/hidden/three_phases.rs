@@ -2,7 +2,7 @@
 //! late.
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{Recording, Steps, check, no_progress_if};
+use testbed::{Recording, Steps, check, check_eq, no_progress, no_progress_if};
 
 use super::diagram::{self, COORDINATOR, participant};
 use super::reference;
@@ -243,8 +243,10 @@ fn the_survivors_agree_whenever_the_coordinator_dies() {
         all_agree: true,
         states: [Working; PARTICIPANTS],
     };
+    let mut can_commit = false;
     let covered = testbed::try_every_state_with_labels(start, MAX_STATES, |transaction, steps| {
         transaction.check()?;
+        can_commit |= transaction.states == [Committed; PARTICIPANTS];
         transaction.add_steps(steps);
         Ok(())
     });
@@ -256,6 +258,12 @@ fn the_survivors_agree_whenever_the_coordinator_dies() {
             picture(start, &failure.steps)
         ),
     }
+    check_eq(
+        &no_progress("whether all commit after can_commit(true), pre_commit() and do_commit()"),
+        can_commit,
+        true,
+        "Without faults, participants that are able to commit must do so. (1.5)",
+    );
 }
 
 #[test]

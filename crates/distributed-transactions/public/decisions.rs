@@ -18,7 +18,7 @@ type Records = Vec<(String, TwoPCPhase)>;
 
 /// A log in memory, which refuses all records of the kind `fails_at`.
 #[derive(Default)]
-struct Disk {
+pub(super) struct Disk {
     records: Mutex<Records>,
     fails_at: Option<TwoPCPhase>,
 }
@@ -41,14 +41,14 @@ impl TransactionLog for Disk {
 /// A participant that records its requests. A request arrives only when its reply is awaited, and
 /// after `delay`. Without a `vote`, every reply is `None`.
 #[derive(Clone)]
-struct Company {
+pub(super) struct Company {
     vote: Option<ParticipantVote>,
     delay: Duration,
     requests: Arc<Mutex<Records>>,
 }
 
 impl Company {
-    fn new(vote: Option<ParticipantVote>) -> Self {
+    pub(super) fn new(vote: Option<ParticipantVote>) -> Self {
         Self {
             vote,
             delay: Duration::ZERO,
@@ -101,7 +101,7 @@ impl Participant for Company {
 }
 
 /// Creates a coordinator with a timeout of one second.
-fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
+pub(super) fn coordinator(companies: &[Company], disk: Disk) -> TwoPhaseCoordinator {
     let participants = companies
         .iter()
         .map(|company| Arc::new(company.clone()) as Arc<dyn Participant>);
@@ -247,7 +247,12 @@ async fn the_log_comes_before_the_message() {
 /// Section 1.4.
 #[test_kit::test(start_paused = true)]
 async fn a_restart_finishes_what_the_log_has_begun() {
-    for car in [Some(VoteCommit), None] {
+    let never = 1_000 * MINUTE;
+    for (vote, delay) in [
+        (Some(VoteCommit), Duration::ZERO),
+        (None, Duration::ZERO),
+        (Some(VoteCommit), never),
+    ] {
         let disk = Disk::default();
         for (txn, phase) in [
             ("rome", Prepare),
@@ -259,7 +264,12 @@ async fn a_restart_finishes_what_the_log_has_begun() {
             disk.log_phase(txn, phase);
         }
 
-        let (mut coordinator, flight) = agency(car, disk);
+        let flight = Company::new(Some(VoteCommit));
+        let car = Company {
+            delay,
+            ..Company::new(vote)
+        };
+        let mut coordinator = coordinator(&[flight.clone(), car], disk);
         let confirmed = timeout(MINUTE, coordinator.resume()).await;
         assert_eq!(
             ["rome", "oslo", "bern"].map(|txn| flight.heard(txn)),
@@ -270,8 +280,9 @@ async fn a_restart_finishes_what_the_log_has_begun() {
         );
         assert_eq!(
             confirmed,
-            Ok(car.is_some()),
-            "`resume` should return whether all have confirmed; the reply `None` confirms nothing"
+            Ok(vote.is_some() && delay != never),
+            "`resume` should return whether all have confirmed in time; the reply `None` confirms \
+             nothing"
         );
     }
 }

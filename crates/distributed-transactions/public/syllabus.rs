@@ -1,53 +1,19 @@
 //! The scenarios of the syllabus that concern the prototype.
 
 use std::sync::{Arc, Mutex};
-use std::time::Duration;
 
+use super::decisions::{Company, Disk, coordinator};
 use crate::ParticipantVote::{VoteAbort, VoteCommit};
 use crate::{
-    EventLog, Participant, ParticipantVote, Reply, SagaEvent, SagaEventStore, SagaOrchestrator,
-    ThreePCState, ThreePhaseParticipant, TransactionLog, TwoPCError, TwoPCPhase,
-    TwoPhaseCoordinator,
+    EventLog, ParticipantVote, SagaEvent, SagaEventStore, SagaOrchestrator, ThreePCState,
+    ThreePhaseParticipant, TwoPCError,
 };
 
-/// A participant that always gives this vote, and confirms every decision.
-struct Voter(ParticipantVote);
-
-impl Participant for Voter {
-    fn prepare(&self, _txn: &str) -> Reply<ParticipantVote> {
-        Box::pin(std::future::ready(Some(self.0)))
-    }
-
-    fn commit(&self, _txn: &str) -> Reply<()> {
-        Box::pin(std::future::ready(Some(())))
-    }
-
-    fn abort(&self, _txn: &str) -> Reply<()> {
-        Box::pin(std::future::ready(Some(())))
-    }
-}
-
-#[derive(Default)]
-struct MemoryLog(Mutex<Vec<(String, TwoPCPhase)>>);
-
-impl TransactionLog for MemoryLog {
-    fn log_phase(&self, txn: &str, phase: TwoPCPhase) -> bool {
-        let mut records = self.0.lock().expect("no test panics here");
-        records.push((txn.to_owned(), phase));
-        true
-    }
-
-    fn records(&self) -> Vec<(String, TwoPCPhase)> {
-        self.0.lock().expect("no test panics here").clone()
-    }
-}
-
-async fn execute_with(ballots: [ParticipantVote; 2]) -> Result<(), TwoPCError> {
-    let participants = ballots.map(|vote| Arc::new(Voter(vote)) as Arc<dyn Participant>);
-    let log = Arc::new(MemoryLog::default());
-    let mut coordinator =
-        TwoPhaseCoordinator::new(participants.into(), Duration::from_secs(1), log);
-    coordinator.execute("journey").await
+async fn execute_with(votes: [ParticipantVote; 2]) -> Result<(), TwoPCError> {
+    let companies = votes.map(|vote| Company::new(Some(vote)));
+    coordinator(&companies, Disk::default())
+        .execute("journey")
+        .await
 }
 
 /// Section 1.4, hint 2.

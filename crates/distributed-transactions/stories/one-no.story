@@ -15,7 +15,7 @@ given car state = Aborted
 > The agency counts the votes, and sends its decision.
 ? Two of three are in favour. What does the car rental do when it is told to commit?
 ! Nothing. Being outvoted does not give it a car, so the customer pays for two thirds of a journey.
-with-rule: One no is enough, so the agency sends an abort to all three companies. The customer pays for nothing.
+with-rule: One no is enough, so the agency sends an abort to all three companies. The customer is not charged.
 show: agency: log = Prepare Commit as counts 2 yes, 1 no; agency: log = Prepare Abort as counts 2 yes, 1 no
 show: agency > flight hotel car: commit; agency > flight hotel car: abort
 settle
