@@ -262,6 +262,16 @@ impl ExerciseUnderTest {
         })
     }
 
+    /// Replaces the few mutants that a syllabus version lists by all of the exercise's.
+    pub(crate) fn load_all_mutants(&mut self) -> Result<(), CourseError> {
+        let exercise = &self.kit.exercise;
+        let reference = exercise.reference()?;
+        let applicable = mutant::fit_folder(&exercise.folder.join("mutants"), &reference)?;
+        self.mutants = prepare_mutants(&reference.without_tests(), applicable, &mut (1..));
+        self.folded = self.fold(self.mutants.iter());
+        Ok(())
+    }
+
     /// The suites that run on mutants.
     pub(crate) fn suites(&self) -> [(&'static str, &Suite); 2] {
         [(HIDDEN, &self.kit.hidden), (PUBLIC, &self.public)]

@@ -42,6 +42,7 @@ mod steps;
 mod stories;
 mod stub_values;
 mod syllabus;
+mod syllabus_mutants;
 mod tasks;
 mod update;
 mod uses;

@@ -7,7 +7,8 @@ use rules::spec::Spec;
 
 use super::splits::Splits;
 use super::{
-    CourseError, Features, SyllabusVersion, overlay, read, rust_files, spec_files, syllabus,
+    CourseError, Features, SyllabusVersion, overlay, read, rust_files, scenarios, spec_files,
+    syllabus,
 };
 
 /// An exercise whose spec has been loaded and checked.
@@ -102,7 +103,10 @@ impl Exercise {
     ///
     /// Fails if the folder or a file in it cannot be read.
     pub fn hidden_files(&self) -> Result<Files, CourseError> {
-        overlay::hidden_files(&self.name, &self.version_folder(), self.overlay.as_ref())
+        let folder = self.version_folder();
+        let mut files = overlay::hidden_files(&self.name, &folder, self.overlay.as_ref())?;
+        self.include_scenarios("public/", &mut files)?;
+        Ok(files)
     }
 
     /// Reads the public tests. Paths are relative to `public/`.
@@ -111,7 +115,17 @@ impl Exercise {
     ///
     /// Fails if the folder or a file in it cannot be read.
     pub fn public_files(&self) -> Result<Files, CourseError> {
-        rust_files(&self.version_folder().join("public"))
+        let mut files = rust_files(&self.version_folder().join("public"))?;
+        self.include_scenarios("", &mut files)?;
+        Ok(files)
+    }
+
+    /// Adds the tests that a syllabus version takes from the full exercise.
+    fn include_scenarios(&self, prefix: &str, files: &mut Files) -> Result<(), CourseError> {
+        match &self.syllabus {
+            Some(version) => scenarios::include(&self.folder, &version.scenarios, prefix, files),
+            None => Ok(()),
+        }
     }
 
     /// Reads and parses the reference solution.
@@ -149,7 +163,8 @@ impl Exercise {
         if let Some(version) = self.syllabus.clone() {
             spec = version.spec(&spec, &syllabus::path(&self.spec_folder, &self.name))?;
         }
-        let hidden = overlay::hidden_files(&self.name, &self.version_folder(), None)?;
+        let mut hidden = overlay::hidden_files(&self.name, &self.version_folder(), None)?;
+        self.include_scenarios("public/", &mut hidden)?;
         self.list_tests(spec, &hidden)
     }
 
@@ -245,9 +260,19 @@ impl Exercise {
     #[must_use]
     pub fn place_of_hidden(&self, file: &str) -> String {
         let inner = Path::new(&self.name).join(file);
+        let shares_scenarios = self
+            .syllabus
+            .as_ref()
+            .is_some_and(|it| !it.scenarios.is_empty());
         match &self.overlay {
             Some(overlay) if overlay.path.join(&inner).is_file() => {
                 overlay.origin.join(inner).display().to_string()
+            }
+            _ if shares_scenarios && file.strip_prefix("public/") == Some(scenarios::FILE) => {
+                format!("crates/{}/{}", self.name, scenarios::SOURCE)
+            }
+            _ if self.is_of_syllabus() && file.starts_with("public/") => {
+                format!("crates/{}/syllabus/{file}", self.name)
             }
             _ if self.is_of_syllabus() => format!("crates/{}/syllabus/hidden/{file}", self.name),
             _ => format!("crates/{}/hidden/{file}", self.name),

@@ -14,6 +14,7 @@ use rules::spec::Spec;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
+use super::scenarios::Scenario;
 use super::{Course, CourseError, read};
 
 pub(super) const FOLDER: &str = "syllabus";
@@ -30,6 +31,12 @@ pub struct SyllabusVersion {
     spec: Map<String, Value>,
     /// The mutants that break the syllabus's statement, each with a test that rejects it.
     pub mutants: BTreeMap<String, String>,
+    /// The mutants that pass in one version and fail in the other, grouped by the reason.
+    #[serde(default)]
+    pub excused: BTreeMap<String, Vec<String>>,
+    /// The tests that this version takes from the full exercise, by their names there.
+    #[serde(default)]
+    pub(super) scenarios: BTreeMap<String, Scenario>,
     /// The full exercise's essential rules that depart from the syllabus. A few words of each rule
     /// map to the id of its erratum.
     pub added_rules: BTreeMap<String, String>,

@@ -5,14 +5,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use grader::course::Course;
-use grader::mutant::{Cost, Mutant, load_folder};
+use grader::mutant::{Cost, load_folder};
 use grader::score::{Status, TestResult, points_of};
 use grader::spec::Spec;
 use serde_json::{Value, json};
 
 use crate::{is_selected, read, root};
 
-/// Has a file for each release, which `.ci/record-specs` writes, with a line for each exercise.
+/// Has a file for each release, which `.ci/record-specs` writes, with a line for each version of
+/// an exercise.
 const RECORDS: &str = "grader/tests/checkout/released_specs";
 
 #[test]
@@ -25,10 +26,20 @@ fn a_released_spec_fails_the_mutants_that_it_failed_then_and_that_still_fail() {
         for line in read(&path).lines() {
             let record: Value = serde_json::from_str(line).unwrap();
             let name = record["exercise"].as_str().unwrap();
-            if is_selected(name) {
-                let found = check(&course, name, &record).into_iter();
-                problems
-                    .extend(found.map(|it| format!("{name}, with the spec of {release}: {it}")));
+            if !is_selected(name) {
+                continue;
+            }
+            let (course, flag) = match record["syllabus"].as_bool() {
+                Some(true) => (
+                    course.clone().with_syllabus(&[name.into()]).unwrap(),
+                    " --syllabus",
+                ),
+                _ => (course.clone(), ""),
+            };
+            for problem in check(&course, name, &record) {
+                problems.push(format!(
+                    "{name}{flag}, with the spec of {release}: {problem}"
+                ));
             }
         }
     }
@@ -53,10 +64,17 @@ fn check(course: &Course, name: &str, record: &Value) -> Vec<String> {
     problems.extend((named.difference(&today.tests())).map(|it| format!("`{it}` is gone")));
 
     let fatal_then = record["fatal_mutants"].as_array().unwrap();
-    for mutant in load_folder(&course.folder_of(name).join("mutants")).0 {
+    let folder = course.folder_of(name).join("mutants");
+    for mutant in load_folder(&folder).0 {
+        let mut failed = mutant.kills_by().to_vec();
+        if course.uses_syllabus(name) {
+            let measured: Value =
+                serde_json::from_str(&read(&folder.join("syllabus-failures.json"))).unwrap();
+            failed = serde_json::from_value(measured["failures"][&mutant.name].clone()).unwrap();
+        }
         let failed_then = fatal_then.contains(&json!(mutant.name));
         let fails_today = mutant.costs == Some(Cost::Fails);
-        if failed_then && fails_today && passes(&released, &mutant) {
+        if failed_then && fails_today && passes(&released, &failed) {
             problems.push(format!(
                 "the mutant `{}` would pass, unless it fails more tests than it names",
                 mutant.name
@@ -89,12 +107,12 @@ fn load_as_overlay(course: &Course, today: &Spec, record: &Value) -> Spec {
     course.exercise(&today.package).unwrap().spec
 }
 
-/// Whether a submission passes if it fails only the tests that `mutant` names.
-fn passes(spec: &Spec, mutant: &Mutant) -> bool {
+/// Whether a submission passes if only the tests in `failed` fail.
+fn passes(spec: &Spec, failed: &[String]) -> bool {
     let mut results = BTreeMap::new();
     for test in spec.tests() {
         let mut result = TestResult::not_run(test);
-        if !mutant.kills_by().contains(&result.name) {
+        if !failed.contains(&result.name) {
             result.status = Status::Passed;
         }
         results.insert(result.name.clone(), result);

@@ -72,6 +72,51 @@ fn the_starters_have_all_names_of_the_syllabus() {
 }
 
 #[test]
+fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
+    let course = Course::find(root()).unwrap();
+    let places = course.outline().exercises.iter();
+    let core = places.filter(|it| it.core).map(|it| it.package.clone());
+    for name in core
+        .chain(course.syllabus_exercises())
+        .filter(|it| is_selected(it))
+    {
+        let steps = course.exercise(&name).unwrap().features().unwrap().steps;
+        assert!(
+            !steps.is_empty(),
+            "expected `steps` in spec/{name}/features.json"
+        );
+    }
+}
+
+#[test]
+fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
+    let course = Course::find(root()).unwrap();
+    for name in course
+        .syllabus_exercises()
+        .iter()
+        .filter(|it| is_selected(it))
+    {
+        let contract = read(&root().join(format!("spec/{name}/syllabus.rs")));
+        let lines = contract.lines().map(str::trim);
+        let lines: Vec<&str> = lines.filter(|line| !line.starts_with("#[")).collect();
+        let is_function = |line: &str| {
+            line.trim_start_matches("pub ")
+                .trim_start_matches("async ")
+                .starts_with("fn ")
+        };
+        let bare: Vec<&str> = lines
+            .windows(2)
+            .filter(|pair| is_function(pair[1]) && !pair[0].starts_with("///"))
+            .map(|pair| pair[1])
+            .collect();
+        assert!(
+            bare.is_empty(),
+            "expected doc comments in spec/{name}/syllabus.rs on {bare:#?}"
+        );
+    }
+}
+
+#[test]
 fn handout_and_starter_describe_each_item_alike() {
     for exercise in WITH_SAME_COMMENTS.into_iter().filter(|it| is_selected(it)) {
         let sources = walkdir::WalkDir::new(root().join("crates").join(exercise).join("src"));

@@ -19,6 +19,10 @@ pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
         repeat: arguments.repeat,
         variants: arguments.variants.unwrap_or(usize::MAX),
     };
+    let mut names = arguments.exercises.clone();
+    if arguments.syllabus && names.is_empty() {
+        names = session.course().syllabus_exercises();
+    }
     if arguments.update {
         let course = session.checkout()?;
         // The steps show the progress themselves. The exit code stands even if they cannot.
@@ -26,15 +30,11 @@ pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
         let work = |grading| {
             let mut options = options(grading);
             options.grading.progress = None;
-            verify::update(course, &arguments.exercises, &options, &print)
+            verify::update(course, &names, &options, &print)
         };
         return session
             .with_progress(arguments.jobs, work)
             .map_err(Failure::usage);
-    }
-    let mut names = arguments.exercises.clone();
-    if arguments.syllabus && names.is_empty() {
-        names = session.course().syllabus_exercises();
     }
     let work = |grading| verify::verify_both_versions(session.course(), &names, &options(grading));
     let report = session

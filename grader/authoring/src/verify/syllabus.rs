@@ -22,6 +22,7 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
         let message = format!("must list at least {MIN_MUTANTS} mutants that break the statement");
         report.breach(Law::Mutants, FILE, message);
     }
+    super::syllabus_mutants::check(exercise, &version.excused, report);
 
     let errata = Errata::of_exercise(course, &exercise.name).unwrap_or_default();
     let full = course.full_spec_of(&exercise.name);

@@ -17,7 +17,7 @@ use verdict::course::{Course, CourseError, Exercise, SIMULATION};
 use super::opening::resolve_names;
 use super::{
     course_files, features, generated, matrix, measured_costs, proposal, render, static_checks,
-    steps,
+    steps, syllabus_mutants,
 };
 use crate::mutant;
 use crate::report::ExerciseReport;
@@ -109,13 +109,18 @@ impl Update<'_> {
 
         // Rewrite what follows from the sources alone.
         self.step("generated texts", None, || {
-            crate::generated::write(self.course).map_err(Failure::finding)?;
+            // The course's own pages describe the full exercises, even with `--syllabus`.
+            crate::generated::write(&Course::find(root)?).map_err(Failure::finding)?;
             Ok(String::new())
         })?;
         let no_style = !root.join("rustfmt.toml").exists();
         let skip = no_style.then_some("the course has no rustfmt.toml");
         self.step("formatting", skip, || self.format())?;
         self.step("patches", None, || refresh_patches(&load()?))?;
+        if self.course.uses_syllabus(self.name) {
+            self.update_syllabus_version()?;
+            return self.step("verify", None, || self.verify());
+        }
 
         // Run Cargo's checks, none of which reads the mutants.
         let code = inputs::of_code(self.course, self.name);
@@ -142,6 +147,7 @@ impl Update<'_> {
         })?;
         let skip = generated::record::reason_to_skip(&exercise, is_required);
         self.step("generated mutants", skip, || self.try_generated())?;
+        self.update_syllabus_version()?;
 
         // Check the result.
         let all = inputs::of_exercise(self.course, self.name);
@@ -213,10 +219,16 @@ impl Update<'_> {
         cargo
     }
 
-    /// Formats the exercise. Some hidden files are only included by a macro, so all are listed.
+    /// Formats the exercise. Cargo does not see a syllabus version, nor the hidden files that a
+    /// macro includes, so these are listed.
     fn format(&self) -> StepResult {
-        let hidden = walkdir::WalkDir::new(self.course.folder_of(self.name).join("hidden"));
-        let files = hidden.into_iter().flatten().map(|entry| entry.into_path());
+        let folder = self.course.folder_of(self.name);
+        let tests = ["hidden", "syllabus"].map(|it| walkdir::WalkDir::new(folder.join(it)));
+        let files = tests
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.into_path());
         let sources = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
         run(self.cargo("fmt").arg("--").args(sources))
     }
@@ -235,6 +247,22 @@ impl Update<'_> {
         }
         // `verify` reports whatever kept a mutant from running.
         Ok(format!("measured {} mutants", matrix.rows.len()))
+    }
+
+    /// Measures the mutants with the tests of the syllabus version, if the exercise has one.
+    fn update_syllabus_version(&self) -> Result<(), Failure> {
+        let version = self.course.syllabus_version(self.name);
+        if version.map_err(Failure::finding)?.is_none() {
+            return Ok(());
+        }
+        let course = self.course.clone().with_syllabus(&[self.name.to_owned()])?;
+        let exercise = course.exercise(self.name).map_err(Failure::finding)?;
+        let skip = syllabus_mutants::is_measured(&exercise).then_some("its record is up to date");
+        self.step("syllabus version", skip, || {
+            syllabus_mutants::measure(&course, self.name, self.options)
+                .map_err(Failure::finding)?;
+            Ok(String::new())
+        })
     }
 
     fn measure_features(&self, exercise: &Exercise) -> StepResult {
@@ -261,8 +289,9 @@ impl Update<'_> {
     }
 
     fn verify(&self) -> StepResult {
-        let report =
-            super::run_both_versions(self.course, &[self.name.to_owned()], self.options, true)?;
+        let names = [self.name.to_owned()];
+        let write = !self.course.uses_syllabus(self.name);
+        let report = super::run_both_versions(self.course, &names, self.options, write)?;
         let message = render::render(&report);
         match report.exit_code() {
             0 => Ok(render::render_counts(&report.exercises[0].counts)),

@@ -27,7 +27,9 @@ pub(super) fn files(
     if lesson.is_file() {
         files.insert(LESSON.to_owned(), read(&lesson)?);
     }
-    files.extend(rust_files(exercise, "public")?);
+    for (path, text) in exercise.public_files()? {
+        files.insert(format!("public/{path}"), text);
+    }
     files.extend(rust_files(exercise, "examples")?);
     files.extend(files_in(exercise, "proto", "proto")?);
     if simulation_package(exercise).is_some() {

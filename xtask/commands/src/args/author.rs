@@ -21,7 +21,7 @@ pub struct VerifyArgs {
     #[arg(long, conflicts_with_all = ["repeat", "counts"])]
     pub update: bool,
     /// Check only the syllabus versions, which are otherwise checked after the full exercises
-    #[arg(long, conflicts_with = "update")]
+    #[arg(long)]
     pub syllabus: bool,
     /// Run every hidden test N times, each repetition with a fresh seed
     #[arg(long, default_value_t = 1, value_name = "N")]
