@@ -164,6 +164,15 @@ fn all_comparisons_follow_the_table() {
 /// Section 1.7, hint 3.
 #[test_kit::test]
 fn names_and_counts_arrive_as_they_were_sent() {
+    let mut clock = VectorClock::new();
+    clock.tick(&id("node2"));
+    clock.tick(&id("node1"));
+    assert_eq!(
+        String::from_utf8_lossy(&clock.to_bytes()),
+        r#"{"node1":1,"node2":1}"#,
+        "expected one JSON object from node to count, ascending and without white space"
+    );
+
     let mut sent = VectorClock::new();
     for node in ["Oslo", "Lima", "São Paulo ", "", "\"a\":1,\\\n"] {
         sent.tick(&id(node));

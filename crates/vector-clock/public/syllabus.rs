@@ -83,15 +83,9 @@ fn a_clock_survives_the_wire() {
     let mut clock = VectorClock::new();
     clock.tick(&id("node1"));
     clock.tick(&id("node2"));
-    let bytes = clock.to_bytes();
-    assert_eq!(
-        bytes,
-        br#"{"node1":1,"node2":1}"#,
-        "expected one JSON object from node to count, ascending and without white space; got {}",
-        String::from_utf8_lossy(&bytes)
-    );
-    let restored =
-        VectorClock::from_bytes(&bytes).expect("from_bytes should accept what to_bytes wrote");
+    let restored = VectorClock::from_bytes(&clock.to_bytes())
+        .expect("from_bytes should accept what to_bytes wrote");
+    assert_eq!(restored.get(&id("node2")), 1, "the restored count of node2");
     assert_eq!(
         clock.compare(&restored),
         CausalOrder::Equal,

@@ -1,8 +1,10 @@
-//! The syllabus's scenarios, and a random check of the causal order.
+//! The syllabus's scenarios, the tests of the essential rules, and their helpers.
 
 use crate::{NodeId, VectorClock};
 
 pub(super) mod histories;
+pub(super) mod messages;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
 pub(super) fn id(name: &str) -> NodeId {
