@@ -42,6 +42,7 @@ pub struct DistributionStats {
 }
 
 impl ConsistentHashRing {
+    /// Creates a ring without nodes.
     pub fn new(config: ConsistentHashConfig) -> Self;
 
     /// Returns hashes that stand for the keys which must move to the new node.
@@ -50,14 +51,19 @@ impl ConsistentHashRing {
     /// Returns hashes that stand for the keys which must move to other nodes.
     pub fn remove_node(&mut self, node_id: &str) -> HashSet<u64>;
 
+    /// Finds the nodes that hold `key`, or returns `None` if the ring is empty.
     pub fn lookup(&self, key: &str) -> Option<LookupResult>;
 
+    /// Works like `lookup`, but takes the key's hash.
     pub fn lookup_hash(&self, hash: u64) -> Option<LookupResult>;
 
+    /// Lists the members, in any order.
     pub fn nodes(&self) -> Vec<&PhysicalNode>;
 
+    /// Returns the number of members.
     pub fn node_count(&self) -> usize;
 
+    /// Counts how many of the `keys` each node holds, and measures how evenly they are spread.
     pub fn distribution_stats(&self, keys: &[String]) -> DistributionStats;
 
     /// Returns the fraction of the keys that would move, from 0.0 to 1.0.
@@ -66,12 +72,15 @@ impl ConsistentHashRing {
     /// Returns the fraction of the keys that would move, from 0.0 to 1.0.
     pub fn simulate_remove(&self, node_id: &str, sample_keys: &[String]) -> f64;
 
+    /// Lists each virtual node's position, with a text that contains its node's id.
     pub fn ring_debug(&self) -> Vec<(u64, String)>;
 }
 
 impl Send for ConsistentHashRing {}
 impl Sync for ConsistentHashRing {}
 
+/// Returns eight consecutive bytes of the key's SHA-256 digest.
 pub fn hash_key(key: &str) -> u64;
 
+/// Returns the position of one of a node's virtual nodes.
 pub fn hash_vnode(node_id: &str, vnode_index: usize) -> u64;

@@ -93,15 +93,18 @@ fn test_replication_different_nodes() {
 /// Section 1.6, hint 4.
 #[test_kit::test]
 fn test_weight_distribution() {
-    let mut ring = ring(100, 1, 0);
-    ring.add_node(node("light", 1, 1));
-    ring.add_node(node("heavy", 2, 3));
-    let stats = ring.distribution_stats(&keys());
-    let keys_of = |id: &str| stats.keys_per_node.get(id).copied().unwrap_or(0) as f64;
-    let ratio = keys_of("heavy") / keys_of("light");
+    // Correct hashes can be unlucky for one pair of ids, so there are two more pairs.
+    let ratios = [("light", "heavy"), ("small", "big"), ("old", "new")].map(|(light, heavy)| {
+        let mut ring = ring(100, 1, 0);
+        ring.add_node(node(light, 1, 1));
+        ring.add_node(node(heavy, 2, 3));
+        let counts = ring.distribution_stats(&keys()).keys_per_node;
+        let count = |id| counts.get(id).copied().unwrap_or(0) as f64;
+        count(heavy) / count(light)
+    });
     assert!(
-        ratio > 2.0 && ratio < 4.0,
+        ratios.iter().any(|&ratio| ratio > 2.0 && ratio < 4.0),
         "`distribution_stats` should count about three times as many keys for weight 3 as for \
-         weight 1 (2 to 4); the ratio is {ratio}"
+         weight 1 (2 to 4); three rings had the ratios {ratios:.2?}"
     );
 }

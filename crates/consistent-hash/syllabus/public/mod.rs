@@ -3,6 +3,7 @@
 use crate::{ConsistentHashConfig, ConsistentHashRing, LookupResult, PhysicalNode};
 
 pub(super) mod essential;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
 pub(super) fn node(id: &str, weight: u32) -> PhysicalNode {
