@@ -85,36 +85,47 @@ pub struct RaftCore<C: Clone> {
 }
 
 impl<C: Clone + PartialEq> RaftCore<C> {
+    /// Creates a follower in term 0, with an empty log.
     pub fn new(config: RaftConfig) -> Self;
 
+    /// Returns the node's role.
     pub fn state(&self) -> RaftState;
 
+    /// Returns the newest term that the node has seen.
     pub fn current_term(&self) -> Term;
 
+    /// Returns the leader of the current term, if the node knows it.
     pub fn leader_id(&self) -> Option<NodeId>;
 
+    /// Returns the index of the last entry that the node knows to be committed, or 0.
     pub fn commit_index(&self) -> LogIndex;
 
+    /// Starts an election in the next term, unless the node is the leader.
     pub fn on_election_timeout(&mut self) -> Vec<RaftOutput<C>>;
 
+    /// Makes a leader send each other node the entries that it may lack.
     pub fn on_heartbeat_timeout(&mut self) -> Vec<RaftOutput<C>>;
 
+    /// Grants or refuses a vote, and returns the answer with any other outputs.
     pub fn handle_request_vote(
         &mut self,
         request: RequestVoteRequest,
     ) -> (RequestVoteResponse, Vec<RaftOutput<C>>);
 
+    /// Counts the vote of the node `from`, which may make this node the leader.
     pub fn handle_request_vote_response(
         &mut self,
         from: NodeId,
         response: RequestVoteResponse,
     ) -> Vec<RaftOutput<C>>;
 
+    /// Adds a leader's entries if they fit the log, and returns the answer with any other outputs.
     pub fn handle_append_entries(
         &mut self,
         request: AppendEntriesRequest<C>,
     ) -> (AppendEntriesResponse, Vec<RaftOutput<C>>);
 
+    /// Records what the follower `from` holds, which may commit entries.
     pub fn handle_append_entries_response(
         &mut self,
         from: NodeId,
@@ -124,7 +135,9 @@ impl<C: Clone + PartialEq> RaftCore<C> {
     /// Returns the command's index in the log, or `None` if this node is not the leader.
     pub fn propose(&mut self, command: C) -> Option<LogIndex>;
 
+    /// Whether `commit_index` has reached `index`.
     pub fn is_committed(&self, index: LogIndex) -> bool;
 
+    /// Returns all entries, whether or not they are committed. The first has the index 1.
     pub fn log(&self) -> &[LogEntry<C>];
 }

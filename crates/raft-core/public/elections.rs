@@ -286,3 +286,19 @@ fn a_candidate_names_its_last_entry() {
         "a candidate of term 5 whose log ends with entry 3 of term 2 should send this index and this term"
     );
 }
+
+/// Section 1.3, hint 5.
+#[test_kit::test]
+fn elections_initial_state() {
+    let node = super::member(1);
+    assert_eq!(
+        super::syllabus::status(&node),
+        (RaftState::Follower, 0, None),
+        "a new member should be a follower in term 0, and know no leader"
+    );
+    assert_eq!(
+        (node.log(), node.commit_index()),
+        (&[][..], 0),
+        "a new member should have an empty log, and have committed nothing"
+    );
+}

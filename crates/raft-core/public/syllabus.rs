@@ -1,32 +1,26 @@
 //! The tests of the syllabus.
 
-use super::{leader, member};
+use super::member;
 use crate::{
-    AppendEntriesRequest, AppendEntriesResponse, LogEntry, RaftOutput, RaftState,
-    RequestVoteRequest, RequestVoteResponse,
+    AppendEntriesRequest, LogEntry, NodeId, RaftCore, RaftOutput, RaftState, RequestVoteRequest,
+    RequestVoteResponse, Term,
 };
 
-/// Section 1.3, hint 5.
-#[test_kit::test]
-fn elections_initial_state() {
-    let node = member(1);
-    assert_eq!(
-        node.state(),
-        RaftState::Follower,
-        "a new member should be a follower"
-    );
-    assert_eq!(node.current_term(), 0, "a new member should be in term 0");
-    assert_eq!(node.leader_id(), None, "a new member should know no leader");
-    assert_eq!(
-        node.commit_index(),
-        0,
-        "a new member should have committed nothing"
-    );
-    let log = node.log();
-    assert!(
-        log.is_empty(),
-        "a new member should have an empty log; got {log:?}"
-    );
+/// Returns a member's state, its term, and the leader that it knows.
+pub fn status(node: &RaftCore<String>) -> (RaftState, Term, Option<NodeId>) {
+    (node.state(), node.current_term(), node.leader_id())
+}
+
+/// Returns member 1 as the leader of term 1, and the outputs of the vote that elected it.
+fn elected() -> (RaftCore<String>, Vec<RaftOutput<String>>) {
+    let mut node = member(1);
+    node.on_election_timeout();
+    let vote = RequestVoteResponse {
+        term: 1,
+        vote_granted: true,
+    };
+    let outputs = node.handle_request_vote_response(2, vote);
+    (node, outputs)
 }
 
 /// Section 1.4, hint 5.
@@ -35,14 +29,9 @@ fn elections_timeout_starts_election() {
     let mut node = member(1);
     let outputs = node.on_election_timeout();
     assert_eq!(
-        node.state(),
-        RaftState::Candidate,
-        "an election timeout should make a follower a candidate"
-    );
-    assert_eq!(
-        node.current_term(),
-        1,
-        "an election should raise the term by one"
+        status(&node),
+        (RaftState::Candidate, 1, None),
+        "an election timeout should make a follower a candidate in the next term"
     );
     let mut asked: Vec<_> = outputs
         .iter()
@@ -63,22 +52,11 @@ fn elections_timeout_starts_election() {
 /// Section 1.4.
 #[test_kit::test]
 fn elections_win_with_majority() {
-    let mut node = member(1);
-    node.on_election_timeout();
-    let vote = RequestVoteResponse {
-        term: 1,
-        vote_granted: true,
-    };
-    let mut outputs = node.handle_request_vote_response(2, vote);
+    let (mut node, mut outputs) = elected();
     assert_eq!(
-        node.state(),
-        RaftState::Leader,
-        "the candidate should lead: with its own vote, it has two of three"
-    );
-    assert_eq!(
-        node.leader_id(),
-        Some(1),
-        "a leader should name itself as the leader of its term"
+        status(&node),
+        (RaftState::Leader, 1, Some(1)),
+        "the candidate should lead and name itself as the leader: it has two votes of three"
     );
     let arms = |output: &RaftOutput<_>| matches!(output, RaftOutput::ScheduleHeartbeat(_));
     assert!(
@@ -102,6 +80,11 @@ fn elections_win_with_majority() {
 #[test_kit::test]
 fn elections_step_down_on_higher_term() {
     let mut node = member(1);
+    assert_eq!(
+        status(&node),
+        (RaftState::Follower, 0, None),
+        "a new member"
+    );
     node.on_election_timeout();
     node.handle_append_entries(AppendEntriesRequest {
         term: 5,
@@ -112,19 +95,9 @@ fn elections_step_down_on_higher_term() {
         leader_commit: 0,
     });
     assert_eq!(
-        node.state(),
-        RaftState::Follower,
-        "an AppendEntries of a newer term should make a candidate a follower"
-    );
-    assert_eq!(
-        node.current_term(),
-        5,
-        "the member should adopt the newer term of the request"
-    );
-    assert_eq!(
-        node.leader_id(),
-        Some(2),
-        "the sender of an AppendEntries of the current term should be known as the leader"
+        status(&node),
+        (RaftState::Follower, 5, Some(2)),
+        "an AppendEntries of a newer term should make a candidate its sender's follower in that term"
     );
 }
 
@@ -153,34 +126,35 @@ fn elections_reject_old_term_request_vote() {
 /// Section 1.9, hint 2.
 #[test_kit::test]
 fn replication_commits_on_a_majority() {
-    let mut node = leader();
+    let (mut leader, _) = elected();
     assert_eq!(
-        node.propose("cmd1".to_string()),
+        leader.propose("cmd1".to_string()),
         Some(1),
         "the leader should accept the command, as entry 1 of its log"
     );
-    node.on_heartbeat_timeout(); // sends the entry
-    let outputs = node.handle_append_entries_response(
-        2,
-        AppendEntriesResponse {
-            term: 1,
-            success: true,
-            conflict_index: Some(1), // member 2 holds the leader's log up to 1
-            conflict_term: None,
-        },
+
+    // Member 2 answers every heartbeat, and member 3 is down.
+    let mut follower = member(2);
+    let mut applied = Vec::new();
+    for _ in 0..100 {
+        let mut outputs = leader.on_heartbeat_timeout();
+        for output in outputs.clone() {
+            if let RaftOutput::SendAppendEntries { target: 2, request } = output {
+                let (answer, _) = follower.handle_append_entries(request);
+                outputs.extend(leader.handle_append_entries_response(2, answer));
+            }
+        }
+        for output in outputs {
+            if let RaftOutput::ApplyCommands(entries) = output {
+                applied.extend(entries);
+            }
+        }
+    }
+    assert_eq!(
+        [leader.is_committed(1), leader.is_committed(2)],
+        [true, false],
+        "only entry 1 should be committed: it is of the current term, and two of three members hold it"
     );
-    assert!(
-        node.is_committed(1),
-        "entry 1 should be committed: it is of the current term, and two of three members hold it"
-    );
-    let applied: Vec<_> = outputs
-        .iter()
-        .filter_map(|output| match output {
-            RaftOutput::ApplyCommands(entries) => Some(entries.clone()),
-            _ => None,
-        })
-        .flatten()
-        .collect();
     assert_eq!(
         applied,
         [LogEntry {
@@ -188,7 +162,7 @@ fn replication_commits_on_a_majority() {
             index: 1,
             command: "cmd1".to_string()
         }],
-        "the call that commits the entry should return it once, in `ApplyCommands`"
+        "the leader should return the committed entry once, in `ApplyCommands`"
     );
 }
 
@@ -209,9 +183,10 @@ fn replication_log_matching_rejection() {
         leader_commit: 0,
     };
     let (response, _) = node.handle_append_entries(request);
-    assert!(
-        !response.success,
-        "the follower should refuse: it has no entry at `prev_log_index` 5; got {response:?}"
+    assert_eq!(
+        (response.success, response.term),
+        (false, 1),
+        "the follower should refuse in term 1: it has no entry at `prev_log_index` 5"
     );
     let log = node.log();
     assert!(

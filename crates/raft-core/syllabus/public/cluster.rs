@@ -1,12 +1,21 @@
 //! The network of section 1.6, on which the answer to an AppendEntries arrives at once or never.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::time::Duration;
 
 use super::{Node, Output, node};
 use crate::{LogEntry, NodeId, RaftOutput, RaftState};
 
 /// The network loses the rest of an exchange that is longer than this.
 const MAX_MESSAGES: usize = 2_000;
+/// The first election timeout, which the caller starts.
+const FIRST_TIMEOUT: Duration = Duration::from_millis(150);
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Timer {
+    Election,
+    Heartbeat,
+}
 
 #[derive(Default)]
 pub struct Cluster {
@@ -16,6 +25,10 @@ pub struct Cluster {
     pub outputs: Vec<(NodeId, Output)>,
     pub applied: BTreeMap<NodeId, Vec<LogEntry<String>>>,
     queue: VecDeque<(NodeId, Output)>,
+    /// The simulated time, which only `wait` advances.
+    now: Duration,
+    /// When each pending timer fires.
+    timers: BTreeMap<(NodeId, Timer), Duration>,
 }
 
 impl Cluster {
@@ -24,6 +37,9 @@ impl Cluster {
             nodes: (1..=size).map(|id| (id, node(id, size))).collect(),
             reachable: (1..=size).collect(),
             applied: (1..=size).map(|id| (id, Vec::new())).collect(),
+            timers: (1..=size)
+                .map(|id| ((id, Timer::Election), FIRST_TIMEOUT))
+                .collect(),
             ..Self::default()
         }
     }
@@ -56,10 +72,49 @@ impl Cluster {
         }
     }
 
+    /// Lets time pass. Timers that are due at the same moment all fire before any message arrives.
+    pub fn wait(&mut self, millis: u64) {
+        let end = self.now + Duration::from_millis(millis);
+        while let Some(next) = self.timers.values().min().filter(|next| **next <= end) {
+            self.now = *next;
+            for ((id, timer), due) in self.timers.clone() {
+                if due == self.now {
+                    self.timers.remove(&(id, timer));
+                    let outputs = match timer {
+                        Timer::Election => self.node(id).on_election_timeout(),
+                        Timer::Heartbeat => self.node(id).on_heartbeat_timeout(),
+                    };
+                    self.record(id, outputs);
+                }
+            }
+            self.deliver_all();
+        }
+        self.now = end;
+    }
+
+    /// Stops all nodes but the `survivors` for good, and connects those.
+    pub fn keep_only(&mut self, survivors: &[NodeId]) {
+        self.reachable = survivors.to_vec();
+        self.nodes.retain(|id, _| survivors.contains(id));
+        self.timers.retain(|(id, _), _| survivors.contains(id));
+    }
+
+    fn schedule(&mut self, id: NodeId, timer: Timer, delay: Duration) {
+        let delay = delay.max(Duration::from_millis(1));
+        self.timers.insert((id, timer), self.now + delay);
+    }
+
     fn record(&mut self, id: NodeId, outputs: Vec<Output>) {
         for output in outputs {
-            if let RaftOutput::ApplyCommands(entries) = &output {
-                self.applied.entry(id).or_default().extend(entries.clone());
+            match &output {
+                RaftOutput::ApplyCommands(entries) => {
+                    self.applied.entry(id).or_default().extend(entries.clone());
+                }
+                RaftOutput::ScheduleElectionTimeout(delay) => {
+                    self.schedule(id, Timer::Election, *delay)
+                }
+                RaftOutput::ScheduleHeartbeat(delay) => self.schedule(id, Timer::Heartbeat, *delay),
+                _ => {}
             }
             self.outputs.push((id, output.clone()));
             self.queue.push_back((id, output));

@@ -1,10 +1,12 @@
-//! The syllabus's scenarios, and random runs that check its two guarantees.
+//! The syllabus's scenarios, the tests of the essential rules, and their helpers.
 
 use crate::{AppendEntriesRequest, LogEntry, NodeId, RaftConfig, RaftCore, RaftOutput, Term};
 use crate::{AppendEntriesResponse, RequestVoteRequest, RequestVoteResponse};
 
 pub(super) mod cluster;
+pub(super) mod progress;
 pub(super) mod safety;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
 pub(super) type Node = RaftCore<String>;
@@ -19,6 +21,11 @@ pub(super) fn node(node_id: NodeId, size: u64) -> Node {
         election_timeout_max: 300,
         heartbeat_interval: 50,
     })
+}
+
+/// Returns a new node of the cluster in the syllabus's scenarios.
+fn member(node_id: NodeId) -> Node {
+    node(node_id, 3)
 }
 
 /// Returns the request in which leader 2, whose entries have the terms in `log`, sends all that
