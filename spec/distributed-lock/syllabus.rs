@@ -23,6 +23,7 @@ pub struct LockServiceConfig {
 
 // given
 impl Default for LockServiceConfig {
+    /// Returns the settings that the syllabus gives.
     fn default() -> Self {
         Self {
             default_lease_duration: 30000,
@@ -86,8 +87,10 @@ pub struct LockHandle {
 }
 
 impl LockService {
+    /// Creates a service in which every lock is free.
     pub fn new(config: LockServiceConfig) -> Self;
 
+    /// Grants a free lock for `lease_duration`, or names the client that holds it.
     pub fn try_acquire(
         &mut self,
         lock_id: LockId,
@@ -96,6 +99,7 @@ impl LockService {
         metadata: HashMap<String, String>,
     ) -> Result<AcquireResult, LockError>;
 
+    /// Ends the holder's lease, and frees the lock.
     pub fn release(
         &mut self,
         lock_id: &LockId,
@@ -103,6 +107,7 @@ impl LockService {
         fencing_token: FencingToken,
     ) -> Result<(), LockError>;
 
+    /// Extends the holder's lease under the same token, and returns its new end.
     pub fn renew(
         &mut self,
         lock_id: &LockId,
@@ -111,21 +116,26 @@ impl LockService {
         extension: Option<Duration>,
     ) -> Result<Instant, LockError>;
 
+    /// Returns whether `fencing_token` belongs to a lease of this lock that is still held.
     pub fn is_valid(
         &self,
         lock_id: &LockId,
         fencing_token: FencingToken,
     ) -> Result<bool, LockError>;
 
+    /// Describes a lock, if it is held.
     pub fn get_lock_info(&self, lock_id: &LockId) -> Option<LockInfo>;
 
+    /// Lists the locks that are held now, in any order.
     pub fn list_locks(&self) -> Vec<LockInfo>;
 
+    /// Lists the locks that one client holds, in any order.
     pub fn list_client_locks(&self, client_id: &ClientId) -> Vec<LockInfo>;
 
     /// Removes the expired locks, and returns their ids.
     pub fn cleanup_expired(&mut self) -> Vec<LockId>;
 
+    /// Reports the leases that end soon or have expired. The caller runs this regularly.
     pub fn tick(&mut self) -> Vec<LockServiceEvent>;
 }
 
@@ -138,8 +148,10 @@ pub enum LockServiceEvent {
 pub struct LockClient {/* private fields of your choice */}
 
 impl LockClient {
+    /// Creates a client that acquires locks under this id.
     pub fn new(client_id: ClientId) -> Self;
 
+    /// Acquires a lock, and returns a guard that keeps its lease renewed.
     pub fn acquire_with_auto_renew(
         &self,
         service: &mut LockService,
@@ -152,9 +164,12 @@ impl LockClient {
 pub struct LockGuard {/* private fields of your choice */}
 
 impl LockGuard {
+    /// Returns the token of the guard's lease.
     pub fn fencing_token(&self) -> FencingToken;
 
+    /// Returns the id of the guard's lock.
     pub fn lock_id(&self) -> &LockId;
 
+    /// Returns what is left of the lease since its last renewal.
     pub fn time_remaining(&self) -> Duration;
 }

@@ -41,7 +41,7 @@ fn the_first_grant_has_token_one_and_can_be_released() {
 #[test_kit::test]
 fn a_held_lock_names_its_holder() {
     let mut service = LockService::new(LockServiceConfig::default());
-    acquire(&mut service, "contested_lock", "client1", None);
+    let (_, end) = acquire(&mut service, "contested_lock", "client1", None);
     let second = service
         .try_acquire(
             "contested_lock".to_string(),
@@ -51,9 +51,10 @@ fn a_held_lock_names_its_holder() {
         )
         .expect("asking for a held lock should give `Ok(AlreadyHeld)`, not an error");
     match second {
-        AcquireResult::AlreadyHeld { holder, .. } => assert_eq!(
-            holder, "client1",
-            "`AlreadyHeld` should name the holder, not the client that asked"
+        AcquireResult::AlreadyHeld { holder, expires_at } => assert_eq!(
+            (holder.as_str(), expires_at),
+            ("client1", end),
+            "`AlreadyHeld` should name the holder and the end of its lease"
         ),
         other => panic!(
             "client2 asks for a lock that client1 holds: got {other:?}, expected \

@@ -4,32 +4,9 @@ use std::time::Instant;
 
 use testbed::{check, check_eq, check_text};
 
-use super::public::{Service, ms, wait_for_expiry};
+use super::public::{FREE_LOCK, LEASES, Service, guard, ms, tick_for, wait_for_expiry};
+use crate::LockInfo;
 use crate::LockServiceEvent::{LockExpired, LockExpiringSoon};
-use crate::{LockClient, LockError, LockGuard, LockInfo, LockServiceEvent};
-
-/// A test that races with a lease tries each length, since a busy machine may miss a short one.
-const LEASES: [u64; 3] = [100, 400, 1600];
-
-const FREE_LOCK: &str = "acquire_with_auto_renew should grant a free lock (1.8)";
-
-fn tick_for(service: &mut Service, millis: u64) -> Vec<LockServiceEvent> {
-    let end = Instant::now() + ms(millis);
-    let mut events = Vec::new();
-    while Instant::now() < end {
-        sleep(ms(2));
-        events.extend(service.inner.tick());
-    }
-    events
-}
-
-fn guard(service: &mut Service, lock: &str, lease: u64) -> Result<LockGuard, LockError> {
-    LockClient::new("alice".into()).acquire_with_auto_renew(
-        &mut service.inner,
-        lock.into(),
-        ms(lease),
-    )
-}
 
 #[test]
 fn a_lease_has_the_requested_length_up_to_the_maximum() {

@@ -3,9 +3,14 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use crate::{AcquireResult, FencingToken, LockError, LockService, LockServiceConfig};
+use crate::{
+    AcquireResult, FencingToken, LockClient, LockError, LockGuard, LockService, LockServiceConfig,
+    LockServiceEvent,
+};
 
 pub(super) mod guarantees;
+pub(super) mod guards;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
 type Answer<T> = Result<T, LockError>;
@@ -25,6 +30,29 @@ pub(super) struct Grant {
 
 pub(super) fn wait_for_expiry(grant: &Grant) {
     std::thread::sleep(grant.expires_at.saturating_duration_since(Instant::now()) + ms(2));
+}
+
+/// A test that races with a lease tries each length, since a busy machine may miss a short one.
+pub(super) const LEASES: [u64; 3] = [100, 400, 1600];
+
+pub(super) const FREE_LOCK: &str = "acquire_with_auto_renew should grant a free lock (1.8)";
+
+pub(super) fn tick_for(service: &mut Service, millis: u64) -> Vec<LockServiceEvent> {
+    let end = Instant::now() + ms(millis);
+    let mut events = Vec::new();
+    while Instant::now() < end {
+        std::thread::sleep(ms(2));
+        events.extend(service.inner.tick());
+    }
+    events
+}
+
+pub(super) fn guard(service: &mut Service, lock: &str, lease: u64) -> Result<LockGuard, LockError> {
+    LockClient::new("alice".into()).acquire_with_auto_renew(
+        &mut service.inner,
+        lock.into(),
+        ms(lease),
+    )
 }
 
 /// A lock service with shorter calls, whose durations are in milliseconds.
