@@ -26,6 +26,7 @@ pub struct BrokerConfig {
 
 // given
 impl Default for BrokerConfig {
+    /// Returns the settings that the syllabus gives.
     fn default() -> Self {
         Self {
             default_partitions: 4,
@@ -101,24 +102,32 @@ pub enum BrokerError {
 pub struct MessageBroker {/* private fields of your choice */}
 
 impl MessageBroker {
+    /// Creates a broker without topics or groups.
     pub fn new(config: BrokerConfig) -> Self;
 
+    /// Creates an empty topic, unless its name is taken.
     pub fn create_topic(&mut self, config: TopicConfig) -> Result<(), BrokerError>;
 
+    /// Removes a topic with its messages.
     pub fn delete_topic(&mut self, topic: &TopicId) -> Result<(), BrokerError>;
 
+    /// Names all topics, in any order.
     pub fn list_topics(&self) -> Vec<TopicId>;
 
+    /// Returns a topic's settings, or `None` if it does not exist.
     pub fn get_topic_config(&self, topic: &TopicId) -> Option<TopicConfig>;
 
+    /// Appends a message to the partition that its key picks, and says where it went.
     pub fn publish(&mut self, topic: &TopicId, message: Message) -> Result<PublishResult, BrokerError>;
 
+    /// Publishes the messages in order.
     pub fn publish_batch(
         &mut self,
         topic: &TopicId,
         messages: Vec<Message>,
     ) -> Result<Vec<PublishResult>, BrokerError>;
 
+    /// Adds a consumer to a group, which it creates if necessary, and assigns the partitions again.
     pub fn join_group(
         &mut self,
         group_id: ConsumerGroupId,
@@ -127,12 +136,14 @@ impl MessageBroker {
         semantics: DeliverySemantics,
     ) -> Result<(), BrokerError>;
 
+    /// Removes a consumer from its group, and gives its partitions to the other members.
     pub fn leave_group(
         &mut self,
         group_id: &ConsumerGroupId,
         consumer_id: &ConsumerId,
     ) -> Result<(), BrokerError>;
 
+    /// Returns up to `max_messages` of the next messages in the consumer's partitions.
     pub fn poll(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -141,6 +152,7 @@ impl MessageBroker {
         timeout: Duration,
     ) -> Result<Vec<ConsumedMessage>, BrokerError>;
 
+    /// Marks the message at each offset as done, with all earlier ones of its partition.
     pub fn acknowledge(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -148,6 +160,7 @@ impl MessageBroker {
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError>;
 
+    /// Asks for the message at each offset to be delivered again.
     pub fn nack(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -155,6 +168,7 @@ impl MessageBroker {
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError>;
 
+    /// Records how far the group has got, so that a partition's next owner continues there.
     pub fn commit_offsets(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -162,11 +176,13 @@ impl MessageBroker {
         offsets: HashMap<(TopicId, PartitionId), Offset>,
     ) -> Result<(), BrokerError>;
 
+    /// Returns how far the group has got in each partition.
     pub fn get_committed_offsets(
         &self,
         group_id: &ConsumerGroupId,
     ) -> HashMap<(TopicId, PartitionId), Offset>;
 
+    /// Makes the message at `offset` the next one that this partition delivers.
     pub fn seek(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -176,6 +192,7 @@ impl MessageBroker {
         offset: Offset,
     ) -> Result<(), BrokerError>;
 
+    /// Goes back to the partition's oldest message, even if it was acknowledged.
     pub fn seek_to_beginning(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -184,6 +201,7 @@ impl MessageBroker {
         partition: PartitionId,
     ) -> Result<(), BrokerError>;
 
+    /// Skips all messages that the partition holds so far.
     pub fn seek_to_end(
         &mut self,
         group_id: &ConsumerGroupId,
@@ -192,10 +210,13 @@ impl MessageBroker {
         partition: PartitionId,
     ) -> Result<(), BrokerError>;
 
+    /// Removes the messages that are older than their retention, and returns their number.
     pub fn cleanup_expired(&mut self) -> usize;
 
+    /// Assigns the partitions to the group's members again.
     pub fn rebalance_group(&mut self, group_id: &ConsumerGroupId) -> Result<(), BrokerError>;
 
+    /// Counts the topics, partitions, groups and messages.
     pub fn stats(&self) -> BrokerStats;
 }
 

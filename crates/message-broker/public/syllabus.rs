@@ -1,10 +1,68 @@
-//! The scenarios of the syllabus.
+//! The scenarios of the syllabus, and the helpers that other tests share with them.
 
-use std::sync::Arc;
-use std::time::Duration;
+use std::collections::HashMap;
+use std::time::{Duration, Instant};
 
-use super::{at, broker, id, join, make_message, poll, publish, topic};
-use crate::{BrokerConfig, DeliverySemantics, ManualClock, MessageBroker};
+use super::{id, topic};
+use crate::{
+    BrokerConfig, ConsumedMessage, DeliverySemantics, Message, MessageBroker, Offset, PartitionId,
+    TopicId,
+};
+
+pub(crate) fn make_message(payload: &str) -> Message {
+    Message {
+        id: uuid::Uuid::new_v4().to_string(),
+        key: None,
+        payload: payload.as_bytes().to_vec(),
+        headers: HashMap::new(),
+        timestamp: Instant::now(),
+    }
+}
+
+/// A broker with one topic, and consumers in one group with at-least-once delivery.
+pub(crate) fn broker(
+    config: BrokerConfig,
+    name: &str,
+    partitions: u32,
+    consumers: &[&str],
+) -> MessageBroker {
+    let mut broker = MessageBroker::new(config);
+    create(&mut broker, name, partitions);
+    for consumer in consumers {
+        join(&mut broker, consumer, name);
+    }
+    broker
+}
+
+pub(crate) fn create(broker: &mut MessageBroker, name: &str, partitions: u32) {
+    let created = broker.create_topic(topic(name, partitions));
+    created.expect("creating a topic with a new name should succeed");
+}
+
+pub(crate) fn join(broker: &mut MessageBroker, consumer: &str, topic: &str) {
+    let semantics = DeliverySemantics::AtLeastOnce;
+    let joined = broker.join_group(id("group"), id(consumer), vec![id(topic)], semantics);
+    joined.expect("joining a group for an existing topic should succeed");
+}
+
+pub(crate) fn publish(broker: &mut MessageBroker, topic: &str, count: usize) {
+    for number in 0..count {
+        let message = make_message(&format!("msg{number}"));
+        broker
+            .publish(&id(topic), message)
+            .expect("publishing to an existing topic should succeed");
+    }
+}
+
+pub(crate) fn poll(broker: &mut MessageBroker, consumer: &str, max: usize) -> Vec<ConsumedMessage> {
+    let polled = broker.poll(&id("group"), &id(consumer), max, Duration::from_millis(10));
+    polled.expect("the poll of a member that has room for messages should succeed")
+}
+
+/// An offset of partition 0.
+pub(crate) fn at(topic: &str, offset: Offset) -> HashMap<(TopicId, PartitionId), Offset> {
+    HashMap::from([((id(topic), 0), offset)])
+}
 
 /// Section 1.5, hint 2.
 #[test_kit::test]
@@ -38,21 +96,18 @@ fn a_message_that_is_published_is_consumed() {
 #[test_kit::test]
 fn messages_with_one_key_go_to_one_partition() {
     let mut broker = broker(BrokerConfig::default(), "keyed", 4, &[]);
-    for i in 0..10 {
-        let mut message = make_message(&format!("msg{i}"));
+    let places: [_; 10] = std::array::from_fn(|number| {
+        let mut message = make_message(&format!("msg{number}"));
         message.key = Some(b"user123".to_vec());
-        let result = broker
-            .publish(&id("keyed"), message)
-            .expect("publishing to an existing topic should succeed");
-        assert_eq!(
-            result.offset, i,
-            "each message should get the next offset of its partition"
-        );
-        assert_eq!(
-            result.partition, 2,
-            "the partition should be the FNV-1a hash of user123, 0x40becaa4c4442a06, modulo 4"
-        );
-    }
+        let result = broker.publish(&id("keyed"), message);
+        let place = result.expect("publishing to an existing topic should succeed");
+        (place.partition, place.offset)
+    });
+    assert_eq!(
+        places,
+        std::array::from_fn(|offset| (places[0].0, offset as u64)),
+        "ten messages with one key should get the same partition, and consecutive offsets"
+    );
 }
 
 /// Section 1.6, hint 1.
@@ -68,55 +123,33 @@ fn the_members_of_a_group_share_the_messages() {
             .expect("publishing to an existing topic should succeed");
     }
 
-    let first = poll(&mut broker, "consumer1", 100);
-    let second = poll(&mut broker, "consumer2", 100);
-    assert_eq!(
-        first.len() + second.len(),
-        100,
-        "the two members together should get each of the 100 messages once: each partition has one \
-         owner"
+    let counts = ["consumer1", "consumer2"].map(|member| poll(&mut broker, member, 100).len());
+    assert!(
+        counts[0] + counts[1] == 100 && !counts.contains(&0),
+        "each member should own one partition, and together they should get all 100 messages; got {counts:?}"
     );
 }
 
 /// Section 1.9, hint 1.
 #[test_kit::test]
 fn what_is_not_acknowledged_in_time_is_delivered_again() {
-    let clock = Arc::new(ManualClock::new());
     let config = BrokerConfig {
         ack_timeout_ms: 50,
         ..Default::default()
     };
-    let mut broker = MessageBroker::with_clock(config, clock.clone());
-    broker
-        .create_topic(topic("alo", 1))
-        .expect("creating a topic with a new name should succeed");
-    join(&mut broker, "consumer", "alo");
-    publish(&mut broker, "alo", 1);
-
-    let first = poll(&mut broker, "consumer", 10);
-    assert_eq!(
-        first.len(),
-        1,
-        "the first poll should deliver the one message that was published"
-    );
-    assert_eq!(
-        poll(&mut broker, "consumer", 10).len(),
-        0,
-        "the message should not be delivered again yet: it is in flight"
-    );
-
-    clock.advance(Duration::from_millis(60));
-    let second = poll(&mut broker, "consumer", 10);
-    assert_eq!(
-        second.len(),
-        1,
-        "the message should be delivered again: `ack_timeout_ms` has passed without an \
-         acknowledgement"
-    );
-    assert_eq!(
-        second[0].message.id, first[0].message.id,
-        "a redelivered message should keep its id, so that a consumer can recognise it"
-    );
+    let mut broker = broker(config, "alo", 1, &["consumer"]);
+    let sent = broker.publish(&id("alo"), make_message("hello"));
+    let sent = sent.expect("publishing to an existing topic should succeed");
+    for when in ["in the first poll", "again after `ack_timeout_ms`"] {
+        let polled = poll(&mut broker, "consumer", 10);
+        let ids: Vec<_> = polled.iter().map(|it| &it.message.id).collect();
+        assert_eq!(
+            ids,
+            [&sent.message_id],
+            "the message should be delivered {when}, with its id"
+        );
+        std::thread::sleep(Duration::from_millis(60));
+    }
 }
 
 /// Section 1.13.

@@ -107,3 +107,19 @@ fn messages_without_a_key_take_turns() {
         "three messages without a key should go to the three partitions, one to each"
     );
 }
+
+/// Section 1.4, hint 1.
+#[test_kit::test]
+fn the_hash_of_a_key_picks_its_partition() {
+    let mut broker = broker(BrokerConfig::default(), "keyed", 4, &[]);
+    let mut message = make_message("hello");
+    message.key = Some(b"user123".to_vec());
+    assert_eq!(
+        broker
+            .publish(&id("keyed"), message)
+            .ok()
+            .map(|it| it.partition),
+        Some(2),
+        "the partition should be the FNV-1a hash of user123, 0x40becaa4c4442a06, modulo 4"
+    );
+}

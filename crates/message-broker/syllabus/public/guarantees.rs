@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use self::Failure::{Leave, Nack, Timeout};
 use super::{Bench, id, last_offsets, number, sleep_ms, topic};
-use crate::DeliverySemantics::{self, AtLeastOnce, AtMostOnce};
+use crate::DeliverySemantics::{self, AtLeastOnce, AtMostOnce, ExactlyOnce};
 
 pub const MESSAGES: usize = 60;
 
@@ -108,18 +108,22 @@ fn a_message_goes_to_one_member() {
 /// Section 1.5.
 #[test_kit::test]
 fn at_least_once_loses_nothing() {
-    test_kit::for_seeds(6, |run| {
-        let delivered: BTreeSet<_> = history(run, AtLeastOnce).iter().map(number).collect();
+    test_kit::for_seeds(12, |run| {
+        let semantics = [AtLeastOnce, ExactlyOnce][run.seed() as usize % 2];
+        let delivered: BTreeSet<_> = history(run, semantics).iter().map(number).collect();
         let lost: Vec<_> = (0..MESSAGES).filter(|it| !delivered.contains(it)).collect();
         assert!(
             lost.is_empty(),
-            "while members joined and left, {lost:?} never arrived; AtLeastOnce loses none (1.5)"
+            "while members joined and left, {lost:?} never arrived with {semantics:?} (1.5)"
         );
     });
     for (failure, next) in [(Timeout, "ann"), (Nack, "ann"), (Leave, "bob")] {
         let (mut bench, mut lost) = fail(AtLeastOnce, failure);
         let deadline = Instant::now() + Duration::from_secs(3);
         while !lost.is_empty() && Instant::now() < deadline {
+            // New messages keep arriving, and must not put off the timeout of the older ones.
+            sleep_ms(10);
+            bench.publish(1);
             let polled = bench.poll(next, 10);
             lost.retain(|&held| polled.iter().all(|it| number(it) != held));
             if next == "bob" {

@@ -1,13 +1,17 @@
 //! The syllabus's scenarios, the essential rules, and the helpers that they share.
 
 use std::collections::HashMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics};
-use crate::{Message, MessageBroker, Offset, PartitionId, PublishResult, TopicConfig, TopicId};
+use crate::{MessageBroker, Offset, PartitionId, PublishResult, TopicConfig, TopicId};
 
 pub(super) mod guarantees;
+pub(super) mod losses;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+
+pub(super) use scenarios::make_message as message;
 
 pub const POLL_TIMEOUT: Duration = Duration::from_millis(10);
 
@@ -25,16 +29,6 @@ pub fn topic(name: &str, partitions: u32) -> TopicConfig {
         partitions,
         retention_ms: None,
         max_message_size: None,
-    }
-}
-
-pub fn message(payload: &str) -> Message {
-    Message {
-        id: uuid::Uuid::new_v4().to_string(),
-        key: None,
-        payload: payload.into(),
-        headers: HashMap::new(),
-        timestamp: Instant::now(),
     }
 }
 
