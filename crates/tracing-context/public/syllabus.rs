@@ -1,216 +1,187 @@
-//! The scenarios of the syllabus: contexts, spans, sampling, propagation, baggage.
+//! The scenarios of the syllabus, with an exporter and a carrier for them.
 
-use std::collections::HashMap;
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use crate::{
     AlwaysOnSampler, AttributeValue, Baggage, Carrier, ExportError, Propagator, RatioSampler,
-    Sampler, Span, SpanExporter, SpanKind, SpanStatus, TraceContext, Tracer,
+    Sampler, Span, SpanExporter, SpanKind, SpanStatus, TraceContext, TraceFlags, Tracer,
     W3CTraceContextPropagator,
 };
 
+/// An exporter that keeps the batches that it gets.
 #[derive(Default)]
-struct Batches(Mutex<Vec<Vec<Span>>>);
+struct Backend(Mutex<Vec<Vec<Span>>>);
 
-impl SpanExporter for Batches {
-    fn export(&self, batch: Vec<Span>) -> Result<(), ExportError> {
-        self.0.lock().unwrap().push(batch);
+impl SpanExporter for Backend {
+    fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
+        self.0.lock().unwrap().push(spans);
         Ok(())
     }
 }
 
-/// The spans that are exported when `work` has returned and the tracer is flushed, sorted by name.
-fn exported_after(work: impl FnOnce(&Tracer)) -> Vec<Span> {
-    let batches = Arc::new(Batches::default());
-    let tracer = Tracer::new("test-service", Arc::new(AlwaysOnSampler), batches.clone());
+/// Gives `work` a new tracer, flushes it, and returns the batches that it has exported.
+pub(crate) fn batches(sampler: Arc<dyn Sampler>, work: impl FnOnce(&Tracer)) -> Vec<Vec<Span>> {
+    let backend = Arc::new(Backend::default());
+    let tracer = Tracer::new("test-service", sampler, backend.clone());
     work(&tracer);
     tracer.flush();
-    let mut spans = batches.0.lock().unwrap().concat();
-    spans.sort_by(|one, other| one.name.cmp(&other.name));
+    backend.0.lock().unwrap().clone()
+}
+
+/// Returns the spans that `work` leaves when every span is sampled, sorted by name.
+pub(crate) fn exported(work: impl FnOnce(&Tracer)) -> Vec<Span> {
+    let mut spans = batches(Arc::new(AlwaysOnSampler), work).concat();
+    spans.sort_by(|a, b| a.name.cmp(&b.name));
     spans
 }
 
-/// A map of headers as a carrier. Your crate must not contain this `impl` as well.
-impl Carrier for HashMap<String, String> {
-    fn get(&self, name: &str) -> Option<&str> {
-        HashMap::get(self, name).map(String::as_str)
+pub(crate) fn names(spans: &[Span]) -> Vec<&str> {
+    spans.iter().map(|span| span.name.as_str()).collect()
+}
+
+/// The headers of a request.
+#[derive(Debug, Default)]
+pub(crate) struct Headers(BTreeMap<String, String>);
+
+impl Carrier for Headers {
+    fn get(&self, key: &str) -> Option<&str> {
+        self.0.get(key).map(String::as_str)
     }
 
-    fn set(&mut self, name: &str, value: String) {
-        self.insert(name.to_owned(), value);
+    fn set(&mut self, key: &str, value: String) {
+        self.0.insert(key.to_owned(), value);
     }
 
     fn keys(&self) -> Vec<&str> {
-        HashMap::keys(self).map(String::as_str).collect()
+        self.0.keys().map(String::as_str).collect()
     }
 }
 
 /// Section 1.4, hint 5.
 #[test_kit::test]
 fn a_new_root_has_no_parent() {
-    let parent = TraceContext::new_root().parent_span_id;
-    assert_eq!(parent, None, "a root should have no parent span");
+    let [root, other] = [TraceContext::new_root(), TraceContext::new_root()];
+    assert_eq!(root.parent_span_id, None, "a root has no parent");
+    assert_ne!(root.trace_id, other.trace_id, "a root begins a new trace");
 }
 
 /// Section 1.4, hint 5.
 #[test_kit::test]
 fn a_child_is_of_the_same_trace() {
-    let root = TraceContext::new_root();
+    let mut root = TraceContext::new_root();
+    root.flags = TraceFlags::with_sampled(false);
+    root.trace_state = "shop=1".to_owned();
     let child = root.child();
-    assert_eq!(
-        (child.trace_id, child.parent_span_id),
-        (root.trace_id, Some(root.span_id)),
-        "a child should stay in the trace of its parent, and name its span"
-    );
-    assert_ne!(
-        child.span_id, root.span_id,
-        "a child should get a span id of its own"
-    );
+    assert_eq!(child.trace_id, root.trace_id, "the child's trace");
+    let parent_id = Some(root.span_id);
+    assert_eq!(child.parent_span_id, parent_id, "the child's parent");
+    assert_ne!(child.span_id, root.span_id, "a child has a new span id");
+    assert!(!child.flags.is_sampled(), "a child keeps the flags");
+    assert_eq!(child.trace_state, "shop=1", "a child keeps the state");
 }
 
 /// Section 1.4.
 #[test_kit::test]
 fn a_traceparent_comes_back() {
-    let fields = |context: &TraceContext| {
-        (
-            context.trace_id,
-            context.span_id,
-            context.flags.is_sampled(),
-        )
-    };
-    let sent = TraceContext::new_root();
-    let received = TraceContext::from_traceparent(&sent.to_traceparent());
-    assert_eq!(
-        received.as_ref().map(fields),
-        Some(fields(&sent)),
-        "the trace id, the context's own span id and the sampled flag should come back from the \
-         header"
-    );
+    let fields = |it: TraceContext| (it.trace_id, it.span_id, it.flags.is_sampled());
+    let root = TraceContext::new_root();
+    let header = root.to_traceparent();
+    let read = TraceContext::from_traceparent(&header).map(fields);
+    assert_eq!(read, Some(fields(root)), "the ids and flag in {header}");
 }
 
 /// Section 1.4.
 #[test_kit::test]
 fn a_traceparent_has_four_fields() {
-    let header = TraceContext::new_root().to_traceparent();
-    assert!(
-        header.starts_with("00-"),
-        "a traceparent should be written in version 00; got {header:?}"
-    );
-    assert_eq!(
-        header.split('-').map(str::len).collect::<Vec<_>>(),
-        [2, 32, 16, 2],
-        "version, trace id, span id and flags should have these lengths, leading zeros included; \
-         got {header:?}"
-    );
+    let mut root = TraceContext::new_root();
+    root.trace_id.0 = 0xabc;
+    root.span_id.0 = 0xdef;
+    let header = root.to_traceparent();
+    let start = "00-00000000000000000000000000000abc-0000000000000def-";
+    assert_eq!(header.get(..53), Some(start), "the header's start");
+    assert_eq!(header.len(), 55, "the length of {header}");
+}
+
+/// Section 1.6.
+#[test_kit::test]
+fn a_context_travels_in_headers() {
+    let root = TraceContext::new_root();
+    let mut headers = Headers::default();
+    W3CTraceContextPropagator.inject(&root, &mut headers);
+    let header = headers.get("traceparent");
+    assert!(header.is_some(), "inject set no traceparent: {headers:?}");
+    let received = W3CTraceContextPropagator.extract(&headers);
+    let trace = received.map(|context| context.trace_id);
+    assert_eq!(trace, Some(root.trace_id), "the trace in {headers:?}");
 }
 
 /// Section 1.9.
 #[test_kit::test]
 fn a_span_ends_with_its_scope() {
-    let spans = exported_after(|tracer| {
+    let spans = exported(|tracer| {
         let builder = tracer.span("test-operation").with_kind(SpanKind::Internal);
-        let mut operation = builder.with_attribute("key", "value").start();
-        operation.add_event("something happened");
-        operation.set_status(SpanStatus::Ok);
+        let mut span = builder.with_attribute("key", "value").start();
+        span.add_event("something happened");
+        span.set_status(SpanStatus::Ok);
     });
-    let ended = spans
-        .iter()
-        .map(|span| (&*span.name, span.end_time.is_some()));
-    assert_eq!(
-        ended.collect::<Vec<_>>(),
-        [("test-operation", true)],
-        "a span that is dropped should be exported once, with its name and an end time"
-    );
+    assert_eq!(names(&spans), ["test-operation"], "the exported spans");
+    assert!(spans[0].end_time.is_some(), "a drop sets the end time");
+    let status = &spans[0].status;
+    assert!(matches!(status, SpanStatus::Ok), "Ok became {status:?}");
 }
 
 /// Section 1.9.
 #[test_kit::test]
 fn a_child_span_knows_its_parent() {
-    let spans = exported_after(|tracer| {
+    let spans = exported(|tracer| {
         let parent = tracer.span("parent").start();
         drop(tracer.span_with_parent("child", parent.context()).start());
     });
-    let names: Vec<&str> = spans.iter().map(|span| &*span.name).collect();
-    assert_eq!(
-        names,
-        ["child", "parent"],
-        "the flush should export both spans, once each"
-    );
+    assert_eq!(names(&spans), ["child", "parent"], "the exported spans");
     let (child, parent) = (&spans[0].context, &spans[1].context);
-    assert_eq!(
-        (child.trace_id, child.parent_span_id),
-        (parent.trace_id, Some(parent.span_id)),
-        "the child span should be in the trace of its parent, and name its span id"
-    );
+    assert_eq!(child.trace_id, parent.trace_id, "the child's trace");
+    let parent_id = Some(parent.span_id);
+    assert_eq!(child.parent_span_id, parent_id, "the child's parent");
+}
+
+/// Section 1.9.
+#[test_kit::test]
+fn events_are_exported_with_their_span() {
+    let spans = exported(|tracer| {
+        let attribute = ("key".to_owned(), AttributeValue::String("value".to_owned()));
+        let mut span = tracer.span("with-events").start();
+        span.add_event("event1");
+        span.add_event_with_attrs("event2", [attribute].into());
+    });
+    let events = spans.iter().flat_map(|span| &span.events);
+    let events: Vec<&str> = events.map(|event| event.name.as_str()).collect();
+    assert_eq!(events, ["event1", "event2"], "the exported events");
 }
 
 /// Section 1.10, hint 3.
 #[test_kit::test]
 fn ratios_of_0_and_1_are_never_and_always() {
     let root = TraceContext::new_root();
-    for (ratio, expected) in [(0.0, 0), (1.0, 100)] {
-        let sampler = RatioSampler::new(ratio);
+    let counts = [0.0, 1.0].map(RatioSampler::new).map(|sampler| {
         let sampled = (0..100).filter(|_| sampler.should_sample(&root, "test"));
-        assert_eq!(
-            sampled.count(),
-            expected,
-            "a ratio of {ratio} should sample {root:?} in {expected} of 100 decisions"
-        );
-    }
-}
-
-/// Section 1.6.
-#[test_kit::test]
-fn a_context_travels_in_headers() {
-    let sent = TraceContext::new_root();
-    let mut headers = HashMap::new();
-    W3CTraceContextPropagator.inject(&sent, &mut headers);
-    assert!(
-        headers.contains_key("traceparent"),
-        "`inject` should set the header traceparent; got {headers:?}"
-    );
-    let received = W3CTraceContextPropagator.extract(&headers);
-    assert_eq!(
-        received.map(|context| context.trace_id),
-        Some(sent.trace_id),
-        "`extract` should find the trace id that was injected"
-    );
-}
-
-/// Section 1.9.
-#[test_kit::test]
-fn events_are_exported_with_their_span() {
-    let attribute = ("key".to_owned(), AttributeValue::String("value".to_owned()));
-    let spans = exported_after(|tracer| {
-        let mut active = tracer.span("with-events").start();
-        active.add_event("event1");
-        active.add_event_with_attrs("event2", HashMap::from([attribute]));
+        sampled.count()
     });
-    let events = spans.iter().flat_map(|span| &span.events);
-    assert_eq!(
-        events.map(|event| &*event.name).collect::<Vec<_>>(),
-        ["event1", "event2"],
-        "the exported span should have both events, in the order in which they were added"
-    );
+    assert_eq!(counts, [0, 100], "samples out of 100 at ratios 0 and 1");
 }
 
 /// Section 1.7, hint 6.
 #[test_kit::test]
 fn baggage_is_set_read_and_removed() {
-    const KEYS: [&str; 3] = ["user_id", "tenant", "nonexistent"];
     let mut baggage = Baggage::new();
-    for (key, value) in KEYS.into_iter().zip(["12345", "acme"]) {
-        baggage.set(key, value);
-    }
-    assert_eq!(
-        KEYS.map(|key| baggage.get(key)),
-        [Some("12345"), Some("acme"), None],
-        "of the keys {KEYS:?}, the two that were set should have their values"
-    );
+    baggage.set("user_id", "12345");
+    baggage.set("tenant", "acme");
+    let keys = ["user_id", "tenant", "nonexistent"];
+    let values = keys.map(|key| baggage.get(key));
+    assert_eq!(values, [Some("12345"), Some("acme"), None], "get {keys:?}");
     baggage.remove("user_id");
-    assert_eq!(
-        KEYS.map(|key| baggage.get(key)),
-        [None, Some("acme"), None],
-        "of the keys {KEYS:?}, `remove` should remove only the first"
-    );
+    baggage.set("tenant", "globex");
+    assert_eq!(baggage.get("user_id"), None, "the value of a removed key");
+    let entries: Vec<_> = baggage.iter().collect();
+    assert_eq!(entries, [("tenant", "globex")], "the remaining entries");
 }
