@@ -78,7 +78,9 @@ pub fn for_seeds(count: u64, mut scenario: impl FnMut(&Run)) {
             // The message may include the run already.
             let message = cause.downcast_ref::<String>();
             if !message.is_some_and(|message| message.contains("in the run with seed")) {
-                eprintln!("The test failed {}", run.to_string().trim_start());
+                let note = format!("failed {}", run.to_string().trim_start());
+                eprintln!("The test {note}");
+                crate::failures::keep(note);
             }
             panic::resume_unwind(cause);
         }

@@ -28,6 +28,35 @@ mod victims {
     }
 
     #[test_kit::test]
+    fn fail() {
+        assert!(env::var_os(IS_CHILD).is_none(), "two leaders");
+    }
+
+    #[test_kit::test]
+    fn catch_a_panic() {
+        std::panic::catch_unwind(|| panic!("on purpose")).unwrap_err();
+    }
+
+    #[test_kit::test]
+    fn print_without_end() {
+        while env::var_os(IS_CHILD).is_some() {
+            println!("{:999}", "again");
+        }
+    }
+
+    #[test_kit::test]
+    fn panic_twice() {
+        struct Guard;
+        impl Drop for Guard {
+            fn drop(&mut self) {
+                assert!(!thread::panicking(), "poisoned");
+            }
+        }
+        let _guard = Guard;
+        assert!(env::var_os(IS_CHILD).is_none(), "two leaders");
+    }
+
+    #[test_kit::test]
     fn suspended() {
         if cfg!(unix) && env::var_os(IS_CHILD).is_some() {
             let script = "kill -STOP $PPID; sleep 5; kill -CONT $PPID; sleep 0.5";
@@ -36,10 +65,12 @@ mod victims {
     }
 }
 
-/// Runs the tests that match `filter` under a limit, and returns the exit code and the report.
-fn run_victims(filter: &str, limit_seconds: &str) -> (Option<i32>, String) {
+/// Runs the tests that match `filters` under a limit, and returns the exit code and the report.
+fn run_victims(filters: &str, limit_seconds: &str) -> (Option<i32>, String) {
     let output = Command::new(env::current_exe().unwrap())
-        .args([filter, "--test-threads=2"])
+        .args(filters.split(' '))
+        .arg("--test-threads=2")
+        .env("SPLITBRAIN_MEMORY_MIB", "100")
         .envs([(IS_CHILD, "1"), ("SPLITBRAIN_STEP_SECONDS", limit_seconds)])
         .stdout(Stdio::null())
         .output()
@@ -58,6 +89,20 @@ fn a_hang_is_named_with_its_steps() {
         let is_named = report.contains(&format!("test {test} hangs"));
         assert!(is_named && report.contains(steps), "{test}: {report}");
         assert_eq!(code, Some(101));
+    }
+}
+
+#[test]
+fn an_early_end_hides_no_failure() {
+    for (filters, limit_seconds, reason) in [
+        ("::catch ::fail ::hang_in_a_wait", "2", "wait hangs"),
+        ("::catch ::fail ::print", "60", "end is still running after"),
+        ("::panic_twice", "60", "a poisoned lock"),
+    ] {
+        let (_, report) = run_victims(filters, limit_seconds);
+        let is_complete = report.contains("two leaders") && report.contains(reason);
+        assert!(is_complete, "expected the failure and `{reason}`: {report}");
+        assert!(!report.contains("on purpose"), "{report}");
     }
 }
 
