@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+mod definitions;
 pub(crate) mod depth;
 mod edit;
 mod enclosing;
@@ -13,6 +14,8 @@ mod test_functions;
 mod test_items;
 mod unwritten;
 
+#[doc(hidden)]
+pub use definitions::Definition;
 pub use depth::DEEPEST;
 pub use edit::{Edit, apply, blank};
 pub use enclosing::Enclosing;

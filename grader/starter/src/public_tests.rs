@@ -46,16 +46,11 @@ pub fn list(files: &Files, handout: &Handout) -> Vec<PublicTest> {
         .collect()
 }
 
-/// Puts `tests` into the order in which the commands of `lesson` run them; the others come last.
-pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], lesson: &str) {
-    let filters: Vec<&str> = lesson
-        .lines()
-        .filter_map(|line| line.strip_prefix("$ cargo test -p ")?.split('#').next())
-        .flat_map(|command| command.split_whitespace().skip(1))
-        .collect();
+/// Puts `tests` into the order in which the `lesson` of `package` runs them; the others come last.
+pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], package: &str, lesson: &str) {
+    let filters = rules::lesson::filters(package, lesson);
     tests.sort_by_cached_key(|test| {
-        let path = format!("public::{}", test.name);
-        let first = filters.iter().position(|filter| path.contains(filter));
+        let first = filters.iter().position(|filter| filter.selects(&test.name));
         first.unwrap_or(usize::MAX)
     });
 }
@@ -201,9 +196,8 @@ mod tests {
             &suite("#[test] fn asks() {} #[test] fn counts() {} #[test] fn wins() {}"),
             &handout(),
         );
-        let lesson = "$ cargo test -p votes\n$ cargo test -p votes -- wins # asks\n$ cargo test \
-                      -p votes counts";
-        super::sort_by_lesson(&mut tests, lesson);
+        let lesson = "$ cargo test -p votes -- wins # asks\n<!-- tests: counts -->";
+        super::sort_by_lesson(&mut tests, "votes", lesson);
         let names: Vec<&str> = tests.iter().map(|it| it.name.as_str()).collect();
         assert_eq!(names, ["votes::wins", "votes::counts", "votes::asks"]);
     }

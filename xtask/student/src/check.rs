@@ -1,13 +1,16 @@
 //! Implements `check`, which applies the grader's rules, compares the code with the prototype,
 //! compiles it, and runs the public tests and stories. It stops at the first stage that fails.
 
+pub mod backtrace;
 mod cause;
+pub mod evidence;
 mod outcome;
 mod own_tests;
 mod render;
 mod solution;
 mod stage;
 mod stories;
+pub mod suspects;
 mod test_process;
 mod warnings;
 
@@ -17,12 +20,14 @@ use rules::source::Files;
 
 pub use cause::{Cause, Kind, relabel_comparison};
 pub use outcome::{Checked, FailedTest, Outcome};
-pub use render::{findings, first_finding, notes, report, summary};
+pub use render::{findings, first_finding, notes, report};
 pub use rules::rerun::IsObsolete;
 pub use stories::failing_story;
 pub use test_process::{not_run, program};
 
 use crate::exit::{FINDINGS, Failure, SUCCESS};
+use crate::history::{self, History};
+use crate::lesson::Lesson;
 use crate::workspace::Workspace;
 use crate::{sources, state, terminal};
 use solution::Solution;
@@ -37,6 +42,45 @@ pub fn command(workspace: &Workspace, exercise: &Exercise, all: bool) -> Result<
     } else {
         FINDINGS
     })
+}
+
+/// Checks the code with only the tests of the lesson's steps up to `number`, and without stories.
+pub fn step_command(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    number: usize,
+    all: bool,
+) -> Result<u8, Failure> {
+    let package = &exercise.spec.package;
+    let lesson = Lesson::read(workspace, exercise);
+    if lesson.step(number).is_none() {
+        return Err(Failure::usage(match lesson.last_step() {
+            Some(last) => format!(
+                "{package} has no step {number}; the last is {}",
+                last.number
+            ),
+            None => format!("{package} has no lesson with steps; leave out `--step`"),
+        }));
+    }
+    let mut part = exercise.clone();
+    part.public_tests
+        .retain(|it| lesson.has_reached(number, it));
+    part.simulation = None;
+
+    let checked = run(workspace, &part, &|| false)?;
+    // A part of the tests says nothing about the progress of the whole exercise.
+    state::record(workspace.root(), package, None)?;
+    terminal::print(&format!("Only the tests up to step {number} count here.\n"));
+    if !checked.outcome.is_success() {
+        terminal::print(&report(workspace, &part, &checked, all));
+        return Ok(FINDINGS);
+    }
+    let next = match lesson.step(number + 1) {
+        Some(step) => format!("Next: {step}\n      {}\n", step.place),
+        None => format!("Next: cargo xtask check {package}\n"),
+    };
+    terminal::print(&(findings(&part, &checked, all) + &next));
+    Ok(SUCCESS)
 }
 
 /// Records how many public tests pass, which is none if the check stopped before running them.
@@ -92,11 +136,32 @@ pub fn run_on(
     };
     let mut failed = run_tests(&compiled.tests, exercise, is_obsolete)?;
     let is_started = catalogue::checksum(library) != exercise.starter;
+    let package = &exercise.spec.package;
+    let mut history = if is_started {
+        History::load(workspace, exercise)
+    } else {
+        History::empty(workspace, exercise)
+    };
+    // An obsolete run has skipped tests, which must not count as passed.
+    if !is_obsolete() {
+        evidence::update_history(workspace, exercise, library, &mut failed, &mut history);
+        history.store(workspace, exercise)?;
+        if let Some(first) = failed.first_mut() {
+            let program = compiled.tests.program_of(&first.test);
+            let kind = first.cause.kind;
+            first.backtrace = evidence::find_backtrace(workspace, package, &program, kind);
+            if kind != Kind::Todo {
+                first.changes = history.changes_since_pass(&first.test.name, library);
+            }
+        }
+    }
+    let step = history.step();
     if is_started && !is_obsolete() {
         preview(Outcome::Tested {
             failed: failed.clone(),
             is_started,
             story_fails: false,
+            step,
         });
     }
 
@@ -106,7 +171,7 @@ pub fn run_on(
         let own = own_tests::OwnTests {
             workspace,
             exercise,
-            given: &given.packages[&exercise.spec.package].files,
+            given: &given.packages[package].files,
             library,
             solution: &compiled.sources,
         };
@@ -119,8 +184,18 @@ pub fn run_on(
     // The stories take time to build, so skip them for an untouched starter.
     let mut story_fails = false;
     if is_started && !is_obsolete() {
-        let stories = stories::check(workspace, exercise, &failed, is_obsolete)?;
+        let mut stories = stories::check(workspace, exercise, &failed, step, is_obsolete)?;
         story_fails = stories.one_fails;
+        if stories.all_pass {
+            history.add_passes([history::STORIES], library);
+            history.store(workspace, exercise)?;
+        } else if story_fails
+            && failed.is_empty()
+            && let Some(changes) = history.changes_since_pass(history::STORIES, library)
+        {
+            let text = evidence::describe_changes("Every story", package, &changes);
+            stories.notes.insert(0, text.trim_end().to_owned());
+        }
         notes.splice(..0, stories.notes);
     }
 
@@ -128,6 +203,7 @@ pub fn run_on(
         failed,
         is_started,
         story_fails,
+        step,
     };
     Ok(Checked {
         outcome,

@@ -29,15 +29,16 @@ Usage: cargo xtask COMMAND [EXERCISE]
 
   list                              Show the exercises with their numbers, and your projects
   next [EXERCISE]                   Show the next exercise and its lesson, or switch to EXERCISE
-  check [EXERCISE] [--all]          Check the grader's rules and the prototype, and run the public
-                                    tests and stories
+  check [EXERCISE] [--step N] [--all]
+                                    Check the grader's rules and the prototype, and run the public
+                                    tests and stories; --step stops at that step of the lesson
   watch [EXERCISE]                  Check whenever you save a file, with keys for hints and for
                                     moving on to the next exercise
   replay [EXERCISE] [TEST|STORY|SEED] [--debugger gdb|lldb|editor] [--all]
                                     Rerun a failure, with your code's output and a backtrace;
                                     --all prints the whole schedule of a simulation
-  hint [EXERCISE] [SECTION]         Show one more hint for the first failing test, or for a section
-                                    of the handout (1.4) or a criterion of your report (merging)
+  hint [EXERCISE] [SECTION]         Narrow down the first failure, or show one more hint for a
+                                    section (1.4) or a criterion of your report (merging)
   why [EXERCISE] [SECTION|STORY]    Show what goes wrong without a rule, and try it on your code
   play [EXERCISE] [--web [--port PORT]] [--seed SEED]
                                     Run a cluster of your code and control its network; --web uses
@@ -91,6 +92,7 @@ pub struct Request {
 pub enum Command {
     Check {
         all: bool,
+        step: Option<usize>,
     },
     Watch,
     Hint {
@@ -202,6 +204,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     // Collect the options and the positional words.
     let mut words = Vec::new();
     let mut all = false;
+    let mut step = None;
     let mut reports = Vec::new();
     let mut seed = None;
     let mut web = false;
@@ -214,6 +217,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
         match (name.as_str(), argument) {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
             ("check" | "replay", Arg::Long("all")) => all = true,
+            ("check", Arg::Long("step")) => step = Some(parser.value()?.parse()?),
             ("grade", Arg::Long("verbose")) => verbose = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("progress", Arg::Long("json")) => json = true,
@@ -242,7 +246,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     let mut take_detail = || if has_detail { words.pop() } else { None };
     let command = match name.as_str() {
         "help" => return Ok(None),
-        "check" => Command::Check { all },
+        "check" => Command::Check { all, step },
         "watch" => Command::Watch,
         "hint" => Command::Hint {
             section: take_detail(),

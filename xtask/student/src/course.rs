@@ -17,7 +17,7 @@ pub use last_grade::{Finding, LastGrade};
 use crate::exit::{self, FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{check, input, progress, report_text, simulation, state};
+use crate::{check, input, progress, report_text, simulation, sources, state};
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
     let code = record_grade(workspace, exercise, verbose)?;
@@ -58,6 +58,7 @@ pub fn record_grade(
     last_grade::remember_sources(workspace, exercise)?;
     // Empty the file, so that an old report cannot be mistaken for this run's.
     state::replace(&report, b"")?;
+    let library = sources::library(&workspace.folder(exercise))?.unwrap_or_default();
     let code = run(program
         .args(["grade-own", package])
         .arg(submission)
@@ -72,6 +73,7 @@ pub fn record_grade(
     })?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
+    last_grade::remember_passes(workspace, exercise, &library)?;
     terminal::print(&format!("\n{}", advice(workspace, exercise)));
     terminal::print("Your grade was recorded.\n");
     Ok(code)
@@ -104,7 +106,8 @@ fn advice(workspace: &Workspace, exercise: &Exercise) -> String {
         );
     }
 
-    if has_finding("wrong_value") || has_finding("broken_guarantee") || has_finding("stall") {
+    let kinds_with_hints = ["wrong_value", "broken_guarantee", "stall"];
+    if kinds_with_hints.into_iter().any(has_finding) && !has_finding("known_mistake") {
         text += "For a hint: cargo xtask hint\n";
     }
     text

@@ -1,20 +1,22 @@
-//! Implements `hint`, which reveals one more hint each time.
+//! Implements `hint`. It begins with what is known about the failure, and only then reveals one
+//! more of the handout's hints, which cannot know the student's code.
 
-mod finding;
 mod list;
 mod selection;
 
-use rules::catalogue::{self, Exercise, PublicTest, section_number};
+use rules::catalogue::{self, Exercise, section_number};
 use rules::spec::Criterion;
 
 use self::list::{Hint, section_hints};
-use crate::check::{self, FailedTest, Kind, Outcome};
-use crate::course::LastGrade;
+use crate::check::evidence::{self, MAX_LISTED};
+use crate::check::{self, FailedTest, Kind, Outcome, suspects};
+use crate::course::{Finding, LastGrade};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::lesson::{Lesson, Step};
+use crate::history::History;
+use crate::lesson::Lesson;
 use crate::terminal::{self, BOLD, FAINT, wrap};
 use crate::workspace::Workspace;
-use crate::{input, state};
+use crate::{input, sources, state};
 
 /// Resolves the arguments to an exercise and an optional section. If the first one is not an
 /// exercise, they may together name a criterion of the current exercise.
@@ -56,20 +58,13 @@ pub fn command(
         return Ok(FINDINGS);
     }
 
-    let explains_itself = match outcome.first_failure() {
-        Some(failure) => failure.cause.kind == Kind::PanicOrHang,
-        None => outcome.story_fails(),
-    };
-    terminal::print(&match reveal_for_outcome(workspace, exercise, outcome)? {
-        Some(hint) if explains_itself => check::findings(exercise, &checked, false) + &hint,
-        Some(hint) => hint,
-        None if explains_itself => check::findings(exercise, &checked, false),
-        None => format!(
-            "{}\n{}\n",
-            check::summary(exercise, outcome),
-            list_sections(exercise)
-        ),
-    });
+    let mut text = check::findings(exercise, &checked, false);
+    match reveal_for_outcome(workspace, exercise, outcome)? {
+        Some(hint) => text += &format!("\n{hint}"),
+        None if outcome.is_success() => text += &format!("{}\n", list_sections(exercise)),
+        None => {}
+    }
+    terminal::print(&text);
     Ok(SUCCESS)
 }
 
@@ -80,14 +75,22 @@ pub fn reveal_for_outcome(
     exercise: &Exercise,
     outcome: &Outcome,
 ) -> Result<Option<String>, Failure> {
-    if let Some(failure) = outcome.first_failure() {
-        return reveal_for_test(workspace, exercise, failure);
+    if outcome.is_success() {
+        return reveal_for_grade(workspace, exercise);
+    }
+    let grade = LastGrade::with_losses(workspace, exercise, &state::load(workspace.root())?);
+    if let Some(mistakes) = grade
+        .filter(|it| it.is_current)
+        .as_ref()
+        .and_then(known_mistakes)
+    {
+        return Ok(Some(mistakes));
+    }
+    if outcome.first_failure().is_some() {
+        return reveal_for_test(workspace, exercise, outcome.failures()).map(Some);
     }
     if outcome.story_fails() {
         return reveal_for_story(workspace, exercise);
-    }
-    if outcome.is_success() {
-        return reveal_for_grade(workspace, exercise);
     }
     Ok(None)
 }
@@ -122,31 +125,41 @@ pub fn reveal_for_grade(
     let Some(test) = grade.failed_test() else {
         return Ok(None);
     };
-    if grade.findings.first().is_some_and(|it| it.kind == "todo") {
-        return Ok(Some(
-            "Replace the `todo!()` that the report names.\n".to_owned(),
-        ));
-    }
+    let package = &exercise.spec.package;
+    let library = sources::library(&workspace.folder(exercise))?.unwrap_or_default();
+    let history = History::load(workspace, exercise);
+    let mut text = match history.changes_since_pass(&catalogue::test_key(test), &library) {
+        Some(changes) => evidence::describe_changes("The hidden test", package, &changes),
+        None => String::new(),
+    };
 
-    let path = workspace
-        .root()
-        .join(catalogue::hints_path(&exercise.spec.package));
-    let table = input::read_optional(&path)
-        .and_then(|text| serde_json::from_str(&text).ok())
-        .unwrap_or_default();
-    let hints = finding::hints(&exercise.spec, &table, &grade, test);
-    if hints.is_empty() {
-        return Ok(None);
+    let first = &grade.findings[0];
+    if first.kind == "todo" {
+        text = "Replace the `todo!()` that the report names.\n".to_owned();
+    } else if first.kind == "panic" || first.kind == "hang" {
+        text += &first.describe();
+    } else if let Some(mistakes) = known_mistakes(&grade) {
+        text += &mistakes;
+    } else {
+        let table = input::read_optional(&workspace.root().join(catalogue::hints_path(package)))
+            .and_then(|text| serde_json::from_str(&text).ok())
+            .unwrap_or_default();
+        let hints = selection::for_hidden_test(exercise, &table, &grade, test);
+        text += &reveal(workspace, exercise, &hints.unwrap_or_default())?;
     }
-    reveal(workspace, exercise, &hints).map(Some)
+    Ok(Some(text))
+}
+
+/// Describes the known mistakes that the grade has recognised, if there are any.
+fn known_mistakes(grade: &LastGrade) -> Option<String> {
+    let text: String = grade.known_mistakes().map(Finding::describe).collect();
+    (!text.is_empty()).then_some(text)
 }
 
 /// Explains why [`reveal_for_outcome`] has no hint, and what to do instead in `watch`.
 pub fn why_none(outcome: &Outcome) -> &'static str {
     if outcome.is_success() {
         "All public tests pass. For a hint on a section of the handout: cargo xtask hint SECTION"
-    } else if outcome.first_failure().is_some() {
-        "No hint covers this failure. Press r to see where your code stopped."
     } else if outcome.story_fails() {
         "No hint covers this run. Press r to see it step by step."
     } else {
@@ -154,61 +167,55 @@ pub fn why_none(outcome: &Outcome) -> &'static str {
     }
 }
 
+/// Returns the functions to look at and the next hint, for the first of the `failed` tests.
 fn reveal_for_test(
     workspace: &Workspace,
     exercise: &Exercise,
-    failed: &FailedTest,
-) -> Result<Option<String>, Failure> {
-    let FailedTest { test, cause, .. } = failed;
-    let section = failed.section(exercise);
+    failed: &[FailedTest],
+) -> Result<String, Failure> {
+    let first = &failed[0];
     let package = &exercise.spec.package;
-    let lesson = Lesson::read(workspace, exercise);
-    let step = lesson.step_of(test);
-    let reading = what_to_read(package, test, section, step);
-    let heading = match (cause.kind, section) {
-        (Kind::Todo, _) if step.is_some() => {
-            let place = cause.place.as_deref().unwrap_or("src/");
-            return Ok(Some(format!(
-                "Replace the `todo!()` in {place}.\n{reading}"
-            )));
-        }
-        (_, None) => return Ok(None),
-        (_, Some(heading)) => heading,
-    };
-
-    let mut hints = section_hints(&exercise.spec, heading);
     let given = workspace.given(exercise)?;
-    // A test selects only among the hints of its own section.
-    if section == test.section.as_deref()
-        && let Some(numbers) = selection::hint_numbers(&given.packages[package].files, &test.name)
-    {
-        hints.retain(|hint| numbers.contains(&hint.number));
-    }
-    if hints.is_empty() {
-        return Ok(Some(format!(
-            "This test has no hint of its own.\n{reading}"
-        )));
-    }
-    reveal(workspace, exercise, &hints).map(Some)
+    let hints = selection::for_public_test(exercise, &given.packages[package].files, first);
+    let lesson = Lesson::read(workspace, exercise);
+    Ok(match (first.cause.kind, lesson.step_of(&first.test)) {
+        (Kind::Todo, Some(step)) => {
+            let place = first.cause.place.as_deref().unwrap_or("src/");
+            let mut text = format!("Replace the `todo!()` in {place}.\n");
+            text += &format!("  Lesson   {step}\n           {}\n", step.place);
+            if let Some(heading) = first.section(exercise) {
+                text += &format!("  Handout  {heading}\n           crates/{package}/README.md\n");
+            }
+            text
+        }
+        (Kind::Todo, None) => reveal(workspace, exercise, &hints)?,
+        (Kind::Panic | Kind::Hang, _) => {
+            let advice = "No rule of the handout explains a panic or a hang, so start from where \
+                          your code has stopped. To see its output and a longer backtrace, use \
+                          `replay`, which is the key r in `watch`.";
+            wrap(advice, "") + &narrow_down(workspace, exercise, failed)
+        }
+        (Kind::Assertion, _) => {
+            narrow_down(workspace, exercise, failed) + &reveal(workspace, exercise, &hints)?
+        }
+    })
 }
 
-/// Names the lesson's step and the handout's section that a test belongs to.
-fn what_to_read(
-    package: &str,
-    test: &PublicTest,
-    section: Option<&str>,
-    step: Option<&Step>,
-) -> String {
-    let mut text = String::new();
-    if let Some(step) = step
-        && step.runs(test)
-    {
-        text += &format!("  Lesson   {step}\n           {}\n", step.place);
+/// Names the functions that are most worth reading, unless the failure's few changes do so already.
+fn narrow_down(workspace: &Workspace, exercise: &Exercise, failed: &[FailedTest]) -> String {
+    let changes = failed[0].changes.as_deref().unwrap_or_default();
+    if (1..=MAX_LISTED).contains(&changes.len()) {
+        return String::new();
     }
-    if let Some(heading) = section {
-        text += &format!("  Handout  {heading}\n           crates/{package}/README.md\n");
+    let mut ranked = suspects::rank(workspace, exercise, failed).unwrap_or_default();
+    if !changes.is_empty() {
+        ranked.retain(|it| changes.iter().any(|change| change.name == it.name));
     }
-    text
+    if ranked.is_empty() {
+        return String::new();
+    }
+    let text = "Going by the code that the failing and the passing tests run, read these first:";
+    wrap(text, "") + &evidence::list(&exercise.spec.package, &ranked)
 }
 
 /// Finds the handout's heading for a section number, a heading or a criterion's name.
@@ -262,7 +269,7 @@ fn reveal(
     let shown = first_unseen.map_or(hints.len(), |index| index + 1);
     let Some(latest) = hints[..shown].last() else {
         return Ok(format!(
-            "There are no hints. Read crates/{package}/README.md.\n"
+            "There are no hints for this. Read crates/{package}/README.md.\n"
         ));
     };
     let number = latest.section();
@@ -270,7 +277,7 @@ fn reveal(
     state::record(workspace.root(), package, change)?;
 
     let mut text = format!(
-        "{BOLD}{package}{BOLD:#}, {}, hint {shown} of {}:\n",
+        "{BOLD}{package}{BOLD:#}, {}, hint {shown} of {}. Things to check:\n",
         latest.criterion.passage,
         hints.len()
     );
@@ -287,7 +294,7 @@ fn reveal(
     }
     if shown == hints.len() {
         text += &format!(
-            "There are no more hints. Read section {number} of crates/{package}/README.md.\n"
+            "There are no more hints for section {number} of crates/{package}/README.md.\n"
         );
     }
     Ok(text)

@@ -14,6 +14,7 @@ mod excerpt;
 mod exit;
 mod freshness;
 mod hint;
+mod history;
 mod input;
 mod lesson;
 mod list;
@@ -84,9 +85,11 @@ fn run() -> Result<u8, Failure> {
         workspace.choose(request.exercise.as_deref(), &state)
     };
     match &request.command {
-        Command::Check { all } => match project {
-            Some(name) => project::check(&workspace, &name),
-            None => check::command(&workspace, exercise()?, *all),
+        Command::Check { all, step } => match (&project, step) {
+            (Some(_), Some(_)) => Err(Failure::usage("a project has no steps; leave out `--step`")),
+            (Some(name), None) => project::check(&workspace, name),
+            (None, Some(step)) => check::step_command(&workspace, exercise()?, *step, *all),
+            (None, None) => check::command(&workspace, exercise()?, *all),
         },
         Command::Watch => match project {
             Some(name) => watch::project(&workspace, &name),

@@ -22,6 +22,19 @@ pub fn failed_story(report: &[String]) -> Option<FailedStory> {
     })
 }
 
+/// Returns the names of all stories that fail in a simulation's report. It explains the first, and
+/// lists the others just before its last line.
+pub fn failing_stories(report: &[String]) -> Vec<String> {
+    let text = report[..report.len().saturating_sub(1)].join(" ");
+    let words_after = |start| {
+        let (_, rest) = text.split_once(start).unwrap_or_default();
+        rest.split([' ', ',', ':']).filter(|word| !word.is_empty())
+    };
+    let first = words_after("failed story ").take(1);
+    let names = first.chain(words_after("also failing:"));
+    names.map(str::to_owned).collect()
+}
+
 /// Finds the seed in the report of a failed simulation.
 pub fn seed(report: &str) -> Option<&str> {
     report.lines().find_map(|line| {

@@ -12,23 +12,33 @@ pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreac
     let sections = lesson
         .passages
         .chunk_by(|_, next| next.heading.as_ref().is_some_and(is_subsection));
+    let sections: Vec<_> = sections.collect();
+    let listed = rules::lesson::listed_filters(&lesson.text);
 
     let mut has_steps = false;
-    for section in sections {
-        let step = section[0]
-            .heading
-            .as_ref()
-            .and_then(|it| section_number(&it.text));
-        has_steps |= step.is_some();
+    for (index, section) in sections.iter().enumerate() {
+        let heading = section[0].heading.as_ref();
+        let step = heading.and_then(|it| section_number(&it.text));
+        let next = sections.get(index + 1);
+        let lines = section[0].line()..next.map_or(usize::MAX, |next| next[0].line());
+
+        // A listed filter selects what it would as an argument of `cargo test`.
+        let lists = listed.iter().filter(|it| lines.contains(&it.line));
+        let lists = lists.map(|filter| Command {
+            line: filter.line,
+            has_prompt: true,
+            words: vec!["test", "-p", context.exercise, filter.text],
+        });
+        let mut all: Vec<_> = lists.collect();
+        let has_list = !all.is_empty();
+        all.extend(section.iter().flat_map(commands));
+
         let mut has_test = false;
-        for command in section.iter().flat_map(commands) {
-            let selected = selected_tests(&command, context, &mut breaches);
-            let Some(step) = step else {
+        for command in &all {
+            let selected = selected_tests(command, context, &mut breaches);
+            let (Some(step), true) = (step, command.has_prompt) else {
                 continue;
             };
-            if !command.has_prompt {
-                continue;
-            }
             has_test |= !selected.is_empty();
             for test in selected {
                 let first = *steps_of_tests.entry(test).or_insert(step);
@@ -41,13 +51,30 @@ pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreac
                 }
             }
         }
-        if !has_test && let Some(step) = step {
-            breaches.push(HandoutBreach::at(
-                section[0].line(),
-                format!("step {step} has no test"),
-                format!("end it with `$ cargo test -p {} FILTER`", context.exercise),
-            ));
-        }
+
+        let Some(step) = step else {
+            continue;
+        };
+        has_steps = true;
+        let step = step.to_string();
+        let own_check = ["xtask", "check", context.exercise, "--step", &step];
+        let is_last = !sections[index + 1..].iter().any(|later| {
+            let heading = later[0].heading.as_ref();
+            heading.is_some_and(|it| section_number(&it.text).is_some())
+        });
+        let runs_list =
+            |it: &Command<'_>| it.words == own_check || is_last && it.words == own_check[..3];
+        let (problem, remedy) = if !has_test {
+            let remedy = "list its tests in a comment like `<!-- tests: FILTER -->`";
+            ("has no test", remedy.to_owned())
+        } else if has_list && !all.iter().any(runs_list) {
+            let remedy = format!("end it with `$ cargo {}`", own_check.join(" "));
+            ("has no command that runs its tests", remedy)
+        } else {
+            continue;
+        };
+        let message = format!("step {step} {problem}");
+        breaches.push(HandoutBreach::at(lines.start, message, remedy));
     }
 
     if !has_steps {

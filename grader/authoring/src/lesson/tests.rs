@@ -21,8 +21,9 @@ $ cargo xtask why votes twice
 ```
 ## 2. Who wins?
 ```console
-$ cargo test -p votes a_majority_wins
+$ cargo xtask check votes --step 2
 ```
+<!-- tests: a_majority_wins -->
 ## Read next
 [A paper](https://example.org/paper.pdf#page=2)
 ";
@@ -65,7 +66,8 @@ fn problems(old: &str, new: &str) -> Vec<String> {
 fn a_correct_lesson_passes() {
     for (old, new) in [
         ("figure", &*"─".repeat(80)),
-        ("a_majority_wins", "-- wins --skip ballots"),
+        (" --step 2", ""),
+        ("ballots::", "-- _wins --skip count"),
         ("ballots::", "-- one_each first_wins"),
     ] {
         assert_eq!(problems(old, new), [""; 0]);
@@ -78,9 +80,19 @@ fn each_step_has_tests_of_its_own() {
         (
             "a_majority_wins",
             "wins",
-            "17: steps 1 and 2 both select the test `ballots::first_wins`",
+            "19: steps 1 and 2 both select the test `ballots::first_wins`",
         ),
         ("a_majority_wins", "", "15: step 2 has no test"),
+        (
+            "--step 2",
+            "--step 1",
+            "15: step 2 has no command that runs its tests",
+        ),
+        (
+            " -->\n## Read",
+            "\ntwo -->\n## Read",
+            "19: the filter `two` selects no public test",
+        ),
         (
             "ballots::",
             "-- one_each two",
@@ -143,9 +155,9 @@ fn files_and_headings_exist_for_students() {
 fn a_drawing_exists_and_has_a_description() {
     let shown = |image: &str| problems("## Read next", &format!("{image}\n## Read next"));
     assert_eq!(shown("![Two\n`votes`.](../drawings/votes.svg)"), [""; 0]);
-    let missing = "19: the lesson shows `../drawings/vote.svg`, which does not exist";
+    let missing = "20: the lesson shows `../drawings/vote.svg`, which does not exist";
     assert_eq!(shown("![Votes.](../drawings/vote.svg)"), [missing]);
-    let undescribed = "19: the image `../drawings/votes.svg` has no description";
+    let undescribed = "20: the image `../drawings/votes.svg` has no description";
     assert_eq!(shown("![ ](../drawings/votes.svg) Text."), [undescribed]);
 }
 

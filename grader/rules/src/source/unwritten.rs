@@ -2,7 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use syn::visit::{self, Visit};
+use proc_macro2::LineColumn;
+use syn::visit::Visit;
 
 use super::{Place, SourceTree};
 
@@ -27,90 +28,44 @@ impl SourceTree {
     #[must_use]
     pub fn unwritten_functions(&self) -> Vec<Unwritten> {
         let mut found = Vec::new();
-        for file in self.files() {
-            let mut finder = Finder {
-                file: &file.path,
-                owner: None,
-                function: None,
-                found: &mut found,
+        for definition in self.definitions() {
+            let Some(body) = definition.body else {
+                continue;
             };
-            finder.visit_file(&file.ast);
+            let mut first = FirstPlaceholder(None);
+            first.visit_block(body);
+            let Some(start) = first.0 else {
+                continue;
+            };
+
+            let braces = body.brace_token.span;
+            let is_stub = match body.stmts.first() {
+                Some(syn::Stmt::Macro(statement)) => placeholder(&statement.mac).is_some(),
+                Some(syn::Stmt::Expr(syn::Expr::Macro(tail), _)) => {
+                    placeholder(&tail.mac).is_some()
+                }
+                _ => false,
+            };
+            found.push(Unwritten {
+                name: definition.name,
+                place: Place::new(definition.file, start.line, start.column + 1),
+                lines: braces.open().start().line..=braces.close().end().line,
+                is_stub,
+            });
         }
+        found.sort_by(|one, other| one.place.cmp(&other.place));
         found
     }
 }
 
-struct Finder<'a> {
-    file: &'a str,
-    /// The type or trait whose items are being visited.
-    owner: Option<String>,
-    /// The function that is being visited, until its first placeholder is found.
-    function: Option<Unwritten>,
-    found: &'a mut Vec<Unwritten>,
-}
+/// Finds the first placeholder of a body, outside the items that are nested in it.
+struct FirstPlaceholder(Option<LineColumn>);
 
-impl Finder<'_> {
-    fn visit_body(&mut self, signature: &syn::Signature, body: &syn::Block) {
-        let owner = self.owner.take();
-        let name = match &owner {
-            Some(owner) => format!("{owner}::{}", signature.ident),
-            None => signature.ident.to_string(),
-        };
-        let braces = body.brace_token.span;
-        let is_stub = match body.stmts.first() {
-            Some(syn::Stmt::Macro(statement)) => placeholder(&statement.mac).is_some(),
-            Some(syn::Stmt::Expr(syn::Expr::Macro(tail), _)) => placeholder(&tail.mac).is_some(),
-            _ => false,
-        };
-        let outer = self.function.replace(Unwritten {
-            name,
-            place: Place::new(self.file, 0, 0),
-            lines: braces.open().start().line..=braces.close().end().line,
-            is_stub,
-        });
-        self.visit_block(body);
-        self.function = outer;
-        self.owner = owner;
-    }
-}
-
-impl Visit<'_> for Finder<'_> {
-    fn visit_item_impl(&mut self, item: &syn::ItemImpl) {
-        if let syn::Type::Path(ty) = &*item.self_ty {
-            self.owner = ty.path.segments.last().map(|it| it.ident.to_string());
-        }
-        visit::visit_item_impl(self, item);
-        self.owner = None;
-    }
-
-    fn visit_item_trait(&mut self, item: &syn::ItemTrait) {
-        self.owner = Some(item.ident.to_string());
-        visit::visit_item_trait(self, item);
-        self.owner = None;
-    }
-
-    fn visit_item_fn(&mut self, item: &syn::ItemFn) {
-        self.visit_body(&item.sig, &item.block);
-    }
-
-    fn visit_impl_item_fn(&mut self, item: &syn::ImplItemFn) {
-        self.visit_body(&item.sig, &item.block);
-    }
-
-    fn visit_trait_item_fn(&mut self, item: &syn::TraitItemFn) {
-        if let Some(body) = &item.default {
-            self.visit_body(&item.sig, body);
-        }
-    }
+impl Visit<'_> for FirstPlaceholder {
+    fn visit_item(&mut self, _: &syn::Item) {}
 
     fn visit_macro(&mut self, call: &syn::Macro) {
-        if let Some(name) = placeholder(call)
-            && let Some(function) = self.function.take()
-        {
-            let start = name.span().start();
-            let place = Place::new(self.file, start.line, start.column + 1);
-            self.found.push(Unwritten { place, ..function });
-        }
+        self.0 = self.0.or(placeholder(call).map(|name| name.span().start()));
     }
 }
 

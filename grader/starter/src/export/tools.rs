@@ -164,7 +164,7 @@ fn data_files(
         let mut tests = public_tests::list(&exercise.public_files()?, &handout);
         let lesson = exercise.version_folder().join(super::exercise::LESSON);
         if lesson.exists() {
-            public_tests::sort_by_lesson(&mut tests, &read(&lesson)?);
+            public_tests::sort_by_lesson(&mut tests, &exercise.name, &read(&lesson)?);
         }
         Ok::<_, ExportError>(catalogue::Exercise {
             spec: exercise.spec.for_students(),

@@ -7,6 +7,8 @@ use crate::excerpt;
 const MAX_MESSAGE_LINES: usize = 20;
 /// The panic message of `todo!()`.
 const TODO_MESSAGE: &str = "not yet implemented";
+/// How the message begins with which `test_kit::watch_steps` reports a hang.
+const HANG_MESSAGE: &str = "every call should return";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cause {
@@ -20,13 +22,20 @@ pub struct Cause {
 pub enum Kind {
     /// The test has reached a `todo!()`.
     Todo,
-    /// The student's code panics, crashes or hangs. No rule of the handout explains that.
-    PanicOrHang,
+    /// The student's code panics or crashes.
+    Panic,
+    /// A call does not return.
+    Hang,
     /// An assertion of the test has failed.
     Assertion,
 }
 
 impl Cause {
+    /// Whether the code has stopped in a way that no rule of the handout explains.
+    pub fn is_panic_or_hang(&self) -> bool {
+        matches!(self.kind, Kind::Panic | Kind::Hang)
+    }
+
     /// Explains a failed run. A panic in the student's code takes priority, because a later panic
     /// or timeout in the test is only its consequence.
     pub fn diagnose(finished: &Finished, transcript: &Transcript, program: &Program) -> Self {
@@ -46,7 +55,9 @@ impl Cause {
         let (kind, message) = if text.starts_with(TODO_MESSAGE) {
             (Kind::Todo, "the test has reached a `todo!()`".to_owned())
         } else if students_panic.is_some() {
-            (Kind::PanicOrHang, format!("your code panics: {text}"))
+            (Kind::Panic, format!("your code panics: {text}"))
+        } else if text.starts_with(HANG_MESSAGE) {
+            (Kind::Hang, text)
         } else {
             (Kind::Assertion, relabel_comparison(&text))
         };
@@ -73,10 +84,15 @@ impl Cause {
                  never sent"
             ),
         };
+        let kind = if finished.has_ended {
+            Kind::Panic
+        } else {
+            Kind::Hang
+        };
         Self {
             message,
             place: None,
-            kind: Kind::PanicOrHang,
+            kind,
         }
     }
 }

@@ -3,6 +3,7 @@
 use rules::catalogue::{Exercise, PublicTest, section_number};
 
 use super::cause::{Cause, Kind};
+use crate::history::Change;
 use crate::report_text;
 use crate::state::Score;
 
@@ -46,6 +47,8 @@ pub enum Outcome {
         /// Whether the sources differ from the starter.
         is_started: bool,
         story_fails: bool,
+        /// The number of the lesson's step that the student has reached.
+        step: Option<usize>,
     },
 }
 
@@ -54,6 +57,10 @@ pub struct FailedTest {
     pub test: PublicTest,
     pub cause: Cause,
     pub printed: Vec<String>,
+    /// The formatted backtrace of a panic or a hang. Only the first failure has one.
+    pub backtrace: Option<String>,
+    /// What has changed since the test last passed. Only the first failure has this.
+    pub changes: Option<Vec<Change>>,
 }
 
 impl FailedTest {
@@ -94,11 +101,15 @@ impl Outcome {
         matches!(self, Self::Tested { .. } | Self::EarlierExerciseBroken(_))
     }
 
-    pub fn first_failure(&self) -> Option<&FailedTest> {
+    pub fn failures(&self) -> &[FailedTest] {
         match self {
-            Self::Tested { failed, .. } => failed.first(),
-            _ => None,
+            Self::Tested { failed, .. } => failed,
+            _ => &[],
         }
+    }
+
+    pub fn first_failure(&self) -> Option<&FailedTest> {
+        self.failures().first()
     }
 
     /// How many of the public tests pass.

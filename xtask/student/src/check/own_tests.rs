@@ -61,7 +61,8 @@ impl OwnTests<'_> {
                 if let Some(first) = failed.first_mut()
                     && let Some(again) = tests.run(&first.test, is_obsolete)?
                 {
-                    *first = again;
+                    first.cause = again.cause;
+                    first.printed = again.printed;
                 }
             }
             Ok(Build::Binary(_)) => {}

@@ -4,6 +4,7 @@ use rules::catalogue::Exercise;
 use rules::rerun::CAN_LIMIT_MEMORY;
 
 use super::cause::Kind;
+use super::evidence::describe_changes;
 use super::outcome::{Checked, FailedTest, Outcome};
 use crate::excerpt::last_lines;
 use crate::terminal::{BAD, BOLD, FAINT, GOOD, mark_failed, wrap};
@@ -38,7 +39,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise, outcome: &Outcome) -> Stri
         };
     }
     match outcome.first_failure() {
-        Some(failure) if failure.cause.kind != Kind::PanicOrHang => {
+        Some(failure) if !failure.cause.is_panic_or_hang() => {
             "Your grade comes from the hidden tests. If you are stuck, run `cargo xtask hint`.\n"
                 .to_owned()
         }
@@ -123,7 +124,7 @@ fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) -> Vec
             // If several tests panic at the same place, report only the first.
             let mut places = std::collections::BTreeSet::new();
             let is_new = |test: &&FailedTest| match &test.cause.place {
-                Some(place) if test.cause.kind == Kind::PanicOrHang => places.insert(place.clone()),
+                Some(place) if test.cause.kind == Kind::Panic => places.insert(place.clone()),
                 _ => true,
             };
             failed
@@ -136,7 +137,7 @@ fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) -> Vec
 }
 
 /// Summarises the stages on one line, up to the first that failed.
-pub fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
+fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
     let stages = match outcome {
         Outcome::Unreadable(_) => format!("{BAD}the sources cannot be read{BAD:#}"),
         Outcome::Refused(_) => format!("{BAD}the grader would refuse this code{BAD:#}"),
@@ -174,12 +175,14 @@ fn failed_test(exercise: &Exercise, failed: &FailedTest, printed_lines: usize) -
     let function = test.name.rsplit("::").next().unwrap_or_default();
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
     if let Some(section) = failed.section(exercise)
-        && cause.kind != Kind::PanicOrHang
+        && !cause.is_panic_or_hang()
     {
         text += &format!("  (handout {section})");
     }
     text += &format!("\n{}", wrap(&cause.message, "  "));
-    if let Some(place) = &cause.place {
+    if let Some(backtrace) = &failed.backtrace {
+        text += backtrace;
+    } else if let Some(place) = &cause.place {
         text += &format!("  at {place}\n");
     }
     if !failed.printed.is_empty() {
@@ -190,6 +193,9 @@ fn failed_test(exercise: &Exercise, failed: &FailedTest, printed_lines: usize) -
             ""
         };
         text += &format!("  The test printed:\n{gap}{lines}");
+    }
+    if let Some(changes) = &failed.changes {
+        text += &describe_changes("This test", package, changes);
     }
     text + &format!(
         "  {FAINT}To rerun this test: cargo xtask replay {package} {function}{FAINT:#}\n"

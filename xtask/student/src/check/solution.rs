@@ -108,13 +108,27 @@ impl<'a> Solution<'a> {
 
         let sources = tree.texts();
         Ok(Ok(Compiled {
-            tests: TestBinary {
-                program: test_process::program(&binary, self.workspace, self.exercise),
-                module: stage::PUBLIC,
-            },
+            tests: self.tests_in(&binary),
             warnings: warnings::worth_showing(binary.warnings, self.package, library, &sources),
             sources,
         }))
+    }
+
+    /// Builds the public tests with `sources` that report which code is reached.
+    pub fn build_traced(&self, sources: Files) -> Option<TestBinary> {
+        let own = self.own_earlier_sources().ok()?.ok()?;
+        let staged = stage::with_tests(sources, "");
+        match self.stage().build(&staged, Earlier::OwnTraced(&own)).ok()? {
+            Build::Binary(binary) => Some(self.tests_in(&binary)),
+            Build::Errors(_) => None,
+        }
+    }
+
+    fn tests_in(&self, binary: &Binary) -> TestBinary {
+        TestBinary {
+            program: test_process::program(binary, self.workspace, self.exercise),
+            module: stage::PUBLIC,
+        }
     }
 
     /// Whether a test failed inside the student's solution to an earlier exercise.
@@ -212,19 +226,26 @@ impl<'a> Solution<'a> {
     /// Builds against the student's own solutions to earlier exercises. The inner error lists the
     /// problems that prevent this.
     fn build_with_own(&self, staged: &Files) -> Result<Result<Binary, Vec<String>>, Failure> {
-        let mut own = BTreeMap::new();
-        for name in &self.earlier {
-            match sources::library(&self.workspace.folder_of(name))? {
-                Ok(library) => {
-                    own.insert(*name, library);
-                }
-                Err(message) => return Ok(Err(vec![format!("{name}: {message}")])),
-            }
-        }
+        let own = match self.own_earlier_sources()? {
+            Ok(own) => own,
+            Err(problem) => return Ok(Err(vec![problem])),
+        };
         Ok(match self.stage().build(staged, Earlier::Own(&own))? {
             Build::Binary(binary) => Ok(binary),
             Build::Errors(errors) => Err(rendered(errors)),
         })
+    }
+
+    /// Reads the student's solutions to earlier exercises. The inner error names an unreadable one.
+    fn own_earlier_sources(&self) -> Result<Result<BTreeMap<&str, Files>, String>, Failure> {
+        let mut own = BTreeMap::new();
+        for name in &self.earlier {
+            match sources::library(&self.workspace.folder_of(name))? {
+                Ok(library) => own.insert(*name, library),
+                Err(message) => return Ok(Err(format!("{name}: {message}"))),
+            };
+        }
+        Ok(Ok(own))
     }
 
     /// Returns notes on why the code might compile with `cargo test`, but not for the grader.

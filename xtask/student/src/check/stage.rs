@@ -22,6 +22,8 @@ pub const PROBES: &str = "prototype.rs";
 const STAGED_CODEGEN_UNITS: u32 = 255;
 /// Keeps the builds of earlier exercises' starters apart from the staged solutions.
 const STARTER_CODEGEN_UNITS: u32 = 254;
+/// Keeps the build that traces the code apart from the one that checks it.
+const TRACED_CODEGEN_UNITS: u32 = 253;
 
 /// Which version of the earlier exercises to build against.
 #[derive(Clone, Copy)]
@@ -30,6 +32,8 @@ pub enum Earlier<'a> {
     Starters,
     /// The student's own sources, by exercise.
     Own(&'a BTreeMap<&'a str, Files>),
+    /// Like `Own`, for a build that traces which code the tests reach.
+    OwnTraced(&'a BTreeMap<&'a str, Files>),
 }
 
 pub struct Stage<'a> {
@@ -49,6 +53,7 @@ impl Stage<'_> {
         let suffix = match earlier {
             Earlier::Starters => "",
             Earlier::Own(_) => ".own",
+            Earlier::OwnTraced(_) => ".traced",
         };
         let folder = self
             .root
@@ -68,7 +73,7 @@ impl Stage<'_> {
         for name in used.map(String::as_str).chain([self.package]) {
             let students_sources = match earlier {
                 _ if name == self.package => Some(sources),
-                Earlier::Own(own) => own.get(name),
+                Earlier::Own(own) | Earlier::OwnTraced(own) => own.get(name),
                 Earlier::Starters => None,
             };
             let mut package = self.package_files(name, students_sources);
@@ -77,6 +82,8 @@ impl Stage<'_> {
             let is_starter = students_sources.is_none() && self.earlier_exercises.contains(&name);
             let units = if is_starter {
                 STARTER_CODEGEN_UNITS
+            } else if name == self.package && matches!(earlier, Earlier::OwnTraced(_)) {
+                TRACED_CODEGEN_UNITS
             } else {
                 STAGED_CODEGEN_UNITS
             };

@@ -11,6 +11,7 @@ use super::test_process::{self, not_run};
 use crate::cargo::{self, Build, Purpose};
 use crate::excerpt;
 use crate::exit::Failure;
+use crate::lesson::Lesson;
 use crate::report_text::{self, FailedStory};
 use crate::workspace::Workspace;
 
@@ -23,15 +24,18 @@ const MAX_SIMULATION_LINES: usize = 4;
 #[derive(Default)]
 pub struct Stories {
     pub one_fails: bool,
+    /// Whether the stories and the runs with random faults have all been tried, and have passed.
+    pub all_pass: bool,
     pub notes: Vec<String>,
 }
 
 /// Runs the stories. They are skipped while a public test panics, hangs or reaches a `todo!()`,
-/// because they would fail in the same way.
+/// because they would fail in the same way. `step` is the student's step of the lesson.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,
     failed: &[FailedTest],
+    step: Option<usize>,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Stories, Failure> {
     let Some(package) = workspace.story_package(exercise) else {
@@ -54,6 +58,7 @@ pub fn check(
             )];
             return Ok(Stories {
                 one_fails: true,
+                all_pass: false,
                 notes,
             });
         }
@@ -66,14 +71,34 @@ pub fn check(
     };
     let mut stories = Stories {
         one_fails: !has_passed,
+        all_pass: false,
         notes: vec![shown.trim_end().to_owned()],
     };
+
+    // While the lesson is unfinished, its later stories are expected to fail.
+    let lesson = Lesson::read(workspace, exercise);
+    let failing = report_text::failing_stories(&report);
+    let describe_if_later = |name: &String| {
+        let needed = lesson.step_of_story(name)?.number;
+        (!failed.is_empty() && needed > step?).then(|| format!("{name} (step {needed})"))
+    };
+    let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
+    if !later.is_empty() {
+        if later.len() == failing.len() {
+            stories.one_fails = false;
+            stories.notes = report.last().cloned().into_iter().collect();
+        }
+        let names = later.join(", ");
+        let note = format!("These stories need a later step of the lesson: {names}.");
+        stories.notes.push(note);
+    }
 
     // Random faults are worth trying only once everything else passes.
     if !has_passed || !failed.is_empty() {
         return Ok(stories);
     }
     let mut random = run(&program, &[], is_obsolete)?;
+    stories.all_pass = random.has_passed;
     if !random.has_passed && !is_obsolete() {
         random.report.truncate(MAX_SIMULATION_LINES);
         stories.one_fails = true;

@@ -39,8 +39,9 @@ pub struct TestBinary {
 
 impl TestBinary {
     pub fn program_of(&self, test: &PublicTest) -> Program {
-        // The program's own limit decides, so that of `test-kit` must not end the test earlier.
-        let mut program = self.program.with(STEP_SECONDS_VARIABLE, u32::MAX);
+        // The program's own limits decide, so those of `test-kit` must not end the test earlier.
+        let program = self.program.with(STEP_SECONDS_VARIABLE, u32::MAX);
+        let mut program = program.with("SPLITBRAIN_MEMORY_MIB", program.memory_mib);
         let name = format!("{}::{}", self.module, test.name);
         let arguments = [
             "--exact",
@@ -91,6 +92,8 @@ impl TestBinary {
             test: test.clone(),
             cause,
             printed: prints.collect(),
+            backtrace: None,
+            changes: None,
         }))
     }
 }

@@ -3,10 +3,13 @@
 use std::path::PathBuf;
 
 use rules::catalogue::{self, Exercise};
+use rules::source::Files;
 use serde::Deserialize;
 
 use crate::exit::Failure;
+use crate::history::History;
 use crate::state::{self, State};
+use crate::terminal::{mark_failed, wrap};
 use crate::workspace::Workspace;
 use crate::{input, report_text, sources};
 
@@ -39,6 +42,15 @@ pub struct Finding {
     pub subject: String,
     pub message: String,
     pub remedy: Option<String>,
+}
+
+impl Finding {
+    /// Formats the subject, the message and the remedy.
+    pub fn describe(&self) -> String {
+        mark_failed(&self.subject)
+            + &wrap(&self.message, "  ")
+            + &wrap(self.remedy.as_deref().unwrap_or_default(), "  ")
+    }
 }
 
 #[derive(Deserialize)]
@@ -102,6 +114,10 @@ impl LastGrade {
         self.criteria.iter().flat_map(|criterion| &criterion.tests)
     }
 
+    pub fn known_mistakes(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|it| it.kind == "known_mistake")
+    }
+
     pub fn breaks_a_rule(&self) -> bool {
         !self.broken_rules.is_empty()
     }
@@ -127,6 +143,22 @@ impl LastGrade {
 pub fn report_path(workspace: &Workspace, exercise: &Exercise) -> PathBuf {
     let path = format!("target/reports/{}.json", exercise.spec.package);
     workspace.root().join(path)
+}
+
+/// Adds the hidden tests that have just passed on the `graded` code to the history.
+pub fn remember_passes(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    graded: &Files,
+) -> Result<(), Failure> {
+    let Some(grade) = LastGrade::read(workspace, exercise) else {
+        return Ok(());
+    };
+    let passed = grade.test_results().filter(|it| it.status == "passed");
+    let keys: Vec<String> = passed.map(|it| catalogue::test_key(&it.name)).collect();
+    let mut history = History::load(workspace, exercise);
+    history.add_passes(keys.iter().map(String::as_str), graded);
+    history.store(workspace, exercise)
 }
 
 /// Notes which code is about to be graded.

@@ -12,8 +12,8 @@ pub struct Hint<'a> {
     pub text: &'a str,
 }
 
-impl Hint<'_> {
-    pub fn section(&self) -> &str {
+impl<'a> Hint<'a> {
+    pub fn section(&self) -> &'a str {
         section_number(&self.criterion.passage)
     }
 

@@ -1,19 +1,67 @@
-//! Reads from a public test's doc comment which of its section's hints fit it.
-//!
-//! The comment begins like `Section 1.5, hint 2.`, `Section 1.5, hints 1 and 3.` or
-//! `Section 1.5, no hint.` After a plain `Section 1.5.`, all hints fit.
+//! Puts the hints for a failed test in order: those that its author has selected for it, and then
+//! the rest of its section.
 
-use rules::catalogue::selected_hints;
+use rules::catalogue::{self, Exercise, HintsByTest, selected_hints};
 use rules::source::Files;
 
-/// Returns the numbers of the hints that the test selects, or `None` if it makes no selection.
-/// `files` are the exercise's files, and `test` is a name like `file::function`.
-pub fn hint_numbers(files: &Files, test: &str) -> Option<Vec<usize>> {
+use super::list::{Hint, all_hints, section_hints};
+use crate::check::FailedTest;
+use crate::course::LastGrade;
+use crate::report_text::cited_sections;
+
+/// Returns the hints for a public test. `files` are the exercise's files.
+pub fn for_public_test<'a>(
+    exercise: &'a Exercise,
+    files: &Files,
+    failed: &FailedTest,
+) -> Vec<Hint<'a>> {
+    let section = failed.section(exercise);
+    let mut hints = section_hints(&exercise.spec, section.unwrap_or_default());
+    // A test selects only among the hints of its own section.
+    if section == failed.test.section.as_deref()
+        && let Some(numbers) = hint_numbers(files, &failed.test.name)
+    {
+        hints.sort_by_key(|hint| !numbers.contains(&hint.number));
+    }
+    hints
+}
+
+/// Reads the numbers from a test's doc comment like `Section 1.5, hints 1 and 3.`
+fn hint_numbers(files: &Files, test: &str) -> Option<Vec<usize>> {
     let (module, function) = test.rsplit_once("::")?;
     let source = files.get(&format!("public/{}.rs", module.replace("::", "/")))?;
     let (before, _) = source.split_once(&format!("fn {function}("))?;
     let (_, comment) = before.rsplit_once("/// Section ")?;
     selected_hints(comment.lines().next()?)
+}
+
+/// Returns the hints for a hidden test. `table` is the exercise's `hints.json`.
+pub fn for_hidden_test<'a>(
+    exercise: &'a Exercise,
+    table: &HintsByTest,
+    grade: &LastGrade,
+    test: &str,
+) -> Option<Vec<Hint<'a>>> {
+    let (criterion, failure) = grade.criteria.iter().find_map(|criterion| {
+        let result = criterion.tests.iter().find(|result| result.name == test)?;
+        Some((criterion, result))
+    })?;
+    let cited = cited_sections(failure.message.as_deref().unwrap_or_default());
+    let ids = table.get(&catalogue::test_key(test));
+    let position = |hint: &Hint<'_>| ids?.iter().position(|id| *id == hint.id());
+
+    let selected = all_hints(&exercise.spec)
+        .filter(|hint| position(hint).is_some() || hint.criterion.name == criterion.name);
+    let sections: Vec<&str> = selected.map(|hint| hint.section()).collect();
+    let mut hints: Vec<Hint<'_>> = all_hints(&exercise.spec)
+        .filter(|hint| sections.contains(&hint.section()) || cited.contains(&hint.section()))
+        .collect();
+    // One test may catch many mistakes, so the section that its failure cites comes first.
+    hints.sort_by_key(|hint| {
+        let place = position(hint).unwrap_or(usize::MAX);
+        (!cited.contains(&hint.section()), place)
+    });
+    Some(hints)
 }
 
 #[cfg(test)]

@@ -1,16 +1,12 @@
 //! Formats a replay: the calls, the student's output between them, and how the run ended.
 
-use std::path::Path;
-
 use rules::rerun::{Line, Rerun, Transcript};
-use rules::source::{Enclosing, Place};
 
+use crate::check::backtrace;
 use crate::excerpt::{self, last_lines};
-use crate::input;
 use crate::report_text;
 use crate::simulation::sources_folder;
-use crate::sources;
-use crate::terminal::{FAINT, mark_failed, wrap};
+use crate::terminal::{FAINT, mark_failed};
 use crate::workspace::Workspace;
 
 const MAX_TRANSCRIPT_LINES: usize = 40;
@@ -84,7 +80,7 @@ pub fn failure(
         let mut text = mark_failed(&format!("Your code panics: {message}"));
         text += &match panic.frames.as_slice() {
             [] => format!("  at {}\n", panic.place),
-            frames => backtrace(workspace, folder, frames),
+            frames => backtrace::frames(workspace.root(), folder, frames, MAX_FRAMES),
         };
         if has_own_result {
             text += &report;
@@ -117,49 +113,5 @@ fn crash_or_hang(workspace: &Workspace, package: &str, rerun: &Rerun) -> String 
             rerun.program.limit
         ),
     });
-    text + &match rerun.stack().map(|stack| stack.frames).as_deref() {
-        None if cfg!(target_os = "linux") => wrap(
-            "To see the line here, install gdb. It must be allowed to trace programs, which some \
-             containers forbid.",
-            "  ",
-        ),
-        None => "  To find the line, run it in a debugger and interrupt it.\n".to_owned(),
-        Some([]) if has_await(&workspace.root().join(folder).join(package)) => wrap(
-            "None of your functions is running. Look for an `.await` that never completes.",
-            "  ",
-        ),
-        Some([]) => wrap(
-            "None of your functions was running when the test was stopped, so the test may be \
-             calling them without end. Look for a result or a message that keeps it going.",
-            "  ",
-        ),
-        Some(frames) => backtrace(workspace, folder, frames),
-    }
-}
-
-/// Whether the library of the crate in `folder` awaits anything.
-fn has_await(folder: &Path) -> bool {
-    match sources::library(folder) {
-        Ok(Ok(files)) => files.values().any(|text| text.contains(".await")),
-        _ => false,
-    }
-}
-
-fn backtrace(workspace: &Workspace, folder: &str, frames: &[Place]) -> String {
-    let mut text = String::new();
-    for (depth, frame @ Place { file, line, .. }) in frames.iter().take(MAX_FRAMES).enumerate() {
-        let source =
-            input::read_optional(&workspace.root().join(folder).join(file)).unwrap_or_default();
-        let function = Enclosing::of(&source, frame).in_function();
-        let code = source
-            .lines()
-            .nth((*line as usize).saturating_sub(1))
-            .unwrap_or_default();
-        let relation = if depth == 0 { "at" } else { "called from" };
-        text += &format!(
-            "  {relation} {folder}/{file}:{line}{function}\n      {FAINT}{}{FAINT:#}\n",
-            excerpt::line(code.trim())
-        );
-    }
-    text
+    text + &backtrace::from_debugger(workspace.root(), folder, package, rerun, MAX_FRAMES)
 }

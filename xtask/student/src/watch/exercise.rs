@@ -136,12 +136,9 @@ impl<'a> Session<'a, '_> {
     fn set_result(&mut self, result: Result<Checked, Failure>) {
         // Code that does not compile stays at the step that it had reached.
         if let Ok(checked) = &result
-            && let Outcome::Tested { failed, .. } = &checked.outcome
+            && let Outcome::Tested { step, .. } = checked.outcome
         {
-            self.view.step = match failed.first() {
-                Some(failure) => self.lesson.step_of(&failure.test),
-                None => self.lesson.last_step(),
-            };
+            self.view.step = step.and_then(|number| self.lesson.step(number));
         }
         self.view.result = result;
     }

@@ -9,7 +9,7 @@ use rules::rerun::{IsObsolete, Line};
 use crate::check::{self, Cause, Kind};
 use crate::course::{self, Finding, LastGrade};
 use crate::exit::Failure;
-use crate::terminal::{self, BAD, BOLD, GOOD, StatusLine, wrap};
+use crate::terminal::{BAD, BOLD, GOOD, StatusLine, wrap};
 use crate::workspace::Workspace;
 use crate::{excerpt, report_text};
 
@@ -112,7 +112,7 @@ pub fn versions(grade: &LastGrade, retest: &Retest) -> Vec<String> {
             message,
             &printed[..],
         ),
-        _ if test.is_empty() => return vec![describe(finding)],
+        _ if test.is_empty() => return vec![finding.describe()],
         _ => (finding.subject.clone(), &finding.message, &[][..]),
     };
 
@@ -145,25 +145,17 @@ pub fn versions(grade: &LastGrade, retest: &Retest) -> Vec<String> {
 /// Names the known mistakes that the graded code may have.
 pub fn known_mistakes(grade: &LastGrade) -> Vec<String> {
     grade
-        .findings
-        .iter()
-        .filter(|finding| finding.kind == "known_mistake")
+        .known_mistakes()
         .map(|finding| format!("{BOLD}?{BOLD:#} {}\n", wrap(&finding.subject, "  ").trim()))
         .collect()
 }
 
 /// Returns all findings in full. The first comes last, so that it does not scroll away.
 pub fn all(grade: &LastGrade, retest: &Retest) -> String {
-    let others = grade.findings.iter().skip(1).rev().map(describe);
+    let others = grade.findings.iter().skip(1).rev().map(Finding::describe);
     let first = versions(grade, retest).into_iter().next();
     others
         .chain(first)
         .map(|text| format!("\n{text}"))
         .collect()
-}
-
-fn describe(finding: &Finding) -> String {
-    terminal::mark_failed(&finding.subject)
-        + &wrap(&finding.message, "  ")
-        + &wrap(finding.remedy.as_deref().unwrap_or_default(), "  ")
 }

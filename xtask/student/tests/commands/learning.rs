@@ -9,6 +9,9 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
     let first = workspace.run("hint");
     first.expect(0, &["1.2 Majorities, hint 1 of 2", "What is half of four"]);
     assert!(!first.text.contains("Add one."), "{}", first.text);
+    // The failing test does not call `is_decided`.
+    let suspects = "first:\n    majority  crates/quorum/src/nodes.rs:1\nquorum, 1.2";
+    first.expect(0, &[suspects]);
     workspace
         .run("hint 1.2")
         .expect(0, &["hint 2 of 2", "Add one.", "no more hints"]);
@@ -29,42 +32,47 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
 #[cfg(unix)]
 #[test]
 fn after_a_grade_the_hint_belongs_to_the_first_finding() {
-    const MAJORITY: &str = "majorities::a_majority_is_more_than_half";
     const DECISION: &str = "decisions::a_majority_decides";
     let workspace = Workspace::new();
     workspace.start("/bin/sh".as_ref());
     workspace.solve("nodes / 2 + 1");
-    let hint_after = |kind: &str, majority_status: &str, message: &str| {
+    let hint_after = |kinds: &[&str], message: &str| {
+        let finding = |kind| {
+            serde_json::json!({
+                "kind": kind, "subject": kind, "message": message,
+                "remedy": format!("cargo xtask replay quorum {DECISION}"),
+            })
+        };
         let report = serde_json::json!({"verdicts": [{
             "exercise": "quorum", "points": 60,
-            "findings": [{
-                "kind": kind, "subject": DECISION, "message": message,
-                "remedy": format!("cargo xtask replay quorum {DECISION}"),
-            }],
-            "criteria": [
-                {"name": "majorities", "tests": [{"name": MAJORITY, "status": majority_status}]},
-                {"name": "decisions", "tests": [
-                    {"name": DECISION, "status": "failed", "message": message},
-                ]},
-            ],
+            "findings": kinds.iter().map(finding).collect::<Vec<_>>(),
+            "criteria": [{"name": "decisions", "tests": [
+                {"name": DECISION, "status": "failed", "message": message},
+            ]}],
         }]});
         workspace.write("target/reports/quorum.json", report.to_string());
         workspace.run("hint")
     };
     // Without a `hints.json`, the hints are those of the test's criterion.
-    hint_after("panic", "failed", "").expect(0, &["1.3 Decisions, hint 1 of 1"]);
-    hint_after("todo", "failed", "").expect(0, &["Replace the `todo!()`"]);
+    hint_after(&["stall"], "").expect(0, &["1.3 Decisions, hint 1 of 1"]);
+    for (kinds, expected) in [
+        (&["todo"][..], "Replace the `todo!()`"),
+        (&["panic"], "✗ panic"),
+        (&["wrong_value", "known_mistake"], "✗ known_mistake"),
+    ] {
+        let answer = hint_after(kinds, "");
+        answer.expect(0, &[expected]);
+        assert!(!answer.text.contains("hint 1"), "{}", answer.text);
+    }
 
-    let table = serde_json::json!({MAJORITY: ["1.2#2"], DECISION: ["1.2#2", "1.3#1"]});
+    let table = serde_json::json!({DECISION: ["1.2#2", "1.3#1"]});
     workspace.edit_course("spec/quorum/hints.json", |_| table.to_string());
     workspace.start("/bin/sh".as_ref());
     let exported = workspace.read("tools/hints/quorum.json");
     assert!(!exported.contains("majority"), "{exported}");
-    hint_after("wrong_value", "failed", "").expect(0, &["hint 1 of 2", "1. Add one."]);
-    // A hint moves back if another of its tests passes, or if the failure cites another section.
-    hint_after("wrong_value", "passed", "").expect(0, &["2. Add one."]);
-    hint_after("wrong_value", "failed", "Vote. (1.1, 1.3)").expect(0, &["2. Add one."]);
-    hint_after("wrong_value", "passed", "Count. (1.2)").expect(0, &["1. Add one."]);
+    hint_after(&["wrong_value"], "").expect(0, &["hint 1 of 3", "1. Add one."]);
+    // A hint moves back if the failure cites another section.
+    hint_after(&["wrong_value"], "Vote. (1.1, 1.3)").expect(0, &["2. Add one."]);
 }
 
 #[test]
@@ -85,12 +93,9 @@ fn a_hint_follows_the_section_that_the_failure_cites() {
 }
 
 #[test]
-fn a_test_gets_only_the_hints_that_it_selects() {
+fn the_hints_that_a_test_selects_come_first() {
     let workspace = Workspace::with(|it| {
-        it.edit_course(FIRST_STEPS, |text| {
-            text.replace("1.2.", "1.2, hint 2.")
-                .replace("1.3.", "1.3, no hint.")
-        });
+        it.edit_course(FIRST_STEPS, |text| text.replace("1.2.", "1.2, hint 2."));
     });
     let counts = || {
         let json = workspace.run("progress --json").text;
@@ -100,15 +105,11 @@ fn a_test_gets_only_the_hints_that_it_selects() {
     workspace.solve("nodes / 2");
     workspace
         .run("hint")
-        .expect(0, &["hint 1 of 1", "1. Add one."]);
-    workspace.solve("nodes.min(0) + 3");
+        .expect(0, &["hint 1 of 2", "1. Add one."]);
+    assert_eq!(counts(), r#"{"1.2":1}"#);
     workspace
         .run("hint")
-        .expect(0, &["no hint of its own", "1.3 Decisions"]);
-    assert_eq!(counts(), r#"{"1.2":1}"#);
-
-    workspace.run("hint 1.2").expect(0, &["hint 1 of 2"]);
-    workspace.run("hint 1.2").expect(0, &["hint 2 of 2"]);
+        .expect(0, &["2. What is half", "no more"]);
     assert_eq!(counts(), r#"{"1.2":2}"#);
 }
 

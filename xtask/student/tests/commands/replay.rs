@@ -10,15 +10,16 @@ const UNDERFLOW: &str = "let second = std::time::Duration::from_secs(1);\n\
                          (second * 3 - second * nodes as u32).as_secs() as usize + 2";
 
 #[test]
-fn a_panic_in_a_library_has_the_students_line_and_a_hint() {
+fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
     let workspace = Workspace::new();
     workspace.solve(UNDERFLOW);
     let panic = "panics: overflow when subtracting";
     let place = "at crates/quorum/src/nodes.rs:3";
     workspace.run("check").expect(1, &[panic, place, REPLAY]);
-    let hint = "What is half of four";
-    workspace.run("hint").expect(0, &[panic, place, hint]);
     let frame = format!("{place}, in `majority`");
+    let hint = workspace.run("hint");
+    hint.expect(0, &[panic, &frame, "(second * 3 - second"]);
+    assert!(!hint.text.contains("hint 1"), "{}", hint.text);
     workspace.run(REPLAY).expect(1, &[panic, &frame]);
 
     // The debug information names the folder in which it was built.

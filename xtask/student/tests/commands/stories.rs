@@ -71,6 +71,31 @@ fn stories_must_pass_but_are_skipped_while_a_todo_remains() {
     workspace.solve("nodes / 2 + 1");
     workspace.run("check").expect(0, &[]);
     workspace.run("progress").expect(0, &["ready to submit"]);
+    workspace.solve("nodes - 1");
+    let changes = ["Every story passed at an earlier save", "majority  crates"];
+    workspace.run("check").expect(1, &changes);
+}
+
+#[test]
+fn a_story_of_a_later_step_is_not_reported_as_a_failure() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2");
+    workspace.write(
+        "crates/quorum/simulation/src/main.rs",
+        r#"fn main() {
+            println!("✗ failed story nine: it stalls\n✗ also failing: ten\n0 of 2 stories pass");
+            std::process::exit(1)
+        }"#,
+    );
+    let check_with = |first_step: &str| {
+        let lesson = format!("## 1. Half\n<!-- tests: half -->\n{first_step}\n## 2. Rest\n`ten`");
+        workspace.write("crates/quorum/LESSON.md", lesson);
+        workspace.run("check")
+    };
+    check_with("`nine` `ten`").expect(1, &["it stalls", "of the lesson: ten (step 2)."]);
+    let answer = check_with("");
+    answer.expect(1, &["0 of 2 stories", "nine (step 2), ten (step 2)."]);
+    assert!(!answer.text.contains("it stalls"), "{}", answer.text);
 }
 
 /// Writes a solution whose file is dated 1980, as if it came out of a zip archive.
