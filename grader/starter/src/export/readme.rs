@@ -144,8 +144,8 @@ cargo xtask check {example}
   code prints and a backtrace. `--debugger gdb`, `lldb` or `editor` stops at your breakpoints. |
 | `watch` | Checks whenever you save a file, and shows which step of the lesson you are on. Its \
   keys give hints, finish the exercise and move on to the next. |
-| `hint` | Gives one more hint for the first failing test. After a grade, name a section or a \
-  criterion of your report: `hint 1.4`, `hint merging`. |
+| `hint` | Names the functions to read for the first failing test, and gives one more hint. You \
+  can also name a section, or a criterion of your report: `hint 1.4`, `hint merging`. |
 | `why` | Lists an exercise's stories, which are short scripted runs of a cluster. `why 1.5` \
   shows what goes wrong without the rule in section 1.5 of the handout, and runs the same steps on \
   your code. |
