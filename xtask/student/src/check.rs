@@ -184,7 +184,9 @@ pub fn run_on(
     // The stories take time to build, so skip them for an untouched starter.
     let mut story_fails = false;
     if is_started && !is_obsolete() {
-        let mut stories = stories::check(workspace, exercise, &failed, step, is_obsolete)?;
+        let is_unfinished = failed.iter().any(|it| !history.has_passed(&it.test.name));
+        let open_step = step.filter(|_| is_unfinished);
+        let mut stories = stories::check(workspace, exercise, &failed, open_step, is_obsolete)?;
         story_fails = stories.one_fails;
         if stories.all_pass {
             history.add_passes([history::STORIES], library);

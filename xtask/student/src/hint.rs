@@ -193,16 +193,24 @@ fn reveal_for_test(
             let advice = "No rule of the handout explains a panic or a hang, so start from where \
                           your code has stopped. To see its output and a longer backtrace, use \
                           `replay`, which is the key r in `watch`.";
-            wrap(advice, "") + &narrow_down(workspace, exercise, failed)
+            let introduction = "If the code there is right, the cause may be in one of these:";
+            wrap(advice, "") + &narrow_down(workspace, exercise, failed, introduction)
         }
         (Kind::Assertion, _) => {
-            narrow_down(workspace, exercise, failed) + &reveal(workspace, exercise, &hints)?
+            let introduction = "The failing and the passing tests suggest reading these first:";
+            narrow_down(workspace, exercise, failed, introduction)
+                + &reveal(workspace, exercise, &hints)?
         }
     })
 }
 
 /// Names the functions that are most worth reading, unless the failure's few changes do so already.
-fn narrow_down(workspace: &Workspace, exercise: &Exercise, failed: &[FailedTest]) -> String {
+fn narrow_down(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    failed: &[FailedTest],
+    introduction: &str,
+) -> String {
     let changes = failed[0].changes.as_deref().unwrap_or_default();
     if (1..=MAX_LISTED).contains(&changes.len()) {
         return String::new();
@@ -214,8 +222,7 @@ fn narrow_down(workspace: &Workspace, exercise: &Exercise, failed: &[FailedTest]
     if ranked.is_empty() {
         return String::new();
     }
-    let text = "Going by the code that the failing and the passing tests run, read these first:";
-    wrap(text, "") + &evidence::list(&exercise.spec.package, &ranked)
+    wrap(introduction, "") + &evidence::list(&exercise.spec.package, &ranked)
 }
 
 /// Finds the handout's heading for a section number, a heading or a criterion's name.

@@ -29,13 +29,40 @@ pub struct Stories {
     pub notes: Vec<String>,
 }
 
+impl Stories {
+    /// Says which failures of the `report` are to be expected of a student who is at this `step`.
+    fn excuse_later_ones(&mut self, report: &[String], lesson: &Lesson, step: usize) {
+        let describe_if_later = |name: &String| {
+            let needed = lesson.step_of_story(name)?.number;
+            (needed >= step).then(|| format!("{name} (step {needed})"))
+        };
+        let failing = report_text::failing_stories(report);
+        let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
+        if later.len() < failing.len() {
+            let note = "Until the public tests pass, any story may need a later step.";
+            self.notes.push(note.to_owned());
+        } else if !later.is_empty() {
+            // Only the count of the stories is still worth showing.
+            self.one_fails = false;
+            self.notes = report[report.len() - 1..].to_vec();
+        }
+        if !later.is_empty() {
+            self.notes.push(format!(
+                "These stories need the current or a later step of the lesson: {}.",
+                later.join(", ")
+            ));
+        }
+    }
+}
+
 /// Runs the stories. They are skipped while a public test panics, hangs or reaches a `todo!()`,
-/// because they would fail in the same way. `step` is the student's step of the lesson.
+/// because they would fail in the same way. `open_step` is the student's step of the lesson,
+/// unless they have finished it.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,
     failed: &[FailedTest],
-    step: Option<usize>,
+    open_step: Option<usize>,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Stories, Failure> {
     let Some(package) = workspace.story_package(exercise) else {
@@ -75,22 +102,9 @@ pub fn check(
         notes: vec![shown.trim_end().to_owned()],
     };
 
-    // While the lesson is unfinished, its later stories are expected to fail.
-    let lesson = Lesson::read(workspace, exercise);
-    let failing = report_text::failing_stories(&report);
-    let describe_if_later = |name: &String| {
-        let needed = lesson.step_of_story(name)?.number;
-        (!failed.is_empty() && needed > step?).then(|| format!("{name} (step {needed})"))
-    };
-    let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
-    if !later.is_empty() {
-        if later.len() == failing.len() {
-            stories.one_fails = false;
-            stories.notes = report.last().cloned().into_iter().collect();
-        }
-        let names = later.join(", ");
-        let note = format!("These stories need a later step of the lesson: {names}.");
-        stories.notes.push(note);
+    if let (Some(step), false) = (open_step, has_passed) {
+        let lesson = Lesson::read(workspace, exercise);
+        stories.excuse_later_ones(&report, &lesson, step);
     }
 
     // Random faults are worth trying only once everything else passes.

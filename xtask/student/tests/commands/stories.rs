@@ -88,13 +88,14 @@ fn a_story_of_a_later_step_is_not_reported_as_a_failure() {
         }"#,
     );
     let check_with = |first_step: &str| {
-        let lesson = format!("## 1. Half\n<!-- tests: half -->\n{first_step}\n## 2. Rest\n`ten`");
+        let lesson =
+            format!("## 1. A\n{first_step}\n## 2. B\n<!-- tests: half -->\n`ten`\n## 3. C");
         workspace.write("crates/quorum/LESSON.md", lesson);
         workspace.run("check")
     };
     check_with("`nine` `ten`").expect(1, &["it stalls", "of the lesson: ten (step 2)."]);
     let answer = check_with("");
-    answer.expect(1, &["0 of 2 stories", "nine (step 2), ten (step 2)."]);
+    answer.expect(1, &["0 of 2 stories", "nine (step 3), ten"]);
     assert!(!answer.text.contains("it stalls"), "{}", answer.text);
 }
 
