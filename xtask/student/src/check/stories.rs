@@ -11,6 +11,7 @@ use super::test_process::{self, not_run};
 use crate::cargo::{self, Build, Purpose};
 use crate::excerpt;
 use crate::exit::Failure;
+use crate::lesson::Lesson;
 use crate::report_text::{self, FailedStory};
 use crate::workspace::Workspace;
 
@@ -23,15 +24,45 @@ const MAX_SIMULATION_LINES: usize = 4;
 #[derive(Default)]
 pub struct Stories {
     pub one_fails: bool,
+    /// Whether the stories and the runs with random faults have all been tried, and have passed.
+    pub all_pass: bool,
     pub notes: Vec<String>,
 }
 
+impl Stories {
+    /// Says which failures of the `report` are to be expected of a student who is at this `step`.
+    fn excuse_later_ones(&mut self, report: &[String], lesson: &Lesson, step: usize) {
+        let describe_if_later = |name: &String| {
+            let needed = lesson.step_of_story(name)?.number;
+            (needed >= step).then(|| format!("{name} (step {needed})"))
+        };
+        let failing = report_text::failing_stories(report);
+        let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
+        if later.len() < failing.len() {
+            let note = "Until the public tests pass, any story may need a later step.";
+            self.notes.push(note.to_owned());
+        } else if !later.is_empty() {
+            // Only the count of the stories is still worth showing.
+            self.one_fails = false;
+            self.notes = report[report.len() - 1..].to_vec();
+        }
+        if !later.is_empty() {
+            self.notes.push(format!(
+                "These stories need the current or a later step of the lesson: {}.",
+                later.join(", ")
+            ));
+        }
+    }
+}
+
 /// Runs the stories. They are skipped while a public test panics, hangs or reaches a `todo!()`,
-/// because they would fail in the same way.
+/// because they would fail in the same way. `open_step` is the student's step of the lesson,
+/// unless they have finished it.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,
     failed: &[FailedTest],
+    open_step: Option<usize>,
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Stories, Failure> {
     let Some(package) = workspace.story_package(exercise) else {
@@ -54,6 +85,7 @@ pub fn check(
             )];
             return Ok(Stories {
                 one_fails: true,
+                all_pass: false,
                 notes,
             });
         }
@@ -66,14 +98,21 @@ pub fn check(
     };
     let mut stories = Stories {
         one_fails: !has_passed,
+        all_pass: false,
         notes: vec![shown.trim_end().to_owned()],
     };
+
+    if let (Some(step), false) = (open_step, has_passed) {
+        let lesson = Lesson::read(workspace, exercise);
+        stories.excuse_later_ones(&report, &lesson, step);
+    }
 
     // Random faults are worth trying only once everything else passes.
     if !has_passed || !failed.is_empty() {
         return Ok(stories);
     }
     let mut random = run(&program, &[], is_obsolete)?;
+    stories.all_pass = random.has_passed;
     if !random.has_passed && !is_obsolete() {
         random.report.truncate(MAX_SIMULATION_LINES);
         stories.one_fails = true;
