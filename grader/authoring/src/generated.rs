@@ -100,7 +100,9 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut modules = Vec::new();
     let exercises: Vec<_> = exercises(course).collect::<Result<_, _>>()?;
     for exercise in &exercises {
-        files.extend(exercise_files(course, exercise)?);
+        // Compare at once, or an edit that the author saves meanwhile would look outdated.
+        let filled = exercise_files(course, exercise)?.into_iter();
+        files.extend(filled.filter(|file| !is_up_to_date(course, file)));
         if let Some(path) = protobuf::out_of_date(course, exercise) {
             modules.push((path, exercise));
         }

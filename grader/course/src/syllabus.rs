@@ -35,6 +35,9 @@ pub struct SyllabusVersion {
     /// The tests that this version takes from the full exercise, by their names there.
     #[serde(default)]
     pub(super) scenarios: BTreeMap<String, Scenario>,
+    /// The numbers, from 1, of the quiz's questions about what only the full exercise has.
+    #[serde(default)]
+    unasked_questions: Vec<usize>,
     /// The full exercise's essential rules that depart from the syllabus. A few words of each rule
     /// map to the id of its erratum.
     pub added_rules: BTreeMap<String, String>,
@@ -49,6 +52,9 @@ impl SyllabusVersion {
     pub(super) fn spec(self, full: &Spec, path: &Path) -> Result<Spec, CourseError> {
         let mut spec = json!(full);
         spec["covered_by"] = json!([]);
+        let questions = (1..).zip(&full.quiz);
+        let asked = questions.filter(|(number, _)| !self.unasked_questions.contains(number));
+        spec["quiz"] = asked.map(|(_, question)| json!(question)).collect();
         for (field, value) in self.spec {
             spec[field] = value;
         }

@@ -227,3 +227,37 @@ fn verify_rejects_a_listed_mutant_that_survives() {
     let says = "survives: test `halves::three_of_four` passes";
     run(&school, "verify --syllabus", 1, says);
 }
+
+#[test]
+fn verify_compares_the_verdicts_of_both_versions() {
+    let school = school();
+    let update = "verify --syllabus --update";
+    let says = "half-is-a-majority.patch: passes the full exercise, but fails this version";
+    run(&school, update, 1, says);
+
+    let mutant = "crates/quorum/mutants/half-is-a-majority.patch";
+    let fatal = school
+        .read(mutant)
+        .replacen("\n\n---", "\nCosts: fails\n\n---", 1);
+    school.write(mutant, &fatal);
+    let says = "half-is-a-majority.patch: fails this version, but passes `check`";
+    run(&school, "verify --syllabus", 1, says);
+
+    // With another test to earn the points, the mutant passes, although it fails the full exercise.
+    let version = VERSION.replace(
+        r#""essential_rules": []"#,
+        r#""essential_rules": [], "passing_score": 50"#,
+    );
+    school.write("spec/quorum/syllabus.json", &version);
+    let test = "#[test]\nfn two_of_three() {\n    assert_eq!(crate::majority(3), 2);\n}\n";
+    let file = "crates/quorum/syllabus/hidden/halves.rs";
+    school.write(file, &(school.read(file) + test));
+    run(
+        &school,
+        "verify --syllabus",
+        1,
+        "syllabus-failures.json: is outdated",
+    );
+    let says = "half-is-a-majority.patch: fails the full exercise, but passes this version";
+    run(&school, update, 1, says);
+}
