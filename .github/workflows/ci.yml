@@ -17,7 +17,7 @@ jobs:
   # A branch's protection rule refers to this job by its name.
   passed:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 110
     steps:
       - uses: actions/checkout@v5
         with:
@@ -27,3 +27,6 @@ jobs:
           install: build lints
           cache: run
       - run: .ci/run
+        env:
+          # This leaves 20 minutes of the job's limit for preparing the runner and for reporting a step that hangs.
+          TIER_SECONDS: 5400

@@ -1,4 +1,7 @@
 # The slow checks, and those that need other systems. Start this workflow by hand before a release.
+#
+# A run every night would use up the free minutes of a private repository. There, each job skips the schedule unless the
+# repository variable RUN_NIGHTLY is `true`.
 name: Nightly
 
 on:
@@ -11,8 +14,9 @@ permissions:
 
 jobs:
   nightly:
+    if: github.event_name != 'schedule' || github.event.repository.visibility == 'public' || vars.RUN_NIGHTLY == 'true'
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 200
     steps:
       - uses: actions/checkout@v5
         with:
@@ -24,9 +28,13 @@ jobs:
           install: build tests
           cache: nightly
       - run: .ci/nightly
+        env:
+          # This leaves 20 minutes of the job's limit for preparing the runner and for reporting a step that hangs.
+          TIER_SECONDS: 10800
 
   # A mutant or a variant that needs a newer Rust than the oldest supported one would not compile on every user's machine.
   oldest:
+    if: github.event_name != 'schedule' || github.event.repository.visibility == 'public' || vars.RUN_NIGHTLY == 'true'
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     strategy:
@@ -48,6 +56,7 @@ jobs:
 
   # Without a cache, as on a learner's machine. A learner who installs Rust today gets `stable`.
   learner:
+    if: github.event_name != 'schedule' || github.event.repository.visibility == 'public' || vars.RUN_NIGHTLY == 'true'
     name: learner on ${{ matrix.system }} with Rust ${{ matrix.rust }}
     runs-on: ${{ matrix.system }}
     timeout-minutes: 45
