@@ -1,5 +1,5 @@
 //! Criterion "cuts": which operations are served during a partition. The spec assigns the two tests
-//! of errors to "strong".
+//! of a CP system's errors to "strong".
 
 use testbed::strategy::{BoxedStrategy, prop_oneof};
 use testbed::{BrokenRule, MANY, View, block_on, check_eq, check_items};
@@ -14,8 +14,8 @@ use super::reference::{
     ConsistencyLevel::{Linearizable, Sequential},
 };
 use super::rules::AP_ACCEPTS_WRITES;
-use super::systems::{check_rule, compare};
-use super::{name, preload};
+use super::systems::{check_rule, compare, serves_again_after_a_crash};
+use super::{name, preload, reference};
 use crate::{CapClassification, CapSimulator};
 
 /// Clients without a history, so that no session restricts their operations.
@@ -73,7 +73,7 @@ fn check_consistency_agrees_with_the_reference() {
 
 #[test]
 fn a_refused_operation_returns_the_right_error() {
-    compare("errors", 200, operations_under_cuts, |step, view| {
+    compare("errors", 200, cp_operations, |step, view| {
         let variant = match step.outcome.error() {
             Some(QuorumNotMet { .. }) => "QuorumNotMet",
             Some(PartitionUnavailable) => "PartitionUnavailable",
@@ -85,21 +85,22 @@ fn a_refused_operation_returns_the_right_error() {
 
 #[test]
 fn quorum_not_met_has_the_right_numbers() {
-    compare(
-        "numbers",
-        200,
-        operations_under_cuts,
-        |step, view| match step.outcome.error() {
+    compare("numbers", 200, cp_operations, |step, view| {
+        match step.outcome.error() {
             Some(QuorumNotMet { .. }) => {
                 view.text("the error", step.outcome.text(), step.strong_rule())
             }
             _ => view.open("the error"),
-        },
-    );
+        }
+    });
 }
 
 #[test]
 fn each_system_serves_what_its_classification_allows() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Linearizable,
+    );
     check_rule("served", 300, availability_calls, find_wrong_availability);
     check_rule("healed", 150, healing_calls, find_unhealed_replica);
     healing_copies_any_number_of_keys();
@@ -196,17 +197,21 @@ fn a_write_reaches_its_whole_side_of_a_large_cluster() {
 /// so that a mistake in how it treats groups does not break the essential rule.
 fn availability_calls() -> BoxedStrategy<Vec<Call>> {
     let isolate_first = |nodes: Vec<u32>| Call::CreatePartition(vec![nodes[0]]);
+    let all = &[CP, AP, CA];
     prop_oneof![
-        operations_under_cuts(),
-        operations_under(partitions(isolate_first, &Call::HealPartition))
+        operations_under(all, partitions(Call::Cut, &Call::Reconnect)),
+        operations_under(all, partitions(isolate_first, &Call::HealPartition))
     ]
 }
 
-fn operations_under_cuts() -> BoxedStrategy<Vec<Call>> {
-    operations_under(partitions(Call::Cut, &Call::Reconnect))
+fn cp_operations() -> BoxedStrategy<Vec<Call>> {
+    operations_under(&[CP], partitions(Call::Cut, &Call::Reconnect))
 }
 
-fn operations_under(partitions: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
+fn operations_under(
+    classifications: &[reference::CapClassification],
+    partitions: Vec<Call>,
+) -> BoxedStrategy<Vec<Call>> {
     let operations = [
         writes(&[Client::New, Client::Own]),
         reads(NEW, &[Linearizable, Sequential]),
@@ -217,7 +222,7 @@ fn operations_under(partitions: Vec<Call>) -> BoxedStrategy<Vec<Call>> {
         (4, for_each_node(Call::ClientAt)),
         (8, operations.concat()),
     ];
-    rounds(&[CP, AP, CA], kinds, 9)
+    rounds(classifications, kinds, 9)
 }
 
 /// Reports an operation that was refused although enough nodes answer, or that a CA system served

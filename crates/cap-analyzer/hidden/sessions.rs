@@ -18,7 +18,7 @@ use super::session_runs::{
     reads_with_crashes, weaker_reads, writes_with_crashes,
 };
 use super::submission::new_session;
-use super::systems::{check_rule, compare};
+use super::systems::{check_rule, compare, serves_again_after_a_crash};
 use crate::{CapSimulator, ClientSession};
 
 /// The keys that a long session reads. There are fewer than `testbed::MANY`, since each operation
@@ -53,6 +53,10 @@ fn sessions_agree_with_the_reference() {
 
 #[test]
 fn a_client_reads_no_older_state_than_it_has_seen() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Session,
+    );
     let runs =
         || prop_oneof![3 => reads_with_crashes(), 3 => moving_reader(), 1 => mixed_operations()];
     check_rule("older", 800, runs, no_stale_read);
@@ -69,6 +73,10 @@ fn a_client_reads_no_older_state_than_it_has_seen() {
 /// A write must follow all that its client has seen, and not only the client's unconfirmed writes.
 #[test]
 fn half_a_write_does_not_win_over_a_later_one() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Session,
+    );
     let runs =
         || prop_oneof![3 => writes_with_crashes(), 1 => reads_with_crashes(), 1 => causal_chain()];
     check_rule("lost", 550, runs, no_lost_write);
@@ -79,11 +87,19 @@ fn half_a_write_does_not_win_over_a_later_one() {
 
 #[test]
 fn effects_do_not_come_without_their_causes() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Causal,
+    );
     check_rule("causes", 400, causal_chain, no_stale_read);
 }
 
 #[test]
 fn a_weaker_read_is_refused_only_if_what_the_client_must_see_is_missing() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Eventual,
+    );
     let runs = || prop_oneof![4 => weaker_reads(), 1 => causal_chain()];
     check_rule("needless", 450, runs, no_needless_refusal);
 

@@ -1,5 +1,6 @@
 //! Criterion "strong": operations answer like a single register, even if clients crash at any
-//! moment.
+//! moment. Its tests use only CP systems, because the spec assigns the two tests that need AP and CA
+//! systems to "cuts".
 
 use testbed::strategy::{BoxedStrategy, Strategy};
 use testbed::{View, block_on, check_eq};
@@ -10,12 +11,12 @@ use super::calls::{
 };
 use super::observed::{Observed, Outcome, records_of};
 use super::reference::{
-    CapClassification::{AP, CA, CP},
+    CapClassification::{self, AP, CA, CP},
     ConsistencyLevel::{self, Linearizable, Sequential},
 };
 use super::register::Registers;
 use super::submission::new_session;
-use super::systems::{check_rule, compare};
+use super::systems::{check_rule, compare, serves_again_after_a_crash};
 use super::{name, preload};
 use crate::CapSimulator;
 
@@ -33,13 +34,19 @@ const SINGLE_REGISTER: &str = "Strong operations must behave like a single regis
 
 #[test]
 fn strong_operations_agree_with_the_reference() {
-    compare("strong", 300, strong_calls, show);
+    compare("strong", 200, || strong_calls(&[CP]), show);
 }
 
 #[test]
 fn strong_operations_answer_like_a_single_register() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CP,
+        crate::ConsistencyLevel::Linearizable,
+    );
+
+    let calls = || crashing_calls(&[CP], delays());
+    check_rule("register", 900, calls, Registers::apply);
     let ties = || tied_writes(CP, CRASH_AFTER_ASKING, Call::Reconnect);
-    check_rule("register", 1500, crashing_calls, Registers::apply);
     check_rule("ties", 150, ties, Registers::apply);
     check_rule(
         "write-backs",
@@ -54,14 +61,39 @@ fn strong_operations_answer_like_a_single_register() {
     }
 }
 
-fn strong_calls() -> BoxedStrategy<Vec<Call>> {
+#[test]
+fn ap_and_ca_systems_return_the_right_results_and_errors() {
+    compare("CA results", 100, || strong_calls(&[CA]), show);
+
+    let calls = || strong_calls(&[AP, CA]);
+    compare("AP and CA errors", 150, calls, |step, view| {
+        match step.outcome.error() {
+            Some(_) => view.text("the error", step.outcome.text(), step.strong_rule()),
+            None => view.open("the error"),
+        }
+    });
+}
+
+#[test]
+fn every_classification_keeps_a_single_register_through_healing() {
+    serves_again_after_a_crash(
+        crate::CapClassification::CA,
+        crate::ConsistencyLevel::Linearizable,
+    );
+
+    let events = [delays(), vec![Call::HealPartition; 20]].concat();
+    let calls = || crashing_calls(&[CP, CA, CA, AP, AP], events);
+    check_rule("all registers", 750, calls, Registers::apply);
+}
+
+fn strong_calls(classifications: &[CapClassification]) -> BoxedStrategy<Vec<Call>> {
     let kinds = [
         (3, partitions(Call::Cut, &Call::Reconnect)),
         (3, delays()),
         (4, for_each_node(Call::ClientAt)),
         (8, [writes(NEW), reads(NEW, STRONG)].concat()),
     ];
-    rounds(&[CP, CP, CA], kinds, 12)
+    rounds(classifications, kinds, 12)
 }
 
 fn show(step: &Observed<'_>, view: &mut View) {
@@ -87,8 +119,11 @@ fn show(step: &Observed<'_>, view: &mut View) {
     }
 }
 
-/// Generates operations on a single key, by clients that often crash.
-fn crashing_calls() -> BoxedStrategy<Vec<Call>> {
+/// Generates operations on a single key, by clients that often crash, and a few `rare_calls`.
+fn crashing_calls(
+    classifications: &[CapClassification],
+    rare_calls: Vec<Call>,
+) -> BoxedStrategy<Vec<Call>> {
     let clients = &[Client::New, Client::New, Client::Own];
     let operations = [
         writes(clients),
@@ -97,12 +132,12 @@ fn crashing_calls() -> BoxedStrategy<Vec<Call>> {
     ];
     let kinds = [
         (4, partitions(Call::Cut, &Call::Reconnect)),
-        (1, [delays(), vec![Call::HealPartition; 20]].concat()),
+        (1, rare_calls),
         (6, for_each_node(Call::ClientAt)),
         (4, CRASHES.map(Call::CrashAfter).into()),
         (8, only("photo", operations.concat())),
     ];
-    rounds(&[CP, CP, CP, CA, AP], kinds, 12)
+    rounds(classifications, kinds, 12)
 }
 
 /// A writer and then a reader crash at node 1, each after any message. The next reader asks the

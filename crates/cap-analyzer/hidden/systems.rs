@@ -4,13 +4,14 @@ use std::collections::BTreeSet;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use testbed::strategy::{BoxedStrategy, Strategy};
-use testbed::{BrokenRule, Step, View};
+use testbed::{BrokenRule, Step, View, block_on, check, no_progress};
 
 use super::calls::{Call, Client, with_values};
 use super::observed::Observed;
 use super::oracle::Oracle;
 use super::reference::CapError;
-use super::submission::Submission;
+use super::submission::{Submission, new_session};
+use crate::{CapClassification, CapSimulator, ConsistencyLevel};
 
 /// Compares the submission with the reference on random calls. `show` runs once per side after each
 /// call, and records the values to compare.
@@ -80,4 +81,26 @@ pub(crate) fn check_rule<T: Default + 'static>(
             violation.map_or(Ok(()), Err)
         })
     });
+}
+
+/// Checks that a connected system serves a read at `level`, and a write, after a client has
+/// crashed. A system that refuses everything would satisfy most calls of [`check_rule`] trivially.
+#[track_caller]
+pub(crate) fn serves_again_after_a_crash(kind: CapClassification, level: ConsistencyLevel) {
+    let mut system = CapSimulator::new(3, kind);
+    system.network().stop_after(Some(4));
+    let _ = block_on(system.write_in(&mut new_session(), "tea", "black".into()));
+    system.network().stop_after(None);
+
+    let read = block_on(system.read_in(&mut new_session(), "tea", level));
+    let written = block_on(system.write_in(&mut new_session(), "tea", "green".into()));
+    check(
+        read.is_ok() && written.is_ok(),
+        &no_progress(format!(
+            "a read at {level:?} and a write, by new clients of a {kind:?} system whose three nodes \
+             all answer, after another client's write has stopped after four messages"
+        )),
+        &(read, written),
+        "`Ok` for both, because a system must serve a client that reaches enough nodes (1.5)",
+    );
 }

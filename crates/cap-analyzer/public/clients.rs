@@ -189,6 +189,30 @@ async fn clients_may_crash_after_any_message() {
     }
 }
 
+/// Section 1.4, hint 3.
+#[test_kit::test]
+async fn a_crashed_write_does_not_share_its_version() {
+    for messages in 0..=8 {
+        for cut_off in [1, 2] {
+            let mut system = CapSimulator::new(3, CP);
+            system.client_at("node-3");
+            system.network().stop_after(Some(messages));
+            let _ = system.write_in(&mut client(), "tea", "green".into()).await;
+            system.network().stop_after(None);
+            let green = version_at(&mut system, cut_off);
+
+            system.network().cut([cut_off]);
+            write(&mut system, &mut client(), "tea", "mint").await;
+            assert!(
+                version_at(&mut system, 3) > green,
+                "a write at node 3 stopped after {messages} messages, and left {green:?} at node \
+                 {cut_off}; the next write at node 3 should store a higher version there, even \
+                 without node {cut_off}"
+            );
+        }
+    }
+}
+
 /// Section 1.5.
 #[test_kit::test]
 async fn ap_and_ca_need_all_nodes_for_a_strong_read() {

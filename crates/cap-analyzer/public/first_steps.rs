@@ -2,7 +2,18 @@
 
 use std::time::Duration;
 
-use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel};
+use crate::{CapClassification, CapError, CapSimulator, ConsistencyLevel, QuorumConfig};
+
+/// Section 1.3, hint 2.
+#[test_kit::test]
+fn a_majority_of_four_is_three() {
+    assert_eq!(
+        [3, 4].map(QuorumConfig::strong).map(|it| (it.w, it.r)),
+        [(2, 2), (3, 3)],
+        "`strong` should wait for two of three nodes, but for three of four: two halves need not \
+         share a node"
+    );
+}
 
 /// Section 1.4, hint 1. A writer crashes after it has reached one other node. If a read returns its
 /// value, the next read must too.
@@ -21,6 +32,10 @@ async fn strong_reads_agree_after_half_a_write() {
 
     system.network().stop_after(None);
     let first = system.read("tea", ConsistencyLevel::Linearizable).await;
+    assert!(
+        first.is_ok(),
+        "all nodes answer again, so the read should succeed; got {first:?}"
+    );
 
     // The second reader does not reach the writer's node.
     system.network().cut([1]);
@@ -70,4 +85,28 @@ async fn an_eventual_read_takes_no_time() {
         Duration::ZERO,
         "an `Eventual` read should take no time: the client's own node answers at once"
     );
+}
+
+/// Section 1.7, hints 1 and 2.
+#[test_kit::test]
+async fn a_majority_spares_the_slowest_node() {
+    for (w, write_ms) in [(2, 40), (3, 300)] {
+        let quorums = QuorumConfig { n: 3, w, r: w };
+        let mut system = CapSimulator::new(3, CapClassification::CP).with_quorum(quorums);
+        system.network().delay(2, Duration::from_millis(20));
+        system.network().delay(3, Duration::from_millis(150));
+
+        let written = system.write("tea", b"green".to_vec()).await;
+        assert_eq!(
+            written.map(|written| written.latency.as_millis()),
+            Ok(write_ms),
+            "the nodes answer after 0, 20 and 150 ms, and a write should wait twice for {w} of them"
+        );
+        let found = system.read("tea", ConsistencyLevel::Linearizable).await;
+        assert_eq!(
+            found.map(|found| found.latency.as_millis()),
+            Ok(write_ms / 2),
+            "the replicas agree, so a strong read should wait only once for {w} of the nodes"
+        );
+    }
 }
