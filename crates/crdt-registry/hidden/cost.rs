@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::{check, id};
-use crate::{CRDT, LWWMap, ORSet};
+use crate::{CRDT, LWWMap, ORSet, SystemClock};
 
 /// A number that counts calls of `clone`, `eq` and `hash` in a shared counter.
 #[derive(Debug)]
@@ -107,8 +107,8 @@ fn a_merge_of_maps_takes_linear_time() {
             number,
             calls: calls.clone(),
         };
-        let mut ours = LWWMap::new(id("a"));
-        let mut theirs = LWWMap::new(id("b"));
+        let mut ours = LWWMap::with_clock(id("a"), Arc::new(SystemClock));
+        let mut theirs = LWWMap::with_clock(id("b"), Arc::new(SystemClock));
         (0..size).for_each(|number| ours.insert(counted(number), 1));
         (size / 2..size / 2 + size).for_each(|number| theirs.insert(counted(number), 2));
         for number in 2 * size..3 * size {

@@ -33,13 +33,29 @@ use std::sync::Arc;
 
 use ::crdt_registry as reference;
 use testbed::check_text as check;
+use testbed::strategy::edge::TEXTS;
 
-// These short names are also those of two modules, so what those modules use must avoid them.
-use self::{map_replica as map, register_replica as register};
 use crate::{CRDT, LWWMap, LWWRegister, ManualClock, ORSet};
 
 fn id(replica: &str) -> String {
     replica.to_string()
+}
+
+/// Returns replica names that are easy to confuse, in ascending order.
+fn similar_names() -> Vec<String> {
+    let mut names = TEXTS.map(id).to_vec();
+    names.extend(
+        ["10", "9"].map(|end| format!("a-replica-with-a-name-of-more-than-32-bytes-{end}")),
+    );
+    names.sort();
+    names
+}
+
+fn many_names(count: usize) -> impl Iterator<Item = String> {
+    similar_names()
+        .into_iter()
+        .chain((0..).map(|number| format!("r{number}")))
+        .take(count)
 }
 
 /// Formats items as a sorted set, such as "{1, 2}".
@@ -57,7 +73,7 @@ fn register_replica(replica: &str, now: u64) -> LWWRegister<u32> {
 
 /// A register of `replica` in which `value` was written at `now`.
 fn written(replica: &str, now: u64, value: u32) -> LWWRegister<u32> {
-    let mut register = register(replica, now);
+    let mut register = register_replica(replica, now);
     register.set(value);
     register
 }
@@ -85,7 +101,7 @@ fn map_replica(replica: &str, now: u64) -> LWWMap<u32, u32> {
 
 /// Creates a map whose clock shows `now`, and inserts `pairs` in order.
 fn filled(replica: &str, now: u64, pairs: &[(u32, u32)]) -> LWWMap<u32, u32> {
-    let mut map = map(replica, now);
+    let mut map = map_replica(replica, now);
     for (key, value) in pairs {
         map.insert(*key, *value);
     }

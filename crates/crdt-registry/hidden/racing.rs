@@ -5,13 +5,21 @@ use std::sync::{Arc, Barrier, OnceLock};
 use std::thread;
 use std::time::Duration;
 
-use super::tags::lists_tags;
-use super::{check, id, merged, pairs, register, set};
+use super::clocks::check_map_merge_in_setup;
+use super::tags::{check_set_merge_in_setup, lists_tags};
+use super::{check, id, merged, pairs, register_replica, set};
 use crate::{CRDT, Clock, LWWMap, LWWRegister};
 
 /// How often to force each interleaving. A round misses it only if the operating system deschedules
 /// a thread for milliseconds at the wrong moment.
 pub(super) const ROUNDS: usize = 6;
+
+/// Waits until `flag` is set. It sleeps, because a thread that yields can starve on a busy machine.
+pub(super) fn wait_for(flag: &AtomicBool) {
+    while !flag.load(Ordering::SeqCst) {
+        thread::sleep(Duration::from_micros(50));
+    }
+}
 
 /// A clock that lets another thread run in the middle of a call of `now`.
 #[derive(Debug, Default)]
@@ -26,9 +34,7 @@ impl Clock for Handover {
     fn now(&self) -> u64 {
         if self.armed.swap(false, Ordering::SeqCst) {
             self.asked.store(true, Ordering::SeqCst);
-            while !self.begun.load(Ordering::SeqCst) {
-                thread::yield_now();
-            }
+            wait_for(&self.begun);
             // Wait only briefly, since the other thread may be blocked on a lock that our caller
             // holds.
             for _ in 0..10 {
@@ -47,9 +53,7 @@ impl Handover {
     pub(super) fn between(&self, first: &mut dyn FnMut(), second: &mut (dyn FnMut() + Send)) {
         thread::scope(|scope| {
             scope.spawn(|| {
-                while !self.asked.load(Ordering::SeqCst) {
-                    thread::yield_now();
-                }
+                wait_for(&self.asked);
                 self.begun.store(true, Ordering::SeqCst);
                 second();
                 self.done.store(true, Ordering::SeqCst);
@@ -71,10 +75,11 @@ impl Drop for Release<'_> {
     }
 }
 
+const NO_TIES: &str =
+    "two clones must never give their writes the same timestamp, even from two threads (1.8)";
+
 #[test]
 fn a_clone_may_write_while_another_asks_the_clock() {
-    let rule =
-        "two clones must never give their writes the same timestamp, even from two threads (1.8)";
     for _ in 0..ROUNDS {
         let clock = Arc::new(Handover::default());
         let mut left: LWWRegister<u32> = LWWRegister::with_clock(id("a"), clock.clone());
@@ -85,19 +90,25 @@ fn a_clone_may_write_while_another_asks_the_clock() {
             one != two,
             "the times of two clones of a register, of which one wrote while the other was in `Clock::now`",
             &[one, two],
-            &format!("different times, because {rule}"),
+            &format!("different times, because {NO_TIES}"),
         );
+    }
+}
 
+#[test]
+fn a_clone_of_a_map_may_write_while_another_asks_the_clock() {
+    check_map_merge_in_setup();
+    for _ in 0..ROUNDS {
         let clock = Arc::new(Handover::default());
         let mut left: LWWMap<u32, u32> = LWWMap::with_clock(id("a"), clock.clone());
         let mut right = left.clone();
         clock.between(&mut || left.insert(1, 10), &mut || right.insert(1, 20));
         let [one, two] = [pairs(&merged(&left, &right)), pairs(&merged(&right, &left))];
         testbed::check(
-            one == two,
+            one == two && one != "{}",
             "two clones of a map merged both ways, after one inserted 1:20 while the other was in `Clock::now` to insert 1:10",
             &format_args!("{one} and {two}"),
-            &format!("the same content, because {rule}"),
+            &format!("the same one of the two values, because {NO_TIES}"),
         );
     }
 }
@@ -157,7 +168,7 @@ fn check_never(what: &str, wrong: Option<(u64, u64)>, rule: &str) {
 
 #[test]
 fn clones_of_a_register_in_two_threads_never_write_at_the_same_time() {
-    let first = register("a", 100);
+    let first = register_replica("a", 100);
     let wrong = drawn_too_late(&|times| {
         let mut clone = first.clone();
         for value in 0..BATCH {
@@ -178,6 +189,7 @@ fn clones_of_a_register_in_two_threads_never_write_at_the_same_time() {
 
 /// Finds a repeated tag without `tagged`, because a merge then drops an insertion.
 fn a_merge_keeps_the_insertions_of_two_threads() {
+    check_set_merge_in_setup();
     let first = set("a", &[]);
     let insert_from = |start| {
         let mut clone = first.clone();

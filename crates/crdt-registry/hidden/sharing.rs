@@ -1,13 +1,49 @@
 //! Criterion "threads": `Shared` is one state for many threads.
 
+use std::collections::BTreeSet;
+use std::panic::catch_unwind;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::Duration;
 
-use super::racing::{Handover, ROUNDS};
-use super::{check, id, set, values};
-use crate::{CRDT, Clock, GCounter, ORSet, Shared};
+use super::racing::{Handover, ROUNDS, wait_for};
+use super::{braces, check, id};
+use crate::{CRDT, Clock, GCounter, Shared};
+
+/// A set that only grows. Using it keeps mistakes in the student's `ORSet` out of these tests.
+#[derive(Clone)]
+struct Numbers(BTreeSet<u32>);
+
+impl CRDT for Numbers {
+    fn merge(&mut self, other: &Self) {
+        self.0.extend(&other.0);
+    }
+}
+
+fn handle_to(number: u32) -> Shared<Numbers> {
+    Shared::new(Numbers([number].into()))
+}
+
+fn values(numbers: &Numbers) -> String {
+    braces(&numbers.0)
+}
+
+/// Runs the tests for lost updates, but skips those that would end in an unwritten method.
+pub(super) fn check_no_update_is_lost_if_written() {
+    let use_handle = || {
+        let handle = handle_to(1);
+        handle.update(|_| ());
+        handle.read(|_| ());
+    };
+    if catch_unwind(use_handle).is_err() {
+        return;
+    }
+    threads_work_on_the_one_state_behind_their_handles();
+    if catch_unwind(|| handle_to(1).merge(&handle_to(2))).is_ok() {
+        an_update_during_a_merge_is_not_lost();
+    }
+}
 
 #[test]
 fn threads_work_on_the_one_state_behind_their_handles() {
@@ -32,8 +68,8 @@ fn threads_work_on_the_one_state_behind_their_handles() {
 
 #[test]
 fn handles_are_merged_like_what_is_behind_them() {
-    let mut left = Shared::new(set("a", &[1]));
-    let right = Shared::new(set("b", &[2]));
+    let mut left = handle_to(1);
+    let right = handle_to(2);
     left.merge(&right);
     let rule = "`merge` must merge the state behind `other` into the state behind `self`. (1.14)";
     check(
@@ -48,7 +84,7 @@ fn handles_are_merged_like_what_is_behind_them() {
         "{2}",
         "`merge` must not change `other`. (1.3)",
     );
-    right.update(|set| set.insert(3));
+    right.update(|numbers| numbers.0.insert(3));
     // A handle may be merged into another handle to the same state.
     let mut same = left.clone();
     same.merge(&left);
@@ -74,9 +110,7 @@ fn holds_a_lock_while_it_waits(handles: &[Shared<GCounter>; 2], into: usize, bus
                 has_begun.store(true, Ordering::SeqCst);
                 handle.merge(&handles[1 - into]);
             });
-            while !has_begun.load(Ordering::SeqCst) {
-                thread::yield_now();
-            }
+            wait_for(&has_begun);
             thread::sleep(Duration::from_millis(1));
             scope.spawn(|| handles[1 - busy].update(|_| done.send(())));
             is_done.recv_timeout(Duration::from_secs(1)).is_err()
@@ -124,10 +158,10 @@ impl CRDT for Interrupted {
 fn merge_during_an_update(busy: usize) {
     for _ in 0..ROUNDS / 2 {
         let turn = Handover::default();
-        let handles = [1, 2].map(|value| Shared::new(set(&value.to_string(), &[value])));
-        let slow_update = |set: &mut ORSet<u32>| {
+        let handles = [1, 2].map(handle_to);
+        let slow_update = |numbers: &mut Numbers| {
             turn.now();
-            set.insert(3);
+            numbers.0.insert(3);
         };
         turn.between(&mut || handles[busy].update(slow_update), &mut || {
             handles[0].clone().merge(&handles[1])

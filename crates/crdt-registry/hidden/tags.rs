@@ -2,6 +2,8 @@
 
 use std::panic::catch_unwind;
 
+use testbed::in_setup;
+
 use super::{braces, check, check_both_ways, merged, set, values};
 use crate::{CRDT, ORSet};
 
@@ -22,6 +24,24 @@ pub(super) fn lists_tags() -> bool {
         set.tagged().len()
     };
     catch_unwind(count).is_ok_and(|count| count == 2)
+}
+
+/// Checks a merge in which no tag can repeat, so that a wrong merge is not reported as a reused tag.
+pub(super) fn check_set_merge_in_setup() {
+    let mut a = set("a", &[1, 2]);
+    let mut b = merged(&set("b", &[3]), &a);
+    b.remove(&1);
+    a.insert(4);
+    for actual in [values(&merged(&a, &b)), values(&merged(&b, &a))] {
+        assert!(
+            actual == "{2, 3, 4}",
+            "{}",
+            in_setup(format!(
+                "a merge of a with {{1, 2, 4}} and b with {{2, 3}}, which had seen and removed 1, gave {actual}, \
+                 but should give {{2, 3, 4}} (1.10)"
+            ))
+        );
+    }
 }
 
 #[track_caller]
@@ -66,6 +86,7 @@ fn every_insertion_has_a_tag_of_its_own() {
 
 #[test]
 fn clones_never_give_out_the_same_tag() {
+    check_set_merge_in_setup();
     let first = set("a", &[1]);
     let old = merged(&set("b", &[]), &first);
     let mut clones = [first.clone(), first.clone(), first];
@@ -144,6 +165,7 @@ fn a_removal_at_one_clone_leaves_what_the_other_inserted() {
 
 #[test]
 fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
+    check_set_merge_in_setup();
     let mut peer = merged(&set("b", &[]), &set("a", &[1, 2, 3]));
     peer.remove(&3);
     let mut back = set("a", &[]);
@@ -179,6 +201,6 @@ fn a_replica_that_comes_back_empty_goes_on_after_its_old_tags() {
         values,
         "{2, 4, 5}",
         "If the other set has seen tags with this replica's name, then after the merge this replica and its \
-         clones must give new tags higher numbers than those tags. (1.11, 1.16)",
+         clones must give new tags higher numbers than those tags. A tag in a gap does not count as seen. (1.11, 1.16)",
     );
 }

@@ -55,14 +55,6 @@ impl Kind {
     }
 }
 
-pub(super) const KINDS: [Kind; 5] = [
-    Kind::GCounter,
-    Kind::PNCounter,
-    Kind::LWWRegister,
-    Kind::ORSet,
-    Kind::LWWMap,
-];
-
 /// One step of a schedule. In `Change`, `what` is 0 to add, or 2 to remove if the type allows it.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Step {
@@ -274,25 +266,35 @@ impl World {
         Ok(())
     }
 
-    /// Checks that any two states merge to the same value in both directions, which fails if two
-    /// writes share a timestamp.
+    /// Checks that no two writes of one replica and its clones have the same time.
     pub(super) fn check_no_ties(&self) -> Result<(), String> {
-        let states = [self.states(), self.messages.clone()].concat();
-        for (index, (one, _)) in states.iter().enumerate() {
-            for (other, _) in &states[..index] {
-                let (left, right) = (one.merged(other).shows(), other.merged(one).shows());
-                if left != right {
-                    return Err(format!(
-                        "{:?}: after \"{}\" two of the states show [{left}] when merged one way, and [{right}] \
-                         when merged the other way. The results must be the same, so two clones must never give \
-                         their writes the same timestamp. (1.8)",
-                        self.kind,
-                        self.told()
-                    ));
-                }
+        for (index, later) in self.changes.iter().enumerate() {
+            let mut earlier = self.changes[..index].iter();
+            if let Some(earlier) = earlier.find(|earlier| self.are_tied(earlier, later)) {
+                return Err(format!(
+                    "{:?}: after \"{}\" the writes {} and {} (counted from 0) have the same time, so a merge cannot \
+                     order them. A replica and its clones must never write with the same time. (1.8)",
+                    self.kind,
+                    self.told(),
+                    earlier.number,
+                    later.number
+                ));
             }
         }
         Ok(())
+    }
+
+    fn are_tied(&self, one: &Change, other: &Change) -> bool {
+        if one.replica != other.replica {
+            return false;
+        }
+        if self.kind == Kind::LWWRegister {
+            return one.time == other.time;
+        }
+        // A map hides its times, but a tie makes the key's value depend on the side that merges.
+        let [left, right] = [one, other].map(|write| &self.written[write.number as usize]);
+        one.with == other.with
+            && merged(left, right).get(&one.with) != merged(right, left).get(&one.with)
     }
 
     fn states(&self) -> Vec<(Replica, u64)> {

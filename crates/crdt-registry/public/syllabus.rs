@@ -23,9 +23,9 @@ fn test_gcounter_increment() {
         "the value should be the sum of all counts: two of A and one of B"
     );
     assert_eq!(
-        counter.replica_value(&id("A")),
-        2,
-        "the count for A should include only A's two increments"
+        ["A", "B", "C"].map(|replica| counter.replica_value(&id(replica))),
+        [2, 1, 0],
+        "the counts for A, B and C should each include only that replica's increments"
     );
 }
 

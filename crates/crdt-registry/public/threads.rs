@@ -6,7 +6,7 @@ use std::sync::{Arc, Barrier, Mutex};
 use std::thread;
 use std::time::Duration;
 
-use crate::{CRDT, Clock, LWWRegister, ManualClock, ORSet, Shared};
+use crate::{CRDT, Clock, GCounter, LWWRegister, ManualClock, ORSet, Shared};
 
 /// Runs `draw` on eight threads, and counts the numbers that were drawn before.
 fn repeats(draw: impl Fn() -> Vec<u64> + Sync) -> usize {
@@ -118,5 +118,25 @@ fn a_merge_of_handles_keeps_a_concurrent_update() {
         items,
         ["eggs", "milk", "tea"],
         "a list with milk merged one with tea, while another thread added eggs; nothing should be lost"
+    );
+}
+
+/// Section 1.14, hint 2.
+#[test_kit::test]
+fn merges_in_opposite_directions_do_not_deadlock() {
+    let [x, y] = ["X", "Y"].map(|name| {
+        let handle = Shared::new(GCounter::new());
+        handle.update(|counter| counter.increment(&name.to_string()));
+        handle
+    });
+    x.clone().merge(&x);
+    thread::scope(|scope| {
+        scope.spawn(|| (0..5_000).for_each(|_| x.clone().merge(&y)));
+        (0..5_000).for_each(|_| y.clone().merge(&x));
+    });
+    assert_eq!(
+        [x.read(GCounter::value), y.read(GCounter::value)],
+        [2, 2],
+        "two threads merged x and y into each other, so both should have both increments"
     );
 }

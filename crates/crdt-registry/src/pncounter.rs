@@ -58,7 +58,7 @@ impl PNCounter {
         self.decrement_by(replica, 1);
     }
 
-    /// Adds `n` for `replica`. Stopping at `u64::MAX` is optional.
+    /// Adds `n` for `replica`. Its additions stop at `u64::MAX`, which is not graded.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();
@@ -69,7 +69,7 @@ impl PNCounter {
         self.positive.increment_by(replica, n);
     }
 
-    /// Subtracts `n` for `replica`. Stopping at `u64::MAX` is optional.
+    /// Subtracts `n` for `replica`. Its subtractions stop at `u64::MAX`, which is not graded.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();
@@ -80,7 +80,8 @@ impl PNCounter {
         self.negative.increment_by(replica, n);
     }
 
-    /// The sum of all additions minus the sum of all subtractions, or optionally the nearest `i64`.
+    /// The sum of all additions minus the sum of all subtractions. A result that does not fit gives
+    /// the nearest `i64`, which is not graded.
     ///
     /// ```
     /// let mut counter = crdt_registry::PNCounter::new();

@@ -1,12 +1,13 @@
 //! Changes and merges three replicas at random, and tries the laws on the states that arise.
 
-use std::{fmt::Debug, thread, time::Duration};
+use std::fmt::Debug;
 
 use super::{id, merged};
 use crate::{CRDT, GCounter, LWWMap, LWWRegister, ORSet, PNCounter, ReplicaId};
 
-/// A call's text for the log, and a function that makes the call at a replica.
-type Call<C> = (&'static str, fn(&mut C, &ReplicaId));
+/// A call's text for the log, and a function that makes the call at a replica. It also gets the
+/// number of the new state, so that no two writes have the same value.
+type Call<C> = (&'static str, fn(&mut C, &ReplicaId, usize));
 
 fn check_laws<C: CRDT, V: Debug + PartialEq>(
     create: fn(ReplicaId) -> C,
@@ -15,7 +16,7 @@ fn check_laws<C: CRDT, V: Debug + PartialEq>(
 ) {
     let names = ["A", "B", "C"];
     let mut has_changed = false;
-    test_kit::for_seeds(20, |run| {
+    test_kit::for_seeds(100, |run| {
         run.step("states 0, 1 and 2: A, B and C are new");
         let mut replicas = names.map(id).map(create);
         let mut states = replicas.to_vec();
@@ -25,9 +26,7 @@ fn check_laws<C: CRDT, V: Debug + PartialEq>(
             if run.chance(50) {
                 let (text, call) = run.pick(calls);
                 run.step(format!("state {new}: {} calls {text}", names[at]));
-                // The pause lets a clock that counts milliseconds tell the writes apart.
-                thread::sleep(Duration::from_millis(1));
-                call(&mut replicas[at], &id(names[at]));
+                call(&mut replicas[at], &id(names[at]), new);
             } else {
                 run.step(format!("state {new}: {} merges state {x}", names[at]));
                 replicas[at].merge(&states[x]);
@@ -56,11 +55,11 @@ fn check_laws<C: CRDT, V: Debug + PartialEq>(
 /// Section 1.1.
 #[test_kit::test]
 fn counters_converge() {
-    let increment: Call<GCounter> = ("GCounter::increment", GCounter::increment);
+    let increment: Call<GCounter> = ("GCounter::increment", |it, id, _| it.increment(id));
     check_laws(|_| GCounter::new(), GCounter::value, &[increment]);
     let calls: [Call<PNCounter>; 2] = [
-        ("PNCounter::increment", PNCounter::increment),
-        ("PNCounter::decrement", PNCounter::decrement),
+        ("PNCounter::increment", |it, id, _| it.increment(id)),
+        ("PNCounter::decrement", |it, id, _| it.decrement(id)),
     ];
     check_laws(|_| PNCounter::new(), PNCounter::value, &calls);
 }
@@ -68,16 +67,16 @@ fn counters_converge() {
 /// Section 1.1.
 #[test_kit::test]
 fn registers_converge() {
-    let set: Call<LWWRegister<String>> = ("set(own name)", |it, id| it.set(id.clone()));
-    check_laws(LWWRegister::new, |it| it.get().cloned(), &[set]);
+    let set: Call<LWWRegister<usize>> = ("set(state's number)", |it, _, n| it.set(n));
+    check_laws(LWWRegister::new, |it| it.get().copied(), &[set]);
 }
 
 /// Section 1.1.
 #[test_kit::test]
 fn sets_converge() {
     let calls: [Call<ORSet<u8>>; 2] = [
-        ("insert(1)", |set, _| set.insert(1)),
-        ("remove(&1)", |set, _| _ = set.remove(&1)),
+        ("insert(1)", |set, _, _| set.insert(1)),
+        ("remove(&1)", |set, _, _| _ = set.remove(&1)),
     ];
     check_laws(ORSet::new, |set| set.contains(&1), &calls);
 }
@@ -85,11 +84,11 @@ fn sets_converge() {
 /// Section 1.1.
 #[test_kit::test]
 fn maps_converge() {
-    let calls: [Call<LWWMap<u8, String>>; 3] = [
-        ("insert(1, own name)", |map, id| map.insert(1, id.clone())),
-        ("insert(2, own name)", |map, id| map.insert(2, id.clone())),
-        ("remove(&1)", |map, _| map.remove(&1)),
+    let calls: [Call<LWWMap<u8, usize>>; 3] = [
+        ("insert(1, state's number)", |map, _, n| map.insert(1, n)),
+        ("insert(2, state's number)", |map, _, n| map.insert(2, n)),
+        ("remove(&1)", |map, _, _| map.remove(&1)),
     ];
-    let read = |map: &LWWMap<u8, String>| [1, 2].map(|key| map.get(&key).cloned());
+    let read = |map: &LWWMap<u8, usize>| [1, 2].map(|key| map.get(&key).copied());
     check_laws(LWWMap::new, read, &calls);
 }

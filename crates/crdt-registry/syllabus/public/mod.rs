@@ -4,7 +4,9 @@ use crate::{CRDT, ReplicaId};
 
 pub(super) mod convergence;
 pub(super) mod removals;
+#[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+pub(super) mod updates;
 
 pub(super) fn id(name: &str) -> ReplicaId {
     name.to_owned()
