@@ -1,8 +1,12 @@
 // Former names, which the grader adds to this module for older overlays.
 
 use std::collections::HashMap;
-use std::future::Future;
+use std::future::{Future, poll_fn};
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
+use std::task::Poll;
+use std::time::Duration;
 
 use self::lab::{
     Boxed, Lab, NotNegative, Noted, Notes, Probe, check_notes, push_note as add,
@@ -10,7 +14,8 @@ use self::lab::{
 };
 use self::{describe as said, latency_rule as slower};
 use crate::{
-    ChaosReport, ChaosRunner, FailpointRegistry, Invariant, InvariantViolation, NodeSpec, SimNode,
+    ChaosReport, ChaosRunner, DropRule, FailpointRegistry, FaultSpec, FaultTarget, FaultType,
+    Invariant, InvariantViolation, LatencyConfig, LatencyRule, NodeSpec, SimNode,
 };
 
 impl Lab {

@@ -38,7 +38,7 @@ async fn sleeps_overlap_in_real_time() {
 }
 
 async fn a_sleep_uses_the_runners_clock() {
-    let lab = Lab::untraced(&["a"]).await;
+    let lab = Lab::untraced(&[]).await;
     lab.failpoints.register(sleeping_point()).await;
     lab.probe_with("hit", lab.failpoints.clone(), |failpoints| async move {
         describe(failpoints.check("p").await)

@@ -4,42 +4,46 @@ use super::lab::{Lab, check_notes};
 use super::{act, check, fault, id, ms, on, quiet_network, scenario, unobserved};
 use crate::{ChaosError, FaultSpec, FaultTarget, FaultType, ScenarioBuilder};
 
-/// Returns scenarios that each use an unknown name in a different place.
-fn invalid_scenarios() -> Vec<ScenarioBuilder> {
-    let crash = fault("crash", FaultType::ProcessCrash, on("nowhere"));
-    vec![
+#[tokio::test(start_paused = true)]
+async fn a_scenario_that_cannot_be_run_does_nothing() {
+    let lab = Lab::plain().await;
+    lab.runner.register_condition("known", || true).await;
+    let invalid = vec![
         scenario().action("unknown"),
         scenario().repeat(0, |never| never.action("unknown")),
         // The name is inside 40 nested loops.
         (0..40).fold(scenario().action("unknown"), |inner, _| {
             scenario().repeat(1, |round| round.include(inner.build()))
         }),
-        scenario().inject(FaultSpec {
-            probability: 0.0,
-            ..crash.clone()
-        }),
-        scenario().check_invariant("unknown"),
         scenario().if_("unknown", |yes| yes, |no| no),
-        scenario().inject(crash),
         scenario().repeat(1, |round| {
             round.parallel(vec![vec![], vec![act("unknown")]])
         }),
         scenario().if_("known", |yes| yes, |no| no.action("unknown")),
         scenario().if_("known", |yes| yes.action("unknown"), |no| no),
-        scenario().inject(fault(
-            "crash",
-            FaultType::ProcessCrash,
-            FaultTarget::Nodes(vec![id("a"), id("nowhere")]),
-        )),
-    ]
+    ];
+    check_refused(&lab, invalid).await;
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_scenario_that_cannot_be_run_does_nothing() {
-    let lab = Lab::with_actions().await;
-    lab.runner.register_condition("known", || true).await;
+pub(super) async fn unknown_nodes_and_invariants_are_refused() {
+    let crash = |target| fault("crash", FaultType::ProcessCrash, target);
+    let invalid = vec![
+        scenario().check_invariant("unknown"),
+        scenario().inject(crash(on("nowhere"))),
+        scenario().inject(FaultSpec {
+            probability: 0.0,
+            ..crash(on("nowhere"))
+        }),
+        scenario().inject(crash(FaultTarget::Nodes(vec![id("a"), id("nowhere")]))),
+        scenario().inject(fault("skew", FaultType::ClockSkew(1), on("nowhere"))),
+    ];
+    // This lab has a node. Without one, a runner may accept any name for a clock's fault.
+    check_refused(&Lab::with_actions().await, invalid).await;
+}
 
-    for builder in invalid_scenarios() {
+/// Checks that each scenario fails before its first step, which is the action `one`.
+async fn check_refused(lab: &Lab, invalid: Vec<ScenarioBuilder>) {
+    for builder in invalid {
         let steps = scenario().action("one").include(builder.build()).build();
         let action = format!("run {:?}", steps.steps);
         let actual = lab.runner.run(steps).await.map(|report| report.success);

@@ -112,9 +112,16 @@ impl Lab {
         }
     }
 
-    /// Creates a simulation with the actions `one`, `two` and `three`, which note their names.
+    /// Like `plain`, but with the node a.
     pub(super) async fn with_actions() -> Lab {
-        let lab = Lab::untraced(&["a"]).await;
+        let lab = Lab::plain().await;
+        lab.node("a").await;
+        lab
+    }
+
+    /// Creates a simulation with the actions `one`, `two` and `three`, which note their names.
+    pub(super) async fn plain() -> Lab {
+        let lab = Lab::untraced(&[]).await;
         for name in ["one", "two", "three"] {
             lab.probe_with(name, name, async |name| name.to_string())
                 .await;

@@ -128,7 +128,6 @@ async fn latencies_have_their_distribution() {
     a_normal_latency_has_both_tails().await;
     a_negative_draw_does_not_wrap_around().await;
     the_default_network_is_that_of_the_handout();
-    transmission_times_neither_overflow_nor_round().await;
 }
 
 async fn jitter_is_uniform_around_the_base() {
@@ -253,6 +252,7 @@ struct Burst {
     bandwidth: u64,
 }
 
+#[tokio::test(start_paused = true)]
 async fn transmission_times_neither_overflow_nor_round() {
     // This size overflows a `u64` if it is multiplied by 10^9.
     let huge = Burst {

@@ -10,10 +10,14 @@
 //! - `lab` is the fixture for scripted scenarios, and `hits` the one for failpoints.
 //! - `random_sources`, `fault_model` (with `symptoms`), `interruptions` and `brief_violations`
 //!   check essential rules without the reference. They ask whether an effect is there, and not how
-//!   large it is, so that a lesser mistake does not fail the exercise.
+//!   large it is, so that a lesser mistake does not fail the exercise. They share `model` with the
+//!   public tests.
 //! - `script` parses a short notation for histories, and `orders` checks histories by brute force.
 //! - `failpoint_calls`, `fault_steps`, `link_calls`, `machines`, `played` and `recorded` generate
 //!   the inputs of comparisons. The files that end in `_side.rs` apply them to one implementation.
+//!
+//! At least four in five tests of a criterion need no later step of the lesson than its own. A
+//! *plain* scenario has no nodes, faults or invariants, so that the runner of step 5 can run it.
 
 // generated: modules
 mod brief_violations;
@@ -48,11 +52,14 @@ mod script;
 mod symptoms;
 // end generated
 
-use std::future::poll_fn;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::pin::{Pin, pin};
-use std::task::Poll;
-use std::time::Duration;
+#[allow(
+    clippy::duplicate_mod,
+    reason = "each suite must also compile without the other"
+)]
+#[path = "../public/model/mod.rs"]
+mod model;
+
+use std::pin::Pin;
 
 use ::chaos_framework as reference;
 use testbed::{check, check_eq, ms};
@@ -60,15 +67,12 @@ use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
 use crate::{
-    ChaosConfig, ChaosStep, ClockSimulator, DropRule, FaultSpec, FaultTarget, FaultType,
-    LatencyConfig, LatencyRule, NetworkConfig, NetworkSimulator, ScenarioBuilder, SimulationMode,
+    ChaosConfig, ChaosStep, ClockSimulator, NetworkConfig, NetworkSimulator, ScenarioBuilder,
+    SimulationMode,
 };
+use model::{drop_rule, fault, id, if_implemented, lasting, latency_rule, on, quiet_network};
 
 const DAY_MS: u64 = 86_400_000;
-
-fn id(node: &str) -> String {
-    node.to_string()
-}
 
 /// A runtime whose time is paused, for one side of a comparison. It boxes futures, so that the
 /// runtime's generic code is compiled only once.
@@ -124,36 +128,8 @@ fn unobserved() -> ChaosConfig {
     }
 }
 
-/// A network that delivers every message after exactly 1 ms.
-fn quiet_network() -> NetworkConfig {
-    NetworkConfig {
-        base_latency: ms(1),
-        jitter: Duration::ZERO,
-        base_drop_rate: 0.0,
-        bandwidth: None,
-    }
-}
-
 fn network(config: NetworkConfig) -> NetworkSimulator {
     NetworkSimulator::new(config, Some(42))
-}
-
-fn latency_rule(from: Option<&str>, to: Option<&str>, latency: LatencyConfig) -> LatencyRule {
-    LatencyRule {
-        from: from.map(id),
-        to: to.map(id),
-        latency,
-        probability: 1.0,
-    }
-}
-
-fn drop_rule(from: Option<&str>, drop_rate: f64, corrupt_rate: f64) -> DropRule {
-    DropRule {
-        from: from.map(id),
-        to: None,
-        drop_rate,
-        corrupt_rate,
-    }
 }
 
 /// Returns the time on the clock since `START`, rounded to the nearest millisecond.
@@ -169,45 +145,12 @@ async fn give_turns() {
     }
 }
 
-/// Returns `None` if the submission panics. Essential tests use this for the functions that may
-/// still be `todo!()` in a passing solution. `call` must contain no assertion.
-async fn if_implemented<T>(call: impl Future<Output = T>) -> Option<T> {
-    let mut call = pin!(call);
-    poll_fn(|cx| {
-        let polled = catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(cx)));
-        polled.map_or(Poll::Ready(None), |poll| poll.map(Some))
-    })
-    .await
-}
-
 /// Returns `ok`, or the error's text.
 fn describe<T, E: std::fmt::Display>(result: Result<T, E>) -> String {
     match result {
         Ok(_) => "ok".to_string(),
         Err(error) => error.to_string(),
     }
-}
-
-/// A fault that always happens, and lasts until it is removed.
-fn fault(name: &str, fault_type: FaultType, target: FaultTarget) -> FaultSpec {
-    FaultSpec {
-        id: name.to_string(),
-        fault_type,
-        target,
-        duration: None,
-        probability: 1.0,
-    }
-}
-
-fn lasting(fault: FaultSpec, millis: u64) -> FaultSpec {
-    FaultSpec {
-        duration: Some(ms(millis)),
-        ..fault
-    }
-}
-
-fn on(node: &str) -> FaultTarget {
-    FaultTarget::Node(node.to_string())
 }
 
 fn scenario() -> ScenarioBuilder {

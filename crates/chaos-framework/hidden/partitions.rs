@@ -1,4 +1,4 @@
-//! Criterion "partitions".
+//! Criterion "partitions". The test of `heal_all` during a run counts towards "faults".
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, option, prop_oneof, select, vec};
 use tokio::time::Instant;
@@ -185,4 +185,34 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 #[test]
 fn partitions_agree_with_the_reference() {
     testbed::compare_sides!("partitions", 60, calls, Network::default());
+}
+
+#[test]
+fn can_communicate_follows_partitions_that_expire() {
+    testbed::compare_sides!("partitions::timed", 30, calls, Network::without_messages());
+}
+
+/// Generates partitions that last until `heal_all`.
+fn untimed_calls() -> BoxedStrategy<Vec<Call>> {
+    calls().prop_map(|mut calls| {
+        calls.retain_mut(|call| match call {
+            Call::Partition { duration_s, .. } => {
+                *duration_s = None;
+                true
+            }
+            Call::HealAll => true,
+            Call::HealExpired | Call::Pass { .. } => false,
+        });
+        calls
+    })
+}
+
+#[test]
+fn can_communicate_follows_overlapping_partitions() {
+    testbed::compare_sides!(
+        "partitions::untimed",
+        30,
+        untimed_calls,
+        Network::without_messages()
+    );
 }

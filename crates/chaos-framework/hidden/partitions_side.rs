@@ -14,6 +14,17 @@ use api::{NetworkConfig, NetworkPartition, NetworkSimulator, PartitionType};
 pub struct Network {
     runtime: PausedTime,
     network: NetworkSimulator,
+    /// Whether each link is tried with `send`, as well as with `can_communicate`.
+    sends: bool,
+}
+
+impl Network {
+    pub fn without_messages() -> Self {
+        Self {
+            sends: false,
+            ..Self::default()
+        }
+    }
 }
 
 impl Default for Network {
@@ -30,7 +41,11 @@ impl Default for Network {
             tokio::time::advance(Duration::from_secs(60)).await;
             NetworkSimulator::new(config, Some(42))
         });
-        Self { runtime, network }
+        Self {
+            runtime,
+            network,
+            sends: true,
+        }
     }
 }
 
@@ -65,19 +80,25 @@ impl Side<Call> for Network {
                 Call::HealExpired => network.heal_expired().await,
                 Call::Pass { s } => tokio::time::advance(Duration::from_secs(*s)).await,
             }
-            show_links(network, view).await;
+            show_links(network, self.sends, view).await;
         });
     }
 }
 
-async fn show_links(network: &NetworkSimulator, view: &mut View) {
-    let rule = "A node reaches another one if, and only if, no active partition cuts that \
-                direction. `can_communicate` and `send` must agree. (1.6)";
+async fn show_links(network: &NetworkSimulator, sends: bool, view: &mut View) {
+    let rule = "A node reaches another one if, and only if, no partition cuts that \
+                direction. A partition lasts until it is healed, or until its `duration` has \
+                passed since `created_at`. (1.6)";
     let nodes = NODES.map(str::to_owned);
     for from in &nodes {
         for to in nodes.iter().filter(|&to| to != from) {
             let reaches = network.can_communicate(from, to).await;
             view.equal(format!("can_communicate({from}, {to})"), reaches, rule);
+            if !sends {
+                continue;
+            }
+            let rule = "`send` fails with `Partitioned` exactly when `can_communicate` returns \
+                        false. (1.6)";
             let result = match network.send(from, to, 1).await {
                 Ok(_) => "Ok".to_owned(),
                 Err(error) => format!("{error:?}"),

@@ -66,11 +66,27 @@ pub(super) enum Step {
         then: Vec<Step>,
         else_: Vec<Step>,
     },
+    /// The condition is whether an even number of actions has finished in this run.
+    IfEven {
+        then: Vec<Step>,
+        else_: Vec<Step>,
+    },
     Loop {
         count: u32,
         steps: Vec<Step>,
     },
     Parallel(Vec<Vec<Step>>),
+}
+
+/// Whether these steps need no node and no invariant.
+fn are_plain(steps: &[Step]) -> bool {
+    steps.iter().all(|step| match step {
+        Step::Wait(_) | Step::Sleep { .. } | Step::Fail => true,
+        Step::IfEven { then, else_ } => are_plain(then) && are_plain(else_),
+        Step::Loop { steps, .. } => are_plain(steps),
+        Step::Parallel(branches) => branches.iter().all(|steps| are_plain(steps)),
+        _ => false,
+    })
 }
 
 impl fmt::Debug for Step {
@@ -93,6 +109,10 @@ impl fmt::Debug for Step {
             }
             Step::RemoveFault { fault } => write!(f, "RemoveFault({})", FAULTS[*fault]),
             Step::If { then, else_ } => write!(f, "If(node a runs, then {then:?}, else {else_:?})"),
+            Step::IfEven { then, else_ } => write!(
+                f,
+                "If(an even number of actions has finished, then {then:?}, else {else_:?})"
+            ),
             Step::Loop { count, steps } => write!(f, "Loop({count} times {steps:?})"),
             Step::Parallel(branches) => write!(f, "Parallel({branches:?})"),
         }
@@ -113,6 +133,12 @@ pub(super) struct Case {
     /// The violations that tasks outside the scenario cause.
     pub(super) slips: Vec<TransientViolation>,
     pub(super) steps: Vec<Step>,
+}
+
+impl Case {
+    fn is_plain(&self) -> bool {
+        !self.check_invariants && self.slips.is_empty() && are_plain(&self.steps)
+    }
 }
 
 impl fmt::Debug for Case {
@@ -147,6 +173,13 @@ pub(super) enum Topic {
     Events,
 }
 
+/// Which kinds of steps a scenario may have.
+#[derive(Clone, Copy, PartialEq)]
+enum Kinds {
+    Plain,
+    All,
+}
+
 /// Generates `true` in `times` of `out_of` cases.
 fn sometimes(times: usize, out_of: usize) -> BoxedStrategy<bool> {
     select((0..out_of).map(|index| index < times).collect::<Vec<_>>())
@@ -171,7 +204,11 @@ pub(super) fn cases(topic: Topic) -> BoxedStrategy<Vec<Case>> {
         Topic::Events => sometimes(1, 3),
     };
 
-    let case = (check_invariants, violations, steps(topic, &BRANCH_OFFSETS));
+    let case = (
+        check_invariants,
+        violations,
+        steps(topic, Kinds::All, &BRANCH_OFFSETS),
+    );
     let case = case.prop_map(|(check_invariants, violations, steps)| Case {
         check_invariants,
         slips: violations,
@@ -180,8 +217,18 @@ pub(super) fn cases(topic: Topic) -> BoxedStrategy<Vec<Case>> {
     vec(case, 1..=1)
 }
 
+fn plain_cases(topic: Topic) -> BoxedStrategy<Vec<Case>> {
+    steps(topic, Kinds::Plain, &BRANCH_OFFSETS).prop_map(|steps| {
+        vec![Case {
+            check_invariants: false,
+            slips: Vec::new(),
+            steps,
+        }]
+    })
+}
+
 /// Generates steps with one level of nesting for each of the `branch_offsets`.
-fn steps(topic: Topic, branch_offsets: &[Duration]) -> BoxedStrategy<Vec<Step>> {
+fn steps(topic: Topic, kinds: Kinds, branch_offsets: &[Duration]) -> BoxedStrategy<Vec<Step>> {
     let invariant = || 0..INVARIANTS.len();
     let fault = || 0..FAULTS.len();
     let wait = select(vec![0, 10, 20, 50, DAY_MS]).prop_map(|time| Step::Wait(ms(time)));
@@ -199,30 +246,36 @@ fn steps(topic: Topic, branch_offsets: &[Duration]) -> BoxedStrategy<Vec<Step>> 
         Topic::Steps => (1, 1),
         Topic::Violations | Topic::Events => (4, 0),
     };
+    let unless_plain = |weight| if kinds == Kinds::Plain { 0 } else { weight };
+    let break_weight = unless_plain(break_weight);
     let simple = prop_oneof![
         5 => wait,
         2 => select(SLEEPS.to_vec()).prop_map(|millis| Step::Sleep { ms: millis }),
         break_weight => invariant().prop_map(|invariant| Step::Break { invariant }),
         break_weight => invariant().prop_map(|invariant| Step::Restore { invariant }),
-        1 => invariant().prop_map(|invariant| Step::CheckInvariant { invariant }),
-        2 => inject,
-        1 => fault().prop_map(|fault| Step::RemoveFault { fault }),
+        unless_plain(1) => invariant().prop_map(|invariant| Step::CheckInvariant { invariant }),
+        unless_plain(2) => inject,
+        unless_plain(1) => fault().prop_map(|fault| Step::RemoveFault { fault }),
         fail_weight => Just(Step::Fail),
     ];
     let Some((&offset, inner_offsets)) = branch_offsets.split_first() else {
         return vec(simple, 0..4).boxed();
     };
 
-    let inner = || steps(topic, inner_offsets);
+    let inner = || steps(topic, kinds, inner_offsets);
     let branches = vec(inner(), 0..4).prop_map(move |mut branches| {
         for (branch, number) in branches.iter_mut().zip(1..) {
             branch.insert(0, Step::Wait(offset * number));
         }
         Step::Parallel(branches)
     });
+    let choice = (inner(), inner()).prop_map(move |(then, else_)| match kinds {
+        Kinds::Plain => Step::IfEven { then, else_ },
+        Kinds::All => Step::If { then, else_ },
+    });
     let step = prop_oneof![
         12 => simple,
-        2 => (inner(), inner()).prop_map(|(then, else_)| Step::If { then, else_ }),
+        2 => choice,
         2 => (0..3_u32, inner()).prop_map(|(count, steps)| Step::Loop { count, steps }),
         2 => branches,
     ];
@@ -242,6 +295,20 @@ pub(super) fn injects(steps: &[Step], fault: usize) -> bool {
 
 /// Runs random scenarios on both sides, and compares what the topic is about.
 pub(super) fn compare_with_reference(name: &'static str, sequences: u32, topic: Topic) {
+    compare(name, sequences, topic, cases);
+}
+
+/// Like `compare_with_reference`, but the scenarios have no nodes, faults or invariants.
+pub(super) fn compare_plain_steps(name: &'static str, sequences: u32, topic: Topic) {
+    compare(name, sequences, topic, plain_cases);
+}
+
+fn compare(
+    name: &'static str,
+    sequences: u32,
+    topic: Topic,
+    cases: fn(Topic) -> BoxedStrategy<Vec<Case>>,
+) {
     testbed::compare(
         name,
         sequences,

@@ -78,9 +78,6 @@ impl Fixture {
             Arc::clone(&clock),
             Arc::new(FailpointRegistry::new()),
         );
-        let node = runner.register_node("a", NodeSpec::default()).await;
-        let up = move || node.state() == ProcessState::Running;
-        runner.register_condition("up", up).await;
         let fail = || async { Err(ERROR_TEXT.to_owned()) };
         runner.register_action("fail", fail).await;
 
@@ -90,8 +87,16 @@ impl Fixture {
             notes: Notes::default(),
             holds: Arc::new(Mutex::new([true; INVARIANTS.len()])),
         };
-        for number in 0..INVARIANTS.len() {
-            fixture.register_invariant(number).await;
+        let notes = fixture.notes.clone();
+        let is_even = move || lock(&notes).len().is_multiple_of(2);
+        fixture.runner.register_condition("even", is_even).await;
+        if !case.is_plain() {
+            let node = fixture.runner.register_node("a", NodeSpec::default()).await;
+            let up = move || node.state() == ProcessState::Running;
+            fixture.runner.register_condition("up", up).await;
+            for number in 0..INVARIANTS.len() {
+                fixture.register_invariant(number).await;
+            }
         }
         for ms in SLEEPS {
             fixture.register_sleep(ms).await;
@@ -220,6 +225,11 @@ fn api_step(step: &Step, scenario: &[Step]) -> Option<ChaosStep> {
             then: api_steps(then, scenario),
             else_: api_steps(else_, scenario),
         },
+        Step::IfEven { then, else_ } => ChaosStep::If {
+            condition: "even".to_owned(),
+            then: api_steps(then, scenario),
+            else_: api_steps(else_, scenario),
+        },
         Step::Loop { count, steps } => ChaosStep::Loop {
             count: *count,
             steps: api_steps(steps, scenario),
@@ -244,7 +254,8 @@ fn show_steps(
         format!("in the {run}, the list of finished actions"),
         notes,
         "Steps run in order, each at its simulated time, and the branches of a `Parallel` step \
-         run concurrently. (1.8)",
+         run concurrently. An action that returns an error ends the run, including its other \
+         branches. (1.8)",
     );
 
     let rule = match result {

@@ -59,7 +59,12 @@ async fn calls_fail_only_during_the_crash(lab: &Lab) {
 
 async fn a_crash_frees_memory_and_keeps_files(lab: &Lab) {
     let node = lab.node("a").await;
-    let _ = node.write("file", b"kept").await;
+    check_eq(
+        &testbed::in_setup("a write on a node without faults"),
+        node.write("file", b"kept").await,
+        Ok(()),
+        "A write succeeds if the disk has room for it. (1.7)",
+    );
     let _ = node.allocate(10);
     let pause = fault("pause", FaultType::ProcessPause, on("a"));
     lab.run(

@@ -5,6 +5,7 @@ use std::time::Duration;
 use testbed::LONG;
 use tokio::time::Instant;
 
+use super::failures::unknown_nodes_and_invariants_are_refused;
 use super::lab::{HOLDS, Lab, check_notes};
 use super::played::{self, Topic};
 use super::{
@@ -14,7 +15,7 @@ use crate::{ChaosStep, FaultType};
 
 #[tokio::test(start_paused = true)]
 async fn a_simulated_runner_freezes_its_clock() {
-    let lab = Lab::with(untraced(42), quiet_network(), 1.0, &["a"]).await;
+    let lab = Lab::with(untraced(42), quiet_network(), 1.0, &[]).await;
     let before = lab.clock.now().await;
     tokio::time::sleep(ms(5_000)).await;
     lab.clock.advance(ms(7)).await;
@@ -30,15 +31,8 @@ async fn a_simulated_runner_freezes_its_clock() {
 
 #[tokio::test(start_paused = true)]
 async fn simulated_waits_take_no_real_time() {
-    let lab = Lab::with_actions().await;
-    a_day_passes_at_once(&lab).await;
-    // A finished `advance` must not keep later runs from moving the time.
-    lab.clock.advance(ms(1)).await;
-    parallel_waits_are_exact_to_the_nanosecond(&lab).await;
-}
-
-async fn a_day_passes_at_once(lab: &Lab) {
     const DAY: Duration = Duration::from_secs(86_400);
+    let lab = Lab::plain().await;
     let start = Instant::now();
     let day = scenario().action("one").wait(DAY).action("two");
     let duration = lab.run(day).await.duration;
@@ -57,9 +51,15 @@ async fn a_day_passes_at_once(lab: &Lab) {
     );
 }
 
-async fn parallel_waits_are_exact_to_the_nanosecond(lab: &Lab) {
+#[tokio::test(start_paused = true)]
+async fn parallel_waits_are_exact_to_the_nanosecond() {
     // Neither a `u32` of milliseconds nor an `f64` of seconds can hold these times exactly.
     const MONTHS: Duration = Duration::from_millis(1 << 33);
+    let lab = Lab::plain().await;
+    lab.run(scenario().wait(ms(1))).await;
+    // A finished `advance` must not keep later runs from moving the time.
+    lab.clock.advance(ms(1)).await;
+
     let branches =
         (0..300).map(|number| vec![ChaosStep::Wait(MONTHS + Duration::from_nanos(number % 2))]);
     let duration = lab
@@ -86,8 +86,9 @@ async fn take_turns(turns: u32) -> String {
 }
 
 #[tokio::test(start_paused = true)]
-async fn the_time_moves_while_an_action_waits_for_it() {
-    the_time_jumps_only_to_live_deadlines().await;
+async fn scenarios_with_faults_and_invariants_follow_the_same_rules() {
+    unknown_nodes_and_invariants_are_refused().await;
+    a_fault_ends_on_a_fast_clock().await;
     each_check_restarts_the_count_of_idle_turns().await;
     paused_work_does_not_send_the_clock_to_infinity().await;
 }
@@ -126,8 +127,9 @@ async fn paused_work_does_not_send_the_clock_to_infinity() {
     );
 }
 
-async fn the_time_jumps_only_to_live_deadlines() {
-    let lab = Lab::untraced(&["a", "b"]).await;
+#[tokio::test(start_paused = true)]
+async fn the_time_moves_while_an_action_waits_for_it() {
+    let lab = Lab::untraced(&[]).await;
     lab.probe_link("send", "a", "b").await;
     lab.probe_with("give up", lab.clock.clone(), |clock| async move {
         tokio::select! {
@@ -167,8 +169,7 @@ async fn the_time_jumps_only_to_live_deadlines() {
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn real_time_waits_last() {
+async fn a_fault_ends_on_a_fast_clock() {
     let lab = Lab::with(real_time(), quiet_network(), 2.0, &["a"]).await;
     lab.probe_with("look", lab.node("a").await, |node| async move {
         format!("{:?}", node.state())
@@ -176,14 +177,12 @@ async fn real_time_waits_last() {
     .await;
 
     let crash = lasting(fault("crash", FaultType::ProcessCrash, on("a")), 1_200);
-    let start = Instant::now();
     let run = scenario()
         .inject(crash)
         .wait(ms(1_000))
         .action("look")
         .wait(ms(2_000));
-    let report = lab.run(run.action("look")).await;
-    let real = start.elapsed().as_millis();
+    lab.run(run.action("look")).await;
 
     let states = lab.probe_results();
     check(
@@ -193,7 +192,14 @@ async fn real_time_waits_last() {
         "Crashed and then Running, because a fault ends with its duration in RealTime mode too \
          (1.9)",
     );
+}
 
+#[tokio::test(start_paused = true)]
+async fn real_time_waits_last() {
+    let lab = Lab::with(real_time(), quiet_network(), 2.0, &[]).await;
+    let start = Instant::now();
+    let report = lab.run(scenario().wait(ms(1_000)).wait(ms(2_000))).await;
+    let real = start.elapsed().as_millis();
     let reported = report.duration.as_millis();
     check(
         (1_500..1_600).contains(&real) && (3_000..3_200).contains(&reported),
@@ -206,4 +212,9 @@ async fn real_time_waits_last() {
 #[test]
 fn steps_agree_with_the_reference() {
     played::compare_with_reference("scenarios", 30, Topic::Steps);
+}
+
+#[test]
+fn plain_steps_agree_with_the_reference() {
+    played::compare_plain_steps("scenarios::plain", 20, Topic::Steps);
 }

@@ -1,171 +1,20 @@
-//! Makes every call on every node, to see which of them a fault disturbs.
+//! The cluster on which the tests of faults make every call.
 
 use std::sync::Arc;
-use std::time::Duration;
-
-use tokio::sync::Notify;
 
 use super::lab::Lab;
-use super::{id, if_implemented, ms, since_start};
-use crate::{ClockSimulator, NetworkSimulator, ProcessState, SimNode};
+pub(super) use super::model::symptoms::Cluster;
 
 /// One name is a prefix of another, in case a submission matches them loosely.
 pub(super) const NODES: [&str; 3] = ["n1", "n10", "n2"];
-const MESSAGE_BYTES: u64 = 9;
-/// A call that takes longer than this counts as disturbed.
-const PATIENCE: Duration = Duration::from_millis(40);
-
-#[derive(Debug, Clone, Copy)]
-pub(super) enum Call {
-    State,
-    Work,
-    Run,
-    Host,
-    Read,
-    WriteNewFile,
-    WriteLongerFile,
-    Allocate,
-    Now,
-    SendTo(&'static str),
-    SendSizedTo(&'static str),
-    CanCommunicateWith(&'static str),
-}
-
-impl Call {
-    fn all_on(node: &str) -> Vec<Self> {
-        let mut calls = vec![
-            Self::State,
-            Self::Work,
-            Self::Run,
-            Self::Host,
-            Self::Read,
-            Self::WriteNewFile,
-            Self::WriteLongerFile,
-            Self::Allocate,
-            Self::Now,
-        ];
-        for peer in NODES.into_iter().filter(|peer| *peer != node) {
-            calls.extend([
-                Self::SendTo(peer),
-                Self::SendSizedTo(peer),
-                Self::CanCommunicateWith(peer),
-            ]);
-        }
-        calls
-    }
-}
-
-pub(super) struct Finding {
-    pub(super) node: &'static str,
-    pub(super) call: Call,
-    /// What went wrong with the call, if anything.
-    pub(super) symptom: Option<String>,
-}
-
-pub(super) struct Cluster {
-    nodes: Vec<SimNode>,
-    network: Arc<NetworkSimulator>,
-    clock: Arc<ClockSimulator>,
-}
 
 impl Cluster {
     pub(super) async fn new(lab: &Lab) -> Arc<Self> {
         Arc::new(Self {
+            names: NODES,
             nodes: lab.nodes(&NODES).await,
             network: lab.network.clone(),
             clock: lab.clock.clone(),
         })
     }
-
-    /// Begins all calls at once, and returns after one second.
-    pub(super) async fn examine(self: Arc<Self>) -> Vec<Finding> {
-        let mut tasks = Vec::new();
-        for (index, node) in NODES.into_iter().enumerate() {
-            for call in Call::all_on(node) {
-                let cluster = Arc::clone(&self);
-                tasks.push(tokio::spawn(async move {
-                    let symptom = cluster.symptom(&cluster.nodes[index], call);
-                    let symptom = match call {
-                        Call::SendSizedTo(_) | Call::CanCommunicateWith(_) => {
-                            if_implemented(symptom).await?
-                        }
-                        _ => symptom.await,
-                    };
-                    Some(Finding {
-                        node,
-                        call,
-                        symptom,
-                    })
-                }));
-            }
-        }
-        self.clock.sleep(ms(1_000)).await;
-
-        let mut findings = Vec::new();
-        for task in tasks {
-            findings.extend(task.await.expect("no call on a node should panic"));
-        }
-        findings
-    }
-
-    async fn symptom(&self, node: &SimNode, call: Call) -> Option<String> {
-        tokio::select! {
-            biased;
-            symptom = self.try_call(node, call) => symptom,
-            () = self.clock.sleep(PATIENCE) => Some(format!("takes more than {PATIENCE:?}")),
-        }
-    }
-
-    async fn try_call(&self, node: &SimNode, call: Call) -> Option<String> {
-        let network = &self.network;
-        let now = self.clock.now().await;
-        match call {
-            Call::State => {
-                let state = node.state();
-                (state != ProcessState::Running).then(|| format!("returns {state:?}"))
-            }
-            Call::Work => failure(node.work(ms(30)).await),
-            Call::Run => failure(node.run(async {}).await),
-            Call::Host => {
-                wait_for_hosted_process(node).await;
-                None
-            }
-            Call::Read => failure(node.read("log").await),
-            Call::WriteNewFile => failure(node.write(&format!("{now:?}"), b"x").await),
-            Call::WriteLongerFile => {
-                // The length grows with the time, so each examination needs more room.
-                let length = 1 + since_start(&self.clock).await as usize / 100;
-                failure(node.write("log", &vec![0; length]).await)
-            }
-            Call::Allocate => failure(node.allocate(1).map(|()| node.free(1))),
-            Call::Now => {
-                let skew = node.now().await.abs_diff(now);
-                (skew > ms(1_000)).then(|| format!("is off by {skew:?}"))
-            }
-            Call::SendTo(peer) => failure(network.send(node.id(), &id(peer), 1).await),
-            Call::SendSizedTo(peer) => failure(
-                network
-                    .send_sized(node.id(), &id(peer), 1, MESSAGE_BYTES)
-                    .await,
-            ),
-            Call::CanCommunicateWith(peer) => {
-                let is_cut = !network.can_communicate(node.id(), &id(peer)).await;
-                is_cut.then(|| "returns false".to_string())
-            }
-        }
-    }
-}
-
-async fn wait_for_hosted_process(node: &SimNode) {
-    let started = Arc::new(Notify::new());
-    let signal = Arc::clone(&started);
-    node.host(move || {
-        let signal = Arc::clone(&signal);
-        async move { signal.notify_one() }
-    });
-    started.notified().await;
-}
-
-fn failure<T>(result: Result<T, impl std::fmt::Debug>) -> Option<String> {
-    result.err().map(|error| format!("fails with {error:?}"))
 }

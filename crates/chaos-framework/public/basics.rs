@@ -4,21 +4,29 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use super::histories::{read, write};
+use super::model::{fault, lasting, on};
 use crate::{
     ChaosConfig, ChaosError, ChaosEventType, ChaosRunner, ClockSimulator, FailpointRegistry,
-    FaultSpec, FaultTarget, FaultType, History, LinearizabilityChecker, NetworkConfig,
-    NetworkSimulator, NodeError, NodeSpec, ProcessState, RegisterModel, RegisterRet,
-    ScenarioBuilder, SimulationMode, Verdict,
+    FaultTarget, FaultType, History, LinearizabilityChecker, NetworkConfig, NetworkSimulator,
+    NodeError, NodeSpec, ProcessState, RegisterModel, RegisterRet, ScenarioBuilder, SimulationMode,
+    Verdict,
 };
 
 fn runner() -> ChaosRunner {
+    runner_on(Arc::new(NetworkSimulator::new(
+        NetworkConfig::default(),
+        None,
+    )))
+}
+
+/// A runner without nodes, in simulated mode.
+pub(super) fn runner_on(network: Arc<NetworkSimulator>) -> ChaosRunner {
     let config = ChaosConfig {
         seed: Some(1),
         mode: SimulationMode::Simulated,
         enable_tracing: true,
         check_invariants: true,
     };
-    let network = Arc::new(NetworkSimulator::new(NetworkConfig::default(), None));
     let clock = Arc::new(ClockSimulator::new(1.0));
     ChaosRunner::new(config, network, clock, Arc::new(FailpointRegistry::new()))
 }
@@ -66,13 +74,7 @@ async fn a_crashed_node_refuses_to_write() {
         })
         .await;
 
-    let crash = FaultSpec {
-        id: "crash".to_string(),
-        fault_type: FaultType::ProcessCrash,
-        target: FaultTarget::Node("a".to_string()),
-        duration: None,
-        probability: 1.0,
-    };
+    let crash = fault("crash", FaultType::ProcessCrash, on("a"));
     let scenario = ScenarioBuilder::new("crash")
         .inject(crash)
         .action("write while down")
@@ -113,15 +115,9 @@ async fn a_fault_ends_with_its_duration_and_is_in_the_report() {
         .register_action("complain", || async { Err("a is down".to_string()) })
         .await;
 
-    let crash = FaultSpec {
-        id: "crash".to_string(),
-        fault_type: FaultType::ProcessCrash,
-        target: FaultTarget::All,
-        duration: Some(Duration::from_secs(1)),
-        probability: 1.0,
-    };
+    let crash = fault("crash", FaultType::ProcessCrash, FaultTarget::All);
     let scenario = ScenarioBuilder::new("short crash")
-        .inject(crash)
+        .inject(lasting(crash, 1_000))
         .wait(Duration::from_secs(2))
         .if_("a runs", |yes| yes, |no| no.action("complain"))
         .build();

@@ -1,5 +1,6 @@
 //! What faults do to their targets, and to no other node.
 
+use super::model::{fault, lasting, on};
 use super::rig::{CONFIG, Rig, SECOND, one_second_fault};
 use crate::{
     ChaosStep, FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkError, NetworkPartition,
@@ -75,10 +76,7 @@ async fn a_crashed_node_is_off_the_network() {
         })
         .await;
 
-    let crash = FaultSpec {
-        duration: None,
-        ..one_second_fault(FaultType::ProcessCrash, &["a"])
-    };
+    let crash = fault("crash", FaultType::ProcessCrash, on("a"));
     rig.run(ScenarioBuilder::new("crash").inject(crash).action("probe"))
         .await;
     let sends = sends.take();
@@ -124,10 +122,8 @@ async fn a_random_target_is_as_many_nodes_as_it_says() {
         .await;
 
     for count in 1..=3 {
-        let crash = FaultSpec {
-            target: FaultTarget::Random { count },
-            ..one_second_fault(FaultType::ProcessCrash, &[])
-        };
+        let target = FaultTarget::Random { count };
+        let crash = fault("crash", FaultType::ProcessCrash, target);
         rig.run(
             ScenarioBuilder::new("crashes").repeat(10, |round| round.inject(crash).action("probe")),
         )
@@ -136,39 +132,6 @@ async fn a_random_target_is_as_many_nodes_as_it_says() {
             counts.take(),
             [count; 10],
             "each injection should end the previous crash, and crash {count} of the three nodes"
-        );
-    }
-}
-
-/// Runs the probe, and injects a fault on a from 1 s to 21 s.
-fn interrupt_probe(kind: FaultType) -> ScenarioBuilder {
-    let interruption = FaultSpec {
-        id: "interruption".to_owned(),
-        duration: Some(20 * SECOND),
-        ..one_second_fault(kind, &["a"])
-    };
-    ScenarioBuilder::new("interruption").parallel(vec![
-        vec![ChaosStep::Action("probe".to_owned())],
-        vec![
-            ChaosStep::Wait(SECOND),
-            ChaosStep::InjectFault(interruption),
-        ],
-    ])
-}
-
-/// Section 1.7, hints 2 and 6.
-#[test_kit::test(start_paused = true)]
-async fn work_that_has_begun_is_slowed_while_a_fault_lasts() {
-    for kind in [FaultType::ProcessPause, FaultType::CpuThrottle(0.01)] {
-        let rig = Rig::new().await;
-        rig.probe(|[a, ..], _| async move { a.work(10 * SECOND).await })
-            .await;
-
-        let scenario = interrupt_probe(kind.clone());
-        let took = rig.run(scenario).await.duration;
-        assert!(
-            (28..=32).contains(&took.as_secs()),
-            "10 s of work with 20 s of {kind:?} in between should take about 30 s; got {took:?}"
         );
     }
 }
@@ -185,7 +148,13 @@ async fn a_message_in_flight_does_not_reach_a_crashed_node() {
         .probe(|[a, b, _], network| async move { network.send(b.id(), a.id(), ()).await.is_ok() })
         .await;
 
-    rig.run(interrupt_probe(FaultType::ProcessCrash)).await;
+    let crash = lasting(fault("crash", FaultType::ProcessCrash, on("a")), 20_000);
+    let branches = vec![
+        vec![ChaosStep::Action("probe".to_owned())],
+        vec![ChaosStep::Wait(SECOND), ChaosStep::InjectFault(crash)],
+    ];
+    rig.run(ScenarioBuilder::new("crash").parallel(branches))
+        .await;
     assert_eq!(
         arrived.take(),
         [false],

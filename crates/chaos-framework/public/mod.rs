@@ -5,15 +5,17 @@ mod basics;
 mod cases;
 mod chance;
 mod effects;
+mod examples;
 mod histories;
 mod outages;
 mod rig;
 mod seeds;
 mod syllabus;
-mod symptoms;
 mod targets;
 mod time;
 mod timeline;
 mod verdicts;
 mod violations;
 // end generated
+
+mod model;

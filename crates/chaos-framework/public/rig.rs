@@ -70,6 +70,19 @@ impl Rig {
         T: Send + 'static,
         Fut: Future<Output = T> + Send + 'static,
     {
+        self.named_probe("probe", probe).await
+    }
+
+    /// Registers `probe` as the action `name`. Its results go into the returned list.
+    pub(super) async fn named_probe<T, Fut>(
+        &self,
+        name: &str,
+        probe: impl Fn([SimNode; 3], Arc<NetworkSimulator>) -> Fut + Send + Sync + 'static,
+    ) -> Results<T>
+    where
+        T: Send + 'static,
+        Fut: Future<Output = T> + Send + 'static,
+    {
         let list = Arc::new(Mutex::new(Vec::new()));
         let results = Results(Arc::clone(&list));
         let nodes = self.nodes.clone();
@@ -83,7 +96,7 @@ impl Rig {
                 Ok(())
             }
         };
-        self.runner.register_action("probe", action).await;
+        self.runner.register_action(name, action).await;
         results
     }
 }

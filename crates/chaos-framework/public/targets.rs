@@ -7,99 +7,46 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 
 use super::cases::{pick, simulate};
-use super::rig::{CONFIG, NAMES, Results, Rig, SECOND, in_time, one_second_fault};
-use super::symptoms::{Call, Finding, examine};
-use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
+use super::model::faults::{Checkpoint, EXAMINE, KINDS, Plan, is_partition};
+use super::model::symptoms::Cluster;
+use super::model::{fault, on};
+use super::rig::{CONFIG, NAMES, Rig, SECOND, in_time, one_second_fault};
+use crate::PartitionType::AsymmetricAtoB;
 use crate::{
-    ChaosConfig, FaultSpec, FaultTarget, FaultType, LatencyConfig, NetworkConfig, NetworkPartition,
+    ChaosConfig, ChaosScenario, FaultSpec, FaultTarget, FaultType, NetworkConfig, NetworkPartition,
     ScenarioBuilder, SimulationMode,
 };
 
-const RULE: &str =
-    "A fault affects each of its targets, and no other node, as long as it lasts (1.9).";
 const MAX_STEPS: u32 = 100_000;
 const IDS: [&str; 3] = ["f", "f1", "f2"];
-/// Every kind of fault, each strong enough to be noticed. Overlapping skews cannot cancel out.
-const KINDS: [FaultType; 13] = [
-    FaultType::NetworkPartition(Bidirectional),
-    FaultType::NetworkPartition(AsymmetricAtoB),
-    FaultType::NetworkPartition(AsymmetricBtoA),
-    FaultType::NetworkLatency(LatencyConfig::Fixed(SECOND)),
-    FaultType::NetworkDrop(1.0),
-    FaultType::ProcessCrash,
-    FaultType::ProcessPause,
-    FaultType::DiskFull,
-    FaultType::DiskSlow(SECOND),
-    FaultType::MemoryPressure(1 << 30),
-    FaultType::CpuThrottle(0.1),
-    FaultType::ClockSkew(5_000),
-    FaultType::ClockSkew(-70_000),
-];
 
-fn disturbs(fault: &FaultSpec, node: &str, call: Call) -> bool {
-    use Call::{Allocate, CanCommunicateWith, Now, Overwrite, Read, Run, SendTo, Work, Write};
-    use FaultType::{
-        ClockSkew, CpuThrottle, DiskFull, DiskSlow, MemoryPressure, NetworkDrop, NetworkLatency,
-        NetworkPartition, ProcessCrash, ProcessPause,
+fn cluster(rig: &Rig) -> Arc<Cluster> {
+    Arc::new(Cluster {
+        names: NAMES,
+        nodes: rig.nodes.to_vec(),
+        network: Arc::clone(&rig.network),
+        clock: Arc::clone(&rig.clock),
+    })
+}
+
+/// Runs the plan, and checks its examinations.
+async fn check(rig: &Rig, plan: &Plan, setting: &str) {
+    let cluster = cluster(rig);
+    let examine = move |_, _| Arc::clone(&cluster).examine();
+    let findings = rig.named_probe(EXAMINE, examine).await;
+    let steps = ChaosScenario {
+        name: "plan".to_owned(),
+        steps: plan.steps.clone(),
     };
+    rig.run(ScenarioBuilder::new("faults").include(steps)).await;
 
-    let hits = |name: &str| match &fault.target {
-        FaultTarget::Node(target) => target == name,
-        FaultTarget::Nodes(targets) => targets.iter().any(|target| target == name),
-        // These tests use `Random` only to draw all three nodes.
-        FaultTarget::All | FaultTarget::Random { .. } => true,
-    };
-    match (&fault.fault_type, call) {
-        (NetworkPartition(kind), SendTo(peer) | CanCommunicateWith(peer)) => match kind {
-            Bidirectional => hits(node) != hits(peer),
-            AsymmetricAtoB => hits(node) && !hits(peer),
-            AsymmetricBtoA => !hits(node) && hits(peer),
-        },
-        (NetworkLatency(_) | NetworkDrop(_) | ProcessCrash | ProcessPause, SendTo(peer)) => {
-            hits(node) || hits(peer)
-        }
-        (ProcessCrash | ProcessPause, Work | Run | Read | Write | Overwrite)
-        | (ProcessCrash | MemoryPressure(_), Allocate)
-        | (DiskFull, Write | Overwrite)
-        | (DiskSlow(_), Read | Write | Overwrite)
-        | (CpuThrottle(_), Work)
-        | (ClockSkew(_), Now) => hits(node),
-        _ => false,
-    }
-}
-
-/// A point at which the nodes are examined.
-#[derive(Clone)]
-struct Checkpoint {
-    /// The steps that led here.
-    trace: String,
-    active: Vec<FaultSpec>,
-}
-
-impl Checkpoint {
-    fn check(&self, findings: Vec<Finding>) {
-        for Finding {
-            node,
-            call,
-            symptom,
-        } in findings
-        {
-            let cause = self.active.iter().find(|fault| disturbs(fault, node, call));
-            assert!(
-                symptom.is_some() == cause.is_some(),
-                "{call:?} on node {node} {}, but {} should affect it. {RULE}\n{}",
-                symptom.as_deref().unwrap_or("worked normally"),
-                cause.map_or("no fault".to_owned(), |it| format!("{:?}", it.fault_type)),
-                self.trace
-            );
-        }
-    }
-}
-
-async fn probe_all_calls(rig: &Rig) -> Results<Vec<Finding>> {
-    let clock = Arc::clone(&rig.clock);
-    rig.probe(move |nodes, network| examine(nodes, network, Arc::clone(&clock)))
-        .await
+    let findings = findings.take();
+    assert_eq!(
+        findings.len(),
+        plan.examinations.len(),
+        "each action should run once"
+    );
+    plan.verify(&findings, setting);
 }
 
 fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec {
@@ -109,16 +56,16 @@ fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec 
         FaultTarget::Nodes(vec![name(), name()]),
     ];
     // The handout does not say what a partition with all nodes on one side does.
-    if !matches!(fault_type, FaultType::NetworkPartition(_)) {
+    if !is_partition(&fault_type) {
         targets.push(pick(
             rng,
             &[FaultTarget::All, FaultTarget::Random { count: 3 }],
         ));
     }
-    // Probes come shortly after each full second, so no fault ends during one.
+    // The calls of an examination come just after a full second, so no fault ends during one.
     let millis = pick(
         rng,
-        &[None, None, Some(0), Some(1_500), Some(2_500), Some(4_500)],
+        &[None, None, Some(0), Some(1_500), Some(3_500), Some(7_500)],
     );
     FaultSpec {
         id: id.to_owned(),
@@ -129,49 +76,26 @@ fn random_fault(rng: &mut StdRng, id: &str, fault_type: FaultType) -> FaultSpec 
     }
 }
 
-/// Injects or removes a fault every second. Most faults are of one kind, so that they overlap.
-fn random_scenario(
-    mode: SimulationMode,
-    usual: &FaultType,
-    rng: &mut StdRng,
-) -> (ScenarioBuilder, Vec<Checkpoint>) {
-    let mut scenario = ScenarioBuilder::new("random faults");
-    let mut checkpoints = Vec::new();
+/// Injects or removes eight faults. Most of them are of one kind, so that they overlap.
+fn random_plan(usual: &FaultType, rng: &mut StdRng) -> Plan {
+    let mut plan = Plan::default();
     let mut injected = Vec::new();
-    let mut now = Checkpoint {
-        trace: format!("In {mode:?} mode, with a wait of 1 s after each step:"),
-        active: Vec::new(),
-    };
     for round in 0..8 {
         let id = pick(rng, &IDS);
-        // Both a removal and an injection end the active fault with this id.
-        now.active.retain(|fault| fault.id != id);
         if round % 3 == 2 && injected.contains(&id) {
-            now.trace += &format!("\n  remove {id:?}");
-            scenario = scenario.remove_fault(id);
+            plan.remove(id);
         } else {
             let kind = if rng.random_ratio(3, 4) {
                 usual.clone()
             } else {
                 pick(rng, &KINDS)
             };
-            let fault = random_fault(rng, id, kind);
-            now.trace += &format!("\n  inject {fault:?}");
-            if fault.probability > 0.0 {
-                now.active.push(fault.clone());
-            }
+            plan.inject(random_fault(rng, id, kind));
             injected.push(id);
-            scenario = scenario.inject(fault);
         }
-
-        scenario = scenario.wait(SECOND).action("probe");
-        now.active.retain_mut(|fault| {
-            fault.duration = fault.duration.map(|left| left.saturating_sub(SECOND));
-            fault.duration != Some(Duration::ZERO)
-        });
-        checkpoints.push(now.clone());
+        plan.wait(SECOND).examine();
     }
-    (scenario, checkpoints)
+    plan
 }
 
 /// Section 1.9, hints 1 and 2.
@@ -183,19 +107,12 @@ fn random_faults_disturb_their_targets_while_they_last() {
     let cases = [simulated.clone(), simulated, real_time].concat();
     simulate(cases, async |(mode, usual), rng| {
         let rig = Rig::with(ChaosConfig { mode, ..CONFIG }, NetworkConfig::default()).await;
-        let probes = probe_all_calls(&rig).await;
-        let (scenario, checkpoints) = random_scenario(mode, &usual, rng);
-        rig.run(scenario).await;
-
-        let probes = probes.take();
-        assert_eq!(
-            probes.len(),
-            checkpoints.len(),
-            "each action should run once"
-        );
-        for (checkpoint, findings) in checkpoints.iter().zip(probes) {
-            checkpoint.check(findings);
-        }
+        check(
+            &rig,
+            &random_plan(&usual, rng),
+            &format!("in {mode:?} mode"),
+        )
+        .await;
     });
 }
 
@@ -204,32 +121,13 @@ fn random_faults_disturb_their_targets_while_they_last() {
 fn a_second_fault_neither_hides_nor_ends_the_first() {
     simulate(KINDS, async |kind, _| {
         let rig = Rig::new().await;
-        let probes = probe_all_calls(&rig).await;
-
-        let first = one_second_fault(kind.clone(), &["a"]);
-        let same_kind_elsewhere = one_second_fault(kind.clone(), &["b"]);
-        let on_same_node = KINDS.map(|kind| one_second_fault(kind, &["a"]));
-        for mut second in on_same_node.into_iter().chain([same_kind_elsewhere]) {
-            second.id = "second".to_owned();
-            let scenario = ScenarioBuilder::new("two faults")
-                .inject(first.clone())
-                .inject(second.clone())
-                .action("probe")
-                .remove_fault("second")
-                .action("probe");
-            rig.run(scenario).await;
-
-            let both = Checkpoint {
-                trace: format!("  inject {first:?}\n  inject {second:?}"),
-                active: vec![first.clone(), second],
-            };
-            let afterwards = Checkpoint {
-                trace: format!("{}\n  remove the second fault", both.trace),
-                active: vec![first.clone()],
-            };
-            for (checkpoint, findings) in [both, afterwards].iter().zip(probes.take()) {
-                checkpoint.check(findings);
-            }
+        let same_kind_elsewhere = fault("second", kind.clone(), on("b"));
+        let on_same_node = KINDS.map(|kind| fault("second", kind, on("a")));
+        for second in on_same_node.into_iter().chain([same_kind_elsewhere]) {
+            let mut plan = Plan::default();
+            plan.inject(fault("first", kind.clone(), on("a")));
+            plan.inject(second).examine().remove("second").examine();
+            check(&rig, &plan, "on a reused runner").await;
         }
     });
 }
@@ -303,23 +201,21 @@ fn the_end_of_a_run_undoes_its_faults_and_nothing_else() {
         run_all_faults(&rig, ending).await;
 
         // Without a run, the test has to move the clock once the calls have begun.
-        let findings = tokio::spawn(examine(
-            rig.nodes.clone(),
-            Arc::clone(&rig.network),
-            Arc::clone(&rig.clock),
-        ));
+        let findings = tokio::spawn(cluster(&rig).examine());
         tokio::time::sleep(SECOND).await;
         in_time(rig.clock.advance(SECOND)).await;
         let afterwards = Checkpoint {
             trace: format!(
-                "The test called `set_clock_skew` for c, and `partition` from c to a and b. Then \
-                 a run injected every kind of fault on a and c, and ended with {ending:?}."
+                "\n  `set_clock_skew` for c, and `partition` from c to a and b\n  a run that \
+                 injects every kind of fault on a and c, and ends with {ending:?}"
             ),
             active: vec![
                 one_second_fault(FaultType::ClockSkew(5_000), &["c"]),
                 one_second_fault(FaultType::NetworkPartition(AsymmetricAtoB), &["c"]),
             ],
         };
-        afterwards.check(in_time(findings).await.expect("no call should panic"));
+        for finding in in_time(findings).await.expect("no call should panic") {
+            afterwards.verify(&finding, "on a new runner");
+        }
     });
 }

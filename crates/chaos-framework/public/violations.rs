@@ -1,73 +1,24 @@
 //! A brief violation of an invariant is reported, wherever in a run it happens.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::BTreeSet;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use rand::RngExt;
 use rand::seq::SliceRandom;
 
 use super::cases::{pick, simulate};
-use super::rig::{CONFIG, NAMES, Rig, SECOND, one_second_fault};
+use super::model::moments::{AROUND_STEPS, DURING_STEPS, Healthy, When, steps};
+use super::rig::{CONFIG, NAMES, Rig};
 use crate::SimulationMode::{RealTime, Simulated};
-use crate::{
-    ChaosConfig, FaultSpec, FaultType, Invariant, InvariantViolation, NetworkConfig, ProcessState,
-    ScenarioBuilder, SimNode,
-};
-
-/// Holds unless its node is `Paused` or the test has broken it. It has the name of the node.
-#[derive(Clone)]
-struct Healthy {
-    node: SimNode,
-    is_broken: Arc<AtomicBool>,
-}
+use crate::{ChaosConfig, Invariant, NetworkConfig, ScenarioBuilder};
 
 impl Healthy {
     fn set_broken(&self, is_broken: bool) {
         self.is_broken.store(is_broken, Ordering::SeqCst);
     }
 }
-
-impl Invariant for Healthy {
-    fn check(&self) -> Result<(), InvariantViolation> {
-        if self.node.state() != ProcessState::Paused && !self.is_broken.load(Ordering::SeqCst) {
-            return Ok(());
-        }
-        Err(InvariantViolation {
-            invariant: self.name().to_owned(),
-            message: "the node is not healthy".to_owned(),
-            context: HashMap::new(),
-        })
-    }
-
-    fn name(&self) -> &str {
-        self.node.id()
-    }
-}
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum When {
-    BeforeFirstStep,
-    BetweenActions,
-    AfterInjection,
-    AfterRemoval,
-    AfterFaultExpires,
-    DuringAction,
-    DuringWait,
-    AfterLastStep,
-}
-
-const MOMENTS: [When; 8] = [
-    When::BeforeFirstStep,
-    When::BetweenActions,
-    When::AfterInjection,
-    When::AfterRemoval,
-    When::AfterFaultExpires,
-    When::DuringAction,
-    When::DuringWait,
-    When::AfterLastStep,
-];
 
 #[derive(Debug, Clone, Copy)]
 enum Nesting {
@@ -78,29 +29,7 @@ enum Nesting {
 }
 
 fn scenario(when: When, nesting: Nesting, node: &str) -> ScenarioBuilder {
-    let fault = |id: &str, kind, millis| FaultSpec {
-        id: id.to_owned(),
-        duration: Some(Duration::from_millis(millis)),
-        ..one_second_fault(kind, &[node])
-    };
-    // Under both faults, the node counts as `Paused` only once the crash has ended.
-    let crash = fault("crash", FaultType::ProcessCrash, 25);
-    let pause = fault("pause", FaultType::ProcessPause, 50);
-
-    let add_steps = |steps: ScenarioBuilder| match when {
-        When::BeforeFirstStep => steps.action("repair"),
-        When::BetweenActions => steps.action("break").action("repair"),
-        When::AfterInjection => steps.inject(pause).remove_fault("pause"),
-        When::AfterRemoval => steps
-            .inject(crash)
-            .inject(pause)
-            .remove_fault("crash")
-            .remove_fault("pause"),
-        When::AfterFaultExpires => steps.inject(crash).inject(pause).wait(SECOND / 10),
-        When::DuringAction => steps.action("glitch"),
-        When::DuringWait => steps.action("spawn glitch").wait(SECOND / 10),
-        When::AfterLastStep => steps.action("break"),
-    };
+    let add_steps = |outer: ScenarioBuilder| outer.include(steps(when, node).build());
     let empty = || ScenarioBuilder::new("brief violation");
     match nesting {
         Nesting::Scenario => add_steps(empty()),
@@ -113,7 +42,7 @@ fn scenario(when: When, nesting: Nesting, node: &str) -> ScenarioBuilder {
 /// Registers what `scenario` names. A glitch breaks the invariant for `glitch_time`.
 async fn register_actions(rig: &Rig, invariant: &Healthy, glitch_time: Duration) {
     rig.runner.register_condition("true", || true).await;
-    for (name, is_broken) in [("break", true), ("repair", false)] {
+    for (name, is_broken) in [("break", true), ("restore", false)] {
         let invariant = invariant.clone();
         let action = move || {
             invariant.set_broken(is_broken);
@@ -172,12 +101,15 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
             ..CONFIG
         };
         let rig = Rig::with(config.clone(), NetworkConfig::default()).await;
-        let invariants = rig.nodes.clone().map(|node| Healthy {
-            node,
+        let invariants = [0, 1, 2].map(|index| Healthy {
+            name: NAMES[index],
+            node: rig.nodes[index].clone(),
             is_broken: Arc::default(),
         });
-        for (name, invariant) in NAMES.into_iter().zip(invariants.clone()) {
-            rig.runner.register_invariant(name, invariant).await;
+        for invariant in invariants.clone() {
+            rig.runner
+                .register_invariant(invariant.name, invariant)
+                .await;
         }
 
         let victim = pick(rng, &invariants);
@@ -191,10 +123,10 @@ fn a_brief_violation_is_reported_wherever_it_happens() {
             expected.insert(other.name());
         }
 
-        let mut runs = MOMENTS;
+        let mut runs = [AROUND_STEPS.as_slice(), &DURING_STEPS].concat();
         runs.shuffle(rng);
-        for (index, when) in runs.into_iter().enumerate() {
-            victim.set_broken(when == When::BeforeFirstStep);
+        for (index, &when) in runs.iter().enumerate() {
+            victim.set_broken(when.is_before_the_run());
             let report = rig.run(scenario(when, nesting, victim.name())).await;
             let violations = report.invariant_violations.iter();
             let names: BTreeSet<_> = violations.map(|it| it.invariant.as_str()).collect();

@@ -122,7 +122,7 @@ fn add_effects(world: &World, key: u64, kind: &FaultType, nodes: &[NodeId]) {
     }
 }
 
-/// A partition with `nodes` as side A, and all other nodes as side B.
+/// A partition with `nodes` as side A, and all other registered nodes as side B.
 fn isolate(world: &World, nodes: &[NodeId], partition_type: PartitionType) -> NetworkPartition {
     let mut rest = registered(world);
     rest.retain(|id| !nodes.contains(id));

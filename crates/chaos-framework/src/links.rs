@@ -81,17 +81,33 @@ impl Rule {
     }
 }
 
+/// Which nodes form side B of a partition.
+pub(crate) enum SideB {
+    /// Those in its `group_b`.
+    Listed,
+    /// Every node outside side A. A fault cannot list them while no node is registered.
+    AllOthers,
+}
+
 pub(crate) struct ActivePartition {
     /// The key of the fault that made it; `None` if it comes from `NetworkSimulator::partition`.
     pub(crate) key: Option<u64>,
     pub(crate) partition: NetworkPartition,
     /// Its end, in simulated time.
     pub(crate) until: Option<Duration>,
+    pub(crate) side_b: SideB,
 }
 
 impl ActivePartition {
     pub(crate) fn is_over(&self, now: Duration) -> bool {
         self.until.is_some_and(|until| now >= until)
+    }
+
+    fn cuts(&self, from: &NodeId, to: &NodeId) -> bool {
+        self.partition.cuts(from, to, |node| match self.side_b {
+            SideB::Listed => self.partition.group_b.contains(node),
+            SideB::AllOthers => !self.partition.group_a.contains(node),
+        })
     }
 }
 
@@ -120,7 +136,17 @@ impl Links {
             && self
                 .partitions
                 .iter()
-                .any(|active| !active.is_over(now) && active.partition.cuts(from, to))
+                .any(|active| !active.is_over(now) && active.cuts(from, to))
+    }
+
+    /// Converts all stored times from a clock that shows `old` to one that shows `new`, so that
+    /// partitions and transmissions keep the time that they have left.
+    pub(crate) fn change_clock(&mut self, old: Duration, new: Duration) {
+        let partitions = self.partitions.iter_mut().flat_map(|it| &mut it.until);
+        let transmissions = self.links.values_mut().map(|link| &mut link.busy_until);
+        for end in partitions.chain(transmissions) {
+            *end = new.saturating_add(end.saturating_sub(old));
+        }
     }
 
     /// A key for a rule that no fault made.

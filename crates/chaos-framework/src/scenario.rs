@@ -128,7 +128,9 @@ pub enum FaultTarget {
     Nodes(Vec<NodeId>),
     /// This many different nodes, drawn again at each injection.
     Random {
-        /// The number of nodes. Optional: if there are fewer, the fault hits all of them.
+        /// The number of nodes.
+        ///
+        /// If there are fewer, the fault hits all of them. Not graded.
         count: usize,
     },
     /// All registered nodes.

@@ -2,7 +2,7 @@
 
 use crate::sync::lock;
 use crate::world::World;
-use crate::{ChaosError, ChaosStep, FaultSpec, FaultTarget, FaultType};
+use crate::{ChaosError, ChaosStep, FaultSpec, FaultTarget, FaultType, NodeId};
 
 /// # Errors
 ///
@@ -57,14 +57,17 @@ impl Validator<'_> {
             _ => {}
         }
         let nodes = lock(&self.world.nodes);
+        // A scenario without machines can still disturb links and clocks, which need only names.
+        let accepts_any_name = nodes.is_empty() && !needs_machine(&spec.fault_type);
+        let require_node =
+            |id: &NodeId| require_known(accepts_any_name || nodes.contains_key(id), "node", id);
         let hits = match &spec.target {
             FaultTarget::Node(id) => {
-                require_known(nodes.contains_key(id), "node", id)?;
+                require_node(id)?;
                 1
             }
             FaultTarget::Nodes(ids) => {
-                ids.iter()
-                    .try_for_each(|id| require_known(nodes.contains_key(id), "node", id))?;
+                ids.iter().try_for_each(require_node)?;
                 ids.len()
             }
             FaultTarget::Random { count } => nodes.len().min(*count),
@@ -75,6 +78,16 @@ impl Validator<'_> {
         }
         Ok(())
     }
+}
+
+fn needs_machine(kind: &FaultType) -> bool {
+    !matches!(
+        kind,
+        FaultType::NetworkPartition(_)
+            | FaultType::NetworkLatency(_)
+            | FaultType::NetworkDrop(_)
+            | FaultType::ClockSkew(_)
+    )
 }
 
 fn require_known(is_known: bool, kind: &str, name: &str) -> Result<(), String> {
