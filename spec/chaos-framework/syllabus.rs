@@ -45,6 +45,7 @@ pub enum FailpointAction {
 }
 
 impl std::fmt::Debug for FailpointAction {
+    /// Formats the action. A closure cannot be printed, so this cannot be derived.
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result;
 }
 
@@ -64,20 +65,28 @@ impl Send for FailpointRegistry {}
 impl Sync for FailpointRegistry {}
 
 impl FailpointRegistry {
+    /// Creates a registry without failpoints.
     pub fn new() -> Self;
 
+    /// Adds a failpoint under its name.
     pub async fn register(&self, failpoint: Failpoint);
 
+    /// Changes a failpoint's action.
     pub async fn set(&self, name: &str, action: FailpointAction);
 
+    /// Switches a failpoint off, so that its hits do nothing.
     pub async fn disable(&self, name: &str);
 
+    /// Hits a failpoint, as `maybe_fail` does.
     pub async fn check(&self, name: &str) -> Result<(), FailpointError>;
 
+    /// Hits a failpoint, and returns an error if its action fails.
     pub async fn maybe_fail(&self, name: &str) -> Result<(), FailpointError>;
 
+    /// Returns how often a failpoint has been hit since `reset_counts`.
     pub async fn hit_count(&self, name: &str) -> u64;
 
+    /// Sets the hit count of every failpoint to 0.
     pub async fn reset_counts(&self);
 }
 
@@ -105,6 +114,7 @@ pub struct NetworkConfig {
 
 // given
 impl Default for NetworkConfig {
+    /// Returns the settings that the syllabus gives.
     fn default() -> Self {
         Self {
             base_latency: Duration::from_millis(1),
@@ -159,18 +169,25 @@ pub struct DropRule {
 }
 
 impl NetworkSimulator {
+    /// Creates a network without partitions or rules, whose random choices come from `seed`.
     pub fn new(config: NetworkConfig, seed: Option<u64>) -> Self;
 
+    /// Cuts the links between two groups of nodes, in addition to those that are already cut.
     pub async fn partition(&self, partition: NetworkPartition);
 
+    /// Removes all partitions.
     pub async fn heal_all(&self);
 
+    /// Removes the partitions whose duration has passed.
     pub async fn heal_expired(&self);
 
+    /// Adds a rule that delays messages.
     pub async fn add_latency(&self, rule: LatencyRule);
 
+    /// Adds a rule that loses or corrupts messages.
     pub async fn add_drop_rule(&self, rule: DropRule);
 
+    /// Returns the message if it arrives, and otherwise the reason why it does not.
     pub async fn send<M: Clone>(
         &self,
         from: &NodeId,
@@ -178,8 +195,10 @@ impl NetworkSimulator {
         message: M,
     ) -> Result<M, NetworkError>;
 
+    /// Returns false if a partition cuts the link in this direction.
     pub async fn can_communicate(&self, from: &NodeId, to: &NodeId) -> bool;
 
+    /// Returns the latency of a message on this link, with jitter and rules applied.
     pub async fn get_latency(&self, from: &NodeId, to: &NodeId) -> Duration;
 }
 
@@ -201,16 +220,22 @@ impl Send for ClockSimulator {}
 impl Sync for ClockSimulator {}
 
 impl ClockSimulator {
+    /// Creates a clock without skews. `time_scale` says how much faster than real time it may run.
     pub fn new(time_scale: f64) -> Self;
 
+    /// Returns the simulated time.
     pub async fn now(&self) -> Duration;
 
+    /// Returns the simulated time plus the node's skew.
     pub async fn now_for_node(&self, node: &NodeId) -> Duration;
 
+    /// Moves the simulated time forwards.
     pub async fn advance(&self, duration: Duration);
 
+    /// Replaces a node's skew. A negative one puts its clock behind.
     pub async fn set_clock_skew(&self, node: &NodeId, skew_ms: i64);
 
+    /// Returns once `duration` has passed on this clock.
     pub async fn sleep(&self, duration: Duration);
 }
 
@@ -269,6 +294,7 @@ impl Send for ChaosRunner {}
 impl Sync for ChaosRunner {}
 
 impl ChaosRunner {
+    /// Creates a runner whose faults act on this network and this clock.
     pub fn new(
         config: ChaosConfig,
         network: Arc<NetworkSimulator>,
@@ -276,17 +302,23 @@ impl ChaosRunner {
         failpoints: Arc<FailpointRegistry>,
     ) -> Self;
 
+    /// Adds an invariant, which a `CheckInvariant` step can then name.
     pub async fn register_invariant(&self, name: &str, invariant: impl Invariant + 'static);
 
+    /// Executes the scenario's steps, and reports its events and violations.
     pub async fn run(&self, scenario: ChaosScenario) -> Result<ChaosReport, ChaosError>;
 
+    /// Returns a violation if any registered invariant is broken.
     pub async fn check_all_invariants(&self) -> Result<(), InvariantViolation>;
 
+    /// Returns the events that the runner has logged.
     pub async fn event_log(&self) -> Vec<ChaosEvent>;
 }
 
 pub trait Invariant: Send + Sync {
+    /// Returns a violation if the property does not hold now. It may block.
     fn check(&self) -> Result<(), InvariantViolation>;
+    /// Returns the invariant's name.
     fn name(&self) -> &str;
 }
 
@@ -340,14 +372,23 @@ pub enum ChaosError {
 pub struct ScenarioBuilder {/* private fields of your choice */}
 
 impl ScenarioBuilder {
+    /// Starts a scenario without steps.
     pub fn new(name: impl Into<String>) -> Self;
 
+    /// Adds a step that lets time pass.
     pub fn wait(self, duration: Duration) -> Self;
+    /// Adds a step that injects a fault.
     pub fn inject(self, fault: FaultSpec) -> Self;
+    /// Adds a step that ends the fault with this id.
     pub fn remove_fault(self, id: impl Into<String>) -> Self;
+    /// Adds a step that checks the invariant with this name.
     pub fn check_invariant(self, name: impl Into<String>) -> Self;
+    /// Adds an `Action` step with this name.
     pub fn action(self, name: impl Into<String>) -> Self;
+    /// Adds a loop of `count` rounds over the steps that the closure builds.
     pub fn repeat(self, count: u32, steps: impl FnOnce(Self) -> Self) -> Self;
+    /// Adds branches that run side by side, each with its steps in order.
     pub fn parallel(self, branches: Vec<Vec<ChaosStep>>) -> Self;
+    /// Returns the scenario, with its steps in the order in which they were added.
     pub fn build(self) -> ChaosScenario;
 }

@@ -7,6 +7,7 @@ mod chance;
 mod effects;
 mod examples;
 mod histories;
+mod kinds;
 mod outages;
 mod rig;
 mod seeds;

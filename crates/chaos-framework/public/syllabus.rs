@@ -1,36 +1,40 @@
 //! The scenarios of the syllabus.
 
-use std::collections::{HashMap, HashSet};
-use std::mem::discriminant;
+use std::collections::HashMap;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use tokio::sync::RwLock;
 
 use crate::{
-    ChaosConfig, ChaosEventType, ChaosRunner, ChaosStep, ClockSimulator, Failpoint,
-    FailpointAction, FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant,
-    InvariantViolation, LatencyConfig, LatencyRule, NetworkConfig, NetworkPartition,
-    NetworkSimulator, PartitionType, ScenarioBuilder, SimulationMode,
+    ChaosConfig, ChaosRunner, ChaosStep, ClockSimulator, Failpoint, FailpointAction,
+    FailpointRegistry, FaultSpec, FaultTarget, FaultType, Invariant, InvariantViolation,
+    LatencyConfig, LatencyRule, NetworkConfig, NetworkPartition, NetworkSimulator, PartitionType,
+    ScenarioBuilder, SimulationMode,
 };
+
+pub fn failpoint(name: &str, action: FailpointAction) -> Failpoint {
+    Failpoint {
+        name: name.to_owned(),
+        action,
+        condition: None,
+        count: None,
+    }
+}
 
 fn returns_error() -> FailpointAction {
     FailpointAction::Return("error".to_owned())
 }
 
 async fn registry_with(name: &str, action: FailpointAction) -> FailpointRegistry {
-    let failpoint = Failpoint {
-        name: name.to_owned(),
-        action,
-        condition: None,
-        count: None,
-    };
     let registry = FailpointRegistry::new();
-    registry.register(failpoint).await;
+    registry.register(failpoint(name, action)).await;
     registry
 }
 
-async fn failures(registry: &FailpointRegistry, name: &str, hits: usize) -> usize {
+/// Hits the failpoint `hits` times, and returns how many of the hits failed.
+pub async fn failures(registry: &FailpointRegistry, name: &str, hits: usize) -> usize {
     let mut failures = 0;
     for _ in 0..hits {
         failures += usize::from(registry.maybe_fail(name).await.is_err());
@@ -67,20 +71,23 @@ async fn a_failpoint_fails_half_the_time() {
     );
 }
 
-fn network() -> NetworkSimulator {
+pub fn network() -> NetworkSimulator {
     NetworkSimulator::new(NetworkConfig::default(), Some(42))
 }
 
-async fn partitioned(a: &str, b: &str, partition_type: PartitionType) -> NetworkSimulator {
-    let partition = NetworkPartition {
-        group_a: [a.to_owned()].into(),
-        group_b: [b.to_owned()].into(),
+pub fn partition(a: &[&str], b: &[&str], partition_type: PartitionType) -> NetworkPartition {
+    NetworkPartition {
+        group_a: a.iter().map(ToString::to_string).collect(),
+        group_b: b.iter().map(ToString::to_string).collect(),
         partition_type,
         duration: None,
         created_at: Instant::now(),
-    };
+    }
+}
+
+async fn partitioned(a: &str, b: &str, kind: PartitionType) -> NetworkSimulator {
     let network = network();
-    network.partition(partition).await;
+    network.partition(partition(&[a], &[b], kind)).await;
     network
 }
 
@@ -236,40 +243,54 @@ async fn the_same_seed_drops_the_same_messages() {
     }
 }
 
-/// Holds while the sum is 100. Its check blocks on a lock of tokio's.
-pub(super) struct SumIs100(pub(super) Arc<RwLock<i64>>);
+/// A runner with the seed 42, and the network and the clock that it acts on.
+pub type Setup = (ChaosRunner, Arc<NetworkSimulator>, Arc<ClockSimulator>);
 
-impl Invariant for SumIs100 {
+pub fn setup(mode: SimulationMode, time_scale: f64) -> Setup {
+    let config = ChaosConfig {
+        seed: Some(42),
+        mode,
+        enable_tracing: true,
+        check_invariants: true,
+    };
+    let network = Arc::new(network());
+    let clock = Arc::new(ClockSimulator::new(time_scale));
+    let failpoints = Arc::new(FailpointRegistry::new());
+    let runner = ChaosRunner::new(config, network.clone(), clock.clone(), failpoints);
+    (runner, network, clock)
+}
+
+/// An invariant with a name, which holds whenever the closure returns true.
+pub struct Holds<F>(pub &'static str, pub F);
+
+impl<F: Fn() -> bool + Send + Sync> Invariant for Holds<F> {
     fn check(&self) -> Result<(), InvariantViolation> {
-        match *self.0.blocking_read() {
-            100 => Ok(()),
-            sum => Err(InvariantViolation {
-                invariant: self.name().to_owned(),
-                message: format!("the sum is {sum}"),
-                context: HashMap::new(),
-            }),
+        if (self.1)() {
+            return Ok(());
         }
+        Err(InvariantViolation {
+            invariant: self.0.to_owned(),
+            message: "broken by the test".to_owned(),
+            context: HashMap::new(),
+        })
     }
 
     fn name(&self) -> &str {
-        "consistency"
+        self.0
     }
+}
+
+/// Holds while the sum is 100. Its check blocks on a lock of tokio's.
+pub fn sum_is_100(sum: Arc<RwLock<i64>>) -> impl Invariant {
+    Holds("consistency", move || *sum.blocking_read() == 100)
 }
 
 /// Section 1.10.
 #[test_kit::test]
 async fn an_invariant_holds_until_it_does_not() {
-    let config = ChaosConfig {
-        seed: Some(42),
-        mode: SimulationMode::Simulated,
-        enable_tracing: true,
-        check_invariants: true,
-    };
-    let clock = ClockSimulator::new(1.0);
-    let failpoints = FailpointRegistry::new();
-    let runner = ChaosRunner::new(config, network().into(), clock.into(), failpoints.into());
+    let (runner, ..) = setup(SimulationMode::Simulated, 1.0);
     let sum = Arc::new(RwLock::new(0));
-    let invariant = SumIs100(Arc::clone(&sum));
+    let invariant = sum_is_100(Arc::clone(&sum));
     runner.register_invariant("consistency", invariant).await;
     for (value, holds) in [(100, true), (50, false)] {
         *sum.write().await = value;
@@ -282,54 +303,20 @@ async fn an_invariant_holds_until_it_does_not() {
     }
 }
 
-fn count_variants<T>(values: &[T]) -> usize {
-    values
-        .iter()
-        .map(discriminant)
-        .collect::<HashSet<_>>()
-        .len()
-}
-
-/// Section 1.9, hint 7.
+/// Section 1.10.
 #[test_kit::test]
-fn there_are_ten_kinds_of_faults() {
-    use FaultType as Fault;
-
-    let millis = Duration::from_millis;
-    let kinds = count_variants(&[
-        Fault::NetworkPartition(PartitionType::Bidirectional),
-        Fault::NetworkLatency(LatencyConfig::Fixed(millis(100))),
-        Fault::NetworkDrop(0.5),
-        Fault::ProcessCrash,
-        Fault::ProcessPause,
-        Fault::DiskFull,
-        Fault::DiskSlow(millis(50)),
-        Fault::MemoryPressure(100 << 20),
-        Fault::CpuThrottle(0.5),
-        Fault::ClockSkew(5000),
-    ]);
-    assert_eq!(
-        kinds, 10,
-        "`FaultType` should have the ten kinds of the prototype"
-    );
-}
-
-/// Section 1.11, hint 4.
-#[test_kit::test]
-fn there_are_seven_kinds_of_events() {
-    use ChaosEventType as Event;
-
-    let kinds = count_variants(&[
-        Event::ScenarioStarted,
-        Event::StepExecuted,
-        Event::FaultInjected,
-        Event::FaultRemoved,
-        Event::InvariantChecked,
-        Event::InvariantViolated,
-        Event::ScenarioCompleted,
-    ]);
-    assert_eq!(
-        kinds, 7,
-        "`ChaosEventType` should have the seven kinds of the prototype"
-    );
+async fn a_failed_check_fails_the_run() {
+    for holds in [true, false] {
+        let (runner, ..) = setup(SimulationMode::Simulated, 1.0);
+        let state = AtomicBool::new(holds);
+        let invariant = Holds("sum", move || state.swap(true, Ordering::SeqCst));
+        runner.register_invariant("sum", invariant).await;
+        let checks = ScenarioBuilder::new("checks").check_invariant("sum");
+        let result = runner.run(checks.check_invariant("sum").build()).await;
+        assert_eq!(
+            result.as_ref().is_ok_and(|report| report.success),
+            holds,
+            "whether a run succeeds if its first check gives {holds}, and the rest true: {result:?}"
+        );
+    }
 }

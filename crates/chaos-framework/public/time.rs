@@ -5,7 +5,7 @@ use std::sync::Arc;
 use tokio::sync::RwLock;
 
 use super::rig::{Rig, SECOND, in_time};
-use super::syllabus::SumIs100;
+use super::syllabus::sum_is_100;
 use crate::{ClockSimulator, ScenarioBuilder};
 
 /// Section 1.5.
@@ -39,7 +39,7 @@ async fn heartbeats_keep_their_pace_during_an_advance() {
 async fn money_that_is_missing_for_a_second_is_noticed() {
     let rig = Rig::new().await;
     let sum = Arc::new(RwLock::new(100));
-    let invariant = SumIs100(Arc::clone(&sum));
+    let invariant = sum_is_100(Arc::clone(&sum));
     rig.runner
         .register_invariant("consistency", invariant)
         .await;

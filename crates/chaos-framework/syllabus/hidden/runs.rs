@@ -2,13 +2,11 @@ use std::time::Duration;
 
 use testbed::{check, check_eq};
 
-use super::public::{Holds, id, setup};
-use crate::FaultType::{ClockSkew, NetworkLatency, NetworkPartition};
+use super::public::faults::{KINDS, MINUTE, expect_effects, fault};
+use super::public::{Holds, setup};
 use crate::SimulationMode::{RealTime, Simulated};
-use crate::{ChaosError, ChaosEvent, ChaosStep, FaultSpec, FaultTarget, ScenarioBuilder};
-use crate::{ClockSimulator, LatencyConfig::Fixed, NetworkSimulator, PartitionType::Bidirectional};
+use crate::{ChaosError, ChaosEvent, ChaosStep, ScenarioBuilder};
 
-const MINUTE: Duration = Duration::from_secs(60);
 const WAITS_SUCCEED: &str = "a scenario that only waits must run without an error (1.5)";
 
 #[test_kit::test(start_paused = true)]
@@ -97,61 +95,57 @@ async fn runs_are_reported_and_logged() {
     }
 }
 
-/// Whether a link among a, b and c is cut or slow, or the clock of b is ahead.
-async fn is_disturbed(network: &NetworkSimulator, clock: &ClockSimulator) -> bool {
-    let mut found = clock.now_for_node(&id("b")).await > clock.now().await + MINUTE / 2;
-    for (from, to) in [("a", "b"), ("b", "c"), ("c", "b")] {
-        found |= !network.can_communicate(&id(from), &id(to)).await;
-        found |= network.get_latency(&id(from), &id(to)).await > MINUTE / 2;
+#[test_kit::test(start_paused = true)]
+async fn a_fault_acts_until_it_ends() {
+    for kind in &KINDS {
+        let mut unlikely = fault(kind, ["c", "d"], None);
+        unlikely.probability = 0.0;
+        let name = format!("{kind:?} hits c and d with the probability 0, and a and b with 1");
+        let scenario = ScenarioBuilder::new(name)
+            .inject(unlikely)
+            .inject(fault(kind, ["a", "b"], None))
+            .check_invariant("probe")
+            .remove_fault("ab")
+            .check_invariant("probe");
+        let report = expect_effects(Simulated, scenario, &["ab", ""]).await;
+        let action = format!("the report of a run that injects and removes {kind:?}");
+        check_events(&action, &report.events, &["FaultInjected", "FaultRemoved"]);
     }
-    found
 }
 
 #[test_kit::test(start_paused = true)]
-async fn a_fault_acts_until_it_ends() {
-    for (fault_type, duration, probability) in [
-        (NetworkPartition(Bidirectional), None, 1.0),
-        (NetworkPartition(Bidirectional), Some(MINUTE), 1.0),
-        (NetworkLatency(Fixed(MINUTE)), None, 1.0),
-        (ClockSkew(60_000), None, 1.0),
-        (ClockSkew(60_000), None, 0.0),
-    ] {
-        let (runner, network, clock) = setup(Simulated, 1.0);
-        // A runner may learn the nodes from the calls of its network.
-        is_disturbed(&network, &clock).await;
-        let (sender, receiver) = std::sync::mpsc::channel();
-        let runtime = tokio::runtime::Handle::current();
-        let look = move || runtime.block_on(is_disturbed(&network, &clock));
-        let probe = Holds("probe", move || sender.send(look()).is_ok());
-        runner.register_invariant("probe", probe).await;
-
-        let case = format!("{fault_type:?} on a and b, with the probability {probability}");
-        let builder = ScenarioBuilder::new("fault").inject(FaultSpec {
-            id: "f".to_owned(),
-            fault_type,
-            target: FaultTarget::Nodes(vec![id("a"), id("b")]),
-            duration,
-            probability,
-        });
-        let builder = builder.check_invariant("probe");
-        let (builder, end, event) = match duration {
-            None => (builder.remove_fault("f"), "RemoveFault", "FaultRemoved"),
-            Some(time) => (builder.wait(2 * time), "its duration", "FaultInjected"),
-        };
-        let report = match runner.run(builder.check_invariant("probe").build()).await {
-            // The syllabus has no way to declare nodes, so a runner may refuse these.
-            Err(ChaosError::ScenarioFailed(_) | ChaosError::Internal(_)) => continue,
-            result => result.expect("a run with a fault must not fail if its checks pass (1.6)"),
-        };
-
-        let seen: Vec<bool> = receiver.try_iter().collect();
-        let happens = probability > 0.0;
-        let is_right = seen.contains(&true) == happens && seen.last() == Some(&false);
-        let action = format!("whether each check of an invariant sees {case}");
-        let expected = format!("{happens} at first, and false after {end} (1.6)");
-        check(is_right, &action, &seen, &expected);
-        if happens {
-            check_events(&format!("the report of {case}"), &report.events, &[event]);
+async fn overlapping_faults_are_removed_one_by_one() {
+    for first in &KINDS {
+        for second in &KINDS {
+            for (removed, left) in [("ab", "cd"), ("cd", "ab")] {
+                let name = format!(
+                    "{first:?} hits a and b, {second:?} hits c and d, and then the fault on \
+                     {removed} is removed"
+                );
+                let scenario = ScenarioBuilder::new(name)
+                    .inject(fault(first, ["a", "b"], None))
+                    .inject(fault(second, ["c", "d"], None))
+                    .check_invariant("probe")
+                    .remove_fault(removed)
+                    .check_invariant("probe");
+                expect_effects(Simulated, scenario, &["abcd", left]).await;
+            }
         }
+    }
+}
+
+#[test_kit::test(start_paused = true)]
+async fn a_fault_lasts_for_its_own_duration() {
+    for kind in &KINDS {
+        let name = format!("{kind:?} hits a and b from minute 5 to 8, and c and d from minute 6");
+        let scenario = ScenarioBuilder::new(name)
+            .wait(5 * MINUTE)
+            .inject(fault(kind, ["a", "b"], Some(3 * MINUTE)))
+            .wait(MINUTE)
+            .inject(fault(kind, ["c", "d"], None))
+            .check_invariant("probe")
+            .wait(4 * MINUTE)
+            .check_invariant("probe");
+        expect_effects(Simulated, scenario, &["abcd", "cd"]).await;
     }
 }

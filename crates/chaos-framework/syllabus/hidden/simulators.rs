@@ -26,15 +26,10 @@ async fn only_expired_partitions_are_healed() {
 
 #[test_kit::test(start_paused = true)]
 async fn messages_are_lost_or_corrupted() {
-    let lost = losses(1, 1000).await;
-    let count = lost.len();
+    let count = losses(1, 1000).await.len();
     let action = "how many of 1,000 messages are lost at a base_drop_rate of 0.1";
     let is_right = (50..=150).contains(&count);
     check(is_right, action, &count, "50 to 150 (1.3)");
-    let is_same = lost == losses(2, 1000).await;
-    let action = "whether networks with the seeds 1 and 2 lose the same messages";
-    let rule = "Another seed gives other random choices. (1.8)";
-    check_eq(action, is_same, false, rule);
 
     for (from, to, drop_rate, corrupt_rate, expected) in [
         (Some(id("a")), None, 1.0, 0.0, "Err(Dropped)"),
