@@ -13,7 +13,8 @@ fn keys_move_only_to_a_new_node_or_from_a_removed_one() {
         let mut members = BTreeSet::from(["node0".to_owned()]);
         let mut primaries = BTreeMap::new();
         for _ in 0..12 {
-            let id = format!("node{}", run.number(0..=7));
+            // Some ids begin with others.
+            let id = format!("node{}", run.pick(&[0, 1, 2, 3, 10, 11, 12, 21]));
             let mut allowed = Some(&id);
             if members.insert(id.clone()) {
                 let weight = run.pick(&[1, 2, 3]);

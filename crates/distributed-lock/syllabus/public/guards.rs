@@ -1,8 +1,9 @@
 //! The essential rule of guards.
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::time::Instant;
 
-use super::{FREE_LOCK, LEASES, Service, guard, ms, tick_for};
+use super::{FREE_LOCK, LEASES, Service, guard, tick_for};
 
 /// Ticks for up to 2 s, and returns whether Eve then gets the lock.
 fn becomes_free(service: &mut Service, lock: &str) -> bool {
@@ -51,11 +52,8 @@ fn a_guard_that_has_lost_its_lock_leaves_the_next_holder_alone() {
         let grant = service.grant(lock, next, Some(lease));
         (guard, grant)
     };
-    let (lost, long) = lose("long", "bob", 300);
+    let (lost, long) = lose("long", "bob", 200_000);
     let _short = [lose("alice's", "alice", 300), lose("bob's", "bob", 300)];
-    // On a busy machine, Bob's lease may have expired already.
-    let end = service.renew(&long, Some(200_000));
-    let is_renewed = end.is_ok_and(|end| end > long.expires_at + ms(100_000));
 
     for lock in ["alice's", "bob's"] {
         assert!(
@@ -65,8 +63,9 @@ fn a_guard_that_has_lost_its_lock_leaves_the_next_holder_alone() {
     }
     drop(lost);
     tick_for(&mut service, 20);
+    let is_taken = service.try_grant("long", "eve", None).is_some();
     assert!(
-        !is_renewed || service.try_grant("long", "eve", None).is_none(),
+        !is_taken || Instant::now() >= long.expires_at,
         "dropping Alice's old guard has ended Bob's lease of that lock (1.8)"
     );
 }
