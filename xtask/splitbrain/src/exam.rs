@@ -14,7 +14,8 @@ use grader::authoring::exam::Scope;
 use grader::deep_stack::on_a_deep_stack;
 use grader::output_file::Outlet;
 
-use crate::class::{beside, failure};
+use crate::class::failure;
+use crate::class_files::beside;
 use crate::versions;
 
 pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {

@@ -4,6 +4,7 @@
 
 mod built_in;
 mod class;
+mod class_files;
 mod correct;
 mod dist;
 mod exam;

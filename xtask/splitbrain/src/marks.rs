@@ -14,7 +14,8 @@ use grader::course::Course;
 use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
-use crate::class::{self, beside, overlay_failure};
+use crate::class::{self, overlay_failure};
+use crate::class_files::beside;
 use crate::outputs::{
     OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };

@@ -8,7 +8,8 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-use crate::class::{beside, usage_or_setup};
+use crate::class::usage_or_setup;
+use crate::class_files::beside;
 use crate::versions;
 
 pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {

@@ -10,7 +10,7 @@ use gradebook::{Gradebook, Rules};
 use grader::course::Course;
 use grader::version::Version;
 
-use crate::class::{beside, read_rules, rules_path};
+use crate::class_files::{beside, read_rules, rules_path};
 
 /// Adds the versions of a class. Those of `--syllabus` and the `rules` must agree, and take
 /// precedence over those of the `gradebooks`, which need not exist.

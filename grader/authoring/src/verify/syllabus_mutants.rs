@@ -12,11 +12,10 @@ use verdict::grade::HIDDEN;
 
 use super::costs::points_left;
 use super::digest::current_digest;
-use super::opening::open;
 use super::second_run::run_once;
 use crate::mutant::{self, Cost, Mutant};
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{Options, build_each_mutant};
+use crate::under_test::{ExerciseUnderTest, Options, build_each_mutant};
 
 const FILE: &str = "mutants/syllabus-failures.json";
 
@@ -53,7 +52,7 @@ pub(super) fn is_measured(exercise: &Exercise) -> bool {
 /// the syllabus version of `name`.
 pub(super) fn measure(course: &Course, name: &str, options: &Options) -> Result<(), String> {
     let mut report = ExerciseReport::new(name);
-    let Some(mut exercise) = open(course, name, options, &mut report) else {
+    let Some(mut exercise) = ExerciseUnderTest::open(course, name, options, &mut report) else {
         let breaches = report.breaches.into_iter().map(|it| it.message);
         return Err(breaches.chain(report.fault).collect::<Vec<_>>().join("\n"));
     };
