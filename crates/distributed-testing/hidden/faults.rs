@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
-use testbed::{check_eq, check_items};
+use testbed::{check, check_eq, check_items, no_progress};
 
 use crate::{DatabaseService, FailPointRegistry, FailedHit, fail_each_hit};
 
@@ -328,6 +328,17 @@ struct Read {
 
 #[test]
 fn a_fault_in_the_middle_of_a_write_leaves_nothing_behind() {
+    // A database that refuses every write or every read would pass the rest trivially.
+    let database = DatabaseService::new(FailPointRegistry::new());
+    let written = database.write_all(&[("a", "1"), ("b", "2")]);
+    let read = written.and_then(|()| database.read("a"));
+    check(
+        read.is_ok(),
+        &no_progress("a `write_all` and a `read`, while no fail point is enabled"),
+        &read,
+        "`Ok`, because only a hit that fails may make a write or a read fail (1.9)",
+    );
+
     let mut reads = Vec::new();
     let mut write_and_read = |registry: &FailPointRegistry| {
         let database = DatabaseService::new(registry.clone());

@@ -1,6 +1,6 @@
 //! Each hit of a fail point fails once.
 
-use crate::{DatabaseService, fail_each_hit};
+use crate::{DatabaseService, FailedHit, fail_each_hit};
 
 /// Section 1.9, hint 3.
 #[test_kit::test]
@@ -15,6 +15,27 @@ fn fail_each_hit_runs_a_test_once_for_each_hit() {
         (hits, runs),
         (Ok(2), 3),
         "expected two hits and three runs: one run without a fault, and one for each hit"
+    );
+}
+
+/// Section 1.9, hint 3.
+#[test_kit::test]
+fn a_fault_between_two_writes_is_found() {
+    let result = fail_each_hit(|registry| {
+        let database = DatabaseService::new(registry.clone());
+        if database.write("ann", "70").is_ok() && database.write("ben", "30").is_err() {
+            return Err("30 euros are lost".to_owned());
+        }
+        Ok(())
+    });
+    let expected = FailedHit {
+        hit: 2,
+        message: "30 euros are lost".to_owned(),
+    };
+    assert_eq!(
+        result,
+        Err(expected),
+        "the transfer should lose money in the run in which only its second write fails"
     );
 }
 

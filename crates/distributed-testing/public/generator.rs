@@ -51,6 +51,25 @@ fn a_bug_at_the_twelfth_step_is_found_and_fails_again() {
     );
 }
 
+/// Section 1.5, hint 6.
+#[test_kit::test]
+fn a_read_meets_the_key_of_an_earlier_write() {
+    let actions: [(&str, &[u64]); 3] =
+        [("write", &[999_999]), ("crash", &[]), ("read", &[999_999])];
+    // Small keys and the limit do not count, because they come up often anyway.
+    let is_lost = |steps: &[Step]| {
+        let read = steps.last().filter(|step| step.name == "read")?;
+        let crash = steps.iter().rposition(|step| step.name == "crash")?;
+        let was_written = steps[..crash].contains(&Step::new("write", &read.args));
+        (was_written && (1_000..999_999).contains(&read.args[0])).then(|| "lost".into())
+    };
+    assert!(
+        find(|| watched(&actions, is_lost), 1, 20_000).is_some(),
+        "the search should find a history such as write(730412), crash(), read(730412), because it \
+         reuses numbers from earlier steps"
+    );
+}
+
 /// Section 1.5, hint 11.
 #[test_kit::test]
 fn a_failure_that_does_not_repeat_is_flaky() {
