@@ -37,6 +37,22 @@ async fn all_nodes_list_the_same_products_in_the_same_order() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn an_idle_cluster_keeps_its_leader() {
+    let cluster = TestCluster::new(3).await;
+    let term = || cluster.metrics(0).unwrap_or_default().current_term;
+    let before = term();
+    sleep(Duration::from_secs(10)).await;
+    let elections = term().saturating_sub(before);
+    check(
+        elections <= 2,
+        "the number of new terms in 10 s without faults or clients",
+        &elections,
+        "at most 2, since a leader stays in office while it and its followers hear each other \
+         (1.4, 1.10)",
+    );
+}
+
+#[tokio::test(start_paused = true)]
 async fn of_a_cluster_in_two_parts_only_the_majority_creates() {
     let cluster = TestCluster::new(5).await;
     let leader = cluster.leader().await;
@@ -228,10 +244,10 @@ async fn a_minority_promises_neither_success_nor_failure_falsely() {
 async fn any_majority_that_returns_serves_again() {
     for returning in 0..2 {
         let mut cluster = TestCluster::new(3).await;
-        let leader = cluster.leader().await;
-        let others = cluster.others(leader);
         // Let the timers from the election expire.
         sleep(Duration::from_secs(1)).await;
+        let leader = cluster.leader().await;
+        let others = cluster.others(leader);
 
         // Only the leader and the first follower have this product.
         cluster.machines.part(&[leader], &others[1..]);

@@ -1,4 +1,5 @@
-//! Criterion "http": routes, statuses, and requests to nodes that do not lead.
+//! Criterion "http": routes, statuses, and requests to nodes that do not lead. The last test counts
+//! for "strong reads".
 
 use http::Method;
 use serde_json::json;
@@ -10,6 +11,7 @@ use super::catalogues::compare;
 use super::check;
 use super::checks::check_in_time;
 use super::cluster::{Answer, LIMIT, STRONG_LIST, TestCluster, concurrently, id_of};
+use super::strong_reads::read_each_new_price;
 use crate::ReadConsistency;
 
 #[tokio::test(start_paused = true)]
@@ -248,6 +250,9 @@ async fn all_nodes_answer_in_time(cluster: &TestCluster, id: &str, may_refuse_re
 
 #[tokio::test(start_paused = true)]
 async fn a_strong_read_does_not_wait_at_a_deposed_leader() {
+    // A node without strong reads never waits, and must not earn points for that.
+    read_each_new_price().await;
+
     let cluster = TestCluster::configured(3, |_, config| config.request_timeout_ms = 8_000);
     // The partition heals before the leader steps down by itself, and then after it.
     for partition in [ms(550), ms(1_300)] {

@@ -80,8 +80,26 @@ async fn create_product_with_large_values(cluster: &TestCluster) -> String {
     path
 }
 
+/// Checks that a node takes snapshots at all, since one that keeps its whole log loses nothing.
+async fn check_snapshots_are_taken() {
+    let cluster = TestCluster::with_snapshot_threshold(20);
+    let leader = cluster.leader().await;
+    cluster.create_in_turn(leader, 5).await;
+    let early = cluster.log_size(leader);
+    cluster.create_in_turn(leader, 60).await;
+    sleep(ms(200)).await;
+    let late = cluster.log_size(leader);
+    check(
+        early > 0 && late <= 60,
+        "log_size_entries of a leader after 5 and after 65 events, threshold 20",
+        &[early, late],
+        "more than 0, and then at most 60, since a snapshot replaces the applied entries (1.6)",
+    );
+}
+
 #[tokio::test(start_paused = true)]
 async fn the_log_stays_short_and_its_leader_in_office() {
+    check_snapshots_are_taken().await;
     let mut cluster = TestCluster::with_snapshot_threshold(20);
     let leader = cluster.leader().await;
     let before = cluster.leaders();
@@ -173,6 +191,7 @@ async fn a_node_that_is_far_behind_gets_the_snapshot() {
 
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_from_the_leader_survives_a_restart() {
+    check_snapshots_are_taken().await;
     // Node 1 leads, and is the only one that takes a snapshot.
     let mut cluster = TestCluster::configured(3, |node, config| {
         config.election_timeout_ms = [300, 1_000, 1_000][node];
@@ -216,6 +235,7 @@ async fn a_snapshot_from_the_leader_survives_a_restart() {
 
 #[tokio::test(start_paused = true)]
 async fn a_follower_that_has_the_snapshot_votes_and_leads_like_any_other() {
+    check_snapshots_are_taken().await;
     let mut cluster = TestCluster::with_snapshot_threshold(5);
     let id = id_of(&cluster.create(cluster.leader().await, "tea").await);
     for price in 2..8 {

@@ -41,11 +41,34 @@ fn check_not_stale(action: &str, read: &Answer, reason: &str) {
     check(!is_stale, action, read, &expected);
 }
 
+/// Checks that a leader answers strong reads at all, since a refusal passes most of these tests.
+async fn check_reads_are_served() {
+    let cluster = TestCluster::new(3).await;
+    let is_served = async |cluster: &TestCluster| {
+        cluster
+            .get(cluster.leader().await, STRONG_LIST)
+            .await
+            .status()
+            == 200
+    };
+    cluster
+        .until("a leader answers a strong read", is_served)
+        .await;
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_strong_read_at_any_node_shows_the_last_acknowledged_price() {
+    read_each_new_price().await;
+}
+
+pub(super) async fn read_each_new_price() {
     let cluster = TestCluster::new(3).await;
     let id = create_tea(&cluster).await;
     let leader = cluster.leader().await;
+    // The client's read reaches a follower before the news of the commit does.
+    for follower in cluster.others(leader) {
+        cluster.set_distance(leader, follower, ms(10));
+    }
     for price in 2..8 {
         let written = cluster.set_price(leader, &id, price as u64).await;
         check_served("PUT …/price", &written, 200);
@@ -68,6 +91,7 @@ async fn a_strong_read_at_any_node_shows_the_last_acknowledged_price() {
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_was_cut_off_shows_no_old_price() {
+    check_reads_are_served().await;
     the_minority_refuses_strong_reads(3, ReadConsistency::Strong).await;
     the_minority_refuses_strong_reads(5, ReadConsistency::Strong).await;
     the_minority_refuses_strong_reads(5, ReadConsistency::Eventually).await;
@@ -127,6 +151,7 @@ async fn the_minority_refuses_strong_reads(nodes: usize, default: ReadConsistenc
 
 #[tokio::test(start_paused = true)]
 async fn what_followers_said_before_the_question_confirms_nothing() {
+    check_reads_are_served().await;
     // The leader is suspended at five moments between two heartbeats.
     for phase in 0..5 {
         let cluster = TestCluster::new(3).await;
@@ -163,6 +188,7 @@ async fn what_followers_said_before_the_question_confirms_nothing() {
 
 #[tokio::test(start_paused = true)]
 async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
+    check_reads_are_served().await;
     let cluster = TestCluster::new(3).await;
     let id = create_tea(&cluster).await;
     let leader = cluster.leader().await;
@@ -197,6 +223,7 @@ async fn a_follower_that_lacks_a_price_does_not_show_the_old_one() {
 
 #[tokio::test(start_paused = true)]
 async fn a_leader_that_slept_shows_no_old_price() {
+    check_reads_are_served().await;
     let cluster = TestCluster::new(3).await;
     let id = create_tea(&cluster).await;
     let old = cluster.leader().await;
@@ -223,6 +250,7 @@ async fn a_leader_that_slept_shows_no_old_price() {
 
 #[tokio::test(start_paused = true)]
 async fn a_new_leader_knows_what_the_old_one_has_acknowledged() {
+    check_reads_are_served().await;
     for round in 0..6 {
         let mut cluster = TestCluster::with(3, round, |_, _| {});
         cluster.leader().await;
@@ -373,6 +401,8 @@ async fn an_eventual_read_never_goes_back_on_one_node() {
 
 #[tokio::test(start_paused = true)]
 async fn in_storms_strong_reads_and_writes_are_linearizable() {
+    // Without forwarding, few requests succeed in a run, and stale reads could go unnoticed.
+    read_each_new_price().await;
     for (round, nodes) in [3, 5].into_iter().enumerate() {
         let run = run_with_random_faults("linearizable", round, nodes, |_, config| {
             config.snapshot_threshold = 60

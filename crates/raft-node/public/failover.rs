@@ -19,6 +19,25 @@ async fn a_forwarded_request_finds_the_next_leader() {
     );
 }
 
+/// Section 1.8, hint 6.
+#[test_kit::test(start_paused = true)]
+async fn a_leader_that_hears_no_replies_steps_down() {
+    let cluster = TestCluster::new(3).await;
+    let old = cluster.wait_for_leader().await;
+    let others = cluster.others(old);
+    let address = |node| cluster.machines.machine(node).address();
+    for &other in &others {
+        cluster.machines.network().cut(address(other), address(old));
+    }
+    sleep(Duration::from_secs(2)).await;
+    assert_eq!(
+        cluster.create(others[0], "tea").await.0,
+        201,
+        "the leader's heartbeats get out, but no replies get in: it should step down, so that the \
+         others elect a leader that can commit"
+    );
+}
+
 /// Section 1.8, hint 4.
 #[test_kit::test(start_paused = true)]
 async fn a_write_in_doubt_is_not_reported_as_refused() {

@@ -57,6 +57,19 @@ async fn a_vote_waits_for_the_disk() {
     );
 }
 
+/// Section 1.4, hint 10.
+#[test_kit::test(start_paused = true)]
+async fn an_idle_cluster_keeps_its_leader() {
+    let cluster = TestCluster::new(3).await;
+    sleep(Duration::from_secs(10)).await;
+    let term = cluster.metrics(0).current_term;
+    assert!(
+        term <= 4,
+        "the first leader should stay in office while nothing fails, but after 10 s the term is \
+         {term}"
+    );
+}
+
 /// A store whose read number `failing` fails, counting from 1.
 #[derive(Debug)]
 struct FailingRead {
