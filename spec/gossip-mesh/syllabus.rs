@@ -49,6 +49,7 @@ pub struct GossipConfig {
 
 // given
 impl Default for GossipConfig {
+    /// Returns the syllabus's settings.
     fn default() -> Self {
         Self {
             probe_interval: 1000,
@@ -93,38 +94,49 @@ pub enum GossipAction {
 pub struct GossipProtocol {/* private fields of your choice */}
 
 impl GossipProtocol {
+    /// Creates a member that knows no other yet.
     pub fn new(self_id: MemberId, self_addr: SocketAddr, config: GossipConfig) -> Self;
 
+    /// Joins a cluster by sending a `SyncRequest` to each of the `seeds`.
     pub fn bootstrap(&mut self, seeds: Vec<SocketAddr>) -> Vec<GossipAction>;
 
     /// Runs one round. The driver calls it every `probe_interval`.
     pub fn tick(&mut self) -> Vec<GossipAction>;
 
+    /// Handles a message that has arrived from the address `from`.
     pub fn handle_message(
         &mut self,
         from: SocketAddr,
         message: GossipMessage,
     ) -> Vec<GossipAction>;
 
+    /// Handles a timer that has fired. It may no longer apply, because timers cannot be cancelled.
     pub fn handle_timer(&mut self, timer_name: &str) -> Vec<GossipAction>;
 
+    /// Sets one key of this member's metadata, and announces the change.
     pub fn update_metadata(&mut self, key: String, value: String) -> Vec<GossipAction>;
 
+    /// Announces that this member has `Left`.
     pub fn leave(&mut self) -> Vec<GossipAction>;
 
+    /// Returns the members that are alive.
     pub fn alive_members(&self) -> Vec<&Member>;
 
+    /// Returns every known member, whatever its state.
     pub fn all_members(&self) -> Vec<&Member>;
 
     /// The number of members that are alive.
     pub fn cluster_size(&self) -> usize;
 
+    /// Returns whether the member `id` is known and alive.
     pub fn is_alive(&self, id: &MemberId) -> bool;
 
+    /// Returns the metadata of the member `id`, or `None` if it is unknown.
     pub fn get_metadata(&self, id: &MemberId) -> Option<&HashMap<String, String>>;
 }
 
 /// Chooses random members for the fanout.
 pub trait MemberSelector {
+    /// Returns up to `count` random members that are not in `exclude`.
     fn select_random(&self, exclude: &HashSet<MemberId>, count: usize) -> Vec<MemberId>;
 }

@@ -4,10 +4,10 @@ use testbed::{check, check_eq};
 
 use super::calls::Topic;
 use super::members::agree;
-use super::model;
 use super::one_member::{LARGE, belief, hear, hear_list, member, runs, ticks_answered};
 use super::sent_actions::{describe_actions, sends, sent_updates, sync_requests};
 use super::simulation::names::{address, id, record};
+use super::{check_rest, model};
 use crate::GossipMessage;
 use crate::MemberState::{Alive, Dead, Suspect};
 
@@ -52,6 +52,11 @@ fn the_answer_to_a_list_contains_no_death() {
         "A member answers a `Sync` with the claims that the received list lacks. In that answer, \
          it must send a `Dead` as `Suspect`. (1.11)",
     );
+}
+
+#[test]
+fn the_greatest_claim_counts_in_gossip_and_in_lists() {
+    model::claims::the_list_keeps_the_greatest_claim(&runs("greatest_claims"));
 }
 
 #[test]
@@ -135,4 +140,9 @@ fn only_bad_news_of_a_list_are_passed_on() {
         "Of the claims in a received `Sync`, a member passes on only those that are not `Alive`. \
          This keeps newcomers from repeating the whole list to everyone. (1.11)",
     );
+}
+
+#[test]
+fn the_gossip_ends_after_a_partition() {
+    check_rest(model::recovery::after_a_partition());
 }

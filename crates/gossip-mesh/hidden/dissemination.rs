@@ -6,7 +6,6 @@ use testbed::{check, check_eq};
 
 use super::calls::Topic;
 use super::members::agree;
-use super::model;
 use super::one_member::{
     LARGE, claim, fail_probe, hear, hear_gossip, introduce, member, member_of,
     member_with_selector, runs, tick_answered, tick_until_ping_of, ticks_answered,
@@ -15,6 +14,7 @@ use super::sent_actions::{
     contacts, gossips, ping_targets, pings, receivers_of, sent_updates, times_sent, updates,
 };
 use super::simulation::names::{address, id, show};
+use super::{check_rest, model};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberUpdate};
 
@@ -518,4 +518,9 @@ fn ticks_continue_after_the_accused_is_removed() {
         "After a dead member has been removed from the list, each tick must still ping one of the \
          live members. (1.4, 1.6)",
     );
+}
+
+#[test]
+fn the_gossip_ends_after_missed_news() {
+    check_rest(model::recovery::after_missed_news());
 }

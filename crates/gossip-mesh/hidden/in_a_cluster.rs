@@ -4,11 +4,12 @@ use std::cell::Cell;
 
 use testbed::{Check, Cluster, Traffic, World, check, check_eq, ms};
 
-use super::model;
 use super::one_member::{hear, member_of, runs, runs_with_metadata, status, ticks_answered};
 use super::sent_actions::updates;
+use super::simulation::names::address;
 use super::simulation::node::{Node, ROUND, Start, cluster};
 use super::simulation::scenarios::{self, Scenario, lossy};
+use super::{check_progress, check_rest, model};
 use crate::GossipConfig;
 use crate::MemberState::Suspect;
 
@@ -156,7 +157,12 @@ fn a_longer_suspicion_means_fewer_false_deaths() {
         world.run_for(ms(35 * ROUND))?;
         let sum = |count: fn(&Node) -> usize| world.nodes().map(|(_, node)| count(node)).sum();
         counts.set((sum(|node| node.suspicions), sum(|node| node.deaths)));
-        Ok(())
+        world.expect("some member has refuted a suspicion", |world| {
+            let mut records = world
+                .nodes()
+                .flat_map(|(_, node)| node.gossip.all_members());
+            records.any(|record| record.incarnation > 0)
+        })
     });
 
     let (suspicions, deaths): (usize, usize) = counts.get();
@@ -168,6 +174,14 @@ fn a_longer_suspicion_means_fewer_false_deaths() {
         "some suspicions, and less than a third as many deaths, because lost messages make probes \
          fail but a running suspect refutes the suspicion in time (1.5, 1.8)",
     );
+}
+
+#[test]
+fn a_cluster_recovers_once_the_faults_stop() {
+    check_progress(model::recovery::after_lost_requests_to_join());
+    check_progress(model::recovery::after_a_restart(address(3)));
+    check_progress(model::recovery::after_missed_news());
+    check_progress(model::recovery::after_a_partition());
 }
 
 #[test]
@@ -188,4 +202,9 @@ fn a_cluster_grows_together_after_a_partition() {
 #[test]
 fn nobody_is_suspected_where_nothing_fails() {
     run(&scenarios::quiet(), "nobody_is_suspected", 1);
+}
+
+#[test]
+fn the_gossip_ends_after_members_have_joined() {
+    check_rest(model::recovery::after_lost_requests_to_join());
 }

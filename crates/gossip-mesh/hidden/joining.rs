@@ -2,9 +2,9 @@
 
 use testbed::{MANY, check_eq, check_items};
 
-use super::calls::Topic;
-use super::members::agree;
-use super::one_member::{alone, hear, member, tick_answered};
+use super::calls::{Call, Topic};
+use super::members::agree_without;
+use super::one_member::{alone, hear, member, status, tick_answered};
 use super::sent_actions::{gossips, pings, sends, sync_requests};
 use super::simulation::names::{address, id};
 use crate::MemberState::{Alive, Dead};
@@ -46,7 +46,6 @@ fn a_member_that_is_alone_goes_on_ticking() {
 fn a_member_asks_its_seeds_until_it_knows_somebody() {
     two_seeds_are_asked_until_one_answers();
     a_single_seed_is_asked_again();
-    many_seeds_are_asked_without_giving_up();
 }
 
 fn two_seeds_are_asked_until_one_answers() {
@@ -81,6 +80,7 @@ fn a_single_seed_is_asked_again() {
     );
 }
 
+#[test]
 fn many_seeds_are_asked_without_giving_up() {
     let seeds: Vec<u16> = (2..302).collect();
     let mut node = alone(GossipConfig::default());
@@ -101,8 +101,8 @@ fn many_seeds_are_asked_without_giving_up() {
     );
 }
 
-#[test]
-fn a_newcomer_and_its_seed_learn_of_each_other() {
+/// Lets m9 join through m1, which knows m2 to m4. Returns the newcomer and the seed.
+fn join() -> (GossipProtocol, GossipProtocol) {
     let mut seed = member(4);
     let mut newcomer = GossipProtocol::new(id(9), address(9), GossipConfig::default());
     newcomer.bootstrap(vec![address(1)]);
@@ -114,16 +114,36 @@ fn a_newcomer_and_its_seed_learn_of_each_other() {
             seed.handle_message(address(9), GossipMessage::Gossip { updates });
         }
     }
+    (newcomer, seed)
+}
+
+#[test]
+fn a_newcomer_adopts_the_list_of_its_seed() {
+    let (newcomer, _) = join();
     check_eq(
-        "cluster_size of the newcomer m9 and of its seed m1, which knew m2 to m4",
-        (newcomer.cluster_size(), seed.cluster_size()),
-        (5, 5),
-        "A newcomer must adopt the member list that its seed sends. The newcomer is not in that \
-         list, so it must then send the seed an `Alive` about itself. (1.3, 1.11)",
+        "cluster_size of the newcomer m9, after the answer of its seed m1, which knew m2 to m4",
+        newcomer.cluster_size(),
+        5,
+        "A seed must answer a `SyncRequest` with its whole list, including itself, and the newcomer \
+         must add those members to its own. (1.3, 1.11)",
+    );
+}
+
+#[test]
+fn a_newcomer_and_its_seed_learn_of_each_other() {
+    let (_, seed) = join();
+    check_eq(
+        "Whether the seed m1 lists the newcomer m9, which has received m1's list",
+        status(&seed, 9).is_some(),
+        true,
+        "A newcomer is missing from the list that its seed sends, so it must send the seed an \
+         `Alive` about itself. (1.3, 1.11)",
     );
 }
 
 #[test]
 fn members_and_lists_agree_with_the_reference() {
-    agree("joining", Topic::Joining);
+    agree_without("joining", Topic::Joining, |call| {
+        matches!(call, Call::Silent(_))
+    });
 }

@@ -500,7 +500,9 @@ impl Lockstep {
             .note_messages(input, &self.state, &outputs.submission);
 
         // Each implementation pings in its own order, so `silence` adds the timers of probes.
-        let is_common = |name: &&String| !name.starts_with("probe_timeout_");
+        let is_common = |name: &&String| {
+            !name.starts_with("probe_timeout_") && outputs.submission.timers.contains_key(*name)
+        };
         self.timers
             .extend(outputs.reference.timers.keys().filter(is_common).cloned());
         self.end_probes_of_the_departed()?;

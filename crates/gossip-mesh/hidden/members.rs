@@ -51,6 +51,12 @@ const CLUSTERS: [Settings; 3] = [
 /// if no run gets far enough to exercise those rules.
 #[track_caller]
 pub(super) fn agree(name: &str, topic: Topic) {
+    agree_without(name, topic, |_| false);
+}
+
+/// Like `agree`, but skips the calls that need a later step of the lesson.
+#[track_caller]
+pub(super) fn agree_without(name: &str, topic: Topic, is_skipped: fn(&Call) -> bool) {
     let has_reached_topic = Arc::new(AtomicBool::new(false));
     let shared = Arc::clone(&has_reached_topic);
     testbed::compare(
@@ -58,10 +64,11 @@ pub(super) fn agree(name: &str, topic: Topic) {
         SEQUENCES,
         move || calls(topic),
         move |runs| {
-            let Calls(calls) = &runs[0];
+            let Calls(mut calls) = runs[0].clone();
+            calls.retain(|call| !is_skipped(call));
             for settings in &CLUSTERS {
                 let mut lockstep = Lockstep::new(settings, topic);
-                compare_run(&mut lockstep, calls)?;
+                compare_run(&mut lockstep, &calls)?;
                 shared.fetch_or(lockstep.has_reached_topic, Ordering::Relaxed);
             }
             Ok(())

@@ -8,8 +8,8 @@
 //! - `members` compares m1 with the reference. It draws random `calls`, which `lockstep` makes on
 //!   both implementations through `members_side`, in the shared types of `observed`. The `step`
 //!   files check each step, given what `past` remembers, and `transcript` prints a failed run.
-//! - `model` checks the essential rules in random runs, without the reference. It is shared with
-//!   the public tests, in `public/model`.
+//! - `model` checks the essential rules in random runs and in a small cluster, without the
+//!   reference. It is shared with the public tests, in `public/model`.
 //! - `history` checks the exact timing of suspicions and removals in one long run.
 //!
 //! In all messages `m3` is member 3, which listens at port 3, and `m3 Suspect@5` is the claim that
@@ -52,3 +52,18 @@ mod model;
 mod simulation;
 
 use ::gossip_mesh as reference;
+
+/// Fails if a cluster of `model::recovery` is still waiting for something.
+#[track_caller]
+fn check_progress<T>(result: Result<T, String>) {
+    if let Err(message) = result {
+        panic!("{}", testbed::no_progress(message));
+    }
+}
+
+/// Checks that the gossip ends. A cluster that never settles should lose at least 10 points, so
+/// six criteria make this check, each after an event of its own.
+#[track_caller]
+fn check_rest(recovery: model::recovery::Recovery) {
+    check_progress(model::recovery::comes_to_rest(recovery));
+}

@@ -7,12 +7,12 @@ use testbed::{Random, check_eq};
 
 use super::calls::Topic;
 use super::members::agree;
-use super::model;
 use super::one_member::{
-    belief, claim, hear, hear_gossip, hear_list, member, runs, ticks_answered,
+    belief, claim, hear, hear_gossip, hear_list, member, show_status, ticks_answered,
 };
 use super::sent_actions::sent_updates;
 use super::simulation::names::{record, show, word};
+use super::{check_rest, model};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{MemberState, MemberUpdate};
 
@@ -109,16 +109,26 @@ fn at_equal_incarnations_an_accusation_counts() {
     }
 }
 
-#[test]
-fn the_order_of_claims_does_not_matter() {
-    shuffled_claims_give_the_same_record();
-    model::claims::the_list_keeps_the_greatest_claim(&runs("greatest_claims"));
-}
-
 fn random_claim(random: &mut Random) -> MemberUpdate {
     let state = STATES[random.below(4)];
     let incarnation = [0, 1, 1 << 32][random.below(3)];
     claim(3, state, incarnation)
+}
+
+/// Describes the claim that overrules the others, as in `Dead@1`.
+fn greatest(claims: &[MemberUpdate]) -> String {
+    let rank = |claim: &&MemberUpdate| {
+        (
+            claim.incarnation,
+            STATES.iter().position(|&it| it == claim.state),
+        )
+    };
+    show_status(
+        claims
+            .iter()
+            .max_by_key(rank)
+            .map(|claim| (claim.state, claim.incarnation)),
+    )
 }
 
 fn shuffle(claims: &mut [MemberUpdate], random: &mut Random) {
@@ -127,26 +137,20 @@ fn shuffle(claims: &mut [MemberUpdate], random: &mut Random) {
     }
 }
 
-fn shuffled_claims_give_the_same_record() {
+#[test]
+fn the_order_of_claims_does_not_matter() {
     let mut random = Random::of("the_order_of_claims_does_not_matter");
     for _ in 0..100 {
         let mut claims: Vec<MemberUpdate> = (0..6).map(|_| random_claim(&mut random)).collect();
-        shuffle(&mut claims, &mut random);
-        let first_order: Vec<String> = claims.iter().map(show).collect();
-        let expected = after_claims(&claims);
-
-        for _ in 0..3 {
+        let expected = greatest(&claims);
+        for _ in 0..4 {
             shuffle(&mut claims, &mut random);
             let order: Vec<String> = claims.iter().map(show).collect();
             check_eq(
-                &format!(
-                    "m1's record of m3 after {order:?}, compared with another member's after \
-                     {first_order:?}"
-                ),
+                &format!("m1's record of m3 after {order:?}"),
                 &after_claims(&claims),
                 &expected,
-                "Members that hear the same claims must end up with the same record, in whichever \
-                 order the claims arrive. (1.7)",
+                "The record must be the greatest of the claims, in whichever order they arrive. (1.7)",
             );
         }
     }
@@ -205,4 +209,9 @@ fn what_is_known_is_not_passed_on_again() {
 #[test]
 fn records_agree_with_the_reference() {
     agree("precedence", Topic::Precedence);
+}
+
+#[test]
+fn the_gossip_ends_after_a_rumour() {
+    check_rest(model::recovery::after_a_rumour());
 }

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use testbed::{MANY, check_eq};
 
-use super::calls::Topic;
-use super::members::agree;
-use super::one_member::{hear, introduce, member, tick_answered, ticks_answered};
+use super::calls::{Call, Topic};
+use super::members::{agree, agree_without};
+use super::one_member::{hear, hear_list, introduce, member, tick_answered, ticks_answered};
 use super::sent_actions::{describe_actions, ping_targets, pings};
-use super::simulation::names::{address, id};
+use super::simulation::names::{address, id, record};
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::{GossipConfig, GossipProtocol};
 
@@ -34,12 +34,17 @@ fn longest_waits(pinged: &[u16]) -> BTreeMap<u16, usize> {
 
 #[test]
 fn every_live_member_is_pinged_within_two_passes() {
-    suspects_and_newcomers_get_their_turns();
-    a_death_delays_no_turn();
-    a_death_ends_the_open_probe();
     one_newcomer_delays_no_turn();
     many_newcomers_delay_no_turn();
     every_member_of_a_large_cluster_gets_a_turn();
+}
+
+/// This test needs claims and deaths, so it counts for the criterion "suspicion and death".
+#[test]
+fn suspicions_and_deaths_delay_no_turn() {
+    suspects_and_newcomers_get_their_turns();
+    a_death_delays_no_turn();
+    a_death_ends_the_open_probe();
 }
 
 fn suspects_and_newcomers_get_their_turns() {
@@ -98,7 +103,7 @@ fn one_newcomer_delays_no_turn() {
         // The newcomer joins when a few members are still waiting for their second turn.
         let mut node = member(others + 1);
         let pinged = ping_targets(&ticks_answered(&mut node, 2 * usize::from(others) - 3));
-        hear(&mut node, FIRST_NEWCOMER, Alive, 0);
+        hear_list(&mut node, vec![record(FIRST_NEWCOMER, Alive, 0)]);
         check_later_turns(node, pinged, others + 1, "one member joins");
     }
 }
@@ -108,7 +113,7 @@ fn many_newcomers_delay_no_turn() {
         let mut node = member(others + 1);
         let pinged = ping_targets(&ticks_answered(&mut node, usize::from(others) - 1));
         for n in 0..others {
-            hear(&mut node, FIRST_NEWCOMER + n, Alive, 0);
+            hear_list(&mut node, vec![record(FIRST_NEWCOMER + n, Alive, 0)]);
         }
         check_later_turns(node, pinged, 2 * others, &format!("{others} members join"));
     }
@@ -196,6 +201,13 @@ fn equal_inputs_give_equal_actions() {
              global randomness or on the iteration order of a `HashMap`. (1.4)",
         );
     }
+}
+
+#[test]
+fn pings_and_acks_agree_with_the_reference() {
+    agree_without("pings", Topic::Probes, |call| {
+        matches!(call, Call::Timer(_))
+    });
 }
 
 #[test]

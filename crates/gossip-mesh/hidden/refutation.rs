@@ -6,13 +6,13 @@ use testbed::check_eq;
 
 use super::calls::Topic;
 use super::members::agree;
-use super::model;
 use super::one_member::{
     alone, belief, claim, hear, hear_gossip, hear_list, member, member_of, runs, status,
     ticks_answered,
 };
 use super::sent_actions::{gossips, updates};
 use super::simulation::names::{address, record, show, word};
+use super::{check_rest, model};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
 
@@ -202,4 +202,9 @@ fn a_refutation_goes_on_spreading() {
 #[test]
 fn refutations_agree_with_the_reference() {
     agree("refutation", Topic::Refutation);
+}
+
+#[test]
+fn the_gossip_ends_after_a_refutation() {
+    check_rest(model::recovery::after_an_accusation());
 }

@@ -6,6 +6,9 @@ use super::calls::Topic;
 use super::observed::{Input, Liveness, Outputs, Snapshot};
 use super::step::{Outcome, Step, ensure, join_distinct};
 
+const NEWCOMER_RULE: &str = "An Alive claim with an address adds a new member, and no other claim \
+    does. The change is reported as Left -> Alive. (1.3)";
+
 impl Step<'_> {
     /// Compares the records that belong to the topic, and their reported changes, with the
     /// reference's.
@@ -33,7 +36,7 @@ impl Step<'_> {
             }
             let actual = self.describe_record(id, self.state, self.outputs);
             let expected = self.describe_record(id, self.reference_state, self.reference_outputs);
-            let rule = self.rule_of_records();
+            let rule = self.rule_of_record(id);
             ensure!(
                 actual == expected,
                 "m1's record of {id} is `{actual}`, expected `{expected}`. {rule}"
@@ -87,14 +90,15 @@ impl Step<'_> {
             Input::Gossip { claims, .. } | Input::Sync { claims, .. } => {
                 let heard = claims.iter().find(|claim| claim.id == id);
                 let in_a_list = matches!(self.input, Input::Sync { .. });
-                if id == "m1" {
-                    Topic::Refutation
-                } else if self.before.get(id).is_none() {
-                    Topic::Joining
-                } else if in_a_list && heard.is_some_and(|claim| claim.state == Liveness::Dead) {
-                    Topic::AntiEntropy
-                } else {
-                    Topic::Precedence
+                let is_death = heard.is_some_and(|claim| claim.state == Liveness::Dead);
+                // A member that only takes newcomers from a list has finished joining. Ignoring
+                // any other claim counts against the criterion that adds its kind of message.
+                let is_ignored = self.state.get(id) == self.before.get(id);
+                match self.before.get(id) {
+                    _ if id == "m1" => Topic::Refutation,
+                    None if in_a_list || !is_ignored => Topic::Joining,
+                    Some(_) if in_a_list && (is_death || is_ignored) => Topic::AntiEntropy,
+                    _ => Topic::Precedence,
                 }
             }
             Input::Timer(name) if name.contains("_timeout_") => {
@@ -111,12 +115,10 @@ impl Step<'_> {
         }
     }
 
-    fn rule_of_records(&self) -> &'static str {
+    fn rule_of_record(&self, id: &str) -> &'static str {
         match (self.topic, self.input) {
-            (Topic::Joining, _) => {
-                "Only an Alive claim with an address adds a new member, and the change is \
-                 reported as Left -> Alive. (1.3)"
-            }
+            (Topic::Joining, _) => NEWCOMER_RULE,
+            (Topic::Precedence, _) if self.before.get(id).is_none() => NEWCOMER_RULE,
             (Topic::Probes, _) => {
                 "An Ack ends a probe only if it has the seq of the Ping and is from the member \
                  that was pinged. (1.4)"
@@ -164,7 +166,8 @@ impl Step<'_> {
                  (1.10)"
             }
             (Topic::AntiEntropy, _) => {
-                "A Dead in a received member list counts only as Suspect. (1.11)"
+                "The entries of a received list count like the claims in a Gossip, except that a \
+                 Dead counts only as Suspect. (1.7, 1.11)"
             }
         }
     }

@@ -5,13 +5,13 @@ use testbed::{Random, check_eq};
 use super::calls::Topic;
 use super::history::History;
 use super::members::agree;
-use super::model;
 use super::one_member::{
     MAX_TICKS_UNTIL_PING, belief, claim, fail_probe, fire_probe_timers, hear, hear_gossip,
     hear_list, member, runs, status, tick_until_ping_of,
 };
 use super::sent_actions::{timer_names, timers};
 use super::simulation::names::record;
+use super::{check_rest, model};
 use crate::MemberState::{Alive, Dead, Suspect};
 use crate::{MemberId, MemberUpdate};
 
@@ -193,4 +193,9 @@ fn a_suspicion_grows_with_the_digits_of_the_size() {
              5 s for up to 9 members, 10 s for up to 99, and so on. (1.6)",
         );
     }
+}
+
+#[test]
+fn the_gossip_ends_after_a_return_at_another_address() {
+    check_rest(model::recovery::after_a_restart(([127, 0, 0, 2], 3).into()));
 }

@@ -1,5 +1,9 @@
 //! Probes, suspicion, refutation.
 
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use super::model::actions::pings;
 use super::{address, id, listed, node1, sync_of};
 use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
 
@@ -26,6 +30,32 @@ fn a_ping_is_answered() {
     );
 }
 
+/// Section 1.4, hint 1.
+#[test_kit::test]
+fn ten_members_are_pinged_in_turn() {
+    let mut gossip = node1(GossipConfig::default());
+    for n in 2..=11 {
+        gossip.handle_message(address(8002), sync_of(&format!("node{n}"), 8000 + n));
+    }
+    let mut targets = Vec::new();
+    for _ in 0..100 {
+        for (port, seq) in pings(&gossip.tick()) {
+            let from = id(&format!("node{}", port - 8000));
+            gossip.handle_message(address(port), GossipMessage::Ack { seq, from });
+            targets.push(port);
+        }
+    }
+    let fewest = targets
+        .windows(20)
+        .map(|ports| ports.iter().collect::<BTreeSet<_>>().len())
+        .min();
+    assert_eq!(
+        fewest,
+        Some(10),
+        "any 20 ticks in a row should ping all ten members; the ticks pinged the ports {targets:?}"
+    );
+}
+
 /// Section 1.6.
 #[test_kit::test]
 fn a_suspicion_that_is_not_refuted_is_death() {
@@ -33,7 +63,18 @@ fn a_suspicion_that_is_not_refuted_is_death() {
         let mut gossip = node1(GossipConfig::default());
         gossip.handle_message(address(8002), sync_of("node2", 8002));
         gossip.tick();
-        gossip.handle_timer("probe_timeout_node2");
+        let actions = gossip.handle_timer("probe_timeout_node2");
+        let delay = actions.iter().find_map(|action| match action {
+            GossipAction::ScheduleTimer { name, delay } if name == "suspicion_node2" => {
+                Some(*delay)
+            }
+            _ => None,
+        });
+        assert_eq!(
+            delay,
+            Some(Duration::from_secs(5)),
+            "in a small cluster, a failed probe should set `suspicion_node2` to five seconds"
+        );
         if refuted {
             let update = MemberUpdate {
                 id: id("node2"),
@@ -46,10 +87,8 @@ fn a_suspicion_that_is_not_refuted_is_death() {
             gossip.handle_message(address(8002), GossipMessage::Gossip { updates });
         }
         gossip.handle_timer("suspicion_node2");
-        let members = gossip.all_members();
-        let node2 = members.iter().find(|member| member.id == id("node2"));
         assert_eq!(
-            node2.map(|member| member.state),
+            listed(&gossip, "node2").map(|(state, _)| state),
             Some(state),
             "when its suspicion timer fires, node2 should be `Dead` unless it has refuted the \
              suspicion (refuted: {refuted})"
@@ -86,14 +125,8 @@ fn a_helper_pings_for_others() {
         target: id("node2"),
     };
     let actions = gossip.handle_message(address(8003), request);
-    let pings = actions.iter().filter(|action| {
-        matches!(
-            action,
-            GossipAction::Send { to, message: GossipMessage::Ping { .. } } if *to == address(8002)
-        )
-    });
     assert_eq!(
-        pings.count(),
+        pings(&actions).iter().filter(|(to, _)| *to == 8002).count(),
         1,
         "a `PingReq` for node2 should make the helper send it one `Ping`; got {actions:?}"
     );

@@ -1,18 +1,13 @@
 //! Probes through other members.
 
+use super::model::actions::pings;
 use super::{address, id, listed, node1_of_three};
 use crate::MemberState::{Alive, Suspect};
 use crate::{GossipAction, GossipMessage, GossipProtocol};
 
 /// The receiver's port and the `seq` of the first `Ping`.
 fn first_ping(actions: &[GossipAction]) -> (u16, u64) {
-    let ping = actions.iter().find_map(|action| match action {
-        GossipAction::Send {
-            to,
-            message: GossipMessage::Ping { seq, .. },
-        } => Some((to.port(), *seq)),
-        _ => None,
-    });
+    let ping = pings(actions).first().copied();
     ping.unwrap_or_else(|| panic!("expected a `Ping`; got {actions:?}"))
 }
 

@@ -1,7 +1,8 @@
 //! Joining, and the member list.
 
+use super::model::actions::sends;
 use super::{address, id, node1, sync_of};
-use crate::GossipConfig;
+use crate::{GossipConfig, GossipMessage};
 
 /// Section 1.3, hint 1.
 #[test_kit::test]
@@ -32,4 +33,20 @@ fn a_list_is_learnt() {
         gossip.is_alive(&id("node2")),
         "node2 should be alive: it is `Alive` in the list that node1 received"
     );
+}
+
+/// Section 1.3, hint 4.
+#[test_kit::test]
+fn a_newcomer_keeps_asking_its_seed() {
+    let mut gossip = node1(GossipConfig::default());
+    gossip.bootstrap(vec![address(8002)]);
+    for _ in 0..3 {
+        let actions = gossip.tick();
+        assert!(
+            sends(&actions)
+                .iter()
+                .any(|sent| matches!(sent, (8002, GossipMessage::SyncRequest { .. }))),
+            "node1 is still alone, so each tick should send its seed a `SyncRequest`; got {actions:?}"
+        );
+    }
 }

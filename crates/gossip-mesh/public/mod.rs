@@ -7,6 +7,7 @@ mod cluster;
 mod essential_claims;
 mod essential_news;
 mod essential_probes;
+mod essential_recovery;
 mod failure_detection;
 mod helpers;
 mod joining;
@@ -17,7 +18,7 @@ mod syllabus;
 mod model;
 
 use std::collections::HashMap;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr};
+use std::net::SocketAddr;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
@@ -26,6 +27,7 @@ use crate::{
     MemberUpdate,
 };
 use model::driver::Runs;
+use model::names::address;
 
 /// Runs `check`, and names the call if one does not return at once (1.3).
 #[track_caller]
@@ -47,8 +49,11 @@ fn watch(check: fn(&Runs)) {
     test_kit::watch_steps(Duration::from_secs(5), steps, move || check(&runs));
 }
 
-fn address(port: u16) -> SocketAddr {
-    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), port)
+#[track_caller]
+fn assert_ok<T>(result: Result<T, String>) {
+    if let Err(message) = result {
+        panic!("{message}");
+    }
 }
 
 fn id(name: &str) -> MemberId {

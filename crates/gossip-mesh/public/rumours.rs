@@ -66,6 +66,13 @@ fn a_listener_becomes_a_teller() {
         "node1 has heard the news that node2 is `Alive` at incarnation 1, and its next tick \
          should pass that on"
     );
+    let repeats = (0..30)
+        .filter(|_| tick_spreads(&mut gossip, "node2", (Alive, 1)))
+        .count();
+    assert!(
+        repeats < 30,
+        "among three members, an update should be forgotten after about 5 sends, but 30 more ticks all sent it"
+    );
 }
 
 /// Section 1.8, hint 2.

@@ -23,9 +23,9 @@ pub struct GossipConfig {
     pub indirect_probes: usize,
     /// How many probe intervals a suspicion lasts, per decimal digit of the cluster's size.
     pub suspicion_multiplier: u32,
-    /// How many members one tick contacts at most. Optionally, 0 counts as 1.
+    /// How many members one tick contacts at most. 0 counts as 1, which is not graded.
     pub fanout: usize,
-    /// How many updates a `Gossip` carries at most. Optionally, 0 counts as 1.
+    /// How many updates a `Gossip` carries at most. 0 counts as 1, which is not graded.
     pub max_piggyback: usize,
     /// Milliseconds that a dead or departed member stays in the list.
     pub dead_retention: u64,

@@ -2,10 +2,12 @@
 //! same checks with other seeds.
 //!
 //! `driver` makes the calls that `inputs` draws, and records them as `events`. The checks are in
-//! `probes`, `claims`, `news` and `load`. Member `n` is called `m<n>`, and listens at port `n`.
+//! `probes`, `claims`, `news` and `load`. Only `recovery` runs a whole `cluster`. Member `n` is
+//! called `m<n>`, and listens at port `n`.
 
 pub mod actions;
 pub mod claims;
+pub mod cluster;
 pub mod driver;
 pub mod events;
 mod inputs;
@@ -14,3 +16,4 @@ pub mod names;
 pub mod news;
 pub mod probes;
 mod random;
+pub mod recovery;

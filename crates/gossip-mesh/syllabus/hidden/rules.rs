@@ -3,21 +3,16 @@ use std::collections::BTreeSet;
 use testbed::{check, check_eq};
 
 use super::public::cluster::{Cluster, REAL_TIME};
-use super::public::{address, config, gossip, id, listed, node1, role, sent, sync, updates};
+use super::public::{
+    address, config, gossip, guarantees, id, listed, node1, role, sent, sync, updates,
+};
 use crate::GossipMessage::{Ack, Gossip, Ping, PingReq};
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 use crate::{GossipAction::ScheduleTimer, GossipProtocol};
 
 #[test]
 fn one_seed_is_enough_to_join() {
-    let mut cluster = Cluster::new(3, config(1000));
-    let newcomer = GossipProtocol::new(id(4), address(4), config(1000));
-    cluster.nodes.insert(4, newcomer);
-    cluster.call(4, |node| node.bootstrap(vec![address(1)]));
-    let views = |it: &Cluster| [1, 2, 3, 4].map(|n| it.views_of(n));
-    let has_joined = cluster.run_until(100, |it| views(it) == [[Some(Alive); 3]; 4]);
-    let action = "how the others see node1 to node4, 100 rounds after node4 joined through node1";
-    check(has_joined, action, &views(&cluster), "all Alive (1.2)");
+    guarantees::check_join(100);
 }
 
 #[test]
@@ -57,22 +52,9 @@ fn each_change_is_reported_once() {
     );
 }
 
-/// The syllabus does not say whether a timer cancels an earlier one of the same name, so it is
-/// enough to pass with one of the two drivers.
 #[test]
 fn helpers_bridge_a_broken_link() {
-    let mut config = config(1000);
-    // A refutation may take several rounds to travel through the helper.
-    config.suspicion_multiplier = 25;
-    let has_death = [false, true].into_iter().all(|replaces_timers| {
-        let mut cluster = Cluster::new(3, config.clone());
-        cluster.replaces_timers = replaces_timers;
-        cluster.broken_link = Some((1, 2));
-        cluster.run_until(100, Cluster::has_death)
-    });
-    let action = "whether one of three members is declared Dead if node1 and node2 have no link";
-    let rule = "A helper can reach both, so one broken link gets no member declared dead. (1.3)";
-    check_eq(action, has_death, false, rule);
+    guarantees::check_broken_link();
 }
 
 #[test]
@@ -124,10 +106,12 @@ fn a_timeout_asks_a_few_helpers() {
 
     let (target, _) = ping.unwrap();
     let actions = node.handle_timer(&format!("probe_timeout_node{target}"));
-    let requests = sent(&actions).filter(|(_, message)| matches!(message, PingReq { .. }));
+    let requests = sent(&actions)
+        .filter(|(_, it)| matches!(it, PingReq { target: about, .. } if *about == id(target)));
     let helpers: BTreeSet<u16> = requests.map(|(to, _)| to).collect();
     let holds = (1..=2).contains(&helpers.len()) && !helpers.contains(&target);
-    let action = format!("who gets a PingReq when node{target} times out, if indirect_probes is 2");
+    let action =
+        format!("who gets a PingReq about the silent node{target}, if indirect_probes is 2");
     check(holds, &action, &helpers, "one or two other members (1.3)");
 }
 
@@ -153,6 +137,54 @@ fn the_settings_decide_when_a_member_dies_and_is_removed() {
     }
 }
 
+/// The test passes with either driver, and for a solution that reads the clock instead of a timer.
+#[test]
+fn an_earlier_suspicion_does_not_shorten_the_next() {
+    let mut config = config(1000);
+    config.suspicion_multiplier = 20;
+    let after_a_crash = || {
+        let mut cluster = Cluster::new(2, config.clone());
+        cluster.nodes.remove(&2);
+        cluster
+    };
+    let mut cluster = after_a_crash();
+    let rounds_to_death = (1..=600).find(|_| cluster.run_until(1, Cluster::has_death));
+    let timeout = rounds_to_death.unwrap_or(600);
+    let [before, after] = [timeout * 2 / 3, timeout / 2];
+
+    let dies_early = [false, true].into_iter().all(|replaces_timers| {
+        let mut cluster = after_a_crash();
+        cluster.replaces_timers = replaces_timers;
+        cluster.run_until(before, |_| false);
+        cluster.call(1, |node| {
+            node.handle_message(address(2), gossip(2, (Alive, 1)))
+        });
+        cluster.run_until(after, Cluster::has_death)
+    });
+    let action = format!(
+        "whether node2 is Dead {after} rounds after it refuted a suspicion and fell silent again, \
+         if a suspicion lasts {timeout} rounds"
+    );
+    let rule = "The timer of a refuted suspicion no longer applies. (1.1)";
+    check_eq(&action, dies_early, false, rule);
+}
+
+#[test]
+fn a_member_that_has_come_back_is_not_removed() {
+    let mut config = config(1000);
+    config.dead_retention = 3000;
+    let mut cluster = Cluster::new(2, config);
+    for claim in [(Dead, 0), (Alive, 1)] {
+        cluster.call(1, |node| node.handle_message(address(3), gossip(2, claim)));
+    }
+    // Section 1.5 also lets node2 stay dead, and then it is right to remove it.
+    let is_back = cluster.views_of(2) == [Some(Alive)];
+    let is_removed = cluster.run_until(10, |it| it.views_of(2) == [None]);
+    let action = "whether node1 removes node2, which is Alive again after Dead@0 and Alive@1";
+    let rule = "The timer of an earlier death no longer applies. (1.1)";
+    check_eq(action, is_back && is_removed, false, rule);
+}
+
 #[test]
 fn an_old_alive_changes_nothing() {
     for (state, old) in [(Alive, 3), (Suspect, 4), (Dead, 4), (Left, 4)] {
@@ -169,18 +201,7 @@ fn an_old_alive_changes_nothing() {
 
 #[test]
 fn a_suspect_hears_of_each_suspicion_and_refutes_it() {
-    let mut config = config(1000);
-    config.suspicion_multiplier = 1000;
-    let mut cluster = Cluster::new(2, config);
-    for count in 1..=3 {
-        let (_, incarnation) = listed(&cluster.nodes[&1], 2).expect("node1 must list node2");
-        let suspicion = gossip(2, (Suspect, incarnation));
-        cluster.call(1, |node| node.handle_message(address(3), suspicion));
-        cluster.run_until(40, |it| it.views_of(2) == [Some(Alive)]);
-        let action = format!("node2's state at node1, 40 rounds after suspicion number {count}");
-        let rule = "A suspicion reaches the suspect, which refutes it. (1.5)";
-        check_eq(&action, cluster.views_of(2)[0], Some(Alive), rule);
-    }
+    guarantees::check_refutations(40);
 }
 
 #[test]
@@ -204,24 +225,7 @@ fn the_latest_metadata_and_a_departure_reach_the_others() {
 
 #[test]
 fn news_spreads_in_logarithmic_time() {
-    // The news must not have to wait behind updates about the 63 members that have just joined.
-    let mut config = config(1000);
-    config.max_piggyback = 100;
-    // Gossip can miss members by chance, so the best of three clusters counts.
-    let mut best = 0;
-    for origin in 1..=3 {
-        let mut cluster = Cluster::new(64, config.clone());
-        cluster.call(origin, |it| {
-            it.update_metadata("role".into(), "leader".into())
-        });
-        let informed = |it: &Cluster| it.nodes.values().filter_map(|it| role(it, origin)).count();
-        if cluster.run_until(18, |it| informed(it) >= 56) {
-            return;
-        }
-        best = best.max(informed(&cluster));
-    }
-    let action = "how many of 64 members have new metadata after 18 rounds, in the best of 3 runs";
-    check(best >= 56, action, &best, "at least 56 (1.7)");
+    guarantees::check_spread();
 }
 
 #[test]

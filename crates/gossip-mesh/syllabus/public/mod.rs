@@ -7,6 +7,7 @@ use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
 use crate::{Member, MemberId, MemberState, MemberUpdate};
 
 pub(super) mod cluster;
+pub(super) mod guarantees;
 pub(super) mod scenarios;
 
 pub(super) fn id(n: u16) -> MemberId {

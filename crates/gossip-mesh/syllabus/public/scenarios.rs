@@ -1,7 +1,7 @@
-//! The six scenarios that the syllabus prints, followed by the tests of the essential rules.
+//! The six scenarios that the syllabus prints, followed by the first tests of the essential rules.
 
 use super::cluster::{Cluster, REAL_TIME};
-use super::{address, config, gossip, id, listed, node1, role, sent, updates};
+use super::{address, config, gossip, id, listed, node1, role, sent, sync, updates};
 use crate::GossipMessage::{Ping, SyncRequest};
 use crate::GossipProtocol;
 use crate::MemberState::{Alive, Dead, Left, Suspect};
@@ -43,9 +43,13 @@ fn suspicion_on_timeout() {
 fn refute_suspicion_with_incarnation() {
     let mut node = GossipProtocol::new(id(2), address(2), config(1000));
     let actions = node.handle_message(address(1), gossip(2, (Suspect, 0)));
-    let mut news = sent(&actions).flat_map(|(_, message)| updates(message));
+    let answers = sent(&actions).filter(|(to, _)| *to == 1);
+    let mut news = answers.flat_map(|(_, message)| updates(message));
     let refutes = news.any(|it| it.id == id(2) && it.state == Alive && it.incarnation > 0);
-    assert!(refutes, "node2 must refute Suspect@0, but gave {actions:?}");
+    assert!(
+        refutes,
+        "node2 must refute node1's Suspect@0, but gave {actions:?}"
+    );
 }
 
 /// Section 1.6.
@@ -73,31 +77,71 @@ fn graceful_leave() {
 #[test_kit::test]
 fn a_crashed_member_is_declared_dead() {
     let mut cluster = Cluster::new(4, config(REAL_TIME));
-    cluster.nodes.remove(&4);
+    assert_crash_is_noticed(&mut cluster, 4, "before the first round");
+
+    cluster.call(2, |node| {
+        node.handle_message(address(1), gossip(2, (Suspect, 0)))
+    });
+    cluster.run_until(20, |_| false);
+    assert_crash_is_noticed(
+        &mut cluster,
+        2,
+        "later, having refuted a suspicion and answered probes",
+    );
+}
+
+fn assert_crash_is_noticed(cluster: &mut Cluster, n: u16, when: &str) {
+    cluster.nodes.remove(&n);
     let is_gone = |view: &_| matches!(view, Some(Dead) | None);
-    let is_noticed = cluster.run_until(500, |it| it.views_of(4).iter().all(is_gone));
-    let views = cluster.views_of(4);
-    let rule = "500 rounds after node4 crashed, all others must have declared it Dead";
-    assert!(is_noticed, "{rule}, but they see it as {views:?}");
+    let is_noticed = cluster.run_until(500, |it| it.views_of(n).iter().all(is_gone));
+    let views = cluster.views_of(n);
+    let rule = "within 500 rounds, all others must declare it Dead";
+    assert!(
+        is_noticed,
+        "node{n} crashed {when}; {rule}, but they see it as {views:?}"
+    );
 }
 
 /// Section 1.4.
 #[test_kit::test]
 fn a_member_that_answers_is_not_declared_dead() {
-    let has_death = Cluster::new(4, config(1000)).run_until(100, Cluster::has_death);
+    let mut cluster = Cluster::new(4, config(1000));
+    cluster.reported_changes.clear();
+    let has_death = cluster.run_until(100, Cluster::has_death);
     assert!(!has_death, "a member is Dead, though no message was lost");
+    let suspicion = cluster
+        .reported_changes
+        .iter()
+        .find(|(_, _, new)| *new == Suspect);
+    assert_eq!(
+        suspicion, None,
+        "a change to Suspect, though every Ack came in time (1.3)"
+    );
 }
 
 /// Section 1.5.
 #[test_kit::test]
 fn the_greater_incarnation_counts() {
-    for (old, new) in [(Alive, Alive), (Alive, Suspect), (Suspect, Alive)] {
+    for (old, new) in [
+        (Alive, Alive),
+        (Alive, Suspect),
+        (Suspect, Alive),
+        (Suspect, Suspect),
+    ] {
         let mut node = node1(3, config(1000));
+        // The lists are made first, so their `last_update` is older than the claims.
+        let lists = [4, 6].map(|incarnation| (incarnation, sync([2], incarnation)));
         let claims = [(old, 4), (new, 5), (old, 4)];
         for claim in claims {
             node.handle_message(address(3), gossip(2, claim));
         }
         assert_eq!(listed(&node, 2), Some((new, 5)), "node2 after {claims:?}");
+
+        for ((incarnation, list), expected) in lists.into_iter().zip([(new, 5), (Alive, 6)]) {
+            node.handle_message(address(3), list);
+            let case = format!("node2 after {claims:?}, and a Sync with Alive@{incarnation}");
+            assert_eq!(listed(&node, 2), Some(expected), "{case}");
+        }
     }
 }
 
