@@ -25,6 +25,9 @@ pub struct SyllabusVersion {
     pub hours: Hours,
     /// Tells a student who passes what the tests could not show.
     pub not_shown: Option<String>,
+    /// Sentences that precede `not_shown` if a test fails, by the test's name.
+    #[serde(default)]
+    pub remarks: BTreeMap<String, String>,
     /// The fields that replace those of the full exercise's spec.
     spec: Map<String, Value>,
     /// The mutants that break the syllabus's statement, each with a test that rejects it.

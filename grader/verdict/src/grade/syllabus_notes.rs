@@ -26,8 +26,15 @@ pub(super) fn add(
         return;
     };
     if exercise.is_of_syllabus() {
-        if let (Outcome::Graded, Some(text)) = (verdict.outcome, version.not_shown) {
-            let note = Finding::new(Finding::NOT_SHOWN, text, None);
+        let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
+        let failed = tests.filter(|test| !test.passed());
+        let remarks = failed.filter_map(|test| version.remarks.get(&test.name));
+        let sentences: Vec<&str> = remarks
+            .chain(&version.not_shown)
+            .map(String::as_str)
+            .collect();
+        if verdict.outcome == Outcome::Graded && !sentences.is_empty() {
+            let note = Finding::new(Finding::NOT_SHOWN, sentences.join(" "), None);
             verdict.findings.push(note);
         }
         return;
