@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
-use tokio::time::{Duration, Instant};
+use tokio::time::{Duration, Instant, sleep};
 
 use super::calls::Topic;
 use super::fake_voters::FakeVoters;
 use super::messages::agree;
 use super::{
     Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, Link, Must, THREE_VOTERS, Watch, append,
-    check, durability, heartbeat_from, in_time, log_entry, lone_node, record, takeovers,
+    check, durability, heartbeat_from, in_time, log_entry, lone_node, record, takeovers, texts,
 };
 use crate::{Lsn, NodeId, NodeRole, ReplicationMode};
 
@@ -21,6 +21,7 @@ async fn a_dead_primary_is_replaced_without_anybody_asking() {
     takeovers::a_primary_that_never_starts_is_replaced().await;
     takeovers::lost_elections_are_repeated().await;
     takeovers::a_demoted_primary_returns_if_no_other_node_can_win().await;
+    takeovers::a_failover_ends_without_answers().await;
 }
 
 async fn two_primaries_crash_in_a_row() {
@@ -121,8 +122,18 @@ async fn failovers_in_a_row_lose_nothing_that_was_acknowledged() {
         primary = cluster.confirmed(&[1, 2, 3]).await;
         cluster.write(primary, "kept").await;
         expected.push("kept".to_owned());
-        let expected: Vec<&str> = expected.iter().map(String::as_str).collect();
-        cluster.logs_read(&[1, 2, 3], &expected).await;
+
+        // The failed write survives if the old primary has been elected again.
+        let log = texts(&cluster.node(primary)).await;
+        let log: Vec<&str> = log.iter().map(String::as_str).collect();
+        let kept = log.iter().filter(|&&text| text != "lost");
+        let action = format!(
+            "the log of the primary, node {primary}, after {} failovers",
+            round + 1
+        );
+        let rule = format!("the acknowledged records {expected:?}, in this order (1.5)");
+        check(kept.eq(&expected), &action, &log, &rule);
+        cluster.logs_read(&[1, 2, 3], &log).await;
     }
 
     durability::a_restarted_primary_loses_no_record().await;
@@ -153,18 +164,37 @@ async fn a_node_takes_over_as_often_as_it_has_to() {
                     another primary (1.4)";
         check(primary.is_none(), action, &primary, rule);
 
-        tokio::time::sleep(ELECTION * 2).await;
+        sleep(ELECTION * 2).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_primary_stays_while_a_majority_answers() {
+    let cluster = Cluster::three(ReplicationMode::SemiSync).await;
+    for situation in ["the start", "the crash of the first primary"] {
+        sleep(ELECTION * 10).await;
+        let primary = cluster.confirmed(&cluster.ids()).await;
+        let epoch = cluster.led_epoch(primary).await;
+        sleep(ELECTION * 20).await;
+
+        let action = format!(
+            "the epoch that node {primary} leads after {situation} and 10 s without faults"
+        );
+        let rule = "A primary keeps its lead while a majority of the voters, counting itself, \
+                    answers it. (1.9, 1.14)";
+        testbed::check_eq(&action, cluster.led_epoch(primary).await, epoch, rule);
+        cluster.crash(primary).await;
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_demoted_primary_makes_room() {
     let cluster = Cluster::three(ReplicationMode::SemiSync).await;
-    tokio::time::sleep(ELECTION * 4).await;
+    sleep(ELECTION * 4).await;
     let node = cluster.node(1);
     let led = node.epoch().await.0;
     node.demote().await.must("demote() on node 1");
-    tokio::time::sleep(ELECTION - HEARTBEAT).await;
+    sleep(ELECTION - HEARTBEAT).await;
     let votes = cluster.board.votes();
     let has_stood = votes
         .iter()
@@ -185,7 +215,7 @@ async fn a_low_priority_waits_longer_and_an_observer_never_takes_over() {
 async fn an_observer_never_takes_over() {
     let cluster = Cluster::of(&[100, 90, 80, 0], ReplicationMode::SemiSync).await;
     cluster.give_log(4, 1, &[1]).await;
-    tokio::time::sleep(ELECTION * 2).await;
+    sleep(ELECTION * 2).await;
 
     let observer = cluster.node(4);
     let _ = observer.auto_failover().await;
@@ -205,7 +235,7 @@ async fn the_lowest_priority_waits_longest() {
     let last = cluster.node(5);
     last.start().await.must("start()");
 
-    tokio::time::sleep(ELECTION + HEARTBEAT * 3).await;
+    sleep(ELECTION + HEARTBEAT * 3).await;
     let epoch = last.epoch().await.0;
     check(
         epoch == 1,
@@ -226,7 +256,7 @@ async fn a_node_that_is_behind_asks_the_better_one_to_stand() {
         .node(3)
         .on_append(append((1, 1), EMPTY_LOG, entries))
         .await;
-    tokio::time::sleep(ELECTION + HEARTBEAT).await;
+    sleep(ELECTION + HEARTBEAT).await;
 
     let winner = cluster.node(2).auto_failover().await;
     let actual = (winner, cluster.node(3).is_confirmed().await);

@@ -70,6 +70,13 @@ async fn a_node_may_have_any_id() {
         let action = "primary among the nodes 0, 7 and 18446744073709551615";
         let rule = "the reachable node with the highest priority";
         check(winner == primary, action, &winner, rule);
+        let leads = async |id| cluster.node(id).is_primary().await;
+        testbed::check_eq(
+            &format!("is_primary() on the primary {primary}, and on the replica 7"),
+            (leads(primary).await, leads(7).await),
+            (true, false),
+            "`is_primary()` says whether the node's role is `Primary`. (1.3)",
+        );
 
         let next = cluster.node(primary).current_lsn().await.0 + 1;
         let outcome = cluster.node(primary).replicate(record(next, text)).await;
@@ -141,8 +148,22 @@ fn configurations() -> BoxedStrategy<Vec<Configuration>> {
     configuration.prop_map(|configuration| vec![configuration])
 }
 
-/// Creates a node whose peers do not answer, and records how it behaves.
-async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut View) {
+/// What a comparison of new nodes looks at.
+#[derive(Clone, Copy, PartialEq)]
+enum Aspect {
+    Validity,
+    FirstRole,
+    Peers,
+    Leadership,
+}
+
+/// Creates a node whose peers do not answer, and records how it behaves. Returns whether its
+/// configuration was accepted.
+async fn observe_new_node<N: Subject>(
+    configuration: &Configuration,
+    aspect: Aspect,
+    view: &mut View,
+) -> bool {
     let settings = Settings {
         id: configuration.node_id,
         nodes: configuration.nodes.clone(),
@@ -157,42 +178,37 @@ async fn observe_new_node<N: Subject>(configuration: &Configuration, view: &mut 
                 id appears twice, and the election timeout is at least the heartbeat interval. \
                 (1.13)";
     view.equal("whether with_client() succeeds", created.is_ok(), rule);
-    let Ok(node) = created else { return };
+    let Ok(node) = created else { return false };
 
-    let role = node.shows().await.role;
-    let rule = "The node with the highest priority starts as `Primary`, and the lowest id breaks \
-                a tie. A node with priority 0 starts as `Observer`, and all others as `Replica`. \
-                (1.13)";
-    view.text("role()", role.clone(), rule);
+    let has_vote = |&&(_, priority): &&(u64, u32)| priority > 0;
+    let voters: Vec<_> = settings.nodes.iter().filter(has_vote).collect();
+    let is_voter = voters.iter().any(|(id, _)| *id == settings.id);
+    match aspect {
+        Aspect::FirstRole => {
+            let rule = "The node with the highest priority starts as `Primary`, and the lowest id \
+                        breaks a tie. A node with priority 0 starts as `Observer`, and all others \
+                        as `Replica`. (1.13)";
+            view.text("role()", node.shows().await.role, rule);
+        }
+        Aspect::Peers => observe_peers(&node, view).await,
+        Aspect::Leadership if !is_voter => observe_observer(&node, view).await,
+        Aspect::Leadership if voters.len() == 1 => observe_only_voter(&node, view).await,
+        Aspect::Validity | Aspect::Leadership => {}
+    }
+    true
+}
 
+async fn observe_peers(node: &impl Subject, view: &mut View) {
     let known = node.knows().await;
-    let known: Vec<_> = known
-        .iter()
-        .map(|known| (known.id, known.silence))
-        .collect();
+    let silences: Vec<_> = known.iter().map(|it| (it.id, it.silence)).collect();
+    let name = "(id, time since last_heartbeat) in replica_states()";
     let rule = "From the start, `replica_states()` lists every other node in ascending order of \
                 id, with the current time as its `last_heartbeat`. (1.3, 1.13)";
-    view.equal(
-        "(id, time since last_heartbeat) in replica_states()",
-        known,
-        rule,
-    );
+    view.equal(name, silences, rule);
 
-    let has_records = node.knows().await.iter().any(|known| known.applied > 0);
+    let has_records = known.iter().any(|known| known.applied > 0);
     let rule = "Every node starts with an empty log, for which the LSN is 0. (1.3, 1.13)";
     view.equal("whether any applied_lsn is above 0", has_records, rule);
-
-    if role == "Observer" {
-        observe_observer(&node, view).await;
-    }
-
-    let voters = configuration
-        .nodes
-        .iter()
-        .filter(|&&(_, priority)| priority > 0);
-    if role == "Primary" && voters.count() == 1 {
-        observe_only_voter(&node, view).await;
-    }
 }
 
 async fn observe_observer(node: &impl Subject, view: &mut View) {
@@ -221,14 +237,37 @@ async fn observe_only_voter(node: &impl Subject, view: &mut View) {
     view.equal("epoch()", node.shows().await.epoch, rule);
 }
 
-#[test]
-fn new_nodes_agree_with_the_reference() {
-    testbed::compare("new nodes", 100, configurations, |calls| {
-        testbed::lockstep_with(calls, |configuration, expected, actual| {
+#[track_caller]
+fn compare_new_nodes(name: &str, aspect: Aspect) {
+    testbed::compare(name, 100, configurations, move |calls| {
+        testbed::lockstep_with(calls, |config, expected, actual| {
             let runtime = testbed::paused_runtime!();
-            runtime.run(observe_new_node::<ReferenceNode>(configuration, expected));
-            runtime.run(observe_new_node::<SubmittedNode>(configuration, actual));
+            let is_valid = runtime.run(observe_new_node::<ReferenceNode>(config, aspect, expected));
+            if !is_valid && aspect != Aspect::Validity {
+                return Step::Open;
+            }
+            runtime.run(observe_new_node::<SubmittedNode>(config, aspect, actual));
             Step::Compare
         })
     });
+}
+
+#[test]
+fn new_nodes_agree_with_the_reference() {
+    compare_new_nodes("new nodes", Aspect::FirstRole);
+}
+
+#[test]
+fn a_configuration_that_cannot_work_is_refused() {
+    compare_new_nodes("configurations", Aspect::Validity);
+}
+
+#[test]
+fn a_new_node_lists_every_other_node() {
+    compare_new_nodes("peers of new nodes", Aspect::Peers);
+}
+
+#[test]
+fn an_observer_never_leads_and_a_single_voter_always_does() {
+    compare_new_nodes("leads of new nodes", Aspect::Leadership);
 }

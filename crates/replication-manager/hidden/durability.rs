@@ -65,7 +65,7 @@ pub(super) async fn inherited_records_keep_their_epoch() {
         let cluster = after_crash(&[1, 2], &[1]).await;
         write_without_election(&cluster, early_writes).await;
         cluster.node(1).start().await.must("start() on node 1");
-        cluster.confirmed(&[1]).await;
+        cluster.hand_over_to(1).await;
         cluster.write(1, "new").await;
 
         let epoch = cluster.node(1).epoch().await.0;

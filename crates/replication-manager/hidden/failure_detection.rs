@@ -21,6 +21,15 @@ const OBSERVER: u64 = 5;
 /// The priorities of nodes 1 to 5. A priority of 0 makes the last one an observer.
 const PRIORITIES: [u32; 5] = [100, 90, 80, 70, 0];
 
+/// What a comparison looks at.
+#[derive(Clone, Copy, PartialEq)]
+enum Aspect {
+    /// Which nodes are marked as `Failed`.
+    Marks,
+    /// Which node `failure_detection` returns.
+    Result,
+}
+
 #[derive(Clone)]
 enum Call {
     /// A heartbeat of this node arrives.
@@ -73,13 +82,16 @@ impl Detector {
             .collect()
     }
 
-    async fn hear(&mut self, id: u64, expected: &mut View, actual: &mut View) {
+    async fn hear(&mut self, id: u64, aspect: Aspect, expected: &mut View, actual: &mut View) {
         self.last_heard.insert(id, Instant::now());
         let role = match id {
             OBSERVER => NodeRole::Observer,
             _ => NodeRole::Replica,
         };
         self.node.on_heartbeat(heartbeat_from(id, role, 0)).await;
+        if aspect == Aspect::Result {
+            return;
+        }
 
         let name = "whether the sender of the heartbeat is marked as Failed";
         let rule = "A heartbeat from a node that was marked as `Failed` makes that node `Healthy` \
@@ -88,11 +100,19 @@ impl Detector {
         actual.equal(name, self.marked_as_failed().await.contains(&id), rule);
     }
 
-    async fn detect(&self, expected: &mut View, actual: &mut View) {
+    async fn detect(&self, aspect: Aspect, expected: &mut View, actual: &mut View) {
         let now = Instant::now();
-        let silence = |id: u64| now - self.last_heard[&id];
-        let failed: Vec<u64> = PEERS.filter(|&id| silence(id) >= ELECTION).collect();
+        let silence = |id: u64| self.last_heard.get(&id).map(|&heard| now - heard);
+        let failed: Vec<u64> = PEERS.filter(|&id| silence(id) >= Some(ELECTION)).collect();
         let returned = self.node.failure_detection().await;
+
+        if aspect == Aspect::Marks {
+            let rule = "`failure_detection()` marks every node as `Failed` that has been silent \
+                        for at least `election_timeout`, which is 500 ms here. (1.10)";
+            expected.equal("the failed nodes", failed, rule);
+            actual.equal("the failed nodes", self.marked_as_failed().await, rule);
+            return;
+        }
 
         let rule = "`failure_detection()` returns the failed node that has been silent longest, \
                     or `None` if no node has failed. (1.10)";
@@ -100,38 +120,40 @@ impl Detector {
         let name = "the node that failure_detection() returns although it is not a peer";
         expected.equal(name, None::<u64>, rule);
         actual.equal(name, stranger, rule);
-        if stranger.is_some() {
-            return;
-        }
 
         // Compare the silences and not the ids, since the handout leaves ties open.
         let name = "how long the node that failure_detection() returns has been silent";
-        expected.equal(name, failed.iter().copied().map(silence).max(), rule);
-        actual.equal(name, returned.map(|id| silence(id.0)), rule);
-
-        let rule = "`failure_detection()` marks every node as `Failed` that has been silent for \
-                    at least `election_timeout`, which is 500 ms here. (1.10)";
-        expected.equal("the failed nodes", failed, rule);
-        actual.equal("the failed nodes", self.marked_as_failed().await, rule);
+        expected.equal(name, failed.into_iter().filter_map(silence).max(), rule);
+        actual.equal(name, returned.and_then(|id| silence(id.0)), rule);
     }
 }
 
-#[test]
-fn silent_nodes_are_found_after_any_history() {
-    testbed::compare("silent nodes", 200, calls, |calls| {
+#[track_caller]
+fn compare_histories(name: &str, aspect: Aspect) {
+    testbed::compare(name, 200, calls, move |calls| {
         let runtime = testbed::paused_runtime!();
         let mut detector = runtime.run(Detector::new());
         testbed::lockstep_with(calls, |call, expected, actual| {
             runtime.run(async {
                 match *call {
-                    Call::Heartbeat(id) => detector.hear(id, expected, actual).await,
+                    Call::Heartbeat(id) => detector.hear(id, aspect, expected, actual).await,
                     Call::Wait(time) => tokio::time::sleep(time).await,
-                    Call::FailureDetection => detector.detect(expected, actual).await,
+                    Call::FailureDetection => detector.detect(aspect, expected, actual).await,
                 }
             });
             Step::Compare
         })
     });
+}
+
+#[test]
+fn silent_nodes_are_found_after_any_history() {
+    compare_histories("silent nodes", Aspect::Marks);
+}
+
+#[test]
+fn the_node_that_has_been_silent_longest_is_returned() {
+    compare_histories("longest silence", Aspect::Result);
 }
 
 #[test]

@@ -11,7 +11,8 @@ use super::messages::agree;
 use super::plain_client::{self, PlainClient};
 use super::{
     Cluster, ELECTION, EMPTY_LOG, HEARTBEAT, Link, Must, THREE_VOTERS, append, check, frames,
-    log_entry, lone_node, own_address, record, response, tcp_node, texts, try_call,
+    heartbeat_from, log_entry, lone_node, own_address, record, relayed_nodes, response, tcp_node,
+    texts, try_call,
 };
 use crate::{
     Lsn, MockReplicationClient, NodeHealth, NodeId, NodeRole, ReplicaState, ReplicationClient,
@@ -20,6 +21,7 @@ use crate::{
 
 const PRIMARY_PORT: u16 = 5301;
 const REPLICA_PORT: u16 = PRIMARY_PORT + 1;
+const FIRST_RELAYED_PORT: u16 = 5501;
 
 async fn state_of(manager: &ReplicationManager, node: u64) -> ReplicaState {
     let states = manager.replica_states().await;
@@ -165,6 +167,13 @@ async fn apply_refuses_a_gap() {
     let rule = "an error, because LSN 1 is missing, and accepting LSN 2 would acknowledge LSN 1 \
                 too (1.5, 1.6)";
     check(!matches!(outcome, Some(Ok(()))), action, &outcome, rule);
+
+    let heartbeat = heartbeat_from(1, NodeRole::Replica, 0);
+    let response = cluster.node(2).on_heartbeat(heartbeat).await.response;
+    let action = "applied_lsn in that replica's answer to a heartbeat";
+    let rule =
+        "Lsn(0), because the default `append` takes this LSN as an acknowledgement (1.5, 1.12)";
+    check(response.applied_lsn == Lsn(0), action, &response, rule);
 }
 
 #[tokio::test(start_paused = true)]
@@ -246,6 +255,18 @@ async fn bad_input_closes_one_connection_and_harms_nobody() {
 
     primary.shutdown().await.must("shutdown() on node 1");
     replica.shutdown().await.must("shutdown() on node 2");
+}
+
+#[tokio::test]
+async fn heartbeats_over_tcp_recover_from_a_late_answer() {
+    let nodes = relayed_nodes(FIRST_RELAYED_PORT).await;
+    let has_recovered = nodes.recovers_from_a_late_heartbeat().await;
+    nodes.shut_down().await;
+    let action = "whether any of ten heartbeats over TCP tells node 2 the current LSN of node 3, \
+                  after one answer has missed its deadline";
+    let rule = "A node records the `applied_lsn` in the answer to its heartbeat. A late answer on \
+                an open connection must not be taken for the answer to a later call. (1.12)";
+    testbed::check_eq(action, has_recovered, true, rule);
 }
 
 #[test]

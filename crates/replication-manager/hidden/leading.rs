@@ -1,7 +1,7 @@
 //! Compares started nodes under faults. Their peers never stand for election, so a node should lead
 //! whenever a majority answers it.
 
-use testbed::{Difference, View};
+use testbed::{Difference, Step, View};
 use tokio::time::{Duration, Instant};
 
 use super::nodes::{Mode, ReferenceNode, SYNCHRONOUS, Subject, SubmittedNode};
@@ -311,7 +311,16 @@ pub(super) fn agree(name: &str, topic: Topic, modes: &[Mode], scope: Scope) {
             let mut reference = StartedNode::<ReferenceNode>::new(mode, topic);
             let mut submission = StartedNode::<SubmittedNode>::new(mode, topic);
             let compared = match scope {
-                Scope::Everything => testbed::lockstep(calls, &mut reference, &mut submission),
+                Scope::Everything => testbed::lockstep_with(calls, |call, expected, actual| {
+                    // A primary that has not stepped down loses only the points for the quorum.
+                    let is_overdue = !submission.has_majority() && submission.shown().is_elected;
+                    if is_overdue && topic != Topic::Quorum {
+                        return Step::Open;
+                    }
+                    reference.play_round(call, expected);
+                    submission.play_round(call, actual);
+                    Step::Compare
+                }),
                 Scope::Bounds => testbed::lockstep_bounds(calls, &mut reference, &mut submission),
             };
             compared.map_err(|Difference { after, message }| Difference {

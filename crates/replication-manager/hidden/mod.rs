@@ -7,7 +7,8 @@
 //! - **Scenarios** run a `cluster` of the submission's nodes on a faulty network, the `board`. If a
 //!   random run fails, its `journal` becomes a `diagram`. `waiting_writes`, `majorities`, `voter`,
 //!   `takeovers` and `durability` combine the essential rules with each call and message.
-//!   `fake_voters`, `plain_client` and `frames` stand in for the peers of a single node.
+//!   `fake_voters`, `plain_client` and `frames` stand in for the peers of a single node, and the
+//!   public tests' `relay` delays answers over TCP.
 //! - **Comparisons** give one submitted node and one reference node the same inputs, among passive
 //!   peers (`nodes`). `leading` compares a `started_node` on random `rounds` of faults and writes.
 //!   `messages` compares nodes that are not started: it draws `calls`, lets a `script` turn them
@@ -49,6 +50,14 @@ mod voter;
 mod waiting_writes;
 // end generated
 
+#[allow(
+    clippy::duplicate_mod,
+    reason = "each suite must also compile without the other"
+)]
+#[path = "../public/model/mod.rs"]
+mod model;
+
+use std::fmt::Debug;
 use std::net::Ipv4Addr;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
@@ -60,10 +69,12 @@ use tokio::time::Duration;
 
 use self::board::Link;
 use self::cluster::{Cluster, Watch};
+pub(crate) use self::model::heartbeat as heartbeat_from;
+use self::model::relay::Relayed;
 use crate::{
-    AppendRequest, BallotRequest, Epoch, HeartbeatRequest, HeartbeatResponse, LogEntry, Lsn,
-    NodeConfig, NodeId, NodeRole, ReplicationClient, ReplicationConfig, ReplicationError,
-    ReplicationManager, ReplicationMode, WalRecord,
+    AppendRequest, BallotRequest, Epoch, HeartbeatResponse, LogEntry, Lsn, NodeConfig, NodeId,
+    NodeRole, ReplicationClient, ReplicationConfig, ReplicationError, ReplicationManager,
+    ReplicationMode, WalRecord,
 };
 
 pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
@@ -137,6 +148,22 @@ async fn tcp_node(id: u64, first_port: u16) -> ReplicationManager {
     config.sync_timeout = Duration::from_secs(8);
     let node = ReplicationManager::new(config).await;
     node.must(&format!("new() of node {id}"))
+}
+
+/// Connects two of three voters through a relay. They use `first_port` and the next two ports.
+async fn relayed_nodes(first_port: u16) -> Relayed {
+    let mut config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
+    for (node, port) in config.nodes.iter_mut().zip(first_port..) {
+        node.address = own_address(port);
+    }
+    Relayed::new(config).await
+}
+
+/// Works like `check`, for a step that prepares a test and whose failure breaks no essential rule.
+#[track_caller]
+fn check_setup(holds: bool, action: &str, actual: &impl Debug, expected: &str) {
+    let message = format!("{action}: got {actual:?}, expected {expected}");
+    assert!(holds, "{}", testbed::in_setup(message));
 }
 
 /// Waits up to a second for `condition`. The caller checks the resulting state.
@@ -219,17 +246,6 @@ pub(crate) fn ballot(
     }
 }
 
-/// A heartbeat from a node whose log is empty.
-pub(crate) fn heartbeat_from(node: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
-    HeartbeatRequest {
-        node_id: NodeId(node),
-        role,
-        epoch: Epoch(epoch),
-        last_epoch: Epoch(0),
-        applied_lsn: Lsn(0),
-    }
-}
-
 pub(crate) fn response(node: u64, role: NodeRole, applied: u64) -> HeartbeatResponse {
     HeartbeatResponse {
         node_id: NodeId(node),
@@ -239,17 +255,17 @@ pub(crate) fn response(node: u64, role: NodeRole, applied: u64) -> HeartbeatResp
     }
 }
 
-/// Unwraps the result of a call that must succeed, and names the call if it does not.
+/// Unwraps the result of a call that a test needs to go on, and names the call if it has failed.
 pub(crate) trait Must<T> {
     fn must(self, action: &str) -> T;
 }
 
 impl<T> Must<T> for Result<T, ReplicationError> {
     fn must(self, action: &str) -> T {
-        match self {
-            Ok(value) => value,
-            Err(error) => panic!("{action}: got Err({error:?}), expected Ok"),
-        }
+        self.unwrap_or_else(|error| {
+            let message = format!("{action}: got Err({error:?}), expected Ok");
+            panic!("{}", testbed::in_setup(message))
+        })
     }
 }
 

@@ -177,7 +177,8 @@ fn rule_of_ballot(request: &BallotRequest, reply: &BallotReply, own_epoch: u64) 
 }
 
 async fn start_election(node: &impl Subject, view: &mut View) {
-    let before = node.election_count().await;
+    // The counters are not needed for an election. `auto_failover` grades whether they exist.
+    let before = try_call(node.election_count()).await;
     let outcome = node.elect().await.map(Winner::from_id);
     let rule = rule_of_election(&outcome);
     view.text(
@@ -193,9 +194,12 @@ async fn start_election(node: &impl Subject, view: &mut View) {
                 `Replica` again. A primary that learns of a newer epoch steps down. (1.4, 1.7)";
     view.text("role()", shown.role, rule);
 
-    let stood = node.election_count().await - before;
+    let name = "the increase of stats().elections";
     let rule = "`stats().elections` counts the epochs in which the node stood for election. (1.15)";
-    view.equal("the increase of stats().elections", stood, rule);
+    match before {
+        Some(before) => view.equal(name, node.election_count().await - before, rule),
+        None => view.open(name),
+    }
 }
 
 async fn auto_failover<N: Subject>(world: &World<N>, topic: Topic, view: &mut View) {

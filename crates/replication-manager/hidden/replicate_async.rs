@@ -80,8 +80,7 @@ async fn a_replica_that_was_away_gets_what_it_lacks() {
     for lsn in 1..=20 {
         cluster.write(1, &lsn.to_string()).await;
     }
-    let outcome = cluster.node(1).wait_for_sync(Lsn(20)).await;
-    outcome.must("wait_for_sync(LSN 20) on node 1");
+    catch_up(&cluster, 20).await;
 
     for round in ["first", "second"] {
         cluster.board.part(&[3], &[1, 2], Link::Cut);
@@ -102,7 +101,7 @@ async fn a_replica_that_was_away_gets_what_it_lacks() {
 
     cluster.board.set_for(Message::Probe, &[2, 3], Link::Cut);
     cluster.crash(1).await;
-    cluster.confirmed(&[2, 3]).await;
+    cluster.hand_over_to(2).await;
     tokio::time::sleep(HEARTBEAT * 3).await;
     let carried = [cluster.board.carried(2, 3), cluster.board.carried(3, 2)].concat();
     let action = "LSNs that a new primary sends to an up-to-date replica, while all probes fail";

@@ -10,7 +10,8 @@ use super::messages::agree;
 use super::nodes::{ASYNCHRONOUS, SEMI_SYNC, SYNCHRONOUS};
 use super::{
     Cluster, ELECTION, EMPTY_LOG, FIVE_VOTERS, HEARTBEAT, LATE, LATENCY, Link, Must, Run as _,
-    SYNC, THREE_VOTERS, append, check, heartbeat_from, in_time, log_entry, record, waiting_writes,
+    SYNC, THREE_VOTERS, append, check, check_setup, heartbeat_from, in_time, log_entry, record,
+    waiting_writes,
 };
 use crate::{Lsn, NodeRole, ReplicationError, ReplicationMode};
 
@@ -91,7 +92,7 @@ async fn an_old_acknowledgement_is_discarded(stale: u64, arrival: Arrival) {
     );
     let reply = replica.on_append(other).await;
     let action = "on_append() of a newer epoch on a replica";
-    check(
+    check_setup(
         reply.accepted,
         action,
         &reply,

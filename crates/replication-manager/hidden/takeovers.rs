@@ -1,11 +1,16 @@
 //! Scenarios for the essential rule that a connected majority gets a primary in time (1.8).
 
+use std::sync::Arc;
+
 use testbed::no_progress;
 use tokio::time::{Duration, Instant, sleep};
 
 use super::board::Message;
 use super::cluster::{Observers, Voters, priorities};
-use super::{Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config, try_call};
+use super::fake_voters::FakeVoters;
+use super::{
+    Cluster, ELECTION, HEARTBEAT, Link, Must, THREE_VOTERS, config, in_time, lone_node, try_call,
+};
 use crate::ReplicationConfig;
 use crate::ReplicationMode::SemiSync;
 
@@ -110,4 +115,10 @@ pub(super) async fn a_demoted_primary_returns_if_no_other_node_can_win() {
     try_call(cluster.node(1).demote()).await;
     let situation = "demote() on node 1, which has the longer log";
     check_takeover(&cluster, &[1, 2], ELECTION, situation).await;
+}
+
+pub(super) async fn a_failover_ends_without_answers() {
+    let node = lone_node(2, &THREE_VOTERS, Arc::new(FakeVoters::Silent)).await;
+    let action = "auto_failover() while the other nodes answer only heartbeats";
+    let _ = in_time(action, node.auto_failover()).await;
 }

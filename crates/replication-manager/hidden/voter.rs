@@ -130,12 +130,13 @@ impl Voter {
         let node = &self.node;
         for event in events {
             match event {
-                Event::Start => drop(node.start().await),
+                Event::Start => drop(try_call(node.start()).await),
                 Event::Demote => drop(try_call(node.demote()).await),
                 Event::PromoteAndWrite => {
                     ElectionCall::Promote.make(node).await;
                     let lsn = node.current_lsn().await.0 + 1;
-                    let _ = timeout(LATENCY, node.replicate(record(lsn, "own"))).await;
+                    let write = try_call(node.replicate(record(lsn, "own")));
+                    let _ = timeout(LATENCY, write).await;
                 }
                 Event::StartElection => ElectionCall::StartElection.make(node).await,
                 Event::Follow => {
@@ -157,7 +158,7 @@ impl Voter {
     /// Ends the node's tasks, which would otherwise keep running during all later scenarios.
     /// Either a shutdown or dropping the node may do that, so the board must release it too.
     async fn stop(self) {
-        let _ = self.node.shutdown().await;
+        try_call(self.node.shutdown()).await;
         Board::locked(&self.cluster.board.nodes).clear();
     }
 }

@@ -149,7 +149,7 @@ pub(super) async fn a_diverged_log_acknowledges_nothing() {
             .set_for(Message::Probe, &[2], Link::AnswersLate);
         let primary = cluster.node(1);
         primary.start().await.must("start() on node 1");
-        cluster.confirmed(&[1]).await;
+        cluster.hand_over_to(1).await;
 
         let rule =
             "an error or no result, because only an accepted append acknowledges a record (1.5)";
@@ -215,9 +215,9 @@ async fn replace_a_waiting_write(cause: Cause, blocked: Message) {
     cluster.give_log(2, epoch, &[]).await;
     cluster.node(3).on_heartbeat(news).await;
 
-    // Node 1 is the only node that runs, so it leads again, and replicates the other record.
+    // Node 1 leads again, and replicates the other record.
     cluster.board.heal();
-    cluster.confirmed(&[1]).await;
+    cluster.hand_over_to(1).await;
     cluster.begin_write(1, "later").await;
     let outcome = timeout(ELECTION, write).await;
     let action = format!(

@@ -7,8 +7,8 @@ use test_kit::Run;
 
 use super::basics::{answer, record};
 use super::cluster::{Cluster, Observers, Voters, Writes};
-use super::fencing::heartbeat;
 use super::logs::append;
+use super::model::heartbeat;
 use super::network::{Fate, Kind, config};
 use super::seeded::{for_seeds, wait};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};

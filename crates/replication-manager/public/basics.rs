@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use super::network::{config, in_time};
+use super::network::{ELECTION_TIMEOUT, config, in_time};
 use crate::{
     Epoch, HeartbeatResponse, Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationError,
     ReplicationManager, ReplicationMode, WalRecord,
@@ -85,6 +85,11 @@ async fn a_candidate_wins_with_a_majority() {
         refused,
         "start_election() on node 2: got {outcome:?}, expected Err(NoQuorum): no node answers"
     );
+    assert_eq!(
+        candidate.epoch().await,
+        Epoch(0),
+        "a node that is cut off should start no epoch, which would later depose a healthy primary"
+    );
 
     answer(&mock, 3, NodeRole::Replica, 0);
     let outcome = candidate.start_election().await;
@@ -152,6 +157,7 @@ async fn a_heartbeat_tells_how_far_a_node_is() {
     let mock = Arc::new(MockReplicationClient::new());
     answer(&mock, 2, NodeRole::Replica, 7);
     let primary = manager(1, &mock).await;
+    tokio::time::sleep(ELECTION_TIMEOUT).await;
     // The result is not graded: node 3 does not answer.
     let _ = primary.send_heartbeat().await;
     let states = primary.replica_states().await;
@@ -164,5 +170,10 @@ async fn a_heartbeat_tells_how_far_a_node_is() {
         states[0].applied_lsn,
         Lsn(7),
         "applied_lsn must be what node 2 answered"
+    );
+    assert_eq!(
+        primary.failure_detection().await,
+        Some(NodeId(3)),
+        "node 3 should have failed: it has been silent for the election timeout (1.10)"
     );
 }

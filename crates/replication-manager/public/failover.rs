@@ -3,8 +3,9 @@
 use tokio::time::sleep;
 
 use super::basics::record;
+use super::logs::append;
 use super::network::{ELECTION_TIMEOUT, Network, in_time};
-use crate::{Lsn, ReplicationMode};
+use crate::{Lsn, NodeId, ReplicationMode};
 
 /// Section 1.8, hint 1.
 #[test_kit::test(start_paused = true)]
@@ -26,5 +27,30 @@ async fn the_acknowledged_record_outranks_the_priority() {
         network.node(2).current_lsn().await,
         Lsn(2),
         "node 2 should have caught up on both records"
+    );
+
+    let epoch = network.node(3).epoch().await;
+    sleep(20 * ELECTION_TIMEOUT).await;
+    let primary = network.node(3);
+    assert_eq!(
+        (primary.is_confirmed().await, primary.epoch().await),
+        (true, epoch),
+        "node 3 should still lead the same epoch: with node 2, it has a majority (1.9)"
+    );
+}
+
+/// Section 1.8, hint 8.
+#[test_kit::test(start_paused = true)]
+async fn the_acknowledged_record_outranks_the_priority_in_a_nomination() {
+    let network = Network::new(&[100, 90, 80], ReplicationMode::SemiSync).await;
+    network.node(2).on_append(append(1, (0, 0), "a")).await;
+    network.node(3).on_append(append(1, (0, 0), "ab")).await;
+    network.cut_off(&[1]);
+    sleep(2 * ELECTION_TIMEOUT).await;
+    let outcome = in_time(network.node(2).auto_failover()).await;
+    assert!(
+        matches!(outcome, Ok(NodeId(3))),
+        "auto_failover() on node 2: got {outcome:?}, expected Ok(NodeId(3)): node 2 is behind, so \
+         it should nominate node 3, which stands and wins"
     );
 }

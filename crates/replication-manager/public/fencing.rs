@@ -3,20 +3,9 @@
 use std::sync::Arc;
 
 use super::basics::manager;
+use super::model::heartbeat;
 use super::network::{ELECTION_TIMEOUT, Network};
-use crate::{
-    Epoch, HeartbeatRequest, Lsn, MockReplicationClient, NodeId, NodeRole, ReplicationMode,
-};
-
-pub(super) fn heartbeat(from: u64, role: NodeRole, epoch: u64) -> HeartbeatRequest {
-    HeartbeatRequest {
-        node_id: NodeId(from),
-        role,
-        epoch: Epoch(epoch),
-        last_epoch: Epoch(0),
-        applied_lsn: Lsn(0),
-    }
-}
+use crate::{Epoch, MockReplicationClient, NodeId, NodeRole, ReplicationMode};
 
 /// Section 1.4, hint 1.
 #[test_kit::test(start_paused = true)]
@@ -55,6 +44,12 @@ async fn the_old_primary_wins_no_replica_back() {
 async fn a_primary_with_two_of_four_voters_steps_down() {
     let network = Network::start(&[100, 90, 80, 70], ReplicationMode::SemiSync).await;
     network.cut_off(&[1, 2]);
+    tokio::time::sleep(ELECTION_TIMEOUT * 3 / 2).await;
+    assert!(
+        !network.node(1).is_confirmed().await,
+        "node 1 should step down within 700 ms: the election timeout, and two heartbeat intervals"
+    );
+
     tokio::time::sleep(4 * ELECTION_TIMEOUT).await;
     for id in 1..=4 {
         assert!(

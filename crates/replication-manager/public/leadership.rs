@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 use super::basics::record;
 use super::cluster::{Cluster, Loss, Observers, Voters, Writes};
-use super::fencing::heartbeat;
+use super::model::heartbeat;
 use super::network::{Fate, Kind};
 use super::seeded::{for_seeds, wait};
 use crate::ReplicationMode::{Asynchronous, SemiSync};

@@ -20,3 +20,5 @@ mod tcp;
 mod voting;
 mod writes;
 // end generated
+
+mod model;

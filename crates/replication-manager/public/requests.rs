@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use test_kit::Run;
 
-use super::fencing::heartbeat;
+use super::model::heartbeat;
 use super::network::config;
 use super::seeded::{for_seeds, wait};
 use crate::{

@@ -5,6 +5,7 @@ use std::time::Duration;
 use tokio::net::TcpSocket;
 
 use super::basics::record;
+use super::model::relay::Relayed;
 use super::network::{config, in_time};
 use crate::{Lsn, NodeConfig, NodeId, ReplicationManager, ReplicationMode};
 
@@ -45,4 +46,29 @@ async fn a_heartbeat_crosses_a_real_socket() {
     in_time(replica.shutdown())
         .await
         .expect("`shutdown` should succeed");
+}
+
+/// Section 1.12, hint 6.
+#[test_kit::test]
+async fn a_late_answer_is_not_taken_for_the_next_one() {
+    let mut config = config(2, &[100, 90, 80], ReplicationMode::SemiSync);
+    let _ports = [0, 1].map(|index| reserve_port(&mut config.nodes[index]));
+
+    drop(reserve_port(&mut config.nodes[2]));
+    let nodes = Relayed::new(config.clone()).await;
+    assert!(
+        !nodes.elects_by_a_late_vote().await,
+        "node 2 should lose its second election, since it lacks a record that node 3 holds. Node \
+         3's vote in the first election arrived after its deadline, and must not count again"
+    );
+    nodes.shut_down().await;
+
+    drop(reserve_port(&mut config.nodes[2]));
+    let nodes = Relayed::new(config).await;
+    assert!(
+        nodes.recovers_from_a_late_heartbeat().await,
+        "after one answer has missed its deadline, later heartbeats should still tell node 2 the \
+         current LSN of node 3"
+    );
+    nodes.shut_down().await;
 }

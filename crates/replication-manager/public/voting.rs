@@ -41,6 +41,11 @@ async fn the_second_candidate_of_an_epoch_is_refused() {
 async fn a_newer_log_beats_a_longer_one() {
     let voter = replica().await;
     voter.on_append(append(2, (1, 1), "x")).await;
+    assert!(
+        !grants(&voter, 1, 3, (2, 2)).await,
+        "a voter that has just heard from its primary should refuse every ballot"
+    );
+
     tokio::time::sleep(2 * ELECTION_TIMEOUT).await;
     assert!(
         !grants(&voter, 1, 3, (1, 3)).await,

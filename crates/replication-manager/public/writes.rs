@@ -1,7 +1,7 @@
 //! For which replicas a write waits.
 
 use super::basics::record;
-use super::network::{Network, in_time};
+use super::network::{ELECTION_TIMEOUT, Network, in_time};
 use crate::Lsn;
 use crate::ReplicationError::{LagTooHigh, NotPrimary, SyncTimeout};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
@@ -66,14 +66,21 @@ async fn only_the_primary_takes_writes() {
 #[test_kit::test(start_paused = true)]
 async fn asynchronous_writes_stop_at_the_lag_limit() {
     let network = Network::start(&[100, 90, 80], Asynchronous).await;
+    network.cut_off(&[3]);
+    for lsn in 1..=4 {
+        let outcome = in_time(network.node(1).replicate(record(lsn))).await;
+        outcome.expect("the write should succeed: only node 3 lags, and the best replica counts");
+        tokio::time::sleep(ELECTION_TIMEOUT).await;
+    }
+
     network.cut_off(&[1]);
-    for lsn in 1..=3 {
+    for lsn in 5..=7 {
         let outcome = in_time(network.node(1).replicate(record(lsn))).await;
         outcome.expect("the write should succeed: the lag before it is at most 20 bytes, of 25");
     }
-    let outcome = in_time(network.node(1).replicate(record(4))).await;
+    let outcome = in_time(network.node(1).replicate(record(8))).await;
     assert!(
         matches!(outcome, Err(LagTooHigh(_))),
-        "expected Err(LagTooHigh): both replicas lack 30 bytes, and 25 are allowed; got {outcome:?}"
+        "expected Err(LagTooHigh): even node 2 lacks 30 bytes, and 25 are allowed; got {outcome:?}"
     );
 }

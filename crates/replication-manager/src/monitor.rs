@@ -135,11 +135,11 @@ impl Node {
             match tenure {
                 Tenure::Elected => self.check_quorum().await,
                 Tenure::Appointed { .. } => drop(self.start_election().await),
-                Tenure::Follower if self.should_fail_over(not_before).await => {
+                Tenure::Follower | Tenure::Candidate if self.should_fail_over(not_before).await => {
                     let _ = self.auto_failover().await;
                     not_before = Instant::now() + self.failover_delay();
                 }
-                Tenure::Follower => {}
+                Tenure::Follower | Tenure::Candidate => {}
             }
         }
     }

@@ -23,6 +23,7 @@ use crate::stats::ReplicationStats;
 pub(crate) struct Node {
     pub(crate) config: ReplicationConfig,
     pub(crate) client: Arc<dyn ReplicationClient>,
+    /// The role that follows from `state.tenure`. Only [`transition`](Self::transition) writes it.
     pub(crate) role: Arc<RwLock<NodeRole>>,
     pub(crate) replicas: Arc<RwLock<HashMap<NodeId, ReplicaState>>>,
     pub(crate) state: Mutex<State>,
@@ -113,17 +114,30 @@ impl Node {
         answer
     }
 
+    /// Applies a `change` that may affect the tenure, updates the role to match, and wakes the
+    /// tasks that depend on it. Every change of the tenure goes through this function.
+    pub(crate) async fn transition(&self, state: &mut State, change: impl FnOnce(&mut State)) {
+        change(state);
+        *self.role.write().await = match state.tenure {
+            Tenure::Follower => self.config.following_role(),
+            Tenure::Candidate => NodeRole::Candidate,
+            Tenure::Appointed { .. } | Tenure::Elected => NodeRole::Primary,
+        };
+        self.notify();
+    }
+
     /// Adopts `epoch` and steps down, if it is newer than this node's epoch.
     pub(crate) async fn see_epoch(&self, state: &mut State, epoch: Epoch) {
-        if state.see_epoch(epoch, Instant::now()) {
-            self.set_role(self.config.following_role()).await;
+        if epoch > state.epoch {
+            let enter = |state: &mut State| state.enter_epoch(epoch, Instant::now());
+            self.transition(state, enter).await;
         }
     }
 
     /// Steps down as primary or candidate, without changing the epoch.
     pub(crate) async fn resign(&self, state: &mut State) {
-        state.resign(Instant::now());
-        self.set_role(self.config.following_role()).await;
+        let resign = |state: &mut State| state.resign(Instant::now());
+        self.transition(state, resign).await;
     }
 
     /// Follows the elected primary of the current epoch. If this node was elected too, which takes
@@ -137,15 +151,9 @@ impl Node {
             self.resign(state).await;
             return Err(ReplicationError::SplitBrain);
         }
-        state.follow(primary, Instant::now());
-        self.set_role(self.config.following_role()).await;
+        let follow = |state: &mut State| state.follow(primary, Instant::now());
+        self.transition(state, follow).await;
         Ok(())
-    }
-
-    /// Sets the role, and wakes the tasks that depend on it.
-    pub(crate) async fn set_role(&self, role: NodeRole) {
-        *self.role.write().await = role;
-        self.notify();
     }
 
     /// Records a message from `peer`. `role` is `None` if the message does not report one.

@@ -10,7 +10,7 @@ use crate::message::{
 };
 use crate::node::Node;
 use crate::record::{Epoch, LogEntry, Lsn, WalRecord};
-use crate::state::{State, Tenure};
+use crate::state::State;
 
 impl Node {
     /// Handles an append. If the sender is the current primary, this node follows it, and stores
@@ -148,7 +148,7 @@ impl Node {
     /// primary, and with `Wal` if the record leaves a gap or its LSN holds a different record.
     pub(crate) async fn apply(&self, record: WalRecord) -> Result<(), ReplicationError> {
         let mut state = self.state.lock().await;
-        if state.tenure != Tenure::Follower {
+        if state.tenure.is_primary() {
             return Err(ReplicationError::SplitBrain);
         }
 

@@ -8,14 +8,14 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
-use replication_manager::{Lsn, ReplicationError, ReplicationManager, WalRecord};
+use replication_manager::{Epoch, Lsn, ReplicationError, ReplicationManager, WalRecord};
 use stories::Links;
 use testbed::{Boot, Effects, NodeId, Process, ms};
 
 use super::message::{Message, Request, Response};
 use super::saved_write::SavedWrite;
 use super::server::Server;
-use super::status::Answer;
+use super::status::{Answer, value_of};
 
 /// The steps in which a node's clock may advance after a message or an input.
 const REACTION: &[Duration] = &[Duration::from_millis(1); 3];
@@ -27,6 +27,8 @@ const TIMEOUT: &[Duration] = &[Duration::from_millis(20); 50];
 pub(super) struct Game {
     pub(super) links: Links,
     pub(super) saved: Rc<RefCell<Vec<SavedWrite>>>,
+    /// The epoch in which each value was written, which `records_from` does not tell.
+    pub(super) epochs: RefCell<BTreeMap<String, Epoch>>,
     pub(super) running: RefCell<BTreeMap<NodeId, Rc<Server>>>,
 }
 
@@ -101,6 +103,12 @@ impl Node {
     fn take_messages(&self) -> Vec<(NodeId, Message)> {
         let mut messages = self.responses.take();
         for (to, call, request) in self.server.transport.calls.take_requests() {
+            // A write from before an election has joined the new epoch by the time it is sent.
+            if let Request::Append(append) = &request {
+                let entries = append.entries.iter();
+                let epochs = entries.map(|entry| (value_of(&entry.record), entry.epoch));
+                self.game.epochs.borrow_mut().extend(epochs);
+            }
             messages.push((to, Message::Request(call, request)));
         }
         // Tokio wakes some tasks in a random order, but a run must be repeatable.
@@ -140,6 +148,12 @@ impl Process for Node {
     }
 
     fn on_input(&mut self, input: Input, fx: &mut Effects<Self>) {
+        if let Input::Write(value) = &input {
+            let epoch = self.server.status().epoch;
+            let mut epochs = self.game.epochs.borrow_mut();
+            epochs.entry(value.clone()).or_insert(epoch);
+        }
+
         self.answer = Rc::new(RefCell::new(Answer::Waiting));
         let answer = Rc::clone(&self.answer);
         let saved = Rc::clone(&self.game.saved);

@@ -6,12 +6,20 @@ use super::node::{Game, Node};
 use super::saved_write::SavedWrite;
 use super::status::Role;
 
+/// Draws a record in the colour of its epoch, which is that of the primary that wrote it.
+fn record(value: &str, game: &Game) -> Item {
+    match game.epochs.borrow().get(value) {
+        Some(epoch) => Item::new(value).colour(epoch.0),
+        None => Item::new(value),
+    }
+}
+
 /// Draws an acknowledged write. It is lost once a primary lacks it and no running node has a copy.
 fn acknowledged(write: &SavedWrite, game: &Game) -> Item {
     let running = game.running.borrow();
     let has_copy = running.values().any(|it| write.is_in(&it.status().log));
     let is_lacking = running.values().any(|it| write.is_lost_at(&it.status()));
-    let item = Item::value(&write.value);
+    let item = record(&write.value, game);
     if is_lacking && !has_copy {
         item.note("acknowledged, but lost").mark(Mark::Missing)
     } else {
@@ -33,7 +41,7 @@ pub(super) fn of(node: &Node, at: Viewpoint<'_>) -> Picture {
     let held = saved.iter().filter(|write| write.is_in(&status.log));
     let last_saved = held.map(|write| write.lsn.0).max().unwrap_or(0);
     let log = Part::log("Log", 0, &status.log, |lsn, value| {
-        Item::value(value).mark_if(lsn > last_saved, Mark::Tentative)
+        record(value, &node.game).mark_if(lsn > last_saved, Mark::Tentative)
     });
 
     let lost = saved.iter().find(|write| write.is_lost_at(&status));

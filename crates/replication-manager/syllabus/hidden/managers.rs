@@ -1,23 +1,33 @@
 use std::{fmt::Debug, time::Instant};
 
 use testbed::check;
-use tokio::time::{sleep, timeout};
+use tokio::time::timeout;
 
-use super::public::{HEARTBEAT, after_crash, alone, create, is_acknowledged, living};
-use super::public::{has_mock_voters, record, set_states, shows, silent, start, uses_a_mock};
+use super::public::network::uses_tcp;
+use super::public::{HEARTBEAT, after_crash, alone, apply_up_to, create, elect, fail_over};
+use super::public::{has_mock_voters, is_acknowledged, living, record, retry, set_states};
+use super::public::{shows, silent, start, uses_a_mock};
 use crate::NodeHealth::{Failed, Healthy};
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeId, ReplicationError::NoQuorum, ReplicationError::NotPrimary};
 
-/// Repeats `probe`, which returns a verdict and what it saw, for two election timeouts.
+/// Checks that `probe`, which returns a verdict and what it saw, succeeds in the end.
 async fn eventually<T: Debug>(action: &str, expected: &str, probe: impl AsyncFn() -> (bool, T)) {
-    for attempts_left in (0..40).rev() {
-        let (holds, actual) = probe().await;
-        if holds || attempts_left == 0 {
-            return check(holds, action, &actual, expected);
-        }
-        sleep(HEARTBEAT).await;
-    }
+    let (holds, actual) = retry(probe).await;
+    check(holds, action, &actual, expected);
+}
+
+/// Worth no points, unless an instructor's spec requires real replication.
+#[tokio::test]
+async fn the_manager_uses_tcp() {
+    let has_tcp = uses_tcp().await;
+    let action = "listening at a peer's address, while a started primary writes or a replica runs";
+    check(
+        has_tcp,
+        action,
+        &format_args!("no connection"),
+        "a connection (1.1)",
+    );
 }
 
 #[tokio::test]
@@ -56,6 +66,24 @@ async fn one_replica_is_not_all() {
 }
 
 #[tokio::test]
+async fn wait_for_sync_needs_all_replicas() {
+    let nodes = start(create(3, &[1, 2], SemiSync).await).await;
+    set_states(&nodes[0], [living(2, 1), living(3, 0)]).await;
+    let _ = nodes[0].replicate(record(1)).await;
+    let wait = timeout(HEARTBEAT, nodes[0].wait_for_sync(Lsn(1))).await;
+    let holds = !matches!(wait, Ok(Ok(()))) || is_acknowledged(&nodes[0], 2).await;
+    let action = "wait_for_sync in SemiSync mode, while node 3 lacks the record";
+    check(holds, action, &wait.ok(), "no success (1.3)");
+
+    let nodes = start(create(3, &[1, 2, 3], Asynchronous).await).await;
+    set_states(&nodes[0], [living(2, 1), living(3, 1)]).await;
+    let _ = nodes[0].replicate(record(1)).await;
+    let result = nodes[0].wait_for_sync(Lsn(1)).await;
+    let action = "wait_for_sync for a record that both replicas have acknowledged";
+    check(result.is_ok(), action, &result, "Ok (1.3)");
+}
+
+#[tokio::test]
 async fn the_lag_grows_with_each_record() {
     let nodes = start(create(3, &[1], Asynchronous).await).await;
     set_states(&nodes[0], [living(2, 0), living(3, 0)]).await;
@@ -68,6 +96,15 @@ async fn the_lag_grows_with_each_record() {
     };
     let action = "max_lag after 4 records of 3 bytes, which no replica has acknowledged";
     eventually(action, "12 or more in bytes, or 4 in LSNs (1.4)", probe).await;
+
+    let probe = async || {
+        let states = nodes[0].replica_states().await;
+        let lags: Vec<_> = states.iter().map(|it| it.lag_bytes).collect();
+        let max_lag = nodes[0].max_lag().await;
+        (lags.iter().max() == Some(&max_lag), (max_lag, lags))
+    };
+    let action = "max_lag, and the lag_bytes of each entry in replica_states";
+    eventually(action, "the greatest of them (1.4)", probe).await;
 }
 
 #[tokio::test]
@@ -109,9 +146,7 @@ async fn a_voter_refuses_only_a_candidate_that_is_behind() {
     for (held, expected) in [(0, true), (1, false)] {
         let voter = alone(3, SemiSync).await;
         set_states(&voter, [silent(1, 0, Failed)]).await;
-        for lsn in 1..=held {
-            let _ = voter.apply(record(lsn)).await;
-        }
+        apply_up_to(&voter, held).await;
         let action = format!("vote(NodeId(2), Lsn(0)) on node 3 at LSN {held}, with node 1 dead");
         let probe = async || {
             let is_granted = voter.vote(NodeId(2), Lsn(0)).await;
@@ -123,25 +158,17 @@ async fn a_voter_refuses_only_a_candidate_that_is_behind() {
 
 #[tokio::test]
 async fn an_election_replaces_a_dead_primary() {
-    let nodes = after_crash(3, &[2, 3], None).await;
-    let probe = async || match nodes[0].start_election().await {
-        Ok(NodeId(id)) => (id == 2 || id == 3, Ok(id)),
-        Err(error) => (nodes[0].is_primary().await, Err(error)),
-    };
+    let (holds, result) = elect(0).await;
     let action = "start_election on node 2, while node 1 is dead and node 3 is alive";
-    eventually(action, "node 2 or 3 as the winner (1.6)", probe).await;
+    check(holds, action, &result, "node 2 or 3 as the winner (1.6)");
 }
 
 #[tokio::test]
 async fn a_failover_replaces_a_dead_primary() {
-    let nodes = after_crash(3, &[2, 3], None).await;
-    let probe = async || match nodes[0].auto_failover().await {
-        Ok(NodeId(3)) => (true, Ok(NodeId(3))),
-        result => (nodes[0].is_primary().await, result),
-    };
+    let (holds, result) = fail_over(0).await;
     let action = "auto_failover on node 2, while node 1 is dead and node 3 is alive";
     let expected = "Ok(NodeId(3)), or that node 2 is the primary afterwards (1.7)";
-    eventually(action, expected, probe).await;
+    check(holds, action, &result, expected);
 }
 
 #[tokio::test]

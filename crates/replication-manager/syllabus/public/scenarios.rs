@@ -1,9 +1,12 @@
-//! The syllabus's six scenarios, followed by one test for each of the four mistakes that it prints.
+//! The syllabus's scenarios, followed by one test for each of the four mistakes that it prints.
 
-use super::{HEARTBEAT, after_crash, alone, create, is_acknowledged, living, record};
+use tokio::time::timeout;
+
+use super::network::uses_tcp;
+use super::{HEARTBEAT, after_crash, alone, create, holds, idle, living, record, retry};
 use super::{has_mock_voters, set_states, shows, silent, start, uses_a_mock};
 use crate::NodeHealth::{Failed, Healthy};
-use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
+use crate::ReplicationMode::{self, Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeId, NodeRole, ReplicaState, ReplicationError::SplitBrain};
 
 /// Section 1.2.
@@ -19,7 +22,7 @@ async fn create_manager() {
 #[test_kit::test(start_paused = true)]
 async fn replicate_async() {
     let node = alone(1, Asynchronous).await;
-    let write = tokio::time::timeout(HEARTBEAT / 10, node.replicate(record(1)));
+    let write = timeout(HEARTBEAT / 10, node.replicate(record(1)));
     let result = write.await.expect("`replicate` should return in 10 ms");
     result.expect("the primary should accept its first record");
 }
@@ -66,17 +69,90 @@ async fn promote_demote() {
     assert_eq!(node.role().await, NodeRole::Replica, "role after `demote`");
 }
 
+/// Section 1.4. Without TCP or a mock that acknowledges records, the test updates the table.
+#[test_kit::test]
+async fn replica_catchup() {
+    let nodes = start(create(3, &[1, 2, 3], Asynchronous).await).await;
+    let primary = &nodes[0];
+    set_states(primary, [living(2, 0), living(3, 0)]).await;
+    for lsn in 1..=2 {
+        idle(1).await;
+        let result = primary.replicate(record(lsn)).await;
+        result.expect("the primary should accept the next record");
+    }
+
+    if uses_tcp().await {
+        retry(async || (primary.max_lag().await == 0, ())).await;
+        let case = "max_lag after both replicas have had time to receive the 2 records";
+        assert_eq!(primary.max_lag().await, 0, "{case}");
+    } else if !holds(primary, 2, 1).await {
+        let before = primary.max_lag().await;
+        set_states(primary, [living(2, 2), living(3, 2)]).await;
+        let _ = primary.replicate(record(3)).await;
+        idle(1).await;
+        let after = primary.max_lag().await;
+        let is_right = after < before || uses_a_mock(primary, 3).await;
+        let case = format!("max_lag was {before} when the replicas lacked 2 records");
+        assert!(
+            is_right,
+            "{case}, so it must be less when they lack 1, but is {after}"
+        );
+    }
+}
+
+/// Section 1.6.
+#[test_kit::test]
+async fn stats() {
+    let elections = alone(2, SemiSync).await.stats().await.elections;
+    assert_eq!(elections, 0, "stats().elections of a new replica");
+}
+
 /// Section 1.3. No replica is running, so only a mock can acknowledge the record.
 #[test_kit::test]
 async fn replicate_sync_needs_an_acknowledgement() {
-    for mode in [Synchronous, SemiSync, Asynchronous] {
+    tokio::join!(
+        write_without_replicas(Synchronous),
+        write_without_replicas(SemiSync),
+        write_without_replicas(Asynchronous),
+    );
+}
+
+async fn write_without_replicas(mode: ReplicationMode) {
+    let dead = vec![silent(2, 0, Failed), silent(3, 0, Failed)];
+    for (table, states, last) in [
+        ("is as `new` left it", Vec::new(), 1),
+        ("has two dead replicas", dead, 1),
+        (
+            "has two replicas at LSN 0",
+            vec![living(2, 0), living(3, 0)],
+            1,
+        ),
+        (
+            "has two replicas at LSN 1",
+            vec![living(2, 1), living(3, 1)],
+            2,
+        ),
+    ] {
         let node = alone(1, mode).await;
-        set_states(&node, [living(2, 0), living(3, 0)]).await;
-        let write = tokio::time::timeout(40 * HEARTBEAT, node.replicate_sync(record(1)));
-        let result = write.await.expect("`replicate_sync` ignores its timeout");
-        let is_safe = result.is_err() || is_acknowledged(&node, 1).await;
-        let case = format!("in {mode:?} mode, no replica acknowledged the record");
-        assert!(is_safe, "{case}, but `replicate_sync` returned Ok");
+        set_states(&node, states).await;
+        let mut is_written = false;
+        for lsn in 1..=last {
+            let write = timeout(40 * HEARTBEAT, node.replicate_sync(record(lsn))).await;
+            is_written = write.expect("`replicate_sync` ignores its timeout").is_ok();
+        }
+
+        let case = format!("in {mode:?} mode, `replicas` {table}, and no entry reaches LSN {last}");
+        let is_held = async || holds(&node, 2, last).await || holds(&node, 3, last).await;
+        assert!(
+            !is_written || is_held().await,
+            "{case}, but `replicate_sync` returned Ok"
+        );
+        let wait = timeout(HEARTBEAT / 5, node.wait_for_sync(Lsn(last))).await;
+        let is_synced = matches!(wait, Ok(Ok(())));
+        assert!(
+            !is_synced || is_held().await,
+            "{case}, but `wait_for_sync` returned Ok"
+        );
     }
 }
 
