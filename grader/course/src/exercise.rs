@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use rules::source::{Files, SourceTree, names_of_tests};
-use rules::spec::Spec;
+use rules::spec::{Criterion, Spec};
 use rules::version::Version;
 
 use super::splits::Splits;
@@ -177,9 +177,27 @@ impl Exercise {
     }
 
     /// Returns `spec` with each of the `hidden` tests listed by its full name.
-    pub(super) fn list_tests(&self, spec: Spec, hidden: &Files) -> Result<Spec, CourseError> {
+    pub(super) fn list_tests(&self, mut spec: Spec, hidden: &Files) -> Result<Spec, CourseError> {
+        // A released spec cannot know a criterion that was added later, and must not pay for it.
+        for optional in self.optional_criteria() {
+            let is_known = |it: &Criterion| {
+                it.name == optional.name
+                    || it.tests.iter().any(|test| optional.tests.contains(test))
+            };
+            if !spec.criteria.iter().any(is_known) {
+                spec.criteria.push(optional);
+            }
+        }
         let splits = Splits::load(&self.spec_folder, &self.name)?;
         Ok(splits.expand(spec, &names_of_tests(hidden)))
+    }
+
+    /// Returns the criteria that have no points unless an instructor gives them some.
+    fn optional_criteria(&self) -> Vec<Criterion> {
+        let version = self.syllabus.as_ref();
+        version
+            .map(SyllabusVersion::optional_criteria)
+            .unwrap_or_default()
     }
 
     /// Returns the titles of the lesson's steps, which have headings like `## 3. Counting votes`.
@@ -221,7 +239,9 @@ impl Exercise {
     pub fn notes_on_spec(&self) -> Vec<String> {
         let mut notes: Vec<String> = self.note_on_cap().into_iter().collect();
         let features = self.features().unwrap_or_default();
+        let optional = self.optional_criteria();
         let criteria = self.spec.criteria.iter();
+        let criteria = criteria.filter(|it| optional.iter().all(|other| other.name != it.name));
         for dropped in criteria.filter(|it| it.points == 0 && self.overlay.is_some()) {
             let effect = match features.graded_users(&self.spec, dropped) {
                 Some(users) if users.is_empty() => continue,

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use rules::outline::Hours;
-use rules::spec::Spec;
+use rules::spec::{Criterion, Spec};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -51,6 +51,14 @@ pub struct SyllabusVersion {
 }
 
 impl SyllabusVersion {
+    /// Returns the criteria that are worth 0 points. Loading the spec reports invalid ones.
+    pub(super) fn optional_criteria(&self) -> Vec<Criterion> {
+        let criteria = self.spec.get("criteria").map(Vec::<Criterion>::deserialize);
+        let mut criteria = criteria.and_then(Result::ok).unwrap_or_default();
+        criteria.retain(|criterion| criterion.points == 0);
+        criteria
+    }
+
     /// Returns this version's spec, given that of the `full` exercise.
     pub(super) fn spec(self, full: &Spec, path: &Path) -> Result<Spec, CourseError> {
         let mut spec = json!(full);

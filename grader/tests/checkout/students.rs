@@ -98,7 +98,7 @@ fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
     {
         let contract = read(&root().join(format!("spec/{name}/syllabus.rs")));
         let lines = contract.lines().map(str::trim);
-        let lines: Vec<&str> = lines.filter(|line| !line.starts_with("#[")).collect();
+        let lines: Vec<&str> = lines.filter(|line| !line.contains("#[")).collect();
         let is_function = |line: &str| {
             line.trim_start_matches("pub ")
                 .trim_start_matches("async ")

@@ -1,0 +1,3 @@
+// Former names, which the grader adds to this module for older overlays.
+
+use crate::HeartbeatRequest;
