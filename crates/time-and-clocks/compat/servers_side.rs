@@ -1,181 +1,36 @@
-// The released version of `client_side.rs`, for overlays that include it under this name.
+// The former name of `client_side.rs`, for older overlays.
 
-// This file is compiled twice: once with `api` as the reference, and once as the submission.
+use super::super::{outside, world};
 
-use std::sync::Arc;
-use std::time::Duration;
+pub use adapter::side::Released as Machine;
 
-use testbed::{Side, View};
-
-use super::super::outside;
-use super::super::world::{TICK, World};
-use super::{Call, GROWTH};
-use api::{NTPClient, NTPError, intersect};
-
-/// A machine with its client, and the servers.
-pub struct Machine {
-    world: Arc<World>,
-    client: NTPClient,
-    /// The value of `World::is_majority_right` at the last successful `sync`.
-    is_majority_right: bool,
+/// Replaces today's `client_calls`, because the overlay declares the calls itself.
+mod client_calls {
+    pub(super) use super::super::super::client_calls::TRUE_OFFSET;
+    pub(super) use super::super::Call;
 }
 
-impl Machine {
-    pub fn new(servers: usize, ahead: f64) -> Self {
-        let world = World::new(ahead);
-        let names = (0..servers).map(|server| server.to_string()).collect();
-        Self {
-            client: NTPClient::new(names, world.clone(), world.clone()),
-            world,
-            is_majority_right: false,
-        }
-    }
+/// Gives today's side the names that it expects in its parent module.
+mod adapter {
+    use super::super::GROWTH as TOLERANCE;
 
-    /// The result of `sync`, and which servers it asked.
-    fn sync(&mut self) -> (Result<f64, NTPError>, Vec<String>) {
-        let (result, requests) = self.world.sync(self.client.sync());
-        if result.is_ok() {
-            self.is_majority_right = self.world.is_majority_right();
-        }
-        (result, requests)
-    }
+    pub mod side {
+        use super::super::api;
+        include!("client_side.rs");
 
-    fn look(&self, view: &mut View) {
-        let error = self.world.error_of(self.client.synchronized_time());
-        let rule = "`synchronized_time` is the machine's wall time plus the offset from the last successful \
-                    `sync`. Until a `sync` succeeds, it is just the wall time. (1.4)";
-        view.near(
-            "synchronized_time() minus the true time, in seconds,",
-            error,
-            GROWTH,
-            rule,
-        );
-        let bounds = self.client.bounds();
-        let rule = "`bounds` returns `None` until a `sync` succeeds. After that it returns `Some`, even if a later \
-             `sync` fails. (1.4)";
-        view.equal("bounds().is_some()", bounds.is_some(), rule);
-        let Some((earliest, latest)) = bounds else {
-            let has_passed = self.client.has_passed(self.world.in_seconds(-1e6));
-            let rule = "`has_passed` must return false until a `sync` has succeeded, because the client knows no \
-                        bounds yet. (1.4)";
-            view.equal("has_passed() of a time long ago", has_passed, rule);
-            return;
-        };
-        let errors = (self.world.error_of(earliest), self.world.error_of(latest));
-        let rule = "The bounds come from the range of offsets that a majority of the servers agreed on at the \
-                    last successful `sync`. That range widens on each side by 15 ppm of the time since that \
-                    `sync`. (1.3, 1.4)";
-        view.near(
-            "bounds().0 minus the true time, in seconds,",
-            errors.0,
-            GROWTH,
-            rule,
-        );
-        view.near(
-            "bounds().1 minus the true time, in seconds,",
-            errors.1,
-            GROWTH,
-            rule,
-        );
+        /// A machine whose `new` is public.
+        pub struct Released(Machine);
 
-        let rule = "`has_passed(time)` is true if, and only if, the earliest possible time, `bounds().0`, is later than \
-             `time`. (1.4)";
-        let moment = Duration::from_millis(2);
-        let has_passed = |time| self.client.has_passed(time);
-        view.equal(
-            "has_passed() 2 ms before bounds().0",
-            has_passed(earliest - moment),
-            rule,
-        );
-        view.equal(
-            "has_passed() 2 ms after bounds().0",
-            has_passed(earliest + moment),
-            rule,
-        );
-        // The answer at the bound itself depends on rounding, unless the bound is exactly
-        // representable.
-        if errors.0 % TICK == 0.0 {
-            view.equal("has_passed() of bounds().0", has_passed(earliest), rule);
-        } else {
-            view.open("has_passed() of bounds().0");
-        }
-
-        if self.is_majority_right {
-            let rule = "The true time must lie within the bounds, even if the clock drifts by up to 15 ppm or a \
-                 minority of the servers is wrong. (1.3, 1.4)";
-            let outside = outside(errors, 0.0);
-            view.at_most(
-                "how many seconds the true time is outside bounds()",
-                outside,
-                rule,
-            );
-        }
-    }
-}
-
-impl Side<Call> for Machine {
-    fn apply(&mut self, call: &Call, view: &mut View) {
-        match call {
-            Call::NewMachine { servers, ahead } => *self = Self::new(*servers, *ahead),
-            Call::Pass(seconds) => self.world.pass(*seconds),
-            Call::Drift(ppm) => self.world.now().drift_ppm = *ppm,
-            Call::Sync { times, replies } => {
-                self.world.now().replies.clone_from(replies);
-                for _ in 1..*times {
-                    let _ = self.sync();
-                }
-                let (result, requests) = self.sync();
-                let rule = "`sync` must ask each server exactly once. (1.4)";
-                view.equal("the servers that sync() asked", requests, rule);
-                match result {
-                    Ok(offset) => view.near(
-                        "sync()",
-                        offset,
-                        GROWTH,
-                        "`sync` passes one interval for each server to `intersect`, and returns the middle of the \
-                         result. A server's interval is the bounds of its best sample, widened by 15 ppm of that \
-                         sample's age. (1.3, 1.4)",
-                    ),
-                    Err(error) => {
-                        let rule = match error {
-                            NTPError::NoReply => {
-                                "`sync` must fail with `NoReply` if no server has replied to this request. A reply \
-                                 counts only if its `origin` is the time in the request. (1.4)"
-                            }
-                            _ => {
-                                "`sync` must fail with `NoMajority` if no offset is possible for more than half of \
-                                 the servers that have ever replied. (1.4)"
-                            }
-                        };
-                        view.equal("sync()", error, rule);
-                    }
-                }
-            }
-            Call::Intersect(intervals) => {
-                let found = intersect(intervals);
-                // Adding 0.0 turns -0.0 into 0.0, so that both print alike.
-                let shown = found.map(|(least, greatest)| (least + 0.0, greatest + 0.0));
-                let rule = "`intersect` looks for the offsets that lie in more than half of the intervals. It \
-                            returns the least and the greatest of these offsets, or `None` if there are none. An \
-                            interval includes its ends. (1.4)";
-                view.equal("intersect()", shown, rule);
-                // No interval ends at 0.5, so this check does not depend on how the submission
-                // treats intervals that only touch.
-                let truth = 0.5;
-                let right = intervals
-                    .iter()
-                    .filter(|interval| outside(**interval, truth) == 0.0);
-                if let Some(found) = found
-                    && right.count() > intervals.len() / 2
-                {
-                    let rule = "The result of `intersect` must include every offset that more than half of the \
-                         intervals contain. (1.4)";
-                    let name = "how far 0.5, which most intervals contain, is outside intersect()";
-                    view.at_most(name, outside(found, truth), rule);
-                }
-                return;
+        impl Released {
+            pub fn new(servers: usize, ahead: f64) -> Self {
+                Self(Machine::new(servers, ahead))
             }
         }
-        self.look(view);
+
+        impl Side<Call> for Released {
+            fn apply(&mut self, call: &Call, view: &mut View) {
+                self.0.apply(call, view);
+            }
+        }
     }
 }

@@ -1,123 +1,47 @@
-// The released version of `sampling_calls_side.rs`, for overlays that include it under this name.
-
-use std::sync::Arc;
+// Translates the calls of an older overlay for `sampling_calls_side.rs`.
 
 use testbed::{Side, View};
 
-use super::{Call, Decision, Shown};
-use api::{RatioSampler, Sampler, SpanId, TraceContext, TraceFlags, TraceId, Tracer};
-use doubles::{Backend, ByName};
+use super::{Call, Shown};
 
-pub struct Service {
-    tracer: Tracer,
-    sampler: Arc<ByName>,
-    backend: Arc<Backend>,
-    contexts: Vec<TraceContext>,
-    shown: Shown,
+pub use adapter::side::Ratios;
+
+/// Gives today's side the names that it expects in its parent module.
+mod adapter {
+    use super::super::{Decision, Shown as Focus};
+
+    pub enum Call {
+        Root { name: &'static str },
+        Child { parent: usize, name: &'static str },
+        Received { flags: u8, name: &'static str },
+    }
+
+    pub mod side {
+        use super::super::{api, doubles};
+        include!("sampling_calls_side.rs");
+    }
 }
+
+/// Replaces the helper that excuses a `todo!()`, because older overlays do not excuse one.
+fn if_implemented<T>(call: impl FnOnce() -> T) -> Option<T> {
+    Some(call())
+}
+
+pub struct Service(adapter::side::Service);
 
 impl Service {
     pub fn new(shown: Shown) -> Self {
-        let (sampler, backend) = (Arc::<ByName>::default(), Arc::<Backend>::default());
-        Self {
-            tracer: Tracer::new("test", sampler.clone(), backend.clone()),
-            sampler,
-            backend,
-            contexts: Vec::new(),
-            shown,
-        }
-    }
-}
-
-fn received(trace_id: u128, flags: u8) -> TraceContext {
-    TraceContext {
-        trace_id: TraceId(trace_id),
-        span_id: SpanId(7),
-        parent_span_id: None,
-        flags: TraceFlags::from_bits(flags),
-        trace_state: "rojo=1".to_string(),
-    }
-}
-
-impl Service {
-    fn show_decision(&self, context: &TraceContext, view: &mut View) {
-        let rule = "A child span takes over its parent's sampling decision. For a root span, the tracer's sampler decides. (1.10)";
-        view.equal("is_sampled()", context.flags.is_sampled(), rule);
-        let asked = std::mem::take(&mut *self.sampler.asked.lock().unwrap());
-        let asked = asked
-            .iter()
-            .map(|(trace, name)| (*trace == context.trace_id, name));
-        let mut asked: Vec<_> = asked.collect();
-        asked.dedup();
-        let name = "what the sampler was asked, as (whether it is the span's own trace, name),";
-        let rule = "The sampler is asked only about root spans, and is given that span's own context. (1.10)";
-        view.equal(name, asked, rule);
+        Self(adapter::side::Service::new(shown))
     }
 }
 
 impl Side<Call> for Service {
     fn apply(&mut self, call: &Call, view: &mut View) {
-        let span = match call {
-            Call::Root { name } => self.tracer.span(*name),
-            Call::Child { of, name } => match self.contexts.get(*of).or(self.contexts.last()) {
-                Some(parent) => self.tracer.span_with_parent(*name, parent),
-                None => self.tracer.span(*name),
-            },
-            Call::Received { flags, name } => {
-                self.tracer.span(*name).with_parent(&received(7, *flags))
-            }
+        let call = match *call {
+            Call::Root { name } => adapter::Call::Root { name },
+            Call::Child { of, name } => adapter::Call::Child { parent: of, name },
+            Call::Received { flags, name } => adapter::Call::Received { flags, name },
         };
-        let mut span = span.start();
-        // An error does not change the decision.
-        span.set_error("failed");
-        let context = span.context().clone();
-        if self.shown == Shown::Decisions {
-            self.show_decision(&context, view);
-        }
-        if self.shown == Shown::Exports
-            && let Call::Received { .. } = call
-        {
-            let shown = (
-                context.flags.bits(),
-                &context.trace_state,
-                context.parent_span_id.map(|id| id.0),
-            );
-            view.equal(
-                "the flags, state and parent of the span",
-                shown,
-                "A child must inherit its parent's flags and state, and record the parent's span id, whether or \
-                 not it is sampled. (1.4, 1.10)",
-            );
-        }
-        self.contexts.push(context);
-        match self.contexts.len() % 2 {
-            0 => drop(span),
-            _ => drop(span.end()),
-        }
-        if self.shown == Shown::Exports {
-            self.tracer.flush();
-            let shown = (self.backend.state().taken.len(), self.tracer.dropped());
-            let rule = "Sampled spans are exported. Spans that are not sampled must be neither exported nor counted in \
-                 `dropped()`. (1.10)";
-            view.equal("the number of exported spans, and dropped()", shown, rule);
-        }
-    }
-}
-
-pub struct Ratios;
-
-impl Side<Decision> for Ratios {
-    fn apply(&mut self, decision: &Decision, view: &mut View) {
-        let sampler = RatioSampler::new(decision.ratio);
-        let sampled = [(0, "a"), (1, "a"), (3, "b")]
-            .map(|(flags, name)| sampler.should_sample(&received(decision.trace_id, flags), name));
-        let rule = "`RatioSampler` reads the low 56 bits of the trace id as a number. It samples the trace if \
-                    and only if that number is at least (1 - ratio) * 2^56. Flags and span names make no \
-                    difference. (1.10)";
-        view.equal(
-            "should_sample() with three different flags and names",
-            sampled,
-            rule,
-        );
+        self.0.apply(&call, view);
     }
 }
