@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::model::actions::pings;
-use super::{address, id, listed, node1, sync_of};
-use crate::{GossipAction, GossipConfig, GossipMessage, MemberState, MemberUpdate};
+use super::model::actions::{acks, pings};
+use super::{address, id, listed, node1, node1_of, rumour, sync_of};
+use crate::{GossipAction, GossipConfig, GossipMessage, MemberState};
 
 /// Section 1.4, hint 4.
 #[test_kit::test]
@@ -16,13 +16,9 @@ fn a_ping_is_answered() {
         from: id("node2"),
     };
     let actions = gossip.handle_message(address(8002), ping);
-    let answered = actions.iter().any(|action| {
-        matches!(
-            action,
-            GossipAction::Send { to, message: GossipMessage::Ack { seq: 42, from } }
-                if to.port() == 8002 && from.0 == "node1"
-        )
-    });
+    let answered = acks(&actions)
+        .iter()
+        .any(|ack| ack.to == 8002 && ack.seq == 42 && ack.from == "node1");
     assert!(
         answered,
         "a `Ping` should be answered with an `Ack` of the same `seq`, to the address that it came \
@@ -33,10 +29,7 @@ fn a_ping_is_answered() {
 /// Section 1.4, hint 1.
 #[test_kit::test]
 fn ten_members_are_pinged_in_turn() {
-    let mut gossip = node1(GossipConfig::default());
-    for n in 2..=11 {
-        gossip.handle_message(address(8002), sync_of(&format!("node{n}"), 8000 + n));
-    }
+    let mut gossip = node1_of(11);
     let mut targets = Vec::new();
     for _ in 0..100 {
         for (port, seq) in pings(&gossip.tick()) {
@@ -60,8 +53,7 @@ fn ten_members_are_pinged_in_turn() {
 #[test_kit::test]
 fn a_suspicion_that_is_not_refuted_is_death() {
     for (refuted, state) in [(false, MemberState::Dead), (true, MemberState::Alive)] {
-        let mut gossip = node1(GossipConfig::default());
-        gossip.handle_message(address(8002), sync_of("node2", 8002));
+        let mut gossip = node1_of(2);
         gossip.tick();
         let actions = gossip.handle_timer("probe_timeout_node2");
         let delay = actions.iter().find_map(|action| match action {
@@ -76,15 +68,7 @@ fn a_suspicion_that_is_not_refuted_is_death() {
             "in a small cluster, a failed probe should set `suspicion_node2` to five seconds"
         );
         if refuted {
-            let update = MemberUpdate {
-                id: id("node2"),
-                state: MemberState::Alive,
-                incarnation: 1,
-                address: None,
-                metadata: None,
-            };
-            let updates = vec![update];
-            gossip.handle_message(address(8002), GossipMessage::Gossip { updates });
+            gossip.handle_message(address(8002), rumour("node2", MemberState::Alive, 1));
         }
         gossip.handle_timer("suspicion_node2");
         assert_eq!(
@@ -117,8 +101,7 @@ fn timers_work_for_any_id() {
 /// Section 1.5, hint 1.
 #[test_kit::test]
 fn a_helper_pings_for_others() {
-    let mut gossip = node1(GossipConfig::default());
-    gossip.handle_message(address(8002), sync_of("node2", 8002));
+    let mut gossip = node1_of(2);
     let request = GossipMessage::PingReq {
         seq: 7,
         from: id("node3"),

@@ -1,7 +1,7 @@
 //! Probes through other members.
 
-use super::model::actions::pings;
-use super::{address, id, listed, node1_of_three};
+use super::model::actions::{acks, pings};
+use super::{address, id, listed, node1_of};
 use crate::MemberState::{Alive, Suspect};
 use crate::{GossipAction, GossipMessage, GossipProtocol};
 
@@ -27,7 +27,7 @@ fn unanswered_ping(gossip: &mut GossipProtocol) -> (&'static str, u16, u64) {
 /// Section 1.5, hint 2.
 #[test_kit::test]
 fn one_broken_link_makes_no_suspect() {
-    let mut gossip = node1_of_three();
+    let mut gossip = node1_of(3);
     let (target, helper, seq) = unanswered_ping(&mut gossip);
     gossip.handle_message(
         address(helper),
@@ -47,7 +47,7 @@ fn one_broken_link_makes_no_suspect() {
 /// Section 1.5, hint 4.
 #[test_kit::test]
 fn silence_on_every_path_makes_a_suspect() {
-    let mut gossip = node1_of_three();
+    let mut gossip = node1_of(3);
     let (target, ..) = unanswered_ping(&mut gossip);
     gossip.handle_timer(&format!("indirect_timeout_{target}"));
     assert_eq!(
@@ -60,14 +60,12 @@ fn silence_on_every_path_makes_a_suspect() {
 /// Section 1.5.
 #[test_kit::test]
 fn a_helper_waits_for_the_real_answer() {
-    let is_report = |action: &GossipAction| {
-        matches!(
-            action,
-            GossipAction::Send { to, message: GossipMessage::Ack { seq: 7, from } }
-                if to.port() == 8003 && from.0 == "node2"
-        )
+    let has_report = |actions: &[GossipAction]| {
+        acks(actions)
+            .iter()
+            .any(|ack| ack.to == 8003 && ack.seq == 7 && ack.from == "node2")
     };
-    let mut helper = node1_of_three();
+    let mut helper = node1_of(3);
     let request = GossipMessage::PingReq {
         seq: 7,
         from: id("node3"),
@@ -75,7 +73,7 @@ fn a_helper_waits_for_the_real_answer() {
     };
     let actions = helper.handle_message(address(8003), request);
     assert!(
-        !actions.iter().any(is_report),
+        !has_report(&actions),
         "a helper should send no `Ack` before the target has answered; got {actions:?}"
     );
     let (_, seq) = first_ping(&actions);
@@ -87,7 +85,7 @@ fn a_helper_waits_for_the_real_answer() {
         },
     );
     assert!(
-        actions.iter().any(is_report),
+        has_report(&actions),
         "node3 should now get an `Ack` with its own `seq` 7, and node2 as `from`; got {actions:?}"
     );
 }

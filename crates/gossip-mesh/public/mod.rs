@@ -18,7 +18,6 @@ mod syllabus;
 mod model;
 
 use std::collections::HashMap;
-use std::net::SocketAddr;
 use std::sync::mpsc;
 use std::time::{Duration, Instant};
 
@@ -26,6 +25,7 @@ use crate::{
     GossipAction, GossipConfig, GossipMessage, GossipProtocol, Member, MemberId, MemberState,
     MemberUpdate,
 };
+use model::actions::gossips;
 use model::driver::Runs;
 use model::names::address;
 
@@ -79,26 +79,31 @@ fn sync_of(name: &str, port: u16) -> GossipMessage {
     }
 }
 
-/// All updates that `actions` send, with their receivers.
-fn updates(actions: &[GossipAction]) -> Vec<(SocketAddr, MemberUpdate)> {
-    let mut sent = Vec::new();
-    for action in actions {
-        if let GossipAction::Send {
-            to,
-            message: GossipMessage::Gossip { updates },
-        } = action
-        {
-            sent.extend(updates.iter().map(|update| (*to, update.clone())));
-        }
-    }
-    sent
+/// A `Gossip` with one claim about this member.
+fn rumour(name: &str, state: MemberState, incarnation: u64) -> GossipMessage {
+    let updates = vec![MemberUpdate {
+        id: id(name),
+        state,
+        incarnation,
+        address: None,
+        metadata: None,
+    }];
+    GossipMessage::Gossip { updates }
 }
 
-/// `node1`, which knows `node2` at port 8002 and `node3` at port 8003.
-fn node1_of_three() -> GossipProtocol {
+/// All updates that `actions` send.
+fn updates(actions: &[GossipAction]) -> impl Iterator<Item = &MemberUpdate> {
+    gossips(actions)
+        .into_iter()
+        .flat_map(|(_, updates)| updates)
+}
+
+/// `node1`, which knows the rest of a cluster of this `size`: `node2` at port 8002, and so on.
+fn node1_of(size: u16) -> GossipProtocol {
     let mut gossip = node1(GossipConfig::default());
-    gossip.handle_message(address(8002), sync_of("node2", 8002));
-    gossip.handle_message(address(8003), sync_of("node3", 8003));
+    for n in 2..=size {
+        gossip.handle_message(address(8000 + n), sync_of(&format!("node{n}"), 8000 + n));
+    }
     gossip
 }
 

@@ -1,26 +1,18 @@
 //! Claims: how they spread, which one counts, and how a member objects.
 
-use super::{address, id, listed, node1_of_three, updates};
+use super::{address, id, listed, node1_of, rumour, updates};
 use crate::MemberState::{Alive, Dead, Suspect};
-use crate::{GossipMessage, GossipProtocol, MemberState, MemberUpdate};
+use crate::{GossipMessage, GossipProtocol, MemberState};
 
 /// `node3` passes on a claim.
 fn hear(gossip: &mut GossipProtocol, name: &str, (state, incarnation): (MemberState, u64)) {
-    let updates = vec![MemberUpdate {
-        id: id(name),
-        state,
-        incarnation,
-        address: None,
-        metadata: None,
-    }];
-    gossip.handle_message(address(8003), GossipMessage::Gossip { updates });
+    gossip.handle_message(address(8003), rumour(name, state, incarnation));
 }
 
 /// Whether the next tick sends this claim to any member.
 fn tick_spreads(gossip: &mut GossipProtocol, name: &str, claim: (MemberState, u64)) -> bool {
-    let sent = updates(&gossip.tick());
-    sent.iter()
-        .any(|(_, update)| update.id == id(name) && (update.state, update.incarnation) == claim)
+    updates(&gossip.tick())
+        .any(|update| update.id == id(name) && (update.state, update.incarnation) == claim)
 }
 
 /// `node3` sends a list in which this member is `Dead`.
@@ -42,7 +34,7 @@ fn two_claims_end_the_same_in_either_order() {
         ((Dead, 4), (Alive, 5)),
     ] {
         for claims in [[loser, winner], [winner, loser]] {
-            let mut gossip = node1_of_three();
+            let mut gossip = node1_of(3);
             for claim in claims {
                 hear(&mut gossip, "node2", claim);
             }
@@ -59,7 +51,7 @@ fn two_claims_end_the_same_in_either_order() {
 /// Section 1.9.
 #[test_kit::test]
 fn a_listener_becomes_a_teller() {
-    let mut gossip = node1_of_three();
+    let mut gossip = node1_of(3);
     hear(&mut gossip, "node2", (Alive, 1));
     assert!(
         tick_spreads(&mut gossip, "node2", (Alive, 1)),
@@ -79,7 +71,7 @@ fn a_listener_becomes_a_teller() {
 #[test_kit::test]
 fn a_restarted_member_outbids_the_rumour() {
     for state in [Dead, Alive] {
-        let mut gossip = node1_of_three();
+        let mut gossip = node1_of(3);
         hear(&mut gossip, "node1", (state, 7));
         assert_eq!(
             listed(&gossip, "node1"),
@@ -93,7 +85,7 @@ fn a_restarted_member_outbids_the_rumour() {
 /// Section 1.11.
 #[test_kit::test]
 fn a_list_can_accuse_but_not_kill() {
-    let mut gossip = node1_of_three();
+    let mut gossip = node1_of(3);
     hear_list_with_death(&mut gossip, "node2");
     assert_eq!(
         listed(&gossip, "node2"),

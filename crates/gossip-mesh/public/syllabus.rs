@@ -1,23 +1,19 @@
 //! The tests of the syllabus.
 
-use super::{address, id, node1, sync_of, updates};
-use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol, MemberState, MemberUpdate};
+use super::model::actions::{gossips, pings, sends};
+use super::{address, id, listed, node1, node1_of, rumour, sync_of, updates};
+use crate::{GossipConfig, GossipMessage, GossipProtocol, MemberState};
 
 /// Section 1.3, hint 2.
 #[test_kit::test]
 fn joining_bootstrap_connects_to_seeds() {
     let mut gossip = node1(GossipConfig::default());
     let actions = gossip.bootstrap(vec![address(8002), address(8003)]);
-    let mut asked: Vec<u16> = Vec::new();
-    for action in &actions {
-        if let GossipAction::Send {
-            to,
-            message: GossipMessage::SyncRequest { .. },
-        } = action
-        {
-            asked.push(to.port());
-        }
-    }
+    let mut asked: Vec<u16> = sends(&actions)
+        .into_iter()
+        .filter(|(_, message)| matches!(message, GossipMessage::SyncRequest { .. }))
+        .map(|(port, _)| port)
+        .collect();
     asked.sort();
     assert_eq!(
         asked,
@@ -29,20 +25,9 @@ fn joining_bootstrap_connects_to_seeds() {
 /// Section 1.4.
 #[test_kit::test]
 fn failure_detection_probe_cycle() {
-    let mut gossip = node1(GossipConfig::default());
-    gossip.handle_message(address(8002), sync_of("node2", 8002));
-    let actions = gossip.tick();
-    let pinged = actions.iter().any(|action| {
-        matches!(
-            action,
-            GossipAction::Send {
-                message: GossipMessage::Ping { .. },
-                ..
-            }
-        )
-    });
+    let actions = node1_of(2).tick();
     assert!(
-        pinged,
+        !pings(&actions).is_empty(),
         "a tick should send a `Ping`, since node1 knows the live member node2; got {actions:?}"
     );
 }
@@ -59,11 +44,9 @@ fn failure_detection_suspicion_on_timeout() {
     gossip.handle_message(address(8002), sync_of("node2", 8002));
     gossip.tick();
     gossip.handle_timer("probe_timeout_node2");
-    let members = gossip.all_members();
-    let node2 = members.iter().find(|member| member.id == id("node2"));
-    let node2 = node2.expect("node2 should still be in the list");
+    let (state, _) = listed(&gossip, "node2").expect("node2 should still be in the list");
     assert_eq!(
-        node2.state,
+        state,
         MemberState::Suspect,
         "node2 should be `Suspect` at once: it has not answered, and there is no helper to ask"
     );
@@ -73,22 +56,10 @@ fn failure_detection_suspicion_on_timeout() {
 #[test_kit::test]
 fn failure_detection_refute_suspicion_with_incarnation() {
     let mut node2 = GossipProtocol::new(id("node2"), address(8002), GossipConfig::default());
-    let accusation = MemberUpdate {
-        id: id("node2"),
-        state: MemberState::Suspect,
-        incarnation: 0,
-        address: None,
-        metadata: None,
-    };
-    let gossip = GossipMessage::Gossip {
-        updates: vec![accusation],
-    };
-    let actions = node2.handle_message(address(8001), gossip);
-    let refuted = updates(&actions).into_iter().any(|(to, update)| {
-        to == address(8001)
-            && update.id == id("node2")
-            && update.state == MemberState::Alive
-            && update.incarnation > 0
+    let actions = node2.handle_message(address(8001), rumour("node2", MemberState::Suspect, 0));
+    let answers = gossips(&actions).into_iter().filter(|(to, _)| *to == 8001);
+    let refuted = answers.flat_map(|(_, updates)| updates).any(|update| {
+        update.id == id("node2") && update.state == MemberState::Alive && update.incarnation > 0
     });
     assert!(
         refuted,
@@ -100,13 +71,10 @@ fn failure_detection_refute_suspicion_with_incarnation() {
 /// Section 1.10, hint 1.
 #[test_kit::test]
 fn dissemination_metadata_propagation() {
-    let mut gossip = node1(GossipConfig::default());
     let mut node2 = GossipProtocol::new(id("node2"), address(8002), GossipConfig::default());
-    gossip.handle_message(address(8002), sync_of("node2", 8002));
-    for action in gossip.update_metadata("role".to_string(), "leader".to_string()) {
-        if let GossipAction::Send { message, .. } = action {
-            node2.handle_message(address(8001), message);
-        }
+    let actions = node1_of(2).update_metadata("role".to_string(), "leader".to_string());
+    for (_, message) in sends(&actions) {
+        node2.handle_message(address(8001), message.clone());
     }
     let metadata = node2
         .get_metadata(&id("node1"))
@@ -122,12 +90,10 @@ fn dissemination_metadata_propagation() {
 /// Section 1.10, hint 2.
 #[test_kit::test]
 fn dissemination_graceful_leave() {
-    let mut gossip = node1(GossipConfig::default());
-    gossip.handle_message(address(8002), sync_of("node2", 8002));
+    let mut gossip = node1_of(2);
     let actions = gossip.leave();
     let told = updates(&actions)
-        .into_iter()
-        .any(|(_, update)| update.id == id("node1") && update.state == MemberState::Left);
+        .any(|update| update.id == id("node1") && update.state == MemberState::Left);
     assert!(
         told,
         "`leave` should tell another member at once that node1 is `Left`; got {actions:?}"
