@@ -14,6 +14,8 @@ pub mod suspects;
 mod test_process;
 mod warnings;
 
+use std::sync::atomic::{AtomicBool, Ordering};
+
 use rules::catalogue::{self, Exercise, PublicTest};
 use rules::rerun::Program;
 use rules::source::Files;
@@ -239,11 +241,22 @@ fn run_tests(
     is_obsolete: IsObsolete<'_>,
 ) -> Result<Vec<FailedTest>, Failure> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
+    let has_hung = AtomicBool::new(false);
     let results = rules::parallel::map(threads, &exercise.public_tests, |test| {
         if is_obsolete() {
             return Ok(None);
         }
-        binary.run(test, is_obsolete)
+        if has_hung.load(Ordering::Relaxed) {
+            return binary.run_briefly(test, is_obsolete);
+        }
+        let failure = binary.run(test, is_obsolete)?;
+        if failure
+            .as_ref()
+            .is_some_and(|it| it.cause.kind == Kind::Hang)
+        {
+            has_hung.store(true, Ordering::Relaxed);
+        }
+        Ok(failure)
     });
     results.into_iter().filter_map(Result::transpose).collect()
 }

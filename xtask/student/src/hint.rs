@@ -190,27 +190,24 @@ fn reveal_for_test(
         }
         (Kind::Todo, None) => reveal(workspace, exercise, &hints)?,
         (Kind::Panic | Kind::Hang, _) => {
-            let advice = "No rule of the handout explains a panic or a hang, so start from where \
-                          your code has stopped. To see its output and a longer backtrace, use \
-                          `replay`, which is the key r in `watch`.";
-            let introduction = "If the code there is right, the cause may be in one of these:";
-            wrap(advice, "") + &narrow_down(workspace, exercise, failed, introduction)
+            let start = match first.changes.as_deref() {
+                Some([_, ..]) => "what you have changed",
+                _ => "where your code has stopped",
+            };
+            let advice = format!(
+                "No rule of the handout explains a panic or a hang, so start from {start}. To see \
+                 the output and a longer backtrace, use `replay`, which is the key r in `watch`."
+            );
+            wrap(&advice, "") + &narrow_down(workspace, exercise, failed)
         }
         (Kind::Assertion, _) => {
-            let introduction = "The failing and the passing tests suggest reading these first:";
-            narrow_down(workspace, exercise, failed, introduction)
-                + &reveal(workspace, exercise, &hints)?
+            narrow_down(workspace, exercise, failed) + &reveal(workspace, exercise, &hints)?
         }
     })
 }
 
 /// Names the functions that are most worth reading, unless the failure's few changes do so already.
-fn narrow_down(
-    workspace: &Workspace,
-    exercise: &Exercise,
-    failed: &[FailedTest],
-    introduction: &str,
-) -> String {
+fn narrow_down(workspace: &Workspace, exercise: &Exercise, failed: &[FailedTest]) -> String {
     let changes = failed[0].changes.as_deref().unwrap_or_default();
     if (1..=MAX_LISTED).contains(&changes.len()) {
         return String::new();
@@ -222,6 +219,7 @@ fn narrow_down(
     if ranked.is_empty() {
         return String::new();
     }
+    let introduction = "The failing and the passing tests suggest reading these first:";
     wrap(introduction, "") + &evidence::list(&exercise.spec.package, &ranked)
 }
 

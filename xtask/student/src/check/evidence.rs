@@ -16,6 +16,8 @@ use crate::terminal::{BOLD, wrap};
 use crate::workspace::Workspace;
 
 const MAX_FRAMES: usize = 3;
+/// In a deadlock, the function that holds the lock may be several calls above the one that waits.
+const MAX_HANG_FRAMES: usize = 5;
 /// The maximum number of functions in a list.
 pub const MAX_LISTED: usize = 3;
 /// The time after which a test that is known to hang is handed to the debugger.
@@ -78,7 +80,7 @@ pub fn find_backtrace(
         Some(panic) => Some(backtrace::frames(root, "crates", &panic.frames, MAX_FRAMES)),
         None => rerun
             .needs_a_debugger()
-            .then(|| backtrace::from_debugger(root, "crates", package, &rerun, MAX_FRAMES)),
+            .then(|| backtrace::from_debugger(root, "crates", package, &rerun, MAX_HANG_FRAMES)),
     }
 }
 

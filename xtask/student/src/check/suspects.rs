@@ -23,6 +23,7 @@ use crate::workspace::Workspace;
 const MARK: &str = "\u{1}reached ";
 /// Further failing tests would add little but time.
 const MAX_FAILING: usize = 8;
+const MAX_HANGING: usize = 2;
 /// A test that hangs has reached all of its blocks after this time.
 const HANG_LIMIT: Duration = Duration::from_secs(2);
 /// A function counts this many times as much if the student has worked on it in the current step.
@@ -53,7 +54,11 @@ pub fn rank(
         let is_due = lesson.has_reached(step, &other.test) || history.has_passed(&other.test.name);
         other.test == first.test || is_due && other.cause.kind == first.cause.kind
     };
-    let failing = failed.iter().filter(fails_alike).take(MAX_FAILING);
+    let count = match first.cause.kind {
+        Kind::Hang => MAX_HANGING,
+        _ => MAX_FAILING,
+    };
+    let failing = failed.iter().filter(fails_alike).take(count);
     let failing = reached_blocks(&binary, failing.map(|it| &it.test), first.cause.kind);
     let tests = exercise.public_tests.iter();
     let passing = tests.filter(|test| failed.iter().all(|it| it.test != **test));

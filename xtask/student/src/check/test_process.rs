@@ -6,11 +6,14 @@ use std::time::Duration;
 use rules::catalogue::{Exercise, PublicTest};
 use rules::rerun::{IsObsolete, Line, Program, STEP_SECONDS_VARIABLE, Transcript};
 
-use super::cause::Cause;
+use super::cause::{Cause, Kind};
 use super::outcome::FailedTest;
 use crate::cargo::Binary;
 use crate::exit::Failure;
 use crate::workspace::Workspace;
+
+/// One endless loop can hang most tests, so those after the first get this fraction of their time.
+const BRIEF_DIVISOR: u32 = 5;
 
 /// Prepares the binary to run under the exercise's time and memory limits.
 pub fn program(binary: &Binary, workspace: &Workspace, exercise: &Exercise) -> Program {
@@ -31,6 +34,7 @@ pub fn not_run(program: &Program, error: &std::io::Error) -> Failure {
     Failure::setup(format!("cannot run {}: {error}", program.path.display()))
 }
 
+#[derive(Clone)]
 pub struct TestBinary {
     pub program: Program,
     /// The module of the public tests.
@@ -52,6 +56,27 @@ impl TestBinary {
         ];
         program.arguments = arguments.map(str::to_owned).to_vec();
         program
+    }
+
+    /// Like [`Self::run`], but with less time, because an earlier test has hung.
+    pub fn run_briefly(
+        &self,
+        test: &PublicTest,
+        is_obsolete: IsObsolete<'_>,
+    ) -> Result<Option<FailedTest>, Failure> {
+        let mut brief = self.clone();
+        brief.program.limit /= BRIEF_DIVISOR;
+        let mut failure = brief.run(test, is_obsolete)?;
+        if let Some(FailedTest { cause, .. }) = &mut failure
+            && cause.kind == Kind::Hang
+            && cause.place.is_none()
+        {
+            cause.message = format!(
+                "an earlier test hangs, so this one was stopped after only {:?}",
+                brief.program.limit
+            );
+        }
+        Ok(failure)
     }
 
     /// Runs one public test, and returns `None` if it passes.

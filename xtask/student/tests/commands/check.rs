@@ -93,6 +93,21 @@ fn a_test_that_hangs_or_overflows_its_stack_hides_no_other_result() {
 }
 
 #[test]
+fn the_tests_after_a_hang_get_less_time() {
+    // With more tests than threads, the last one starts after another has hung.
+    let more: String = (0..std::thread::available_parallelism().unwrap().get())
+        .map(|number| format!("#[test]\nfn more_{number}() {{ majority(1); }}\n"))
+        .collect();
+    let workspace = Workspace::with(|it| {
+        it.edit_course(SPEC, |spec| spec.replace("200000", "2000"));
+        it.edit_course(FIRST_STEPS, |tests| tests + &more);
+    });
+    workspace.solve("while nodes > 0 { std::thread::park(); } 0");
+    let answer = workspace.run("check --all");
+    answer.expect(1, &["was stopped after 2s", "stopped after only 400ms"]);
+}
+
+#[test]
 fn public_tests_that_are_unmounted_or_weakened_do_not_count_as_passed() {
     let workspace = Workspace::new();
     workspace.solve("nodes / 2");
