@@ -9,14 +9,21 @@ use crate::workspace::Workspace;
 #[test]
 fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
     let workspace = Workspace::new();
-    let help = || manual::console("cargo xtask --help", &workspace.run("--help").text);
-    let for_students = help();
+    let students_help = workspace.run("--help").text;
     workspace.start(&workspace.root().join("uninstalled"));
     workspace.update();
+    let learners_help = workspace.run("--help").text;
+    let only_in = |help: &str, other: &str| {
+        let lines = help.split_inclusive('\n');
+        String::from_iter(lines.filter(|line| !other.contains(line)))
+    };
     let text = format!(
         "## For a learner, after `start`\n\n{}\n\n## For a student in a class, after `export`\n\n\
-         {for_students}",
-        help()
+         A class's workspace lacks these commands:\n\n```text\n{}```\n\n\
+         It has this one instead:\n\n```text\n{}```",
+        manual::console("cargo xtask --help", &learners_help),
+        only_in(&learners_help, &students_help),
+        only_in(&students_help, &learners_help),
     );
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let page = checkout.join("docs/reference/workspace-commands.md");
