@@ -183,7 +183,11 @@ fn a_vote_is_spent_until_the_next_term() {
             !grants(1, first),
             "a candidate of term 1 should refuse a rival: it has voted for itself"
         );
-        assert!(grants(2, first), "in term 2 the vote should be free again");
+        assert!(
+            grants(2, first),
+            "member {first} should get the vote of term 2: a new term frees the vote, and both \
+             logs are equally up to date"
+        );
         assert!(
             !grants(2, second),
             "member {second} should be refused: the vote of term 2 went to member {first}"
