@@ -1,13 +1,16 @@
 //! A message that crashes its consumer becomes a dead letter, however the consumer is restarted.
 //! The grade does not require this, so these tests are not among the hidden ones.
 
+#[path = "../public/model/client.rs"]
+#[allow(dead_code, reason = "the public tests use more of it")]
+mod client;
+
 use std::collections::HashMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use message_broker::{
-    BrokerConfig, DeliverySemantics, ManualClock, Message, MessageBroker, Offset, TopicConfig,
-};
+use client::{join, message, topic};
+use message_broker::*;
 
 /// The default session timeout.
 const SESSION_SECS: u32 = 45;
@@ -39,10 +42,8 @@ impl Shop {
     /// Creates the topic with two messages.
     fn create_orders(&mut self) {
         let topic = TopicConfig {
-            name: "orders".into(),
-            partitions: 1,
             retention_ms: Some(RETENTION_MS),
-            max_message_size: None,
+            ..topic("orders", 1)
         };
         self.broker.create_topic(topic).unwrap();
         self.publish("first");
@@ -50,23 +51,11 @@ impl Shop {
     }
 
     fn publish(&mut self, id: &str) {
-        let message = Message {
-            id: id.into(),
-            key: None,
-            payload: Vec::new(),
-            headers: HashMap::new(),
-            timestamp: Instant::now(),
-        };
-        self.broker.publish(&"orders".into(), message).unwrap();
+        self.broker.publish(&"orders".into(), message(id)).unwrap();
     }
 
     fn join(&mut self, name: &str) {
-        let topics = vec!["orders".into()];
-        let semantics = DeliverySemantics::AtLeastOnce;
-        let joined = self
-            .broker
-            .join_group("g".into(), name.into(), topics, semantics);
-        joined.unwrap();
+        join(&mut self.broker, "g", name, "orders").unwrap();
     }
 
     fn poll(&mut self, name: &str) -> Vec<Offset> {

@@ -25,18 +25,14 @@ fn the_broker_keeps_its_guarantees() {
         .run();
 }
 
-fn pick<T: Copy>(random: &mut Random, choices: &[T]) -> T {
-    choices[random.below(choices.len())]
-}
-
 fn random_config(random: &mut Random) -> BrokerConfig {
     let mut config = BrokerConfig::default();
     if random.below(4) > 0 {
-        config.session_timeout_ms = pick(random, &[9_500, 16_000, 45_000]);
-        config.ack_timeout_ms = pick(random, &[7_001, 30_000, 100_000]);
-        config.max_unacked_messages = pick(random, &[1, 3, 1_000]);
-        config.max_delivery_attempts = pick(random, &[0, 1, 2, 3]);
-        config.dead_letter_suffix = pick(random, &[".dlq", "-failed"]).into();
+        config.session_timeout_ms = random.pick(&[9_500, 16_000, 45_000]);
+        config.ack_timeout_ms = random.pick(&[7_001, 30_000, 100_000]);
+        config.max_unacked_messages = random.pick(&[1, 3, 1_000]);
+        config.max_delivery_attempts = random.pick(&[0, 1, 2, 3]);
+        config.dead_letter_suffix = random.pick(&[".dlq", "-failed"]).into();
     }
     config
 }
@@ -46,15 +42,15 @@ fn run(faults: &Injector) -> Result<(), String> {
     let random = &mut Random::from_seed(faults.seed());
     let config = random_config(random);
     let topic = TopicConfig {
-        name: pick(random, &["orders", "orders", "orders.dlq"]).into(),
-        partitions: pick(random, &[0, 1, 1, 2, 7]),
-        retention_ms: pick(random, &[None, None, Some(20_000)]),
+        name: random.pick(&["orders", "orders", "orders.dlq"]).into(),
+        partitions: random.pick(&[0, 1, 1, 2, 7]),
+        retention_ms: random.pick(&[None, None, Some(20_000)]),
         max_message_size: None,
     };
     let has_poison = config.max_delivery_attempts > 0;
-    let semantics = pick(random, &[AtMostOnce, AtLeastOnce, AtLeastOnce, ExactlyOnce]);
+    let semantics = random.pick(&[AtMostOnce, AtLeastOnce, AtLeastOnce, ExactlyOnce]);
     let restart = Restart {
-        steps: pick(random, &[1, 3, 20, 30]),
+        steps: random.pick(&[1, 3, 20, 30]),
         has_new_name: random.below(2) == 0,
     };
     faults.note(format_args!(
@@ -77,7 +73,7 @@ fn run(faults: &Injector) -> Result<(), String> {
                 _ => "order",
             };
             let id = format!("{kind} {step}");
-            let key = pick(random, &[None, Some(b'a'), Some(b'b')]);
+            let key = random.pick(&[None, Some(b'a'), Some(b'b')]);
             let _ = world.call(&Call::Publish { id, key })?;
         } else if step == FAULTY_STEPS {
             world.end_faults();
