@@ -1,116 +1,183 @@
-//! Equally many proposers and acceptors, as the nodes of the stories. Each proposer has a learner,
-//! and proposes until that has learned a value.
+//! Machines that are each a proposer, an acceptor and a learner, and propose until they have
+//! learned a value.
 
-#[path = "../../simulation/play/guarantees.rs"]
-mod guarantees;
-#[path = "../../simulation/play/node.rs"]
-mod node;
-#[path = "../../simulation/play/past.rs"]
-mod past;
-#[path = "../../simulation/play/wire.rs"]
-mod wire;
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
-use std::collections::BTreeMap;
-
-use paxos_engine::{Phase2Message, Value};
+use paxos_engine::{
+    Acceptor, Learner, Phase1Message, Phase2Message, ProposalNumber, Proposer, Value,
+};
 use testbed::campaign::{FaultLimits, Injector};
-use testbed::{Check, Cluster, Network, NodeId, World, ms};
+use testbed::{Boot, Cluster, Effects, Network, Process, World, ms};
 
-use node::Node;
-use wire::Wire;
-
-/// The numbers of acceptors, from which the seed picks one.
+/// The numbers of machines, from which the seed picks one.
 const SIZES: [u64; 10] = [1, 2, 3, 3, 3, 3, 4, 5, 6, 7];
 
-fn numbers_grow() -> impl FnMut(&World<Node>) -> Result<(), String> {
-    let mut last_numbers = BTreeMap::new();
-    move |world| {
-        for (id, node) in world.nodes() {
-            if let Node::Proposer(proposer) = node
-                && let Some((number, _)) = proposer.wanted
-                && let Some(last) = last_numbers.insert(id, number)
-                && number < last
-            {
-                return Err(format!("node {id} prepares {number:?} after {last:?}"));
-            }
+/// The acceptors that have ever accepted each proposal.
+type Acceptances = Rc<RefCell<BTreeMap<(ProposalNumber, Value), BTreeSet<u64>>>>;
+
+#[derive(Debug, Clone)]
+enum Message {
+    Phase1(Phase1Message),
+    Accept(ProposalNumber, Value),
+    Accepted(ProposalNumber, Value),
+}
+
+struct Machine {
+    proposer: Proposer,
+    acceptor: Acceptor,
+    learner: Learner,
+    last_round: u64,
+    /// Whether the current proposal has yet to send its `Accept`.
+    is_preparing: bool,
+    acceptances: Acceptances,
+}
+
+#[derive(Default)]
+struct Disk {
+    last_round: u64,
+    promised: Option<ProposalNumber>,
+    accepted: Option<(ProposalNumber, Value)>,
+}
+
+fn send_to_all(message: &Message, fx: &mut Effects<Machine>) {
+    (1..=fx.nodes()).for_each(|to| fx.send(to, message.clone()));
+}
+
+/// The random pause ends a duel.
+fn retry_later(fx: &mut Effects<Machine>) {
+    let pause = ms(5 + fx.random() % 60);
+    fx.set_timer((), pause);
+}
+
+impl Process for Machine {
+    type Message = Message;
+    type Timer = ();
+    type Input = ();
+    type Durable = Disk;
+
+    fn on_start(&mut self, fx: &mut Effects<Self>) {
+        retry_later(fx);
+    }
+
+    fn on_timer(&mut self, (): (), fx: &mut Effects<Self>) {
+        if self.learner.learned_value(fx.nodes() as usize).is_some() {
+            return;
         }
-        Ok(())
+        let prepare = self.proposer.prepare();
+        let Phase1Message::Prepare { proposal } = prepare else {
+            panic!("prepare: got {prepare:?}, expected a `Prepare`");
+        };
+        let last = std::mem::replace(&mut self.last_round, proposal.round);
+        assert!(
+            last == 0 || proposal.round > last,
+            "prepare after round {last}: got {proposal:?}, expected a greater number (1.4)"
+        );
+
+        self.is_preparing = true;
+        send_to_all(&Message::Phase1(prepare), fx);
+        retry_later(fx);
+    }
+
+    fn on_message(&mut self, from: u64, message: Message, fx: &mut Effects<Self>) {
+        match message {
+            Message::Phase1(Phase1Message::Prepare { proposal }) => {
+                let answer = self.acceptor.receive_prepare(proposal);
+                fx.send(from, Message::Phase1(answer));
+            }
+            Message::Phase1(answer) => {
+                self.proposer.receive_promise(from, answer);
+                let own = Value(format!("{} at {:?}", fx.id(), fx.now()).into());
+                if let Some(Phase2Message::Accept { proposal, value }) =
+                    self.proposer.accept(own, fx.nodes() as usize)
+                    && self.is_preparing
+                {
+                    self.is_preparing = false;
+                    send_to_all(&Message::Accept(proposal, value), fx);
+                }
+            }
+            Message::Accept(proposal, value) => {
+                let answer = self.acceptor.receive_accept(proposal, value.clone());
+                if matches!(answer, Phase2Message::Accepted { .. }) {
+                    send_to_all(&Message::Accepted(proposal, value.clone()), fx);
+                    let mut all = self.acceptances.borrow_mut();
+                    all.entry((proposal, value)).or_default().insert(fx.id());
+                }
+            }
+            Message::Accepted(proposal, value) => self.learner.learn(proposal, value, from),
+        }
+    }
+
+    fn persist(self) -> Disk {
+        Disk {
+            last_round: self.last_round,
+            promised: self.acceptor.promised(),
+            accepted: self.acceptor.accepted(),
+        }
     }
 }
 
-fn needs_value(world: &World<Node>, id: NodeId) -> bool {
-    matches!(world.get(id), Some(Node::Proposer(proposer)) if proposer.learned().is_none())
-}
-
-fn propose(world: &mut World<Node>, id: NodeId) -> Check {
-    world.input(id, Value(format!("{id} at {:?}", world.now()).into()))
-}
-
-/// An acceptor answers only the proposer, so this tells all learners what it has accepted.
-fn announce(world: &mut World<Node>, id: NodeId, proposers: u64) -> Check {
-    if let Some(Node::Acceptor(acceptor, _)) = world.get(id)
-        && let Some((proposal, value)) = acceptor.accepted()
-    {
-        let message = Wire::Phase2(Phase2Message::Accepted { proposal }, value);
-        world.call(id, |_, fx| {
-            (1..=proposers).for_each(|to| fx.send(to, message.clone()));
-        })?;
+fn check_agreement(world: &World<Machine>, acceptances: &Acceptances) -> Result<(), String> {
+    let total = world.ids().count();
+    let acceptances = acceptances.borrow();
+    let majorities = acceptances.iter().filter(|(_, by)| 2 * by.len() > total);
+    let chosen: BTreeSet<_> = majorities.map(|((_, value), _)| value).collect();
+    if chosen.len() > 1 {
+        return Err(format!(
+            "chosen values: got {chosen:?}, expected at most one (1.6)"
+        ));
     }
-    Ok(())
-}
 
-/// The running proposers take turns. A first attempt may only find out which number is high enough.
-fn learn_in_turn(world: &mut World<Node>, rule: &str) -> Check {
-    for id in world.ids() {
-        for _ in 0..2 {
-            if needs_value(world, id) {
-                propose(world, id)?;
-                world.run_for(ms(100))?;
-            }
+    for (id, machine) in world.nodes() {
+        let learned = machine.learner.learned_value(total);
+        if let Some(value) = learned.filter(|value| !chosen.contains(value)) {
+            return Err(format!(
+                "learner {id}: got {value:?}, expected only a chosen value, {chosen:?} (1.5)"
+            ));
         }
-        world.expect(rule, |world| !needs_value(world, id))?;
     }
     Ok(())
 }
 
 pub(crate) fn run(faults: &Injector) -> Result<(), String> {
-    // The proposers have the ids up to `total`, and the acceptors follow.
     let total = SIZES[faults.seed() as usize % SIZES.len()];
-    let cluster = Cluster::new(2 * total, move |boot| Node::new(boot, total + 1));
-    cluster.run_with_faults(faults, |world| {
-        let names = world.ids().map(|id| format!("node {id}")).collect();
-        guarantees::add(world, names, total as usize);
-        world.invariant("a proposer's numbers grow (1.4)", numbers_grow());
-        world.network(Network::new().delay(ms(1), ms(2 + faults.seed() % 11)));
-        // Each proposer has one acceptor nearby, so that many values reach only a minority.
-        for id in 1..=total {
-            world.link(id, total + id, Network::new().delay(ms(0), ms(0)));
-        }
+    let acceptances = Acceptances::default();
+    let shared = acceptances.clone();
+    let cluster = Cluster::new(total, move |boot: Boot<Disk>| Machine {
+        proposer: Proposer::restore(boot.id, boot.durable.last_round),
+        acceptor: Acceptor::restore(boot.id, boot.durable.promised, boot.durable.accepted),
+        learner: Learner::new(boot.id),
+        last_round: boot.durable.last_round,
+        is_preparing: false,
+        acceptances: shared.clone(),
+    });
 
+    cluster.run_with_faults(faults, |world| {
+        let acceptances = acceptances.clone();
+        world.invariant("agreement", move |it| check_agreement(it, &acceptances));
+        world.network(Network::new().delay(ms(1), ms(2 + faults.seed() % 11)));
         world.inject(faults, FaultLimits::lasting_up_to(ms(200)));
-        while world.now() < ms(200) {
-            for id in world.ids() {
-                match world.random_below(21) {
-                    0..4 if needs_value(world, id) => propose(world, id)?,
-                    4 => announce(world, id, total)?,
-                    _ => {}
-                }
-            }
-            world.run_for(ms(5))?;
-        }
+        world.run_for(ms(300))?;
         world.calm()?;
 
-        let minority = (1..=(total - 1) / 2).flat_map(|id| [id, total + id]);
-        minority.clone().for_each(|id| world.crash(id));
-        // The late messages arrive, and so do their answers.
-        world.run_for(ms(100))?;
-        learn_in_turn(world, "a value is learned from a bare majority")?;
-        minority.clone().try_for_each(|id| world.restart(id))?;
-        learn_in_turn(world, "a restarted proposer learns the value")?;
+        let all_know = |world: &World<Machine>| {
+            let knows = |it: &Machine| it.learner.learned_value(total as usize).is_some();
+            world.nodes().all(|(_, it)| knows(it)).then_some(())
+        };
+        let minority = 1..=(total - 1) / 2;
+        for id in minority.clone() {
+            world.crash(id);
+        }
+        let rule = "a bare majority learns a value within 10 s of the last fault";
+        world.run_until(rule, ms(10_000), all_know)?;
 
-        world.ids().try_for_each(|id| announce(world, id, total))?;
-        world.expect_throughout(ms(50), "a learner keeps its value", |world| {
-            world.ids().all(|id| !needs_value(world, id))
-        })
+        for id in minority {
+            world.restart(id)?;
+        }
+        let rule = "the other machines learn the value within 10 s of their restart";
+        world.run_until(rule, ms(10_000), all_know)?;
+        // The last of the late messages arrive.
+        world.run_for(ms(50))
     })
 }
