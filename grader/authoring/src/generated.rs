@@ -8,10 +8,11 @@ use verdict::course::{Course, CourseError, Exercise};
 use verdict::report;
 
 use crate::derive::contract_text;
-use crate::errata::{self, Errata};
+use crate::errata::Errata;
 use crate::marked;
 use crate::optional_file;
 use crate::scaffold::MARKER;
+use overview::Summaries;
 
 mod mutant_counts;
 mod overview;
@@ -54,6 +55,16 @@ type Generated = (String, String);
 /// unreadable spec are skipped, since their correct content is unknown.
 #[must_use]
 pub fn out_of_date(course: &Course) -> Vec<String> {
+    stale_paths(course, Summaries::Fill)
+}
+
+/// Like [`out_of_date`], but ignores the tables that only summarise the course. An exercise should
+/// not fail `verify` because its newest mutant or erratum has not been counted yet.
+pub(crate) fn out_of_date_for_verify(course: &Course) -> Vec<String> {
+    stale_paths(course, Summaries::Skip)
+}
+
+fn stale_paths(course: &Course, summaries: Summaries) -> Vec<String> {
     let readable: Vec<_> = exercises(course).flatten().collect();
     let mut stale = Vec::new();
     let mut files = schemas();
@@ -65,12 +76,13 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
         }
     }
     if readable.len() == course.written().len() {
-        files.extend(overview::files(course));
-        match syllabus::files(course, &readable) {
-            Ok(pages) => files.extend(pages),
-            // This sends the author to `generate`, which shows the error.
-            Err(_) => stale.push(syllabus::TABLE_PAGE.to_owned()),
+        for path in overview::PAGES {
+            match overview::page(course, &readable, path, summaries) {
+                Ok(page) => files.extend(page),
+                Err(_) => stale.push(path.to_owned()),
+            }
         }
+        files.extend(crate::book::decks_with_previews(course));
     }
 
     files.retain(|file| !is_up_to_date(course, file));
@@ -78,15 +90,6 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
     for exercise in &readable {
         stale.extend(protobuf::out_of_date(course, exercise));
     }
-    stale
-}
-
-/// Like [`out_of_date`], but ignores the pages that only summarise the course. An exercise should
-/// not fail `verify` because its newest mutant or erratum has not been counted yet.
-pub(crate) fn out_of_date_for_verify(course: &Course) -> Vec<String> {
-    let summaries = [mutant_counts::PAGE, syllabus::TABLE_PAGE, errata::PAGE];
-    let mut stale = out_of_date(course);
-    stale.retain(|path| !summaries.contains(&path.as_str()));
     stale
 }
 
@@ -107,8 +110,10 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
             modules.push((path, exercise));
         }
     }
-    files.extend(overview::files(course));
-    files.extend(syllabus::files(course, &exercises)?);
+    for path in overview::PAGES {
+        files.extend(overview::page(course, &exercises, path, Summaries::Fill)?);
+    }
+    files.extend(crate::book::decks_with_previews(course));
 
     files.retain(|file| !is_up_to_date(course, file));
     for (path, text) in &files {

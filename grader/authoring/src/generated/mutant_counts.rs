@@ -1,12 +1,9 @@
 //! Generates the manual's table of rejected and surviving mutants.
 
 use serde::Deserialize;
-use verdict::course::{Course, Exercise};
+use verdict::course::Exercise;
 
 use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
-
-/// The page that has the table.
-pub(super) const PAGE: &str = "docs/reference/evidence.md";
 
 /// The part of `mutants/generated.json` that is counted.
 #[derive(Deserialize)]
@@ -17,18 +14,10 @@ struct Trial {
 
 /// Counts the course's mutants in a Markdown table. An unreadable file counts as empty, since
 /// `verify` reports it.
-pub(super) fn table(course: &Course) -> String {
-    let mut written = 0;
-    let mut rejected = 0;
-    let mut survivors = Vec::new();
-    for name in course.written() {
-        let Ok(exercise) = course.exercise(name) else {
-            continue;
-        };
-        written += count_written(&exercise);
-        rejected += count_rejected(&exercise).unwrap_or(0);
-        survivors.extend(survivor_kinds(&exercise));
-    }
+pub(super) fn table(exercises: &[Exercise]) -> String {
+    let written: usize = exercises.iter().map(count_written).sum();
+    let rejected: usize = exercises.iter().filter_map(count_rejected).sum();
+    let survivors: Vec<_> = exercises.iter().flat_map(survivor_kinds).collect();
     let count = |kind| survivors.iter().filter(|other| **other == kind).count();
     format!(
         "| Mutants | Number |\n|---|--:|\n\
@@ -43,10 +32,14 @@ pub(super) fn table(course: &Course) -> String {
     )
 }
 
+/// Counts the files that `verify` tries, which include the `.rs` mutants of release 0.1.0.
 pub(super) fn count_written(exercise: &Exercise) -> usize {
     super::paths_in(&exercise.folder.join("mutants"))
         .iter()
-        .filter(|path| path.extension().is_some_and(|ending| ending == "patch"))
+        .filter(|path| {
+            path.extension()
+                .is_some_and(|end| end == "patch" || end == "rs")
+        })
         .count()
 }
 

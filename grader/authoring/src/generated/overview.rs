@@ -1,27 +1,47 @@
 //! Generates the tables of parts, plans and mutants in the README and the manual.
 
 use rules::outline::{Hours, Outline, Placement};
-use verdict::course::{Course, Entry};
+use verdict::course::{Course, CourseError, Entry, Exercise};
 
-use super::mutant_counts;
-use crate::marked;
+use super::{Generated, mutant_counts, syllabus};
+use crate::{errata, marked};
 
-const PAGES: [&str; 3] = ["README.md", "docs/reference/plans.md", mutant_counts::PAGE];
+/// The pages that may have generated tables. All of them are optional.
+pub(super) const PAGES: [&str; 5] = [
+    "README.md",
+    "docs/reference/plans.md",
+    "docs/reference/evidence.md",
+    syllabus::TABLE_PAGE,
+    errata::PAGE,
+];
 
-/// Returns the path and the up-to-date text of each page that the course has.
-pub(super) fn files(course: &Course) -> Vec<(String, String)> {
-    let read = |path: &str| rules::text::read(&course.root().join(path)).ok();
-    let block = |kind: &str| match kind {
+/// What to do with the tables that change with every new test, mutant or erratum.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Summaries {
+    Fill,
+    Skip,
+}
+
+/// Returns the page at `path` with its tables filled in, if the course has that page.
+pub(super) fn page(
+    course: &Course,
+    exercises: &[Exercise],
+    path: &str,
+    summaries: Summaries,
+) -> Result<Option<Generated>, CourseError> {
+    let Ok(text) = rules::text::read(&course.root().join(path)) else {
+        return Ok(None);
+    };
+    let mut text = marked::fill(&text, |kind| match kind {
         "exercises" => Some(exercises_table(course)),
-        "mutants" => Some(mutant_counts::table(course)),
+        "mutants" if summaries == Summaries::Fill => Some(mutant_counts::table(exercises)),
         "parts" => Some(parts_table(course.outline())),
         _ => plan_table(course.outline(), kind.strip_prefix("plan ")?),
-    };
-    let fill = |path: &str| Some((path.to_owned(), marked::fill(&read(path)?, block)));
-    let pages = PAGES.into_iter().filter_map(fill);
-    pages
-        .chain(crate::book::decks_with_previews(course))
-        .collect()
+    });
+    if summaries == Summaries::Fill {
+        text = syllabus::fill(course, exercises, text)?;
+    }
+    Ok(Some((path.to_owned(), text)))
 }
 
 /// Links to the handouts of `packages`. `root` is the path from the page to the checkout's root.

@@ -1,7 +1,7 @@
-//! Generates the two pages that relate the course to its syllabus: a table of the exercises, and
-//! their errata in readable form.
+//! Generates the tables that relate the course to its syllabus: all exercises, those that have a
+//! syllabus version, and the errata in readable form.
 //!
-//! Both pages are optional. A course gets them by creating the files with the right markers.
+//! Each table is optional. A course gets it by putting its marker on a page.
 
 use rules::outline::Hours;
 use serde::Deserialize;
@@ -33,28 +33,26 @@ struct Row<'a> {
     syllabus_hours: Option<Hours>,
 }
 
-/// Returns the path and the up-to-date text of each page that the course has.
-pub(super) fn files(
+/// Fills in those of the tables that `page` has a marker for.
+pub(super) fn fill(
     course: &Course,
     exercises: &[Exercise],
-) -> Result<Vec<(String, String)>, CourseError> {
+    mut page: String,
+) -> Result<String, CourseError> {
     type Render = fn(&[Row<'_>]) -> String;
-    let pages: [(&str, &str, Render); 2] = [
-        (TABLE_PAGE, "syllabus", table),
-        (errata::PAGE, "errata", corrections),
+    let tables: [(&str, Render); 3] = [
+        ("syllabus", table),
+        ("versions", versions_table),
+        ("errata", corrections),
     ];
-
-    let mut files = Vec::new();
-    for (path, marker, render) in pages {
-        let text = rules::text::read(&course.root().join(path)).unwrap_or_default();
-        if marked::is_generated(&text, marker) {
+    for (marker, render) in tables {
+        if marked::is_generated(&page, marker) {
             let listings = read_listings(course)?;
             let rows = rows(course, exercises, &listings)?;
-            let filled = marked::fill(&text, |kind| (kind == marker).then(|| render(&rows)));
-            files.push((path.to_owned(), filled));
+            page = marked::fill(&page, |kind| (kind == marker).then(|| render(&rows)));
         }
     }
-    Ok(files)
+    Ok(page)
 }
 
 fn read_listings(course: &Course) -> Result<Vec<Listing>, CourseError> {
@@ -99,6 +97,29 @@ impl Row<'_> {
     fn title(&self) -> Option<String> {
         self.listing?.title.as_deref().map(escape)
     }
+
+    fn builds(&self) -> String {
+        let title = &self.exercise.spec.title;
+        escape(self.listing.map_or(title, |it| &it.builds))
+    }
+}
+
+/// Lists the exercises that have a syllabus version, for the README in the course's root.
+fn versions_table(rows: &[Row<'_>]) -> String {
+    let mut text = String::from(
+        "| Exercise | What you build | Versions | Hidden tests | Mutants |\n|---|---|---|--:|--:|\n",
+    );
+    for row in rows.iter().filter(|row| row.syllabus_hours.is_some()) {
+        let Exercise { name, spec, .. } = row.exercise;
+        text += &format!(
+            "| [{name}](crates/{name}/) | {} | [full](crates/{name}/README.md), \
+             [syllabus](crates/{name}/syllabus/README.md) | {} | {} |\n",
+            row.builds(),
+            spec.tests().len(),
+            count_written(row.exercise),
+        );
+    }
+    text
 }
 
 fn table(rows: &[Row<'_>]) -> String {
@@ -118,7 +139,7 @@ fn table(rows: &[Row<'_>]) -> String {
             row.title()
                 .unwrap_or_else(|| "(not in the syllabus)".to_owned()),
             format!("[{name}]({name}/)"),
-            escape(row.listing.map_or(&spec.title, |it| &it.builds)),
+            row.builds(),
             spec.tests().len().to_string(),
             count_written(row.exercise).to_string(),
             match row.errata.len() {

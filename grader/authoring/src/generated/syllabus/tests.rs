@@ -2,12 +2,15 @@ use pulldown_cmark::{Event, Options, Parser, TagEnd};
 use serde_json::json;
 use tempfile::TempDir;
 use verdict::course::Course;
+use verdict::stage::Suite;
 
 use super::{TABLE_PAGE, read_listings};
 use crate::fixtures::{folder_with, real_course, write};
-use crate::{errata, generated, scaffold};
+use crate::{errata, generated, mutant, scaffold};
 
-/// Creates a course with the exercises `votes` and `leases`, but without the two pages.
+const PAGES: [&str; 3] = ["README.md", TABLE_PAGE, errata::PAGE];
+
+/// Creates a course with the exercises `votes` and `leases`, but without the pages.
 fn course() -> (TempDir, Course) {
     let plan = r#"{"title": "T", "seed": "s", "exercises": []}"#;
     let folder = folder_with(&[("spec/course.json", plan)]);
@@ -19,9 +22,9 @@ fn course() -> (TempDir, Course) {
     (folder, course)
 }
 
-/// Adds both pages, and gives `leases` a listing and an erratum that quotes `syllabus`.
+/// Adds the three pages, and gives `leases` a listing and an erratum that quotes `syllabus`.
 fn add_pages(course: &Course, syllabus: &str) {
-    for (page, kind) in [(TABLE_PAGE, "syllabus"), (errata::PAGE, "errata")] {
+    for (page, kind) in PAGES.into_iter().zip(["versions", "syllabus", "errata"]) {
         let markers = format!("<!-- generated: {kind} -->\n<!-- end generated -->\n");
         write(course.root(), page, &markers);
     }
@@ -42,10 +45,7 @@ fn read(course: &Course, page: &str) -> String {
 fn the_table_follows_the_syllabus_and_links_to_crates_and_corrections() {
     let (_folder, course) = course();
     add_pages(&course, "A lease never ends.");
-    assert_eq!(
-        generated::write(&course).unwrap(),
-        [TABLE_PAGE, errata::PAGE]
-    );
+    assert_eq!(generated::write(&course).unwrap(), PAGES);
 
     let rows = "| EX01 | Day 1 | [leases](leases/) | a lease | 1 | 1 \
                 | [1 correction](../spec/ERRATA.md#leases) |\n\
@@ -54,6 +54,30 @@ fn the_table_follows_the_syllabus_and_links_to_crates_and_corrections() {
     assert!(table.contains(rows), "{table}");
     let corrections = read(&course, errata::PAGE);
     assert!(corrections.contains("\n## leases\n") && !corrections.contains("votes"));
+    let readme = read(&course, "README.md");
+    assert!(!readme.contains("leases"), "it has one version: {readme}");
+}
+
+#[test]
+fn the_readme_counts_the_tests_and_mutants_that_verify_loads() {
+    let course = real_course();
+    let names = course.syllabus_exercises();
+    let load = |name: &String| course.exercise(name).unwrap();
+    let exercises: Vec<_> = names.iter().map(load).collect();
+    let table = super::fill(&course, &exercises, read(&course, "README.md")).unwrap();
+    assert_eq!(table.matches("[syllabus](").count(), 10, "{table}");
+    for exercise in exercises {
+        let hidden = Suite::read(&exercise.hidden_files().unwrap(), &exercise.folder).unwrap();
+        let tests = hidden.tests.len();
+        let mutants = mutant::load_folder(&exercise.folder.join("mutants"))
+            .0
+            .len();
+        let end = format!(
+            "{}/syllabus/README.md) | {tests} | {mutants} |",
+            exercise.name
+        );
+        assert!(table.contains(&end), "expected {end} in {table}");
+    }
 }
 
 #[test]
@@ -79,6 +103,7 @@ fn an_erratum_is_shown_literally() {
 #[test]
 fn a_course_without_the_markers_is_left_alone() {
     let (_folder, course) = course();
+    write(course.root(), "README.md", "Our own page.");
     write(course.root(), TABLE_PAGE, "Our own page.");
     write(course.root(), "spec/syllabus.json", "Our own format.");
     assert_eq!(generated::write(&course).unwrap(), [""; 0]);
@@ -90,7 +115,7 @@ fn a_course_without_the_markers_is_left_alone() {
 fn stale_pages_fail_generate_check_but_not_verify() {
     let (_folder, course) = course();
     add_pages(&course, "A lease never ends.");
-    assert_eq!(generated::out_of_date(&course), [TABLE_PAGE, errata::PAGE]);
+    assert_eq!(generated::out_of_date(&course), PAGES);
     assert_eq!(generated::out_of_date_for_verify(&course), [""; 0]);
 }
 
@@ -102,7 +127,7 @@ fn a_broken_source_is_reported_by_name() {
         generated::write(&course).unwrap();
         write(&course.spec_folder(), source, "[{}]");
 
-        assert_eq!(generated::out_of_date(&course), [TABLE_PAGE]);
+        assert_eq!(generated::out_of_date(&course), PAGES);
         let error = generated::write(&course).unwrap_err().to_string();
         assert!(error.contains(source), "{error}");
     }
