@@ -204,7 +204,8 @@ fn fill_file(
     Some((relative_path(course, path), marked::fill(&text, part)))
 }
 
-fn relative_path(course: &Course, path: &Path) -> String {
+/// Returns a path as messages show it, from the root of the course.
+pub(crate) fn relative_path(course: &Course, path: &Path) -> String {
     let relative = path.strip_prefix(course.root()).unwrap_or(path);
     relative.display().to_string()
 }

@@ -3,18 +3,15 @@
 
 mod build;
 mod options;
+mod runnable;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::text::nearest;
 use verdict::course::{Course, CourseError, Exercise, SyllabusVersion};
-use verdict::grade::{
-    self, BuildContext, Case, HIDDEN, NegativeControls, Prepared, PreparedError, Stopped,
-    TestBinary, admit,
-};
-use verdict::score::TestResult;
-use verdict::stage::{Names, StagedTest, Suite};
+use verdict::grade::{BuildContext, HIDDEN, Prepared, PreparedError, Stopped, admit};
+use verdict::stage::{Names, Suite};
 
 use crate::derive::{self, DeriveError, Kept, PublicTests};
 use crate::handout::Handout;
@@ -22,17 +19,14 @@ use crate::modules;
 use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
 use crate::report::{ExerciseReport, Law};
 
-pub(crate) use build::{BuildError, build_each_mutant, build_tests, build_tests_with_probes};
+pub(crate) use build::{BuildError, build_as_submission, build_tests};
 pub use options::Options;
+pub(crate) use runnable::{Runnable, UNSWITCHED, for_each_mutant};
 
 /// The name of the suite of public tests.
 pub(crate) const PUBLIC: &str = "public";
 /// The name of the suite with the handout's example.
 pub(crate) const HANDOUT: &str = "handout";
-
-/// The number that switches no mutant on. A binary then runs the sources that it was built from:
-/// the reference in a shared binary, and the mutant in a binary of its own.
-pub(crate) const UNSWITCHED: u32 = 0;
 
 /// One exercise with its tests and mutants, ready to be built and run.
 pub(crate) struct ExerciseUnderTest {
@@ -139,28 +133,6 @@ fn file_of(mutant: &Mutant) -> String {
 }
 
 impl ExerciseUnderTest {
-    /// Creates a case for each test on the mutant with this `number`.
-    pub(crate) fn cases<'a>(
-        &self,
-        tests: impl IntoIterator<Item = &'a StagedTest>,
-        number: u32,
-    ) -> Vec<Case> {
-        let case = |test| self.kit.case(test, number);
-        tests.into_iter().map(case).collect()
-    }
-
-    /// Runs test cases, and fails only if the sandbox does. The course's own code is trusted, so it
-    /// needs no negative controls.
-    pub(crate) fn run(
-        &self,
-        binary: &TestBinary,
-        cases: &[Case],
-        options: &grade::Options,
-    ) -> Result<Vec<TestResult>, String> {
-        grade::run(&self.kit, binary, cases, NegativeControls::None, options)
-            .map_err(|error| error.to_string())
-    }
-
     /// Loads the exercise called `name`, and adds the problems in its tests and mutants to
     /// `report`. Returns `None` if they are so serious that nothing can be run.
     pub(crate) fn open(

@@ -34,7 +34,6 @@ mod render;
 mod repeat;
 mod requirements;
 mod rows;
-mod second_run;
 mod starter_scores_zero;
 mod starter_warnings;
 mod static_checks;

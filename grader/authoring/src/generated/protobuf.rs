@@ -20,9 +20,7 @@ pub(super) fn out_of_date(course: &Course, exercise: &Exercise) -> Option<String
     if !folder.join("proto").is_dir() || found.trim() == digest(folder) {
         return None;
     }
-    let path = folder.join(DIGEST);
-    let path = path.strip_prefix(course.root()).unwrap_or(&path);
-    Some(path.display().to_string())
+    Some(super::relative_path(course, &folder.join(DIGEST)))
 }
 
 /// Runs the generator, and stores the new digest.

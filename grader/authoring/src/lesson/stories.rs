@@ -7,8 +7,8 @@ use std::path::Path;
 use super::{Context, commands};
 use crate::handout::{Handout, HandoutBreach};
 
-const START: &str = "<!-- story: ";
-const END: &str = "<!-- end story -->";
+pub(crate) const START: &str = "<!-- story: ";
+pub(crate) const END: &str = "<!-- end story -->";
 
 /// A story's figure in a lesson.
 pub(crate) struct Embedded<'a> {

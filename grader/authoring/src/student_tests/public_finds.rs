@@ -4,15 +4,12 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use rules::source::Files;
 use verdict::cache::Cache;
-use verdict::grade::{Case, TestBinary};
+use verdict::grade::Case;
 use verdict::parallel;
 use verdict::score::{Status, TestResult};
 
-use crate::under_test::{
-    BuildError, ExerciseUnderTest, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
-};
+use crate::under_test::{BuildError, ExerciseUnderTest, PUBLIC, Runnable};
 
 /// The public tests find some mistakes only in some runs. They get more runs than a student's tests
 /// do, within this time.
@@ -37,45 +34,42 @@ pub(super) fn rejected_mutants(
 }
 
 fn try_mutants(exercise: &ExerciseUnderTest) -> Result<BTreeSet<String>, String> {
-    let shared = build(exercise, &exercise.fold(exercise.mutants.iter()))?;
+    let suites = [(PUBLIC, &exercise.public)];
+    let explain = |error| match error {
+        BuildError::Internal(error) => error,
+        BuildError::Rejected(error, _) => {
+            let why = format!("a mutant or a public test does not compile: {error}");
+            unusable(exercise, &why)
+        }
+    };
+    let folded = exercise.fold(exercise.mutants.iter());
+    let reference = Runnable::build(exercise, &folded, &suites).map_err(explain)?;
     let for_one_test = Duration::from_millis(exercise.kit.spec().limits.test_timeout_ms);
     let for_all_tests = for_one_test * (exercise.public.tests.len() as u32 + 1);
-    let on_the_reference = run(exercise, &shared, UNSWITCHED, for_all_tests, 1)?.remove(0);
+    let on_the_reference = run(&reference, for_all_tests, 1)?.remove(0);
     if !on_the_reference.passed() {
         return Err(unusable(exercise, "the public tests fail on the reference"));
     }
     // A mutant counts as hanging only if it is far slower than the reference.
     let deadline = for_one_test + Duration::from_millis(on_the_reference.elapsed_ms) * 10;
-    let is_found = |mutant: &PreparedMutant| match mutant.number {
-        Some(number) => rejects(exercise, &shared, number, deadline),
-        None => rejects(
-            exercise,
-            &build(exercise, &mutant.files)?,
-            UNSWITCHED,
-            deadline,
-        ),
-    };
     let jobs = exercise.options.grading.jobs;
     let found = parallel::map(jobs, &exercise.mutants, |mutant| {
-        is_found(mutant).map(|is_found| is_found.then(|| mutant.name.clone()))
+        let runnable = reference.switch_or_build(mutant, &suites);
+        let is_found = rejects(&runnable.map_err(explain)?, deadline)?;
+        Ok(is_found.then(|| mutant.name.clone()))
     });
     found.into_iter().filter_map(Result::transpose).collect()
 }
 
 /// Whether the public tests reject a mutant. A single timeout does not count, since the machine may
 /// have been busy.
-fn rejects(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    mutant: u32,
-    deadline: Duration,
-) -> Result<bool, String> {
+fn rejects(runnable: &Runnable<'_>, deadline: Duration) -> Result<bool, String> {
     let is_late = |result: &TestResult| result.status == Status::TimedOut;
     let has_failed = |result: &TestResult| !result.passed() && !is_late(result);
-    let mut results = run(exercise, binary, mutant, deadline, 1)?;
+    let mut results = run(runnable, deadline, 1)?;
     if !has_failed(&results[0]) {
         let repeats = (TIME_FOR_REPEATS_MS / results[0].elapsed_ms.max(1)).clamp(1, MAX_REPEATS);
-        results.extend(run(exercise, binary, mutant, deadline, repeats as usize)?);
+        results.extend(run(runnable, deadline, repeats as usize)?);
     }
     Ok(results.iter().any(has_failed)
         || results.iter().filter(|result| is_late(result)).count() > 1)
@@ -83,28 +77,15 @@ fn rejects(
 
 /// Runs the whole public suite several `times`, each time in a single process.
 fn run(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    mutant: u32,
+    runnable: &Runnable<'_>,
     deadline: Duration,
     times: usize,
 ) -> Result<Vec<TestResult>, String> {
     let case = Case {
         deadline,
-        ..exercise.kit.case(&binary.wholes[0], mutant)
+        ..runnable.case(&runnable.binary.wholes[0])
     };
-    exercise.run(binary, &vec![case; times], &exercise.options.for_mutants())
-}
-
-fn build(exercise: &ExerciseUnderTest, files: &Files) -> Result<TestBinary, String> {
-    let suites = [(PUBLIC, &exercise.public)];
-    build_tests(exercise, files, &suites, &exercise.names).map_err(|error| match error {
-        BuildError::Internal(error) => error,
-        BuildError::Rejected(error, _) => unusable(
-            exercise,
-            &format!("a mutant or a public test does not compile: {error}"),
-        ),
-    })
+    runnable.run(&vec![case; times])
 }
 
 /// Formats an error in the course, with the command that shows its details.

@@ -1,72 +1,48 @@
 //! Compiles the course's own code, such as a mutant, together with test suites.
 
 use rules::source::{Files, Place};
-use verdict::grade::{BuildRequest, Built, TestBinary, build};
-use verdict::stage::{Names, Suite};
+use verdict::grade::{BuildRequest, Built, HIDDEN, TestBinary, build};
+use verdict::stage::Suite;
 
-use super::{ExerciseUnderTest, PreparedMutant};
+use super::ExerciseUnderTest;
+
+/// Test suites, each with its name.
+pub(super) type Suites<'a> = &'a [(&'a str, &'a Suite)];
 
 /// An error that prevented a test binary from being built.
+#[derive(Debug, thiserror::Error)]
 pub(crate) enum BuildError {
     /// The machine or the grader failed.
+    #[error("{0}")]
     Internal(String),
     /// The compiler's first error, with its location if that is in a test suite.
+    #[error("{0}")]
     Rejected(String, Option<Place>),
 }
 
-impl BuildError {
-    pub(crate) fn into_message(self) -> String {
-        let (Self::Internal(why) | Self::Rejected(why, _)) = self;
-        why
-    }
-}
-
-/// Calls `visit` with each mutant and a binary that contains it, starting with the folded ones.
-/// Returns a message for each binary that does not build.
-pub(crate) fn build_each_mutant(
+/// Builds `files` with the hidden tests, as a submission is built.
+pub(crate) fn build_as_submission(
     exercise: &ExerciseUnderTest,
-    suites: &[(&str, &Suite)],
-    mut visit: impl FnMut(&TestBinary, &PreparedMutant),
-) -> Vec<String> {
-    let mutants = exercise.mutants.iter();
-    let (folded, apart): (Vec<_>, Vec<_>) = mutants.partition(|mutant| mutant.is_folded());
-    let build = |files, names: &Names| {
-        build_tests(exercise, files, suites, names).map_err(BuildError::into_message)
+    files: &Files,
+    probes: Option<&str>,
+) -> Result<Built, String> {
+    let request = BuildRequest {
+        files,
+        suites: &[(HIDDEN, &exercise.kit.hidden)],
+        probes,
+        own_name: None,
+        names: &exercise.names,
     };
-
-    let mut troubles = Vec::new();
-    if !folded.is_empty() {
-        match build(&exercise.folded, &exercise.names) {
-            Ok(binary) => folded.iter().for_each(|mutant| visit(&binary, mutant)),
-            Err(why) => troubles.push(format!("the folded mutants do not build: {why}")),
-        }
-    }
-    for mutant in apart {
-        match build(&mutant.files, &Names::fresh()) {
-            Ok(binary) => visit(&binary, mutant),
-            Err(why) => troubles.push(format!("{} does not build: {why}", mutant.name)),
-        }
-    }
-    troubles
+    build(&exercise.kit, &request, exercise.options.grading.profile)
+        .map_err(|error| error.to_string())
 }
 
-/// Builds sources with suites, without the contract's conformance probes: a mutant may break the
-/// contract.
+/// Builds `files` with any `suites`, which may refer to the crate by its name.
 pub(crate) fn build_tests(
     exercise: &ExerciseUnderTest,
     files: &Files,
-    suites: &[(&str, &Suite)],
-    names: &Names,
-) -> Result<TestBinary, BuildError> {
-    build_tests_with_probes(exercise, files, suites, None, names)
-}
-
-pub(crate) fn build_tests_with_probes(
-    exercise: &ExerciseUnderTest,
-    files: &Files,
-    suites: &[(&str, &Suite)],
+    suites: Suites<'_>,
     probes: Option<&str>,
-    names: &Names,
 ) -> Result<TestBinary, BuildError> {
     let own_name = exercise.kit.exercise.crate_name();
     let request = BuildRequest {
@@ -74,17 +50,15 @@ pub(crate) fn build_tests_with_probes(
         suites,
         probes,
         own_name: Some(&own_name),
-        names,
+        names: &exercise.names,
     };
     match build(&exercise.kit, &request, exercise.options.grading.profile) {
         Ok(Built::Ready(binary)) => Ok(binary),
         Ok(Built::Rejected(diagnostics)) => {
             let first = diagnostics.into_iter().next();
             let message = first.as_ref().map_or(String::new(), ToString::to_string);
-            Err(BuildError::Rejected(
-                message,
-                first.and_then(|first| first.hidden_place),
-            ))
+            let place = first.and_then(|first| first.hidden_place);
+            Err(BuildError::Rejected(message, place))
         }
         // The course's code compiles in seconds, so reaching a limit is the machine's fault.
         Ok(Built::Stopped(why)) => Err(BuildError::Internal(why)),

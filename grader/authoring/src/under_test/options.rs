@@ -32,8 +32,15 @@ impl Options {
         }
     }
 
-    /// Like [`Self::single_job`], but without shrinking, since it only matters whether a mutant
-    /// fails.
+    /// Returns the grading options for a run in which it only matters whether a test fails.
+    pub(crate) fn without_shrinking(&self) -> grade::Options {
+        grade::Options {
+            shrink: false,
+            ..self.grading.clone()
+        }
+    }
+
+    /// Combines [`Self::single_job`] and [`Self::without_shrinking`].
     pub(crate) fn for_mutants(&self) -> grade::Options {
         grade::Options {
             shrink: false,

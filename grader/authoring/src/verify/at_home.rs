@@ -3,9 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::Files;
 use verdict::course::{Course, CourseError};
-use verdict::grade::TestBinary;
 use verdict::parallel;
 use verdict::score::TestResult;
 
@@ -16,9 +14,7 @@ use super::stories;
 use super::{costs, essential};
 use crate::mutant::Cost;
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{
-    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
-};
+use crate::under_test::{BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Runnable};
 
 /// What the public tests and the stories of one exercise find.
 #[derive(Debug)]
@@ -81,20 +77,13 @@ fn try_mutants(
     report: &mut ExerciseReport,
 ) -> Result<Found, BuildError> {
     let suites = [(PUBLIC, &exercise.public)];
-    let build = |files: &Files| build_tests(exercise, files, &suites, &exercise.names);
-    let shared = build(&exercise.folded)?;
-    let failures_on = |mutant: &PreparedMutant| match mutant.number {
-        Some(number) => failing_tests(exercise, &shared, number),
-        None => failing_tests(exercise, &build(&mutant.files)?, UNSWITCHED),
-    };
+    let reference = Runnable::build(exercise, &exercise.folded, &suites)?;
+    let failures_on = |mutant| failing_tests(&reference.switch_or_build(mutant, &suites)?);
 
     // The reference and the correct variants must pass every public test.
     let mut observed = Observations::default();
-    for failed in failing_tests(exercise, &shared, UNSWITCHED)? {
-        let failure = failed.message.unwrap_or_default();
-        report
-            .breaches
-            .push(failed_public_test(&failed.name, &failure));
+    for failed in failing_tests(&reference)? {
+        report.breaches.push(failed_public_test(&failed));
         observed.reference_fails_public_test = true;
     }
     for variant in &exercise.variants {
@@ -109,9 +98,8 @@ fn try_mutants(
     let mut found = Found::new();
     let mut unseen = Vec::new();
     let jobs = exercise.options.grading.jobs;
-    for (mutant, failed) in parallel::map(jobs, &exercise.mutants, |mutant| {
-        (mutant, failures_on(mutant))
-    }) {
+    let failures = parallel::map(jobs, &exercise.mutants, failures_on);
+    for (mutant, failed) in exercise.mutants.iter().zip(failures) {
         match failed?.as_slice() {
             [] => unseen.push(mutant),
             [first, others @ ..] => {
@@ -140,17 +128,11 @@ fn try_mutants(
 }
 
 /// Returns the failing tests. To save time, they run separately only if the whole suite fails.
-fn failing_tests(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    number: u32,
-) -> Result<Vec<TestResult>, BuildError> {
+fn failing_tests(runnable: &Runnable<'_>) -> Result<Vec<TestResult>, BuildError> {
     let mut failed = Vec::new();
-    for tests in [&binary.wholes, &binary.tests] {
-        let cases = exercise.cases(tests, number);
-        failed = exercise
-            .run(binary, &cases, &exercise.options.for_mutants())
-            .map_err(BuildError::Internal)?;
+    for tests in [&runnable.binary.wholes, &runnable.binary.tests] {
+        let cases: Vec<_> = tests.iter().map(|test| runnable.case(test)).collect();
+        failed = runnable.run(&cases).map_err(BuildError::Internal)?;
         failed.retain(|result| !result.passed());
         if failed.is_empty() {
             break;

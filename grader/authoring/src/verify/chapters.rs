@@ -5,6 +5,7 @@ use std::io;
 use rules::spec::Question;
 use verdict::course::Course;
 
+use super::static_checks::in_page;
 use crate::chapter::{self, GLOSSARY, QUIZZES};
 use crate::handout::{Handout, HandoutBreach};
 use crate::lesson;
@@ -16,13 +17,7 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
         return Vec::new();
     }
     let mut breaches = Vec::new();
-    let mut report = |path: &str, found: Vec<HandoutBreach>| {
-        breaches.extend(found.into_iter().map(|it| {
-            let line = it.line.map_or(String::new(), |line| format!(":{line}"));
-            let message = format!("{}; {}", it.message, it.remedy);
-            Breach::new(Law::Handout, format!("{path}{line}"), message)
-        }));
-    };
+    let mut report = |path: &str, found| breaches.extend(in_page(Law::Handout, path, found));
     let quizzes = chapter::quizzes(course).unwrap_or_else(|error| {
         let remedy = "give each chapter's name a list of questions, as in a spec's `quiz`";
         report(QUIZZES, unreadable(&error, remedy));

@@ -8,7 +8,7 @@ use verdict::course::Course;
 
 use crate::concepts::Concepts;
 use crate::errata::Errata;
-use crate::generated;
+use crate::generated::{self, relative_path};
 use crate::report::{Breach, Law};
 
 pub(super) fn check(course: &Course) -> Vec<Breach> {
@@ -39,8 +39,7 @@ fn check_errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach
     if !path.exists() {
         return Vec::new();
     }
-    let culprit = path.strip_prefix(course.root()).unwrap_or(path);
-    let breach = |message| Breach::new(Law::Errata, culprit.display().to_string(), message);
+    let breach = |message| Breach::new(Law::Errata, relative_path(course, path), message);
     let errata = match Errata::load(path) {
         Ok(errata) => errata,
         Err(error) => return vec![breach(error.fault)],

@@ -7,7 +7,7 @@ use std::io;
 
 use rules::source::{Files, SourceTree};
 use verdict::course::{Course, Exercise, Feature, Features};
-use verdict::grade::{HIDDEN, TestBinary, digest_of};
+use verdict::grade::{HIDDEN, digest_of};
 
 use super::digest::current_digest;
 use super::opening::open;
@@ -15,7 +15,7 @@ use super::reach::{self, PROBED, Reach};
 use super::steps;
 use crate::mutant::{self, DiesBy, Fit};
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, build_each_mutant};
+use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 
 const FILE: &str = "features.json";
 
@@ -141,30 +141,18 @@ pub fn update_features(
         feature.needed_by.clear();
     }
     let mut reach = None;
-    let mut problems = Vec::new();
     let suites = [(HIDDEN, &under_test.kit.hidden)];
-    let troubles = build_each_mutant(&under_test, &suites, |binary, solution| {
+    let problems = for_each_mutant(&under_test, &suites, |runnable, solution| {
         let lacks = &lacks_by_name[&solution.name];
-        let result = measure(
-            &under_test,
-            binary,
-            solution,
-            lacks,
-            &mut reach,
-            &mut features,
-        );
-        if let Err(problem) = result {
-            problems.push(format!("{FILE}: {}: {problem}", solution.name));
-        }
+        measure(runnable, lacks, &mut reach, &mut features)
     });
-    problems.extend(troubles);
 
     if problems.is_empty() {
         features.made_from = digest(exercise, &features);
         let text = serde_json::to_string_pretty(&features)? + "\n";
         std::fs::write(exercise.features_path(), text)?;
     }
-    Ok(problems)
+    Ok(problems.iter().map(|it| format!("{FILE}: {it}")).collect())
 }
 
 fn unfinished_solutions(
@@ -236,19 +224,18 @@ fn fits_without(
 
 /// Tests one `solution`, and adds the result to `features`.
 fn measure(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    solution: &PreparedMutant,
+    solution: &Runnable<'_>,
     lacks: &Lacks,
     reach: &mut Option<Reach>,
     features: &mut Features,
 ) -> Result<(), String> {
+    let exercise = &solution.exercise.kit.exercise;
     match lacks {
         Lacks::Feature(name) => {
-            let results = steps::results_of(exercise, binary, solution)?;
+            let results = steps::results_of(solution)?;
             let feature = features.criteria.get_mut(name).expect("it is a key");
             let earlier = std::mem::take(&mut feature.needed_by);
-            for criterion in &exercise.kit.spec().criteria {
+            for criterion in &exercise.spec.criteria {
                 let passes = criterion.tests.iter().all(|test| results[test].passed());
                 if criterion.name == *name {
                     if passes {
@@ -260,26 +247,16 @@ fn measure(
             }
         }
         Lacks::StepsAfter(index) => {
-            let results = steps::results_of(exercise, binary, solution)?;
-            steps::record(
-                &exercise.kit.exercise,
-                &results,
-                &mut features.steps[*index],
-            );
+            let results = steps::results_of(solution)?;
+            steps::record(exercise, &results, &mut features.steps[*index]);
         }
-        Lacks::Nothing => {
-            *reach = Some(Reach::measure(
-                exercise,
-                binary,
-                &exercise.options.for_mutants(),
-            )?);
-        }
+        Lacks::Nothing => *reach = Some(Reach::measure(solution)?),
         Lacks::Function(name, site) => {
             let callers = reach
                 .as_ref()
                 .zip(*site)
                 .map(|(reach, site)| reach.tests_at(site));
-            if let Some(test) = steps::test_that_needs(exercise, binary, solution, callers)? {
+            if let Some(test) = steps::test_that_needs(solution, callers)? {
                 features.needed_to_pass.insert(name.clone(), test);
             }
         }

@@ -1,19 +1,19 @@
 //! The kill matrix: every mutant against every test, hidden and public.
 
+use std::collections::BTreeMap;
+
 use verdict::course::{Course, CourseError};
-use verdict::grade::{HIDDEN, Options as Grading, TestBinary};
-use verdict::score::{self, Status, TestResult};
-use verdict::stage::StagedTest;
+use verdict::grade::HIDDEN;
+use verdict::score::{self, Status};
 
 use super::costs::spec_for_header;
 use super::mutants::dies;
 use super::opening::{open, resolve_names};
 use super::proposal::{is_complete, needs_more_tests};
 use super::rows::{Matrix, MatrixRow};
-use super::second_run::{run_once, run_with_longer_deadline};
 use crate::mutant::{Cost, DiesBy};
 use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options, PUBLIC, PreparedMutant, build_each_mutant};
+use crate::under_test::{Options, PreparedMutant, Runnable, for_each_mutant};
 
 /// How often a failure must repeat before a header may name its test.
 const REPEATS: usize = 10;
@@ -91,186 +91,136 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
             .chain(report.fault.clone())
             .collect(),
     };
-    if let Some(mut exercise) = exercise {
-        if let Selection::Mutant(only) = selection {
-            exercise.mutants.retain(|mutant| mutant.name == *only);
-        }
-        // The correct variants have no row.
-        exercise.folded = exercise.fold(exercise.mutants.iter());
-        matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
-        add_rows(&exercise, selection, &mut matrix);
-        // Restore the mutants' order, since those in the shared binary ran first.
-        let place = |row: &MatrixRow| {
-            exercise
-                .mutants
-                .iter()
-                .position(|mutant| mutant.name == row.mutant)
-        };
-        matrix.rows.sort_by_key(place);
-    }
-    matrix
-}
 
-fn add_rows(exercise: &ExerciseUnderTest, selection: &Selection<'_>, matrix: &mut Matrix) {
+    let Some(mut exercise) = exercise else {
+        return matrix;
+    };
+    if let Selection::Mutant(only) = selection {
+        exercise.mutants.retain(|mutant| mutant.name == *only);
+    }
+    // The correct variants have no row.
+    exercise.folded = exercise.fold(exercise.mutants.iter());
+    matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
+
     let is_for_headers = matches!(selection, Selection::Headers);
     let mut suites = exercise.suites().to_vec();
     suites.retain(|(name, _)| *name == HIDDEN || !is_for_headers);
-    let troubles = build_each_mutant(exercise, &suites, |binary, mutant| {
-        if is_for_headers {
-            add_row_for_header(exercise, binary, mutant, matrix);
+    let troubles = for_each_mutant(&exercise, &suites, |runnable, mutant| {
+        let row = if is_for_headers {
+            row_for_header(runnable, mutant, &matrix)?
         } else {
-            add_row(exercise, binary, mutant, &|_| true, matrix);
-        }
+            row(runnable, mutant, &matrix.hidden, |_| true)?
+        };
+        matrix.rows.push(row);
+        Ok(())
     });
     matrix.troubles.extend(troubles);
+
+    // Restore the mutants' order, since those in the shared binary ran first.
+    let place = |row: &MatrixRow| exercise.mutants.iter().position(|it| it.name == row.mutant);
+    matrix.rows.sort_by_key(place);
+    matrix
 }
 
-/// Runs as few tests as it takes to confirm or correct the mutant's header, and adds its row.
-fn add_row_for_header(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
+/// Runs as few tests as it takes to confirm or correct the mutant's header.
+fn row_for_header(
+    runnable: &Runnable<'_>,
     mutant: &PreparedMutant,
-    matrix: &mut Matrix,
-) {
+    matrix: &Matrix,
+) -> Result<MatrixRow, String> {
+    let exercise = runnable.exercise;
     let spec = &spec_for_header(exercise.kit.spec(), mutant.breaks.as_deref());
-    let index = matrix.rows.len();
     if mutant.costs == Some(Cost::Fails) {
         let is_named = |test: &String| {
             let mut mutants = exercise.mutants.iter();
             mutants.any(|mutant| mutant.killed_by.contains(test))
         };
-        let is_wanted =
-            |test: &StagedTest| mutant.killed_by.contains(&test.name) || !is_named(&test.name);
-        add_row(exercise, binary, mutant, &is_wanted, matrix);
-        let row = matrix.rows.get(index);
-        if row.is_some_and(|row| is_complete(matrix, row, spec)) {
-            return;
+        let is_wanted = |test: &String| mutant.killed_by.contains(test) || !is_named(test);
+        let row = row(runnable, mutant, &matrix.hidden, is_wanted)?;
+        if is_complete(matrix, &row, spec) {
+            return Ok(row);
         }
-        matrix.rows.truncate(index);
     }
-    add_row(exercise, binary, mutant, &|_| true, matrix);
-    if matrix.rows.len() > index && needs_more_tests(matrix, &matrix.rows[index], spec) {
-        drop_chance_failures(exercise, binary, mutant, matrix);
+    let mut row = row(runnable, mutant, &matrix.hidden, |_| true)?;
+    if needs_more_tests(matrix, &row, spec) {
+        drop_chance_failures(runnable, &matrix.hidden, &mut row)?;
     }
+    Ok(row)
 }
 
-/// Repeats the failures in the last row that the mutant's header does not name yet, and counts a
-/// test as passed if it ever passes. A mistake that depends on a race or on hash order fails some
-/// tests only by chance, and naming one of these would make `verify` flaky.
+/// Repeats the failures in `row` that the mutant's header does not name yet, and counts a test as
+/// passed if it ever passes. A mistake that depends on a race or on hash order fails some tests
+/// only by chance, and naming one of these would make `verify` flaky.
 fn drop_chance_failures(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    mutant: &PreparedMutant,
-    matrix: &mut Matrix,
-) {
-    let Some(row) = matrix.rows.last_mut() else {
-        return;
-    };
-    for (column, name) in matrix.hidden.iter().enumerate() {
-        let test = binary.tests.iter().find(|test| test.name == *name);
-        let cases = |count| {
-            let tests = std::iter::repeat_n(test, count).flatten();
-            exercise.cases(tests, mutant.selector())
-        };
+    runnable: &Runnable<'_>,
+    hidden: &[String],
+    row: &mut MatrixRow,
+) -> Result<(), String> {
+    for (column, name) in hidden.iter().enumerate() {
+        let case = runnable.cases(|test| test.name == *name).remove(0);
         let results = match row.ends[column] {
             _ if row.named[column] => continue,
-            Status::Failed | Status::Panicked => run_once(exercise, binary, &cases(REPEATS)),
-            Status::TimedOut => run_with_longer_deadline(exercise, binary, &cases(1)),
+            Status::Failed | Status::Panicked => runnable.run(&vec![case; REPEATS])?,
+            Status::TimedOut => vec![runnable.retry(&case)?],
             _ => continue,
         };
-        match results {
-            Ok(results) if results.iter().any(|it| it.status == Status::Passed) => {
-                row.ends[column] = Status::Passed;
-                row.kills[column] = false;
-            }
-            Ok(_) => {}
-            Err(error) => matrix.troubles.push(format!("{}: {error}", mutant.name)),
+        if results.iter().any(|it| it.status == Status::Passed) {
+            row.ends[column] = Status::Passed;
+            row.kills[column] = false;
         }
     }
+    Ok(())
 }
 
-/// Runs the tests selected by `is_wanted` on a mutant, and adds its row.
-fn add_row(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
+/// Runs the tests that `is_wanted` selects by name, and returns a row with the `hidden` columns.
+fn row(
+    runnable: &Runnable<'_>,
     mutant: &PreparedMutant,
-    is_wanted: &dyn Fn(&StagedTest) -> bool,
-    matrix: &mut Matrix,
-) {
-    let wanted = binary.tests.iter().filter(|test| is_wanted(test));
-    let cases = exercise.cases(wanted, mutant.selector());
-    let options = Grading {
-        shrink: false,
-        ..exercise.options.grading.clone()
-    };
-    options.report_step(exercise.name(), "testing mutants");
-    let ran = exercise.run(binary, &cases, &options).and_then(|mut ran| {
+    hidden: &[String],
+    is_wanted: impl Fn(&String) -> bool,
+) -> Result<MatrixRow, String> {
+    let exercise = runnable.exercise;
+    let grading = &exercise.options.grading;
+    grading.report_step(exercise.name(), "testing mutants");
+    let is_named = |test: &String| mutant.killed_by.contains(test);
+    let cases = runnable.cases(|test| is_wanted(&test.name));
+    let mut results = BTreeMap::new();
+    let mut public_kills = 0;
+    for (case, mut result) in cases.iter().zip(runnable.run_in_parallel(&cases)?) {
         // As in `verify`, a busy machine must not make a header look wrong.
-        for (case, result) in cases.iter().zip(&mut ran) {
-            let is_unexpected_timeout = result.status == Status::TimedOut
-                && mutant.dies_by != DiesBy::Timeout
-                && mutant.killed_by.contains(&result.name);
-            if is_unexpected_timeout {
-                let case = std::slice::from_ref(case);
-                *result = run_with_longer_deadline(exercise, binary, case)?.remove(0);
-            }
+        let may_hang = mutant.dies_by == DiesBy::Timeout || !is_named(&result.name);
+        if result.status == Status::TimedOut && !may_hang {
+            result = runnable.retry(case)?;
         }
-        Ok(ran)
-    });
-    let ran = match ran {
-        Ok(ran) => ran,
-        Err(error) => {
-            matrix.troubles.push(format!("{}: {error}", mutant.name));
-            return;
+        if case.test.suite == HIDDEN {
+            results.insert(result.name.clone(), result);
+        } else if result.status != Status::Passed {
+            public_kills += 1;
         }
+    }
+
+    let end = |test| results.get(test).map_or(Status::NotRun, |it| it.status);
+    let ends: Vec<Status> = hidden.iter().map(end).collect();
+    // If the header names no test yet, any kind of failure counts as a kill.
+    let ways: &[DiesBy] = match mutant.killed_by[..] {
+        [] => &[DiesBy::Panic, DiesBy::Timeout],
+        _ => &[mutant.dies_by],
     };
-    let of_suite = |suite: &'static str| {
-        let ran = cases.iter().zip(&ran);
-        ran.filter(move |(case, _)| case.test.suite == suite)
-            .map(|(_, result)| result)
-    };
-    let ended = |test: &String| {
-        let mut results = of_suite(HIDDEN);
-        let result = results.find(|result| result.name == *test);
-        result.map_or(Status::NotRun, |result| result.status)
-    };
-    let killed = |test: &String| {
-        // If the header names no test yet, any kind of failure counts as a kill.
-        let any_way = [DiesBy::Assertion, DiesBy::Panic, DiesBy::Timeout];
-        let dies = |result: &TestResult| {
-            if mutant.killed_by.is_empty() {
-                any_way.iter().any(|way| dies(*way, result))
-            } else {
-                dies(mutant.dies_by, result)
-            }
-        };
-        of_suite(HIDDEN).any(|result| result.name == *test && dies(result))
-    };
-    let public_kills = of_suite(PUBLIC)
-        .filter(|result| result.status != Status::Passed)
-        .count();
-    let results = of_suite(HIDDEN).map(|result| (result.name.clone(), result.clone()));
+    let kills = |end: &Status| ways.iter().any(|way| dies(*way, *end));
     let costs = match mutant.breaks {
         Some(_) => Cost::Fails,
         None => mutant.costs.unwrap_or_default(),
     };
-    matrix.rows.push(MatrixRow {
-        points: score::points_of(exercise.kit.spec(), &results.collect()),
+    Ok(MatrixRow {
+        mutant: mutant.name.clone(),
+        kills: ends.iter().map(kills).collect(),
+        ends,
+        named: hidden.iter().map(is_named).collect(),
+        names_missing_test: mutant.killed_by.iter().any(|test| !hidden.contains(test)),
+        public_kills,
+        points: score::points_of(exercise.kit.spec(), &results),
         dies_by: mutant.dies_by,
         costs,
         says_cost: mutant.costs == Some(costs),
-        ends: matrix.hidden.iter().map(ended).collect(),
-        mutant: mutant.name.clone(),
-        kills: matrix.hidden.iter().map(killed).collect(),
-        named: matrix
-            .hidden
-            .iter()
-            .map(|test| mutant.killed_by.contains(test))
-            .collect(),
-        names_missing_test: mutant
-            .killed_by
-            .iter()
-            .any(|test| !matrix.hidden.contains(test)),
-        public_kills,
-    });
+    })
 }

@@ -4,13 +4,12 @@
 use std::fmt::Write as _;
 
 use verdict::course::{Course, CourseError};
-use verdict::grade::{HIDDEN, TestBinary};
+use verdict::grade::HIDDEN;
 use verdict::report::sanitize::{self, Limit};
-use verdict::stage::Names;
 
 use super::opening::{open, resolve_names};
 use crate::report::ExerciseReport;
-use crate::under_test::{BuildError, ExerciseUnderTest, Options, PreparedMutant, build_tests};
+use crate::under_test::{ExerciseUnderTest, Options, Runnable};
 
 /// The messages of one exercise's hidden tests.
 #[derive(Debug)]
@@ -54,30 +53,23 @@ pub fn messages(
 }
 
 fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), String> {
-    let build = |files, names: &Names| {
-        let built = build_tests(exercise, files, &[(HIDDEN, &exercise.kit.hidden)], names);
-        built.map_err(BuildError::into_message)
-    };
+    let suites = [(HIDDEN, &exercise.kit.hidden)];
     let folded = exercise.fold(exercise.mutants.iter());
-    let shared = build(&folded, &exercise.names)?;
+    let shared = Runnable::build(exercise, &folded, &suites).map_err(|error| error.to_string())?;
     let mut silent = Vec::new();
     for test in exercise.kit.hidden.names() {
         let mutants = exercise.mutants.iter();
         let mutants = mutants.filter(|mutant| mutant.killed_by.iter().any(|name| name == test));
         // Prefer a mutant that needs no extra build, and then the one most specific to this test.
         let mutant = mutants.min_by_key(|mutant| (!mutant.is_folded(), mutant.killed_by.len()));
-        let shown = match mutant {
-            Some(mutant) if mutant.is_folded() => failure_entry(exercise, &shared, test, mutant)?,
-            Some(mutant) => {
-                let own = build(&mutant.files, &Names::fresh())?;
-                failure_entry(exercise, &own, test, mutant)?
+        if let Some(mutant) = mutant {
+            let runnable = shared.switch_or_build(mutant, &suites);
+            if let Some(message) = message_of(test, &runnable.map_err(|it| it.to_string())?)? {
+                *text += &format!("\n{test} on {}\n    {message}\n", mutant.file);
+                continue;
             }
-            None => None,
-        };
-        match shown {
-            Some(shown) => text.push_str(&shown),
-            None => silent.push(format!("`{test}`")),
         }
+        silent.push(format!("`{test}`"));
     }
     if silent.is_empty() {
         return Ok(());
@@ -86,27 +78,15 @@ fn write_all(exercise: &ExerciseUnderTest, text: &mut String) -> Result<(), Stri
     Err(format!("no mutant that was tried fails {silent}"))
 }
 
-/// Runs `test` on `mutant`, and returns its entry in the listing, or `None` if it passes.
-fn failure_entry(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    test: &str,
-    mutant: &PreparedMutant,
-) -> Result<Option<String>, String> {
-    let staged = binary.tests.iter().filter(|staged| staged.name == test);
-    let cases = exercise.cases(staged, mutant.selector());
+/// Runs `test`, and returns its message as the listing shows it, or `None` if it passes.
+fn message_of(test: &str, runnable: &Runnable<'_>) -> Result<Option<String>, String> {
     let options = verdict::grade::Options {
         shrink: true,
-        ..exercise.options.grading.clone()
+        ..runnable.exercise.options.grading.clone()
     };
-    let results = exercise.run(binary, &cases, &options)?;
+    let results = runnable.run_with(&runnable.cases(|it| it.name == test), &options)?;
     let failed = results.into_iter().find(|result| !result.passed());
     Ok(failed.map(|result| {
-        let lines = sanitize::lines(&result.message.unwrap_or_default(), Limit::MESSAGE);
-        format!(
-            "\n{test} on {}\n    {}\n",
-            mutant.file,
-            lines.join("\n    ")
-        )
+        sanitize::lines(&result.message.unwrap_or_default(), Limit::MESSAGE).join("\n    ")
     }))
 }

@@ -2,75 +2,57 @@
 //! mutant. The same binary also runs the public tests and the handout's example on the reference.
 
 use rules::source::Place;
-use verdict::grade::{HIDDEN, TestBinary};
+use verdict::grade::{Case, HIDDEN};
 use verdict::score::{Status, TestResult};
-use verdict::stage::Names;
+use verdict::stage::StagedTest;
 
 use super::outcome::Outcome;
-use super::second_run::{passes_in_time, run_once, run_with_retry};
 use crate::mutant::DiesBy;
 use crate::report::{Breach, ExerciseReport, Law};
 use crate::under_test::{
-    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, UNSWITCHED, build_tests,
-    build_tests_with_probes,
+    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, Runnable, UNSWITCHED,
+    build_tests,
 };
 
 /// The binary that the reference and most mutants share.
-#[derive(Default)]
-pub(super) struct Shared {
-    /// The binary, unless it could not be built.
-    pub(super) binary: Option<TestBinary>,
-    /// The indices of the mutants in the binary.
-    pub(super) indices: Vec<usize>,
+pub(super) struct Shared<'a> {
+    pub(super) reference: Runnable<'a>,
+    /// The mutants in the binary.
+    pub(super) mutants: Vec<&'a PreparedMutant>,
     /// Whether the correct variants are in it too: they are left out if something does not compile.
     pub(super) has_variants: bool,
 }
 
-/// Builds one binary with all mutants that change only function bodies, and checks the reference in
-/// it against the contract, the public tests and the handout's example. Parts that do not compile
-/// are reported and left out.
-pub(super) fn prepare_shared(exercise: &ExerciseUnderTest) -> (Outcome, Shared) {
-    let mut outcome = Outcome::default();
-    let mut shared = Shared::default();
-    match build_shared(exercise, &mut shared, &mut outcome) {
-        Ok(binary) => {
-            outcome.fault = check_reference(exercise, &binary, &mut outcome).err();
-            shared.binary = Some(binary);
-        }
-        Err(BuildError::Internal(error)) => outcome.fault = Some(error),
-        // The error has already been reported.
-        Err(BuildError::Rejected(..)) => {}
-    }
-    (outcome, shared)
-}
-
-fn build_shared(
-    exercise: &ExerciseUnderTest,
-    shared: &mut Shared,
+/// Builds one binary with all mutants that change only function bodies, the contract's probes, the
+/// public tests and the handout's example. Parts that do not compile are reported and left out.
+pub(super) fn build_shared<'a>(
+    exercise: &'a ExerciseUnderTest,
     outcome: &mut Outcome,
-) -> Result<TestBinary, BuildError> {
-    let indices = &mut shared.indices;
+) -> Result<Option<Shared<'a>>, String> {
     let mut suites = exercise.suites().to_vec();
     suites.extend(exercise.example.iter().map(|it| (HANDOUT, &it.suite)));
     let probes = Some(exercise.kit.probes.code.as_str());
-    let build = |files, suites: &[_]| {
-        build_tests_with_probes(exercise, files, suites, probes, &exercise.names)
+    let build = |files, suites: &[_]| build_tests(exercise, files, suites, probes);
+    let shared = |binary, mutants, has_variants| Shared {
+        reference: Runnable::new(exercise, binary),
+        mutants,
+        has_variants,
     };
-    indices
-        .extend((0..exercise.mutants.len()).filter(|&index| exercise.mutants[index].is_folded()));
+    let mut mutants: Vec<_> = exercise
+        .mutants
+        .iter()
+        .filter(|it| it.is_folded())
+        .collect();
 
     // Usually everything compiles together.
     let failure = match build(&exercise.folded, &suites) {
+        Ok(binary) => return Ok(Some(shared(binary, mutants, true))),
         Err(BuildError::Rejected(failure, _)) => failure,
-        built => {
-            shared.has_variants = built.is_ok();
-            return built;
-        }
+        Err(BuildError::Internal(error)) => return Err(error),
     };
-    let rejected = Err(BuildError::Rejected(String::new(), None));
     // Check 1 reports a reference that is refused, or does not compile with the hidden tests.
     let Ok(reference) = &exercise.reference else {
-        return rejected;
+        return Ok(None);
     };
 
     // Otherwise, compile each suite and each mutant separately to find the culprits.
@@ -78,37 +60,38 @@ fn build_shared(
     for (name, suite) in suites {
         match build(reference, &[(name, suite)]) {
             Ok(_) => fitting.push((name, suite)),
-            Err(BuildError::Rejected(..)) if name == HIDDEN => return rejected,
+            Err(BuildError::Rejected(..)) if name == HIDDEN => return Ok(None),
             Err(BuildError::Rejected(failure, place)) => {
-                outcome
-                    .breaches
-                    .push(broken_suite(exercise, name, &failure, place));
+                let breach = broken_suite(exercise, name, &failure, place);
+                outcome.breaches.push(breach);
             }
-            Err(error) => return Err(error),
+            Err(BuildError::Internal(error)) => return Err(error),
         }
     }
-    indices.retain(|index| {
-        let mutant = &exercise.mutants[*index];
-        let failure = match build_tests(exercise, &mutant.files, &[], &Names::fresh()) {
-            Err(BuildError::Rejected(failure, _)) => failure,
-            _ => return true,
-        };
-        outcome.breaches.push(does_not_compile(mutant, &failure));
-        false
-    });
+    for mutant in std::mem::take(&mut mutants) {
+        let built = Runnable::build(exercise, &mutant.files, &[]);
+        if outcome
+            .require_build(Law::Mutants, mutant, built)?
+            .is_some()
+        {
+            mutants.push(mutant);
+        }
+    }
 
     // Build the binary again without them.
-    let folded = exercise.fold(indices.iter().map(|index| &exercise.mutants[*index]));
-    let built = build(&folded, &fitting);
-    if let Err(BuildError::Rejected(..)) = &built {
-        let message = format!(
-            "do not compile in one binary with the contract's conformance probes, the public \
-             tests and the handout's example, though each compiles alone: {failure}"
-        );
-        let breach = Breach::new(Law::Mutants, "the mutants", message);
-        outcome.breaches.push(breach);
+    let folded = exercise.fold(mutants.iter().copied());
+    match build(&folded, &fitting) {
+        Ok(binary) => Ok(Some(shared(binary, mutants, false))),
+        Err(BuildError::Rejected(..)) => {
+            let message = format!(
+                "do not compile in one binary with the contract's conformance probes, the public \
+                 tests and the handout's example, though each compiles alone: {failure}"
+            );
+            outcome.breach(Law::Mutants, "the mutants", message);
+            Ok(None)
+        }
+        Err(BuildError::Internal(error)) => Err(error),
     }
-    built
 }
 
 /// Describes a suite that does not compile with the reference because of an error at `place`.
@@ -141,38 +124,6 @@ fn broken_suite(
     }
 }
 
-/// Checks the mutant at `index`, which is in the shared binary.
-pub(super) fn check_folded(
-    exercise: &ExerciseUnderTest,
-    index: usize,
-    binary: &TestBinary,
-) -> Outcome {
-    let mut outcome = Outcome::default();
-    let mutant = &exercise.mutants[index];
-    outcome.counts.folded += 1;
-    outcome.fault = check(exercise, binary, mutant, &mut outcome).err();
-    outcome
-}
-
-/// Builds one mutant alone and checks it.
-pub(super) fn check_alone(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> Outcome {
-    let mut outcome = Outcome::default();
-    // The compiler generates no code for the tests that are never called.
-    let mut named = exercise.kit.hidden.clone();
-    named
-        .tests
-        .retain(|test| mutant.killed_by.contains(&test.name));
-    let suites = [(HIDDEN, &named), (PUBLIC, &exercise.public)];
-    match build_tests(exercise, &mutant.files, &suites, &Names::fresh()) {
-        Ok(binary) => outcome.fault = check(exercise, &binary, mutant, &mut outcome).err(),
-        Err(BuildError::Internal(error)) => outcome.fault = Some(error),
-        Err(BuildError::Rejected(failure, _)) => {
-            outcome.breaches.push(does_not_compile(mutant, &failure));
-        }
-    }
-    outcome
-}
-
 /// Reports the hidden tests that no mutant's header names (check 4). Check 3 proves that the named
 /// tests do kill the mutant.
 pub(super) fn check_idle_tests(
@@ -199,32 +150,25 @@ pub(super) fn check_idle_tests(
     }
 }
 
-fn does_not_compile(mutant: &PreparedMutant, failure: &str) -> Breach {
-    let message = format!("does not compile: {failure}");
-    Breach::new(Law::Mutants, &mutant.file, message)
-}
-
 /// Runs the public tests and the handout's example on the reference. Fails if the sandbox does.
-fn check_reference(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
+pub(super) fn check_reference(
+    reference: &Runnable<'_>,
     outcome: &mut Outcome,
 ) -> Result<(), String> {
-    let tests = binary.tests.iter().filter(|test| test.suite != HIDDEN);
-    let cases = exercise.cases(tests, UNSWITCHED);
-    let results = run_with_retry(exercise, binary, &cases)?;
+    let cases = reference.cases(|test| test.suite != HIDDEN);
+    let results = reference.run_with_retry(&cases)?;
     for (case, result) in cases.iter().zip(results) {
         if result.status == Status::Passed {
             continue;
         }
-        let failure = result.message.unwrap_or_default();
         let breach = if case.test.suite == HANDOUT {
-            let place = exercise.example.as_ref().map(|example| example.place(1));
+            let failure = result.message.unwrap_or_default();
+            let place = reference.exercise.example.as_ref().map(|it| it.place(1));
             let message = format!("the usage example fails: {failure}");
             Breach::new(Law::Handout, place.unwrap_or_default(), message)
         } else {
             outcome.observations.reference_fails_public_test = true;
-            failed_public_test(&result.name, &failure)
+            failed_public_test(&result)
         };
         outcome.breaches.push(breach);
     }
@@ -232,52 +176,90 @@ fn check_reference(
 }
 
 /// Describes a public test that fails on the reference.
-pub(super) fn failed_public_test(test: &str, failure: &str) -> Breach {
+pub(super) fn failed_public_test(result: &TestResult) -> Breach {
+    let test = &result.name;
+    let failure = result.message.as_deref().unwrap_or_default();
     let message = format!("fails on the reference: {failure}");
     Breach::new(Law::Reference, format!("public test {test}"), message)
 }
 
-/// Runs a mutant's own tests and the public ones. Fails if the sandbox does.
-fn check(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
+/// Runs a mutant's own tests and the public ones, in the `shared` binary if it is there.
+pub(super) fn check<'a>(
+    exercise: &'a ExerciseUnderTest,
     mutant: &PreparedMutant,
+    shared: Option<Runnable<'a>>,
     outcome: &mut Outcome,
 ) -> Result<(), String> {
-    let named = binary
-        .tests
-        .iter()
-        .filter(|test| test.suite == HIDDEN && mutant.killed_by.contains(&test.name));
-    let cases = exercise.cases(named, mutant.selector());
-    let mut results = match mutant.dies_by {
-        DiesBy::Timeout => run_once(exercise, binary, &cases)?,
-        DiesBy::Assertion | DiesBy::Panic => run_with_retry(exercise, binary, &cases)?,
+    outcome.counts.folded += usize::from(shared.is_some());
+    let built = shared.map_or_else(|| build_alone(exercise, mutant), Ok);
+    let Some(runnable) = outcome.require_build(Law::Mutants, mutant, built)? else {
+        return Ok(());
     };
-    results.retain(|result| !dies(mutant.dies_by, result));
-    let survivals = results
-        .iter()
-        .map(|result| describe_survival(mutant, result));
+    let cases = runnable.cases(|it| it.suite == HIDDEN && mutant.killed_by.contains(&it.name));
+    let mut results = match mutant.dies_by {
+        DiesBy::Timeout => runnable.run(&cases)?,
+        DiesBy::Assertion | DiesBy::Panic => runnable.run_with_retry(&cases)?,
+    };
+    results.retain(|result| !dies(mutant.dies_by, result.status));
+    let survivals = results.iter().map(|it| describe_survival(mutant, it));
     outcome.breaches.extend(survivals);
+
     // It only matters whether any public test fails, so they all share one process.
-    let is_caught = match binary.wholes.iter().find(|whole| whole.suite == PUBLIC) {
-        Some(public_tests) => !passes_in_time(exercise, binary, public_tests, mutant)?,
+    let is_caught = match runnable.binary.wholes.iter().find(|it| it.suite == PUBLIC) {
+        Some(public_tests) => !passes_in_time(&runnable, public_tests, mutant)?,
         None => false,
     };
     outcome.counts.tried += 1;
     outcome.counts.killed += usize::from(results.is_empty());
     outcome.counts.unseen_by_public += usize::from(!is_caught);
     if is_caught {
-        outcome
-            .observations
-            .caught_publicly
-            .push(mutant.name.clone());
+        let caught = &mut outcome.observations.caught_publicly;
+        caught.push(mutant.name.clone());
     }
     Ok(())
 }
 
-/// Whether the test failed in a way that the mutant's header accepts as a kill.
-pub(super) fn dies(by: DiesBy, result: &TestResult) -> bool {
-    match result.status {
+fn build_alone<'a>(
+    exercise: &'a ExerciseUnderTest,
+    mutant: &PreparedMutant,
+) -> Result<Runnable<'a>, BuildError> {
+    // The compiler generates no code for the tests that are never called.
+    let mut named = exercise.kit.hidden.clone();
+    named.tests.retain(|it| mutant.killed_by.contains(&it.name));
+    let suites = [(HIDDEN, &named), (PUBLIC, &exercise.public)];
+    Runnable::build(exercise, &mutant.files, &suites)
+}
+
+/// Whether `mutant` passes `test`. If the mutant hangs, a second run only wastes time. So after a
+/// timeout the reference runs first: if it needs at most a third of the deadline, the machine is
+/// not too busy, and the timeout counts.
+fn passes_in_time(
+    runnable: &Runnable<'_>,
+    test: &StagedTest,
+    mutant: &PreparedMutant,
+) -> Result<bool, String> {
+    let case = runnable.case(test);
+    let status = runnable.run_case(case.clone())?.status;
+    if status != Status::TimedOut {
+        return Ok(status == Status::Passed);
+    }
+
+    // Only the shared binary contains the reference.
+    if mutant.is_folded() {
+        let on_reference = Case {
+            deadline: case.deadline / 3,
+            ..runnable.switch(UNSWITCHED).case(test)
+        };
+        if runnable.run_case(on_reference)?.passed() {
+            return Ok(false);
+        }
+    }
+    Ok(runnable.retry(&case)?.passed())
+}
+
+/// Whether a test that ends with `status` kills a mutant whose header has this `Dies by:` line.
+pub(super) fn dies(by: DiesBy, status: Status) -> bool {
+    match status {
         Status::Failed => true,
         Status::Panicked => by == DiesBy::Panic,
         Status::TimedOut => by == DiesBy::Timeout,

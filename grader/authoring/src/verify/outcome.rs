@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use crate::report::{Breach, Counts, ExerciseReport, Law};
+use crate::under_test::{BuildError, PreparedMutant, Runnable};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outcome {
@@ -29,6 +30,23 @@ impl Outcome {
     /// Notes a breach of `law` by `culprit`.
     pub(super) fn breach(&mut self, law: Law, culprit: impl Into<String>, message: String) {
         self.breaches.push(Breach::new(law, culprit, message));
+    }
+
+    /// Returns what was `built` of `patch`, or notes a breach of `law` if it does not compile.
+    pub(super) fn require_build<'a>(
+        &mut self,
+        law: Law,
+        patch: &PreparedMutant,
+        built: Result<Runnable<'a>, BuildError>,
+    ) -> Result<Option<Runnable<'a>>, String> {
+        match built {
+            Ok(runnable) => Ok(Some(runnable)),
+            Err(BuildError::Internal(error)) => Err(error),
+            Err(BuildError::Rejected(why, _)) => {
+                self.breach(law, &patch.file, format!("does not compile: {why}"));
+                Ok(None)
+            }
+        }
     }
 
     /// Merges this outcome into the results of its exercise.

@@ -8,6 +8,7 @@ use verdict::score::Status;
 
 use super::costs::{cost_of, fails_without_a_rule, spec_for_header};
 use super::measured_costs;
+use super::mutants::dies;
 use super::rows::{Matrix, MatrixRow};
 use crate::mutant::{Cost, DiesBy, Mutant, load_folder, with_fields};
 
@@ -145,12 +146,7 @@ fn names_only_killers(row: &MatrixRow) -> bool {
 
 /// Returns the columns of the tests that a header with this `Dies by:` line may name.
 fn killers(row: &MatrixRow, dies_by: DiesBy) -> Vec<usize> {
-    let kills = |column: &usize| match row.ends[*column] {
-        Status::Failed => true,
-        Status::Panicked => dies_by == DiesBy::Panic,
-        Status::TimedOut => dies_by == DiesBy::Timeout,
-        _ => false,
-    };
+    let kills = |column: &usize| dies(dies_by, row.ends[*column]);
     (0..row.ends.len()).filter(kills).collect()
 }
 

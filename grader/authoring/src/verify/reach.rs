@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use rules::source::{Files, ROOT_FILE};
 use sandbox::{Ask, Runner};
-use verdict::grade::{Options, TestBinary, runner_spec};
+use verdict::grade::runner_spec;
 
 use crate::mutant::PROBE;
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::Runnable;
 
 /// The number that selects the reference with its probes.
 pub(super) const PROBED: u32 = u32::MAX;
@@ -33,19 +33,19 @@ fn {PROBE}(site: usize) {{
 pub(super) struct Reach(Vec<Option<BTreeSet<usize>>>);
 
 impl Reach {
-    pub(super) fn measure(
-        exercise: &ExerciseUnderTest,
-        binary: &TestBinary,
-        options: &Options,
-    ) -> Result<Self, String> {
-        let spec = runner_spec(&exercise.kit, binary.binary.path(), options);
+    pub(super) fn measure(runnable: &Runnable<'_>) -> Result<Self, String> {
+        let Runnable {
+            exercise, binary, ..
+        } = runnable;
+        let options = exercise.options.without_shrinking();
+        let spec = runner_spec(&exercise.kit, binary.binary.path(), &options);
         let mut runner = Runner::open(&spec).map_err(|error| error.to_string())?;
         let mut tests = Vec::new();
         for test in &binary.tests {
             let ask = Ask {
                 id: test.id,
                 mutant: PROBED.into(),
-                deadline: exercise.kit.case(test, PROBED).deadline,
+                deadline: runnable.case(test).deadline,
             };
             let seen = runner.run(&ask).map_err(|error| error.to_string())?;
             let sites: BTreeSet<usize> = seen

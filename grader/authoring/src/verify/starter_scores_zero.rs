@@ -2,45 +2,34 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::Files;
-use verdict::grade::{self, BuildRequest, Built, HIDDEN, TestBinary, build, grade_ours};
+use verdict::grade::{self, Built, grade_ours};
 use verdict::score::{self, Status};
 
 use super::lost_points::findings;
 use super::outcome::Outcome;
 use super::stub_values::called_by;
-use crate::report::{Breach, Law};
-use crate::under_test::ExerciseUnderTest;
+use crate::report::Law;
+use crate::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
 
 /// How many tests run at once. On an empty solution, many just sleep until their deadline.
 const PARALLEL_TESTS: usize = 12;
 
 /// Tries the starter and the default-value stub, and finds every test that either passes.
-pub(super) fn check(exercise: &ExerciseUnderTest) -> Outcome {
-    let mut outcome = Outcome::default();
-    let found = match try_empty_solutions(exercise) {
-        Ok(found) => found,
-        Err(error) => {
-            outcome.fault = Some(error);
-            return outcome;
-        }
-    };
+pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Result<(), String> {
+    let found = try_empty_solutions(exercise)?;
     for (test, names) in found.passed {
         let message = format!(
             "passes on {}{}",
             names.join(" and on "),
             remedy(exercise, &test, names.len())
         );
-        outcome
-            .breaches
-            .push(Breach::new(Law::Nothing, format!("test {test}"), message));
+        outcome.breach(Law::Nothing, format!("test {test}"), message);
         outcome.observations.vacuous_tests.push(test);
     }
     for (message, names) in found.unusable {
-        let breach = Breach::new(Law::Nothing, names.join(" and "), message);
-        outcome.breaches.push(breach);
+        outcome.breach(Law::Nothing, names.join(" and "), message);
     }
-    outcome
+    Ok(())
 }
 
 /// Explains why a test passes on an empty solution, and how to fix it.
@@ -89,44 +78,30 @@ fn try_empty_solutions(exercise: &ExerciseUnderTest) -> Result<Problems, String>
         // Check 1 reports the broken reference, from which both solutions are derived.
         return Ok(Problems::default());
     };
+    let build = |files| build_as_submission(exercise, files, Some(&exercise.kit.probes.code));
     // Most of the time goes to the compiler, so it runs once for both.
     if let Some(both) = &exercise.derived.both
-        && let Built::Ready(binary) = build_as_submission(exercise, both)?
+        && let Built::Ready(binary) = build(both)?
     {
-        return run_together(exercise, &binary);
+        return run_together(&Runnable::new(exercise, binary));
     }
     let found = grade_separately(exercise)?;
-    if !found.unusable.is_empty()
-        && !matches!(build_as_submission(exercise, reference)?, Built::Ready(_))
-    {
+    if !found.unusable.is_empty() && !matches!(build(reference)?, Built::Ready(_)) {
         return Ok(Problems::default());
     }
     Ok(found)
 }
 
-/// Builds sources with the conformance probes of the contract, as a submission is.
-fn build_as_submission(exercise: &ExerciseUnderTest, files: &Files) -> Result<Built, String> {
-    let request = BuildRequest {
-        files,
-        suites: &[(HIDDEN, &exercise.kit.hidden)],
-        probes: Some(&exercise.kit.probes.code),
-        own_name: None,
-        names: &exercise.names,
-    };
-    build(&exercise.kit, &request, exercise.options.grading.profile)
-        .map_err(|error| error.to_string())
-}
-
 /// Runs every hidden test on each of the two in their shared binary.
-fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Problems, String> {
+fn run_together(both: &Runnable<'_>) -> Result<Problems, String> {
+    let exercise = both.exercise;
     let mut found = Problems::default();
     let options = grade::Options {
         jobs: PARALLEL_TESTS,
         ..exercise.options.for_mutants()
     };
-    for (place, (name, _)) in exercise.derived.each.iter().enumerate() {
-        let cases = exercise.cases(&binary.tests, place as u32);
-        for result in exercise.run(binary, &cases, &options)? {
+    for (number, (name, _)) in (0..).zip(&exercise.derived.each) {
+        for result in both.run_with(&both.switch(number).cases(|_| true), &options)? {
             if result.status == Status::Passed {
                 found.record_pass(name, &result.name);
             }
@@ -139,12 +114,8 @@ fn run_together(exercise: &ExerciseUnderTest, binary: &TestBinary) -> Result<Pro
 fn grade_separately(exercise: &ExerciseUnderTest) -> Result<Problems, String> {
     let mut found = Problems::default();
     for (name, admitted) in &exercise.derived.each {
-        let verdict = grade_ours(
-            &exercise.kit,
-            admitted,
-            None,
-            &exercise.options.single_job(),
-        );
+        let options = exercise.options.single_job();
+        let verdict = grade_ours(&exercise.kit, admitted, None, &options);
         match verdict.outcome {
             score::Outcome::Graded => {
                 let tests = verdict.criteria.iter().flat_map(|row| &row.tests);

@@ -1,16 +1,15 @@
 //! What can be checked without compiling: handout, lesson, contract, errata, concepts, and
 //! whether anything is still to be filled in.
 
-use std::path::Path;
-
 use rules::contract::{self, Contract};
 use verdict::course::{Course, Exercise};
 
 use super::uses;
 use crate::concepts::{self, Concepts};
 use crate::errata::{self, Errata};
+use crate::generated::relative_path;
 use crate::handout::{self, Handout, HandoutBreach, Passage};
-use crate::report::{ExerciseReport, Law};
+use crate::report::{Breach, ExerciseReport, Law};
 use crate::{lesson, public_tests, scaffold};
 
 /// Runs the static checks of one exercise.
@@ -40,12 +39,12 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
 fn check_placeholders(course: &Course, name: &str, report: &mut ExerciseReport) {
     let places = scaffold::unfilled(course, name).into_iter();
     let places: Vec<String> = places
-        .map(|place| {
+        .map(|it| {
             format!(
                 "{}:{}: {}",
-                relative_path(&place.path, course),
-                place.line,
-                place.text
+                relative_path(course, &it.path),
+                it.line,
+                it.text
             )
         })
         .collect();
@@ -60,36 +59,29 @@ fn check_placeholders(course: &Course, name: &str, report: &mut ExerciseReport) 
 
 fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     let path = exercise.handout_path();
-    let culprit = relative_path(&path, course);
+    let culprit = relative_path(course, &path);
     let handout = match Handout::read(&path) {
         Ok(handout) => handout,
         Err(error) => return report.breach(Law::Handout, &culprit, error.to_string()),
     };
     // Opening the exercise reports a contract or a public test that cannot be read.
     let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
-    for breach in handout::check_length(&handout, exercise.spec.handout_words) {
-        report_breach(Law::Length, breach, &culprit, report);
-    }
+    let too_long = handout::check_length(&handout, exercise.spec.handout_words);
+    report
+        .breaches
+        .extend(in_page(Law::Length, &culprit, too_long));
     for error in public_tests::faults(&exercise.public_files().unwrap_or_default(), &handout) {
         report.breach(Law::PublicTests, &error.place, error.message);
     }
-    let found = handout::check(
-        &handout,
-        &exercise.spec,
-        &contract,
-        &exercise.folder,
-        course.root(),
-    );
+    let folder = &exercise.folder;
+    let mut found = handout::check(&handout, &exercise.spec, &contract, folder, course.root());
     // If the example's section is missing, that has already been reported.
-    let has_section = !handout.section(3).iter().all(Passage::is_empty);
-    let example = if has_section {
-        handout.usage_example().err()
-    } else {
-        None
-    };
-    for breach in found.into_iter().chain(example) {
-        report_breach(Law::Handout, breach, &culprit, report);
+    if !handout.section(3).iter().all(Passage::is_empty) {
+        found.extend(handout.usage_example().err());
     }
+    report
+        .breaches
+        .extend(in_page(Law::Handout, &culprit, found));
 }
 
 /// Checks the lesson and the quiz. An exercise without a lesson may predate the rules for quizzes,
@@ -98,7 +90,7 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     let Some(path) = lesson::path_of(exercise) else {
         return;
     };
-    let culprit = relative_path(&path, course);
+    let culprit = relative_path(course, &path);
     let text = match Handout::read(&path) {
         Ok(text) => text,
         Err(error) => {
@@ -106,19 +98,23 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
             return report.breach(Law::Handout, &culprit, message);
         }
     };
-    for breach in lesson::check(&text, course, exercise) {
-        report_breach(Law::Handout, breach, &culprit, report);
-    }
-    let spec = relative_path(&exercise.spec_path(), course);
-    for breach in lesson::quiz::check(&exercise.spec.quiz) {
-        report_breach(Law::Handout, breach, &spec, report);
-    }
+    let found = lesson::check(&text, course, exercise);
+    report
+        .breaches
+        .extend(in_page(Law::Handout, &culprit, found));
+    let spec = relative_path(course, &exercise.spec_path());
+    let found = lesson::quiz::check(&exercise.spec.quiz);
+    report.breaches.extend(in_page(Law::Handout, &spec, found));
 }
 
-fn report_breach(law: Law, breach: HandoutBreach, handout: &str, report: &mut ExerciseReport) {
-    let line = breach.line.map_or(String::new(), |line| format!(":{line}"));
-    let message = format!("{}; {}", breach.message, breach.remedy);
-    report.breach(law, &format!("{handout}{line}"), message);
+/// Turns the problems that were `found` in the file at `path` into breaches of `law`.
+pub(super) fn in_page(law: Law, path: &str, found: Vec<HandoutBreach>) -> Vec<Breach> {
+    let breach = |it: HandoutBreach| {
+        let line = it.line.map_or(String::new(), |line| format!(":{line}"));
+        let message = format!("{}; {}", it.message, it.remedy);
+        Breach::new(law, format!("{path}{line}"), message)
+    };
+    found.into_iter().map(breach).collect()
 }
 
 fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
@@ -136,7 +132,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     let mut syllabus = match Contract::load(&exercise.syllabus_path()) {
         Ok(syllabus) => syllabus,
         Err(error) => {
-            let culprit = relative_path(&exercise.syllabus_path(), course);
+            let culprit = relative_path(course, &exercise.syllabus_path());
             return report.breach(Law::Errata, &culprit, error.to_string());
         }
     };
@@ -158,7 +154,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     });
     let files = errata::files_of(course, &exercise.name);
     let own = course.errata_path_of(&exercise.name);
-    let culprit = relative_path(files.first().unwrap_or(&own), course);
+    let culprit = relative_path(course, files.first().unwrap_or(&own));
     for message in errata::check(&differences, &syllabus.paths(), &of_contract, &entries) {
         report.breach(Law::Errata, &culprit, message);
     }
@@ -182,15 +178,8 @@ fn check_concepts(course: &Course, exercise: &Exercise, report: &mut ExerciseRep
         .iter()
         .map(|entry| entry.package.as_str())
         .collect();
-    let culprit = relative_path(&exercise.spec_path(), course);
+    let culprit = relative_path(course, &exercise.spec_path());
     for message in concepts::check(&exercise.spec, concepts.of(&exercise.name), &known) {
         report.breach(Law::Agreement, &culprit, message);
     }
-}
-
-fn relative_path(path: &Path, course: &Course) -> String {
-    path.strip_prefix(course.root())
-        .unwrap_or(path)
-        .display()
-        .to_string()
 }

@@ -8,12 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use rules::source::{Files, SourceTree};
 use serde_json::json;
 use verdict::course::{Exercise, Features, Step};
-use verdict::grade::TestBinary;
 use verdict::score::{self, Points, TestResult};
 
-use super::second_run::run_once;
 use crate::mutant::{self, Fit};
-use crate::under_test::{ExerciseUnderTest, PreparedMutant};
+use crate::under_test::{ExerciseUnderTest, Runnable};
 
 /// The folder of an exercise with the patches that remove a step.
 pub(super) const FOLDER: &str = "steps";
@@ -143,13 +141,9 @@ pub(super) fn functions_to_write(
 }
 
 /// Runs all hidden tests on a solution.
-pub(super) fn results_of(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    solution: &PreparedMutant,
-) -> Result<BTreeMap<String, TestResult>, String> {
-    let cases = exercise.cases(&binary.tests, solution.selector());
-    let results = run_once(exercise, binary, &cases)?.into_iter();
+pub(super) fn results_of(solution: &Runnable<'_>) -> Result<BTreeMap<String, TestResult>, String> {
+    let cases = solution.cases(|_| true);
+    let results = solution.run_in_parallel(&cases)?.into_iter();
     Ok(results.map(|it| (it.name.clone(), it)).collect())
 }
 
@@ -164,20 +158,16 @@ pub(super) fn record(exercise: &Exercise, results: &BTreeMap<String, TestResult>
 /// Returns a test of an essential rule that fails on a `solution` which lacks one function. If it
 /// is known which tests call that function, `callers` has their indices, and only those run.
 pub(super) fn test_that_needs(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    solution: &PreparedMutant,
+    solution: &Runnable<'_>,
     callers: Option<BTreeSet<usize>>,
 ) -> Result<Option<String>, String> {
-    let rules = &exercise.kit.spec().essential_rules;
-    for (index, test) in binary.tests.iter().enumerate() {
+    let rules = &solution.exercise.kit.spec().essential_rules;
+    for (index, test) in solution.binary.tests.iter().enumerate() {
         if rules.iter().any(|rule| rule.tests.contains(&test.name))
             && callers.as_ref().is_none_or(|it| it.contains(&index))
+            && !solution.run_case(solution.case(test))?.passed()
         {
-            let cases = exercise.cases([test], solution.selector());
-            if !run_once(exercise, binary, &cases)?[0].passed() {
-                return Ok(Some(test.name.clone()));
-            }
+            return Ok(Some(test.name.clone()));
         }
     }
     Ok(None)

@@ -12,10 +12,9 @@ use verdict::grade::HIDDEN;
 
 use super::costs::points_left;
 use super::digest::current_digest;
-use super::second_run::run_once;
 use crate::mutant::{self, Cost, Mutant};
 use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, build_each_mutant};
+use crate::under_test::{ExerciseUnderTest, Options, for_each_mutant};
 
 const FILE: &str = "mutants/syllabus-failures.json";
 
@@ -59,19 +58,13 @@ pub(super) fn measure(course: &Course, name: &str, options: &Options) -> Result<
     exercise.load_all_mutants().map_err(|it| it.to_string())?;
 
     let mut failures = BTreeMap::new();
-    let mut errors = Vec::new();
     let suites = [(HIDDEN, &exercise.kit.hidden)];
-    let build_errors = build_each_mutant(&exercise, &suites, |binary, mutant| {
-        let cases = exercise.cases(&binary.tests, mutant.selector());
-        match run_once(&exercise, binary, &cases) {
-            Ok(results) => {
-                let failed = results.into_iter().filter(|it| !it.passed());
-                failures.insert(mutant.name.clone(), failed.map(|it| it.name).collect());
-            }
-            Err(error) => errors.push(format!("{}: {error}", mutant.name)),
-        }
+    let errors = for_each_mutant(&exercise, &suites, |runnable, mutant| {
+        let results = runnable.run_in_parallel(&runnable.cases(|_| true))?;
+        let failed = results.into_iter().filter(|it| !it.passed());
+        failures.insert(mutant.name.clone(), failed.map(|it| it.name).collect());
+        Ok(())
     });
-    errors.extend(build_errors);
     if !errors.is_empty() {
         return Err(errors.join("\n"));
     }

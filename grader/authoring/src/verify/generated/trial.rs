@@ -4,12 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use rules::source::{Files, SourceTree};
 use verdict::compile::{Diagnostic, Side};
-use verdict::grade::{BuildRequest, Built, Case, HIDDEN, TestBinary, build};
+use verdict::grade::{Built, Case, TestBinary};
 
 use super::test_order::TestOrder;
 use super::timed_tests::{TimedResult, TimedTests};
 use crate::mutant::{self, Candidate, Fit, Generation};
-use crate::under_test::ExerciseUnderTest;
+use crate::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
 use crate::verify::reach::{self, PROBED, Reach};
 
 /// How many mutants share a binary: more make the compiler slow.
@@ -46,7 +46,7 @@ pub(super) fn try_all(
     for batch in pending.chunks(MUTANTS_PER_BINARY) {
         let mut viable: Numbered<'_> = (1..).zip(batch.iter().copied()).collect();
         let binary = compile(exercise, tree, generation, &mut viable)?;
-        fates.extend(run_tests(exercise, &binary, viable)?);
+        fates.extend(run_tests(&Runnable::new(exercise, binary), viable)?);
     }
     Ok(fates)
 }
@@ -67,15 +67,7 @@ fn compile(
             .collect();
         let mut files = mutant::fold(tree, &fits, &exercise.names.mutant_selector());
         reach::add_probe(&mut files, generation.sites);
-        let request = BuildRequest {
-            files: &files,
-            suites: &[(HIDDEN, &exercise.kit.hidden)],
-            probes: None,
-            own_name: None,
-            names: &exercise.names,
-        };
-        let built = build(&exercise.kit, &request, exercise.options.grading.profile);
-        match built.map_err(|error| error.to_string())? {
+        match build_as_submission(exercise, &files, None)? {
             Built::Ready(binary) => return Ok(binary),
             Built::Stopped(why) => return Err(why),
             Built::Rejected(errors) => {
@@ -105,35 +97,29 @@ fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
 }
 
 /// Runs each mutant with the tests that reach its change, most promising first, until one fails.
-fn run_tests(
-    exercise: &ExerciseUnderTest,
-    binary: &TestBinary,
-    mut pending: Numbered<'_>,
-) -> Result<Fates, String> {
-    let options = verdict::grade::Options {
-        shrink: false,
-        ..exercise.options.grading.clone()
-    };
+fn run_tests(shared: &Runnable<'_>, mut pending: Numbered<'_>) -> Result<Fates, String> {
+    let binary = &shared.binary;
+    let jobs = shared.exercise.options.grading.jobs;
     let run_test = |index: usize, numbers: &[u32], deadline| {
         let case = |number: &u32| Case {
             deadline,
-            ..exercise.kit.case(&binary.tests[index], *number)
+            ..shared.switch(*number).case(&binary.tests[index])
         };
         let cases: Vec<Case> = numbers.iter().map(case).collect();
-        let results = exercise.run(binary, &cases, &options)?;
+        let results = shared.run_in_parallel(&cases)?;
         Ok(results.into_iter().map(TimedResult::from).collect())
     };
-    let mut tests = TimedTests::new(binary.tests.len(), options.jobs, run_test)?;
+    let mut tests = TimedTests::new(binary.tests.len(), jobs, run_test)?;
 
     // The written mutants give a first idea of which tests cover which functions.
     let mut order = TestOrder::default();
-    for written in &exercise.mutants {
+    for written in &shared.exercise.mutants {
         let named = binary.tests.iter().enumerate();
         for (index, _) in named.filter(|(_, test)| written.killed_by.contains(&test.name)) {
             order.record(&written.fit, index, true);
         }
     }
-    let reach = Reach::measure(exercise, binary, &options)?;
+    let reach = Reach::measure(shared)?;
     let mut untried: BTreeMap<u32, BTreeSet<usize>> = pending
         .iter()
         .map(|(number, it)| (*number, reach.tests_at(it.site)))
@@ -153,7 +139,7 @@ fn run_tests(
             .keys()
             .copied()
             .filter(|next| untried[next].contains(&index));
-        let next: Vec<u32> = next.take(options.jobs.max(1)).collect();
+        let next: Vec<u32> = next.take(jobs.max(1)).collect();
         let rejected = tests.rejected(index, &next)?;
         for tried in next {
             let candidate = pending[&tried];

@@ -7,9 +7,8 @@ use rules::source::Files;
 use spacetime::story::{FOLDER, RECORDED, Recording};
 
 use crate::lesson::FILE as LESSON;
-
-const BEGIN: &str = "<!-- story: ";
-const END: &str = "<!-- end story -->";
+use crate::lesson::stories::{END, Embedded, START, embedded};
+use crate::markdown::replaced;
 
 /// Returns the expected content of each file, by its path inside the `exercise` folder.
 pub(super) fn derive(exercise: &Path, recordings: &[Recording]) -> Result<Files, String> {
@@ -32,20 +31,17 @@ pub(super) fn derive(exercise: &Path, recordings: &[Recording]) -> Result<Files,
 }
 
 fn with_figures(lesson: &str, recordings: &[Recording]) -> Result<String, String> {
-    let mut parts = lesson.split(BEGIN);
-    let mut text = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        let name = part.split_whitespace().next().unwrap_or_default();
-        let (_, rest) = part
-            .split_once(END)
-            .ok_or_else(|| format!("{LESSON} lacks `{END}` after the story `{name}`"))?;
+    let mut edits = Vec::new();
+    for Embedded { name, place, .. } in embedded(lesson) {
+        let place = place.ok_or(format!("{LESSON} lacks `{END}` after the story `{name}`"))?;
         let recording = recordings.iter().find(|it| it.narration.name == name);
         let figure = recording
             .ok_or_else(|| format!("{LESSON} shows the unknown story `{name}`"))?
             .figure();
-        text += &format!("{BEGIN}{name} -->\n\n```text\n{figure}```\n\n{END}{rest}");
+        let block = format!("{START}{name} -->\n\n```text\n{figure}```\n\n{END}");
+        edits.push((place, block));
     }
-    Ok(text)
+    Ok(replaced(lesson, edits))
 }
 
 #[cfg(test)]
