@@ -59,16 +59,8 @@ fn grade_solutions(
         ));
     }
 
-    // Open the output file first, so that a bad path fails before the slow work starts.
     let output = arguments.output.as_deref();
-    let outlet = output
-        .map(Outlet::open)
-        .transpose()
-        .map_err(Failure::usage)?;
-    let format = arguments
-        .format
-        .or_else(|| output.and_then(Format::of_file))
-        .unwrap_or_default();
+    let (outlet, format) = output::open(arguments)?;
 
     let submission = arguments.submission.as_deref();
     let grades_all = submission.is_none() && arguments.exercises.is_empty();

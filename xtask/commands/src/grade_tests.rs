@@ -7,7 +7,6 @@ use authoring::student_tests::{self, GradingError};
 use rules::deep_stack::on_a_deep_stack;
 use verdict::course::Course;
 use verdict::grade;
-use verdict::output_file::Outlet;
 use verdict::report::Format;
 use verdict::score::{Outcome, Verdict};
 use verdict::submission::HandIn;
@@ -24,14 +23,7 @@ pub fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8,
             "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
         ));
     };
-    let output = arguments.output.as_deref();
-    let outlet = output
-        .map(Outlet::open)
-        .transpose()
-        .map_err(Failure::usage)?;
-    let format = arguments
-        .format
-        .or_else(|| output.and_then(Format::of_file));
+    let (outlet, format) = output::open(arguments)?;
     let (profile, _) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     let graded = session.with_progress(arguments.jobs, |mut grading| {
         grading.profile = profile;
@@ -50,7 +42,7 @@ pub fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8,
         },
         GradingError::Ours(error) => Failure::setup(error),
     })?;
-    let text = match format.unwrap_or_default() {
+    let text = match format {
         Format::Terminal => graded.render(),
         Format::Json => graded.json(),
         _ => {

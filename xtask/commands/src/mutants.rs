@@ -65,19 +65,11 @@ fn print_public_coverage(session: &Session, arguments: &MutantsArgs) -> Result<u
     for exercise in &results {
         output::print(&format!("{}\n", exercise.text))?;
     }
-    match results
-        .iter()
-        .find_map(|result| result.report.fault.as_ref())
-    {
-        Some(error) => Err(Failure::setup(error)),
-        None if results
-            .iter()
-            .all(|result| result.report.breaches.is_empty()) =>
-        {
-            Ok(SUCCESS)
-        }
-        None => Ok(FINDINGS),
+    let mut reports = results.iter().map(|result| &result.report);
+    if let Some(error) = reports.clone().find_map(|report| report.fault.as_ref()) {
+        return Err(Failure::setup(error));
     }
+    Ok(exit_code(reports.all(|report| report.breaches.is_empty())))
 }
 
 /// Runs `work` while showing progress. An error can only mean an unknown name, so it is a usage
@@ -107,24 +99,23 @@ fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Fail
     })?;
     let mut are_features_sound = true;
     for matrix in &matrices {
+        let name = &matrix.exercise;
         for trouble in &matrix.troubles {
             output::print(&format!("{trouble}\n"))?;
         }
         for mutant in matrix.alive() {
-            let name = &matrix.exercise;
             output::print(&format!(
                 "{name}: no hidden test fails on the mutant `{mutant}`\n"
             ))?;
         }
         for test in matrix.idle() {
-            let name = &matrix.exercise;
             output::print(&format!(
                 "{name}: the test `{test}` does not fail on any mutant\n"
             ))?;
         }
-        reanchor_patches(session, &matrix.exercise)?;
+        reanchor_patches(session, name)?;
         write_headers(course, matrix)?;
-        are_features_sound &= update_features(session, arguments, &matrix.exercise)?;
+        are_features_sound &= update_features(session, arguments, name)?;
     }
     Ok(exit_code(
         are_features_sound && matrices.iter().all(Matrix::is_sound),

@@ -5,9 +5,10 @@ use std::fs::File;
 use std::io::{self, IsTerminal, Write};
 
 use verdict::output_file::Outlet;
-use verdict::report::{Style, github};
+use verdict::report::{Format, Style, github};
 use verdict::score::Verdict;
 
+use crate::args::GradeArgs;
 use crate::exit::Failure;
 
 /// The width of a report that is written to a file.
@@ -61,6 +62,15 @@ pub fn print(text: &str) -> Result<(), Failure> {
         ))),
         _ => Ok(()),
     }
+}
+
+/// Opens the file of `--output`, and chooses the report's format. Call this first, so that a bad
+/// path fails before the slow work starts.
+pub(crate) fn open(arguments: &GradeArgs) -> Result<(Option<Outlet>, Format), Failure> {
+    let output = arguments.output.as_deref();
+    let outlet = output.map(Outlet::open).transpose();
+    let format = arguments.format.or_else(|| Format::of_file(output?));
+    Ok((outlet.map_err(Failure::usage)?, format.unwrap_or_default()))
 }
 
 /// Writes a report to its file, or prints it if there is no file. If writing fails, the report is

@@ -153,7 +153,7 @@ fn with_members(
     lints: &str,
 ) -> String {
     root.retain(|key, _| key == "workspace");
-    if let Some(workspace) = root.get_mut("workspace").and_then(Item::as_table_like_mut) {
+    if let Some(workspace) = table_mut(root.as_table_mut(), "workspace") {
         for key in ["lints", "exclude", "default-members", "metadata"] {
             workspace.remove(key);
         }
@@ -170,10 +170,7 @@ fn with_members(
         if let Some(mut key) = workspace.key_mut("resolver") {
             key.leaf_decor_mut().clear();
         }
-        if let Some(dependencies) = workspace
-            .get_mut("dependencies")
-            .and_then(Item::as_table_like_mut)
-        {
+        if let Some(dependencies) = table_mut(workspace, "dependencies") {
             retain(dependencies, |name| used.contains(name));
             relocate_dependencies(dependencies, tools);
         }
@@ -200,6 +197,10 @@ fn relocate_dependencies(dependencies: &mut dyn TableLike, tools: &[Tool]) {
             *path.decor_mut() = decor;
         }
     }
+}
+
+fn table_mut<'a>(parent: &'a mut dyn TableLike, key: &str) -> Option<&'a mut dyn TableLike> {
+    parent.get_mut(key)?.as_table_like_mut()
 }
 
 fn path_of(dependency: &mut Item) -> Option<&mut toml_edit::Value> {
@@ -273,19 +274,13 @@ pub(super) fn for_commands(
     let (path, mut manifest) = read_in_folder(folder)?;
     let mut optional = dependencies(manifest.as_table());
     optional.retain(|(_, item)| item.get("optional").is_some());
-    if let Some(table) = manifest
-        .get_mut("dependencies")
-        .and_then(Item::as_table_like_mut)
-    {
+    if let Some(table) = table_mut(manifest.as_table_mut(), "dependencies") {
         retain(table, |name| {
             optional.iter().all(|(other, _)| other != name)
         });
     }
     // Keep the features' names, because `cfg` attributes still refer to them.
-    if let Some(features) = manifest
-        .get_mut("features")
-        .and_then(Item::as_table_like_mut)
-    {
+    if let Some(features) = table_mut(manifest.as_table_mut(), "features") {
         for (_, enables) in features.iter_mut() {
             *enables = toml_edit::value(Array::new());
         }
@@ -309,7 +304,7 @@ fn for_students(
     manifest.remove(BENCHMARKS);
     strip_dev_dependencies(manifest.as_table_mut(), &is_needed);
     let mut used = inherited_dependencies(manifest.as_table());
-    if let Some(targets) = manifest.get_mut("target").and_then(Item::as_table_like_mut) {
+    if let Some(targets) = table_mut(manifest.as_table_mut(), "target") {
         for (_, target) in targets.iter_mut() {
             if let Some(target) = target.as_table_like_mut() {
                 strip_dev_dependencies(target, &is_needed);
@@ -333,10 +328,7 @@ fn for_students(
 }
 
 fn strip_dev_dependencies(table: &mut dyn TableLike, is_needed: impl Fn(&str) -> bool) {
-    let Some(tests) = table
-        .get_mut("dev-dependencies")
-        .and_then(Item::as_table_like_mut)
-    else {
+    let Some(tests) = table_mut(table, "dev-dependencies") else {
         return;
     };
     retain(tests, is_needed);
@@ -346,15 +338,10 @@ fn strip_dev_dependencies(table: &mut dyn TableLike, is_needed: impl Fn(&str) ->
 }
 
 fn retain(table: &mut dyn TableLike, keep: impl Fn(&str) -> bool) {
-    for name in names(table) {
-        if !keep(&name) {
-            table.remove(&name);
-        }
+    let names: Vec<String> = table.iter().map(|(name, _)| name.to_owned()).collect();
+    for name in names.iter().filter(|name| !keep(name)) {
+        table.remove(name);
     }
-}
-
-fn names(table: &dyn TableLike) -> Vec<String> {
-    table.iter().map(|(name, _)| name.to_owned()).collect()
 }
 
 /// The dependencies that `table` lists, of all kinds.
