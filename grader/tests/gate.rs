@@ -10,7 +10,6 @@ mod support;
 #[cfg(target_os = "linux")]
 mod gate {
     pub mod breaches;
-    pub mod copy;
     pub mod stories;
     pub mod students;
     pub mod tiny;

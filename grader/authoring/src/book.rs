@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use rules::outline::Chapter;
 use rules::source::Files;
+use serde::de::DeserializeOwned;
 use verdict::course::{Course, Exercise};
 
 mod concepts;
@@ -181,8 +182,17 @@ fn read(path: &Path) -> Result<String, BookError> {
     rules::text::read(path).map_err(file_error(path))
 }
 
-fn read_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T, BookError> {
+fn read_json<T: DeserializeOwned>(path: &Path) -> Result<T, BookError> {
     rules::json::from_str(&read(path)?).map_err(file_error(path))
+}
+
+/// Reads a file that a course need not have.
+fn read_optional_json<T: DeserializeOwned + Default>(path: &Path) -> Result<T, BookError> {
+    if path.exists() {
+        read_json(path)
+    } else {
+        Ok(T::default())
+    }
 }
 
 fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> BookError {

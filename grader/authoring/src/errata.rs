@@ -188,16 +188,17 @@ pub fn check(
 
 #[cfg(test)]
 mod tests {
+    use test_support::assert_contains;
+    use test_support::files::Folder;
+
     use super::{Errata, Erratum, check};
 
     const ENTRY: &str = r#"{ "id": "clock-1", "exercise": "clock", "syllabus": "a", "why": "b",
         "correction": "c", "items": ["Clock::get"] }"#;
 
     fn load(text: &str) -> Result<Errata, String> {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("errata.json");
-        std::fs::write(&path, text).unwrap();
-        Errata::load(&path).map_err(|fault| fault.to_string())
+        let folder = Folder::with(&[("errata.json", text)]);
+        Errata::load(&folder.join("errata.json")).map_err(|fault| fault.to_string())
     }
 
     fn erratum() -> Erratum {
@@ -237,10 +238,7 @@ mod tests {
         let fault = Errata::load(std::path::Path::new("nowhere.json"))
             .unwrap_err()
             .to_string();
-        assert!(
-            fault.contains("nowhere.json") && fault.contains("cannot be read"),
-            "{fault}"
-        );
+        assert_contains(&fault, &["nowhere.json", "cannot be read"]);
     }
 
     #[test]

@@ -25,8 +25,7 @@ const STORY: &str = "document.querySelector('#late-answer ~ .story')";
 #[ignore = "needs mdbook, Chromium and axe-core"]
 fn a_reader_steps_through_a_story_and_sees_whole_figures() {
     let folder = tempfile::tempdir().unwrap();
-    let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
-    authoring::book::write(&course, folder.path()).unwrap();
+    authoring::book::write(&course(), folder.path()).unwrap();
     build(folder.path());
     let page = |name: &str| folder.path().join(format!("book/{name}.html"));
 
@@ -75,6 +74,10 @@ fn a_reader_steps_through_a_story_and_sees_whole_figures() {
         8,
         "four scenes, twice"
     );
+}
+
+fn course() -> Course {
+    Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap()
 }
 
 fn build(folder: &Path) {

@@ -8,7 +8,6 @@ use std::process::Command;
 use course::Course;
 use rules::source::{Files, ROOT_FILE, SourceTree};
 use rules::spec::Spec;
-use tempfile::TempDir;
 
 pub(crate) fn files(list: &[(&str, &str)]) -> Files {
     let files = list.iter().map(|&(path, text)| (path.into(), text.into()));
@@ -26,17 +25,7 @@ pub(crate) fn library(text: &str) -> SourceTree {
 
 /// Writes a file below `root`, and the folders above it.
 pub(crate) fn write(root: &Path, path: &str, text: &str) {
-    let path = root.join(path);
-    std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-    std::fs::write(path, text).unwrap();
-}
-
-pub(crate) fn folder_with(list: &[(&str, &str)]) -> TempDir {
-    let folder = tempfile::tempdir().unwrap();
-    for (path, text) in list {
-        write(folder.path(), path, text);
-    }
-    folder
+    test_support::files::write(&root.join(path), text);
 }
 
 pub(crate) fn real_course() -> Course {
@@ -51,7 +40,8 @@ pub(crate) fn quorum_spec() -> Spec {
 /// Runs a command that must succeed, and returns all that it printed.
 #[track_caller]
 pub(crate) fn run(command: &mut Command) -> String {
-    let output = command.output().unwrap();
+    let output = command.output();
+    let output = output.unwrap_or_else(|error| panic!("cannot start {command:?}: {error}"));
     let log = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
     assert!(output.status.success(), "{command:?} failed:\n{log}");
     log

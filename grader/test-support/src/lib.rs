@@ -1,5 +1,5 @@
-//! Helpers that the tests of several tools share: a headless browser, copies of folders, and a
-//! check of the manual's generated blocks. The exercises' tests use `testbed` instead.
+//! Helpers that the tests of several tools share: a headless browser, temporary folders, and
+//! checks of texts and of the manual. The exercises' tests use `testbed` instead.
 //!
 //! This package is only a dev-dependency, and may change in any release.
 #![doc(hidden)]
@@ -7,6 +7,14 @@
 pub mod browser;
 pub mod files;
 pub mod manual;
+
+/// Asserts that `text` contains each of the `parts`.
+#[track_caller]
+pub fn assert_contains(text: &str, parts: &[&str]) {
+    for part in parts {
+        assert!(text.contains(part), "expected {part:?} in:\n{text}");
+    }
+}
 
 // Runs the examples of the book's chapter on async Rust.
 #[cfg(doctest)]

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use grader::course::Course;
 use grader::grade::{self, Options};
 use grader::score::Verdict;
+use test_support::files::Folder;
 
 use crate::support::{self, MACHINE};
 
@@ -108,32 +109,13 @@ impl Adder {
 
 /// A copy of the course in a temporary folder.
 pub struct TinyCourse {
-    folder: tempfile::TempDir,
+    pub folder: Folder,
 }
 
 impl TinyCourse {
     pub fn new() -> Self {
-        let folder = tempfile::tempdir().expect("there is room for a tiny course");
-        let course = Self { folder };
-        for (path, text) in FILES {
-            course.write(path, text);
-        }
-        course
-    }
-
-    pub fn path(&self, path: &str) -> PathBuf {
-        self.folder.path().join(path)
-    }
-
-    pub fn write(&self, path: &str, text: &str) {
-        support::write(&self.path(path), text);
-    }
-
-    /// Replaces `old` with `new` in a file, and panics if the file does not contain `old`.
-    pub fn alter(&self, path: &str, old: &str, new: &str) {
-        let text = std::fs::read_to_string(self.path(path)).expect("it is a file of the course");
-        assert!(text.contains(old), "{path} does not say {old:?}");
-        self.write(path, &text.replace(old, new));
+        let folder = Folder::with(&FILES);
+        Self { folder }
     }
 
     pub fn course(&self) -> Course {
@@ -146,16 +128,10 @@ impl TinyCourse {
 
     /// Grades a submission whose `lib.rs` has this text.
     pub fn verdict_on(&self, submission: &str) -> Verdict {
-        let file = "hand-in/adder/src/lib.rs";
-        self.write(file, submission);
-        let path = self.path("hand-in/adder");
+        self.folder.write("hand-in/adder/src/lib.rs", submission);
+        let path = self.folder.join("hand-in/adder");
         let names = ["adder".to_owned()];
-        let verdicts = grade::grade_all(
-            &self.course(),
-            &names,
-            Some(path.as_path()),
-            &self.options(),
-        );
+        let verdicts = grade::grade_all(&self.course(), &names, Some(&path), &self.options());
         verdicts.expect("there is such an exercise").remove(0)
     }
 
@@ -165,7 +141,7 @@ impl TinyCourse {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             name.starts_with(prefix) && name.ends_with(suffix)
         };
-        walkdir::WalkDir::new(self.path("target/grader/deps"))
+        walkdir::WalkDir::new(self.folder.join("target/grader/deps"))
             .into_iter()
             .flatten()
             .map(walkdir::DirEntry::into_path)

@@ -4,16 +4,17 @@ use std::path::Path;
 use std::process::Command;
 
 use grader::doctor;
-use grader::grade::{BuildRequest, Built, HIDDEN, Prepared, build, grade, grade_all, notes};
+use grader::grade::{Prepared, grade, grade_all, notes};
 use grader::run::Status;
 use grader::sandbox::{Ask, Limits, Runner, RunnerSpec};
 use grader::score::{Outcome, Verdict};
 use grader::source::{Files, ROOT_FILE};
-use grader::stage::Names;
 use grader::submission::Submission;
 use libtest_mimic::Arguments;
+use test_support::assert_contains;
 
 use super::tiny_course::{CORRECT, TESTS, TinyCourse};
+use crate::support::build_unchecked;
 
 /// Settings that would change or break a submission's build if the grader obeyed them.
 const ODD_VARIABLES: [(&str, &str); 5] = [
@@ -76,11 +77,10 @@ fn check_grader_error(verdict: &Verdict) -> String {
 
 fn cargo_settings_do_not_affect_the_grade() {
     let course = TinyCourse::new();
-    course.write(".cargo/config.toml", ODD_FILE);
+    course.folder.write(".cargo/config.toml", ODD_FILE);
     // Without overflow checks, the second test would fail and cost 50 points.
     check_points(&course.verdict_on(CORRECT), "100");
-    let recipe = std::fs::read_to_string(course.path("target/grader/recipes/adder.json"));
-    let recipe = recipe.expect("the recipe is kept");
+    let recipe = course.folder.read("target/grader/recipes/adder.json");
     for odd in ["overflow-checks=off", "panic", "opt-level", "elsewhere"] {
         assert!(!recipe.contains(odd), "{recipe}");
     }
@@ -105,16 +105,8 @@ fn a_proof_names_its_control_and_the_control_sends_no_proof() {
     let profile = tiny.options().profile;
     let exercise = course.exercise("adder").unwrap();
     let kit = Prepared::of(&course, &exercise).unwrap().kit;
-    let request = BuildRequest {
-        files: &Files::from([(ROOT_FILE.to_owned(), CORRECT.to_owned())]),
-        suites: &[(HIDDEN, &kit.hidden)],
-        probes: None,
-        own_name: None,
-        names: &Names::fresh(),
-    };
-    let Ok(Built::Ready(ready)) = build(&kit, &request, profile) else {
-        panic!("the correct submission does not compile");
-    };
+    let files = Files::from([(ROOT_FILE.to_owned(), CORRECT.to_owned())]);
+    let ready = build_unchecked(&kit, &files, &kit.hidden, profile);
     let mut runner = Runner::open(&RunnerSpec {
         profile,
         binary: ready.binary.path().to_owned(),
@@ -126,13 +118,12 @@ fn a_proof_names_its_control_and_the_control_sends_no_proof() {
     let test = &ready.tests[0];
     let deadline = kit.case(test, 0).deadline;
     let mut run = |id| {
-        runner
-            .run(&Ask {
-                id,
-                mutant: 0,
-                deadline,
-            })
-            .unwrap()
+        let ask = Ask {
+            id,
+            mutant: 0,
+            deadline,
+        };
+        runner.run(&ask).unwrap()
     };
 
     let seen = run(test.id);
@@ -144,7 +135,7 @@ fn a_proof_names_its_control_and_the_control_sends_no_proof() {
 
 /// Returns the grader's notes about this course, without those of tests that run in parallel.
 fn notes_on(course: &TinyCourse) -> Vec<String> {
-    let folder = course.path("target").display().to_string();
+    let folder = course.folder.join("target").display().to_string();
     let notes = notes().into_iter();
     notes.filter(|note| note.contains(&folder)).collect()
 }
@@ -159,7 +150,7 @@ fn results(verdict: &Verdict) -> Vec<(String, Status, Option<String>)> {
 
 fn the_second_submission_builds_the_library_of_instances() {
     let course = TinyCourse::new();
-    let folder = course.path("target/grader/instances/adder");
+    let folder = course.folder.join("target/grader/instances/adder");
     let wrong = CORRECT.replace("sum += part", "sum |= part & 1");
     let first = results(&course.verdict_on(&wrong));
     assert_eq!(first[0].1, Status::Failed);
@@ -197,7 +188,9 @@ fn check_one_note(course: &TinyCourse, submission: &str, expected: &str) {
 fn a_library_that_cannot_be_built_has_one_note_and_changes_no_result() {
     let course = TinyCourse::new();
     // The tests call a function that the submission has, but the reference lacks.
-    course.alter(TESTS, "Adder::new();", "crate::fresh();");
+    course
+        .folder
+        .change(TESTS, "Adder::new();", "crate::fresh();");
     let submission = format!("{CORRECT}fn fresh() -> Adder {{ Adder::new() }}\n");
     check_one_note(
         &course,
@@ -210,7 +203,7 @@ fn a_submission_that_compiles_only_without_the_library_has_a_note() {
     let course = TinyCourse::new();
     // With the library, the compiler knows of a second type that a `u8` can be compared with.
     let comparison = "impl PartialEq<Adder> for u8 { fn eq(&self, _: &Adder) -> bool { false } }";
-    course.write(
+    course.folder.write(
         "crates/adder/src/lib.rs",
         &format!("{CORRECT}{comparison}\n"),
     );
@@ -226,82 +219,82 @@ fn a_dependency_that_disappears_during_grading_costs_no_points() {
     std::fs::remove_file(tiny.library("libspell", ".so")).unwrap();
     let submission = Submission::read(&exercise.folder, "adder", course.entries()).unwrap();
     let message = check_grader_error(&grade(&prepared, &submission, &tiny.options()));
-    assert!(message.contains("dependency"), "{message}");
+    assert_contains(&message, &["dependency"]);
 }
 
 fn a_hidden_test_that_does_not_compile_is_blamed_on_the_course() {
     let course = TinyCourse::new();
-    course.alter(TESTS, "Adder::new();", "Adder::secret();");
+    course
+        .folder
+        .change(TESTS, "Adder::new();", "Adder::secret();");
     for _ in 0..2 {
         let message = check_grader_error(&course.verdict_on(CORRECT));
-        assert!(
-            message.contains("crates/adder/hidden/sums.rs:5"),
-            "{message}"
-        );
+        assert_contains(&message, &["crates/adder/hidden/sums.rs:5"]);
         assert!(
             !message.contains("secret"),
             "a student may read it: {message}"
         );
     }
     // The cached error must not outlive a change to the tests.
-    course.alter(TESTS, "Adder::secret();", "Adder::new();");
+    course
+        .folder
+        .change(TESTS, "Adder::secret();", "Adder::new();");
     check_points(&course.verdict_on(CORRECT), "100");
     // A broken submission is not graded either while the tests are broken.
-    course.alter(TESTS, "Adder::new();", "Adder::secret();");
+    course
+        .folder
+        .change(TESTS, "Adder::new();", "Adder::secret();");
     let verdict = course.verdict_on(&CORRECT.replace("&self,", "&self, _: Unknown,"));
     assert_ne!(verdict.outcome, Outcome::Graded);
 }
 
 fn only_the_instructor_sees_the_compiler_errors_of_an_overlay() {
     let tiny = TinyCourse::new();
-    tiny.write("ada/adder/src/lib.rs", CORRECT);
-    tiny.write("autumn/adder/ours.rs", "use super::sums::secret;\n");
-    let submission = tiny.path("ada/adder");
+    tiny.folder.write("ada/adder/src/lib.rs", CORRECT);
+    tiny.folder
+        .write("autumn/adder/ours.rs", "use super::sums::secret;\n");
+    let submission = tiny.folder.join("ada/adder");
     let message_for = |overlay: &str, submission: Option<&Path>| {
-        let course = tiny.course().with_overlay(&tiny.path(overlay)).unwrap();
+        let course = tiny
+            .course()
+            .with_overlay(&tiny.folder.join(overlay))
+            .unwrap();
         let verdicts = grade_all(&course, &["adder".to_owned()], submission, &tiny.options());
         let verdict = verdicts.unwrap().remove(0);
         let message = check_grader_error(&verdict);
-        assert!(
-            message.contains(&format!("{overlay}/adder/ours.rs:1")),
-            "{message}"
-        );
+        assert_contains(&message, &[&format!("{overlay}/adder/ours.rs:1")]);
         let remedy = verdict.findings[0].remedy.as_ref().unwrap();
-        assert!(remedy.contains("grade adder --overlay "), "{remedy}");
+        assert_contains(remedy, &["grade adder --overlay "]);
         message
     };
 
     let message = message_for("autumn", None);
-    assert!(
-        message.contains("unresolved import `super::sums::secret`"),
-        "{message}"
-    );
+    assert_contains(&message, &["unresolved import `super::sums::secret`"]);
     let message = message_for("autumn", Some(&submission));
     assert!(!message.contains("secret"), "{message}");
 
     // The cached error must follow the overlay to its new folder.
-    std::fs::rename(tiny.path("autumn"), tiny.path("spring")).unwrap();
+    std::fs::rename(tiny.folder.join("autumn"), tiny.folder.join("spring")).unwrap();
     let message = message_for("spring", Some(&submission));
     assert!(!message.contains("secret"), "{message}");
 
     // A syntax error is found before the compiler runs, and needs the same path and advice.
-    tiny.write("spring/adder/ours.rs", "fn;\n");
+    tiny.folder.write("spring/adder/ours.rs", "fn;\n");
     message_for("spring", None);
 }
 
 fn a_contract_that_the_reference_breaks_is_blamed_on_the_course() {
     let course = TinyCourse::new();
-    course.alter("spec/adder.contract.rs", "fn sum(", "fn total(");
+    course
+        .folder
+        .change("spec/adder.contract.rs", "fn sum(", "fn total(");
     let message = check_grader_error(&course.verdict_on(CORRECT));
-    assert!(
-        message.contains("reference") && message.contains("total"),
-        "{message}"
-    );
+    assert_contains(&message, &["reference", "total"]);
 }
 
 fn a_submission_can_be_blamed_for_an_error_inside_the_tests() {
     let course = TinyCourse::new();
-    course.alter(
+    course.folder.change(
         TESTS,
         "= Adder::new();",
         "= std::sync::Arc::new(Adder::new());\n    \
@@ -337,13 +330,12 @@ fn the_error_for_an_unlisted_crate_names_the_allowed_ones() {
 
 fn a_crate_that_is_listed_but_missing_is_blamed_on_the_course() {
     let course = TinyCourse::new();
-    course.alter("spec/adder.json", "\"spell\"]", "\"spell\", \"phantom\"]");
+    course
+        .folder
+        .change("spec/adder.json", "\"spell\"]", "\"spell\", \"phantom\"]");
     let message =
         check_grader_error(&course.verdict_on(&format!("{CORRECT}use phantom::Unused;\n")));
-    assert!(
-        message.contains("the spec of `adder` lists the crate `phantom`"),
-        "{message}"
-    );
+    assert_contains(&message, &["the spec of `adder` lists the crate `phantom`"]);
 }
 
 fn the_doctor_grades_a_sample_submission() {
@@ -356,7 +348,9 @@ fn the_doctor_grades_a_sample_submission() {
 
 fn the_doctor_finds_what_keeps_grading_from_working() {
     let course = TinyCourse::new();
-    course.write("crates/helper/src/lib.rs", "this does not compile");
+    course
+        .folder
+        .write("crates/helper/src/lib.rs", "this does not compile");
     let findings = doctor::examine(&course.course(), &course.options());
     assert!(!doctor::is_fit(&findings), "{findings:#?}");
     let grading = findings.last().expect("grading is tried last");

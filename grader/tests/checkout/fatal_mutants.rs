@@ -1,19 +1,17 @@
 //! `verify` accepts a fatal mutant without a `Breaks:` line, because earlier releases had no such
 //! line. The mutants of our complete exercises must have one.
 
-use grader::course::Course;
 use grader::mutant::{Cost, load_folder};
 
-use crate::{is_selected, root};
+use crate::{course, selected};
 
 #[test]
 fn every_fatal_mutant_names_the_rule_that_it_breaks() {
-    let course = Course::find(root()).unwrap();
-    let exercises = course
-        .written()
-        .into_iter()
-        .filter(|it| is_selected(it) && course.outline().is_complete(it));
+    let course = course();
+    let mut exercises = selected(&course);
+    exercises.retain(|name| course.outline().is_complete(name));
     let unjustified: Vec<_> = exercises
+        .iter()
         .flat_map(|name| load_folder(&course.folder_of(name).join("mutants")).0)
         .filter(|mutant| mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none())
         .map(|mutant| mutant.path)

@@ -4,7 +4,7 @@
 use grader::modules;
 use grader::source::{Files, SourceTree};
 
-use crate::root;
+use crate::{read, root, rust_files};
 
 /// The stages of the pipeline in `verdict`. Each may use only those before it.
 const STAGES: [&str; 7] = [
@@ -31,15 +31,9 @@ const PARTS: [&str; 6] = [
 fn sources(folder: &str) -> SourceTree {
     let folder = root().join(folder);
     let mut files = Files::new();
-    for entry in walkdir::WalkDir::new(folder.join("src")) {
-        let path = entry.unwrap().into_path();
-        if path.extension().is_some_and(|end| end == "rs") {
-            let inner = path.strip_prefix(&folder).unwrap().to_str().unwrap();
-            files.insert(
-                inner.replace('\\', "/"),
-                std::fs::read_to_string(&path).unwrap(),
-            );
-        }
+    for path in rust_files(&folder.join("src")) {
+        let inner = path.strip_prefix(&folder).unwrap().to_str().unwrap();
+        files.insert(inner.replace('\\', "/"), read(&path));
     }
     SourceTree::parse(&files).unwrap().without_tests()
 }
@@ -103,7 +97,7 @@ fn a_stage_of_the_pipeline_uses_no_later_stage() {
 
 /// Returns the names of the dependencies of the package in `folder`.
 fn dependencies_of(folder: &str) -> Vec<String> {
-    let manifest = std::fs::read_to_string(root().join(folder).join("Cargo.toml")).unwrap();
+    let manifest = read(&root().join(folder).join("Cargo.toml"));
     let (_, dependencies) = manifest.split_once("[dependencies]").unwrap_or_default();
     let section = dependencies.split("\n[").next().unwrap_or_default();
     let names = section
@@ -159,7 +153,7 @@ fn grading_one_submission_needs_no_authoring_library() {
         "grader/rules",
         "grader/sandbox",
     ] {
-        let manifest = std::fs::read_to_string(root().join(package).join("Cargo.toml")).unwrap();
+        let manifest = read(&root().join(package).join("Cargo.toml"));
         let needs = |name: &&&str| {
             manifest.lines().any(|line| {
                 line.starts_with(**name)

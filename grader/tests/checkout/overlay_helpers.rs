@@ -2,24 +2,22 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use grader::course::Course;
 use syn::{Item, UseTree, Visibility};
+use test_support::files::Folder;
 
-use crate::{is_selected, read, root};
+use crate::{course, is_selected, read, root, selected};
 
 /// Each line holds the path of a hidden file, followed by the names that it had in the release.
 const LIST: &str = "grader/tests/checkout/overlay_helpers.txt";
 
 /// Returns the names that an overlay can import, for each hidden file of each exercise.
 fn helpers() -> BTreeMap<String, BTreeSet<String>> {
-    let overlay = tempfile::tempdir().unwrap();
-    let course = Course::find(root()).unwrap();
-    let course = course.with_overlay(overlay.path()).unwrap();
+    let overlay = Folder::empty();
+    let course = course().with_overlay(overlay.path()).unwrap();
     let mut helpers = BTreeMap::new();
-    for exercise in course.written().into_iter().filter(|it| is_selected(it)) {
-        let tests = overlay.path().join(exercise);
-        std::fs::create_dir(&tests).unwrap();
-        std::fs::write(tests.join("ours.rs"), include_listed_sides(exercise)).unwrap();
+    for exercise in selected(&course) {
+        let ours = include_listed_sides(exercise);
+        overlay.write(&format!("{exercise}/ours.rs"), &ours);
         for (path, text) in course.exercise(exercise).unwrap().hidden_files().unwrap() {
             let items = syn::parse_file(&text).unwrap().items;
             let mut names = BTreeSet::new();
@@ -109,13 +107,8 @@ fn every_released_helper_still_exists() {
 
 #[test]
 fn an_overlay_may_reuse_the_name_of_a_removed_module() {
-    let overlay = tempfile::tempdir().unwrap();
-    let tests = overlay.path().join("raft-consensus-deep");
-    std::fs::create_dir(&tests).unwrap();
-    std::fs::write(tests.join("storm.rs"), "// Ours.").unwrap();
-
-    let course = Course::find(root()).unwrap();
-    let course = course.with_overlay(overlay.path()).unwrap();
+    let overlay = Folder::with(&[("raft-consensus-deep/storm.rs", "// Ours.")]);
+    let course = course().with_overlay(overlay.path()).unwrap();
     let exercise = course.exercise("raft-consensus-deep").unwrap();
     let files = exercise.hidden_files().unwrap();
     assert_eq!(files["storm.rs"], "// Ours.");

@@ -10,7 +10,7 @@ use grader::score::{Status, TestResult, points_of};
 use grader::spec::Spec;
 use serde_json::{Value, json};
 
-use crate::{is_selected, read, root};
+use crate::{course, is_selected, read, root};
 
 /// Has a file for each release, which `.ci/record-specs` writes, with a line for each version of
 /// an exercise.
@@ -18,7 +18,7 @@ const RECORDS: &str = "grader/tests/checkout/released_specs";
 
 #[test]
 fn a_released_spec_fails_the_mutants_that_it_failed_then_and_that_still_fail() {
-    let course = Course::find(root()).unwrap();
+    let course = course();
     let mut problems = Vec::new();
     for entry in std::fs::read_dir(root().join(RECORDS)).unwrap() {
         let path = entry.unwrap().path();

@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use grader::contract::{Contract, differences};
-use grader::course::Course;
 use grader::derive::contract_text;
 
-use crate::{is_selected, read, root};
+use crate::{course, is_selected, read, root, rust_files, selected};
 
 /// The exercises whose handout repeats the starter's doc comments. Other handouts shorten them.
 const WITH_SAME_COMMENTS: [&str; 10] = [
@@ -50,9 +49,9 @@ fn doc_lines(text: &str) -> impl Iterator<Item = &str> {
 
 #[test]
 fn the_starters_have_all_names_of_the_syllabus() {
-    let course = Course::find(root()).unwrap();
+    let course = course();
     let mut missing = BTreeSet::new();
-    for name in course.written().into_iter().filter(|it| is_selected(it)) {
+    for name in selected(&course) {
         let exercise = course.exercise(name).unwrap();
         let Ok(syllabus) = Contract::load(&exercise.syllabus_path()) else {
             continue;
@@ -73,7 +72,7 @@ fn the_starters_have_all_names_of_the_syllabus() {
 
 #[test]
 fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
-    let course = Course::find(root()).unwrap();
+    let course = course();
     let places = course.outline().exercises.iter();
     let core = places.filter(|it| it.core).map(|it| it.package.clone());
     for name in core
@@ -90,7 +89,7 @@ fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
 
 #[test]
 fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
-    let course = Course::find(root()).unwrap();
+    let course = course();
     for name in course
         .syllabus_exercises()
         .iter()
@@ -119,11 +118,9 @@ fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
 #[test]
 fn handout_and_starter_describe_each_item_alike() {
     for exercise in WITH_SAME_COMMENTS.into_iter().filter(|it| is_selected(it)) {
-        let sources = walkdir::WalkDir::new(root().join("crates").join(exercise).join("src"));
-        let files = sources.into_iter().map(|entry| entry.unwrap().into_path());
-        let files = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
+        let sources = root().join("crates").join(exercise).join("src");
         // The starter keeps the comments of the reference.
-        let starter: String = files.map(|path| read(&path)).collect();
+        let starter: String = rust_files(&sources).map(|path| read(&path)).collect();
         // The two may wrap their lines differently.
         let starter = doc_lines(&starter).collect::<String>().replace("///", "");
         let contract = read(&root().join(format!("spec/{exercise}/contract.rs")));

@@ -2,12 +2,11 @@
 //! tests check that none of those settings skips a test by accident.
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag};
 use serde_json::Value;
 
-use crate::{read, root};
+use crate::{metadata, read, root, rust_files};
 
 /// The languages of code blocks that rustdoc does not run.
 const NOT_RUST: [&str; 5] = ["console", "json", "sh", "text", "toml"];
@@ -18,11 +17,7 @@ fn sources(root: &Path) -> Vec<PathBuf> {
     if !read(root).lines().any(is_module) {
         return vec![root.to_owned()];
     }
-    let entries = walkdir::WalkDir::new(root.parent().unwrap()).into_iter();
-    let files = entries.map(|entry| entry.unwrap().into_path());
-    files
-        .filter(|path| path.extension().is_some_and(|end| end == "rs"))
-        .collect()
+    rust_files(root.parent().unwrap()).collect()
 }
 
 fn has_unit_test(source: &str) -> bool {
@@ -47,15 +42,6 @@ fn has_doc_test(source: &str) -> bool {
     source.contains("[doc = ") || Parser::new(&markdown).any(is_run)
 }
 
-fn metadata() -> Value {
-    let listed = Command::new(env!("CARGO"))
-        .args(["metadata", "--no-deps", "--offline", "--format-version=1"])
-        .current_dir(root())
-        .output()
-        .unwrap();
-    serde_json::from_slice(&listed.stdout).expect("cargo lists the packages")
-}
-
 #[test]
 fn plain_cargo_test_covers_the_core_and_five_electives() {
     let electives = [
@@ -65,7 +51,7 @@ fn plain_cargo_test_covers_the_core_and_five_electives() {
         "replication-manager",
         "tracing-context",
     ];
-    let metadata = metadata();
+    let metadata = metadata(root());
     let defaults = metadata["workspace_default_members"].as_array().unwrap();
     let packages = metadata["packages"].as_array().unwrap();
     let course: Value = serde_json::from_str(&read(&root().join("spec/course.json"))).unwrap();
@@ -82,7 +68,7 @@ fn plain_cargo_test_covers_the_core_and_five_electives() {
 
 #[test]
 fn a_target_that_is_not_tested_has_no_tests() {
-    let metadata = metadata();
+    let metadata = metadata(root());
     let packages = metadata["packages"].as_array().unwrap().iter();
     let mut left_out = Vec::new();
     for target in packages.flat_map(|package| package["targets"].as_array().unwrap()) {

@@ -64,6 +64,7 @@ Why it is right: more votes are safe, too.
 ";
 const HANDOUT: &str = "crates/quorum/README.md";
 const SPEC: &str = "spec/quorum.json";
+pub const COURSE: &str = "spec/course.json";
 const ERRATA: &str = "spec/errata.json";
 
 /// Appends a hidden test to `majorities.rs`.
@@ -73,6 +74,22 @@ const ONE_MORE_TEST: Change = (
     "\"more than half\");\n}\n\n\
      #[test]\nfn one_decides_alone() {\n    assert_eq!(majority(1), 1);\n}\n",
 );
+
+/// Lists the test of [`ONE_MORE_TEST`] under a criterion.
+const LISTS_ONE_MORE_TEST: Change = (
+    SPEC,
+    "than_half\"]",
+    "than_half\", \"majorities::one_decides_alone\"]",
+);
+
+/// Makes the public test reject the mutant [`WAITS_FOR_ALL`].
+const PUBLIC_TEST_DECIDES: Change = (
+    PUBLIC,
+    "majority(3), 2",
+    "crate::is_decided(majority(3), 3), true",
+);
+
+pub const STRICT: Change = (COURSE, r#""Quorum""#, r#""Quorum", "strict": true"#);
 
 pub const BREACHES: &[Planted] = &[
     // Law 1: the reference scores 100.
@@ -146,11 +163,7 @@ pub const BREACHES: &[Planted] = &[
         &[
             ONE_MORE_TEST,
             (HIDDEN_MAJORITIES, "majority(1), 1", "1, 1"),
-            (
-                SPEC,
-                "than_half\"]",
-                "than_half\", \"majorities::one_decides_alone\"]",
-            ),
+            LISTS_ONE_MORE_TEST,
         ],
         Expected::Law(2, "test majorities::one_decides_alone"),
         &[
@@ -283,14 +296,7 @@ pub const BREACHES: &[Planted] = &[
     // Law 4: every hidden test is needed to reject some mutant.
     planted(
         "a_hidden_test_that_no_mutant_needs",
-        &[
-            ONE_MORE_TEST,
-            (
-                SPEC,
-                "than_half\"]",
-                "than_half\", \"majorities::one_decides_alone\"]",
-            ),
-        ],
+        &[ONE_MORE_TEST, LISTS_ONE_MORE_TEST],
         Expected::Law(4, "test majorities::one_decides_alone"),
         &[
             "no mutant names it",
@@ -391,34 +397,15 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mistake_that_fails_the_core_and_passes_at_home",
         &[
-            (
-                "spec/course.json",
-                r#""Quorum""#,
-                r#""Quorum", "core": true"#,
-            ),
-            (
-                PUBLIC,
-                "majority(3), 2",
-                "crate::is_decided(majority(3), 3), true",
-            ),
+            (COURSE, r#""Quorum""#, r#""Quorum", "core": true"#),
+            PUBLIC_TEST_DECIDES,
         ],
         Expected::Law(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),
     planted(
         "a_fatal_mutant_that_the_public_tests_of_a_strict_elective_miss",
-        &[
-            (
-                "spec/course.json",
-                r#""Quorum""#,
-                r#""Quorum", "strict": true"#,
-            ),
-            (
-                PUBLIC,
-                "majority(3), 2",
-                "crate::is_decided(majority(3), 3), true",
-            ),
-        ],
+        &[STRICT, PUBLIC_TEST_DECIDES],
         Expected::Law(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),

@@ -80,7 +80,7 @@ fn with_long_timeouts(changes: &[(&str, &str, &str)]) -> Tiny {
 }
 
 fn grade(tiny: &Tiny, files: &[(&str, &str)]) -> Result<GradedTests, GradingError> {
-    let work = tiny.root().join("work");
+    let work = tiny.folder.join("work");
     for (path, text) in files {
         support::write(&work.join(path), text);
     }

@@ -1,14 +1,13 @@
 //! The tiny course with a test's own changes.
 
-use std::path::Path;
 use std::sync::OnceLock;
 
 use grader::course::Course;
 use grader::generated;
 use grader::sandbox::Profile;
 use grader::verify::{self, Options, Report};
+use test_support::files::Folder;
 
-use super::copy::Copy;
 use crate::support;
 
 static ORIGINAL: OnceLock<(Tiny, Report)> = OnceLock::new();
@@ -17,7 +16,8 @@ static ORIGINAL: OnceLock<(Tiny, Report)> = OnceLock::new();
 /// build recipes.
 pub fn original() -> &'static (Tiny, Report) {
     ORIGINAL.get_or_init(|| {
-        let tiny = Tiny(Copy::without_generated_files());
+        let folder = Folder::tiny_course();
+        let tiny = Tiny { folder };
         generated::write(&tiny.course()).expect("a fresh folder can be written");
         let report = tiny.verify(2);
         (tiny, report)
@@ -27,33 +27,35 @@ pub fn original() -> &'static (Tiny, Report) {
 /// Removes the folder of [`original`], since a static is never dropped.
 pub fn clean_up() {
     if let Some((tiny, _)) = ORIGINAL.get() {
-        std::fs::remove_dir_all(tiny.root()).expect("the folder can be removed");
+        std::fs::remove_dir_all(tiny.folder.path()).expect("the folder can be removed");
     }
 }
 
-pub struct Tiny(Copy);
+pub struct Tiny {
+    pub folder: Folder,
+}
 
 impl Tiny {
-    /// Each change is a path, a text in that file and its replacement, as for [`Copy::change`].
     pub fn with(changes: &[(&str, &str, &str)]) -> Self {
-        let (Self(copy), _) = original();
-        let tiny = Self(copy.duplicate());
+        let folder = original().0.folder.copy_of_course();
+        let tiny = Self { folder };
         tiny.change(changes);
         tiny
     }
 
+    /// Each change is a path, a text in that file and its replacement. An empty text stands for the
+    /// whole file, which need not exist.
     pub fn change(&self, changes: &[(&str, &str, &str)]) {
         for (path, from, to) in changes {
-            self.0.change(path, from, to).unwrap();
+            match *from {
+                "" => self.folder.write(path, to),
+                _ => self.folder.change(path, from, to),
+            }
         }
     }
 
-    pub fn root(&self) -> &Path {
-        self.0.root()
-    }
-
     pub fn course(&self) -> Course {
-        Course::find(self.root()).expect("the copy is a course")
+        Course::find(self.folder.path()).expect("the copy is a course")
     }
 
     pub fn options(&self) -> Options {

@@ -2,10 +2,11 @@
 
 use grader::verify::{self, Breach, Report};
 use libtest_mimic::Arguments;
+use test_support::files::Folder;
 
 use super::breaches::{
-    BREACHES, Change, Expected, HALF_IS_A_MAJORITY, Planted, RELEASED, RELEASED_WITHOUT_MARKER,
-    WAITS_FOR_ALL,
+    BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, Planted, RELEASED,
+    RELEASED_WITHOUT_MARKER, STRICT, WAITS_FOR_ALL,
 };
 use super::stories::stories_are_checked_in_both_directions;
 use super::students;
@@ -51,18 +52,8 @@ fn a_valid_course_passes() {
 }
 
 fn a_complete_exercise_needs_more() {
-    let tiny = Tiny::with(&[
-        (
-            "spec/course.json",
-            r#""tiny","#,
-            r#""tiny", "complete": ["quorum"],"#,
-        ),
-        (
-            "spec/course.json",
-            r#""Quorum""#,
-            r#""Quorum", "strict": true"#,
-        ),
-    ]);
+    let complete = r#""tiny", "complete": ["quorum"],"#;
+    let tiny = Tiny::with(&[(COURSE, r#""tiny","#, complete), STRICT]);
     let text = verify::render(&tiny.verify(1));
     for expected in [
         "LESSON.md: is missing",
@@ -113,11 +104,13 @@ fn a_public_test_that_hangs_rejects_a_mutant() {
     assert_eq!(found, (2, 1), "{}", verify::render(&report));
 }
 
-/// Adds a mutant in the format of version 0.1.0.
+/// Returns a valid mutant in the format of version 0.1.0.
+fn released_mutant() -> String {
+    RELEASED_WITHOUT_MARKER.replace("(nodes)\n", "(nodes) // MUTANT: more than a majority\n")
+}
+
 fn a_mutant_of_the_released_form_is_still_tried() {
-    let marked = "(nodes) // MUTANT: more than a majority\n";
-    let released = RELEASED_WITHOUT_MARKER.replace("(nodes)\n", marked);
-    let tiny = Tiny::with(&[(RELEASED, "", &released)]);
+    let tiny = Tiny::with(&[(RELEASED, "", &released_mutant())]);
     let report = tiny.verify(1);
     assert_passes(&report);
     let counts = &report.exercises[0].counts;
@@ -158,11 +151,9 @@ fn measured_costs_are_written_and_kept_exact() {
 
     // The author decides that one mutant deserves to fail, but not the other. An instructor adds a
     // third that was never measured.
-    let marked = "(nodes) // MUTANT: more than a majority\n";
-    let unmeasured = RELEASED_WITHOUT_MARKER.replace("(nodes)\n", marked);
     tiny.change(&[
         (WAITS_FOR_ALL, "Costs: serious", "Costs: fails"),
-        (RELEASED, "", &unmeasured),
+        (RELEASED, "", &released_mutant()),
     ]);
     assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
 }
@@ -206,8 +197,7 @@ fn only_an_independent_feature_is_optional() {
     let outdated = released.replace("\"made_from\": \"", "\"made_from\": \"0");
     let tiny = Tiny::with(&[(FEATURES, "", &outdated)]);
     assert_eq!(measure_features(&tiny), [""; 0]);
-    let measured = std::fs::read_to_string(tiny.root().join(FEATURES)).unwrap();
-    assert_eq!(measured, released);
+    assert_eq!(tiny.folder.read(FEATURES), released);
     let text = verify::render(&tiny.verify(1));
     let expected = "calls `majorities` optional, but a solution without it also loses points";
     assert!(text.contains(expected), "{text}");
@@ -215,9 +205,8 @@ fn only_an_independent_feature_is_optional() {
 
     // An instructor is warned about dropping the first criterion, but not the second.
     let notes = |points: &str| {
-        let overlay = tempfile::tempdir().unwrap();
         let spec = format!(r#"{{"criteria": {points}}}"#);
-        std::fs::write(overlay.path().join("quorum.json"), spec).unwrap();
+        let overlay = Folder::with(&[("quorum.json", &spec)]);
         let course = tiny.course().with_overlay(overlay.path()).unwrap();
         course.exercise("quorum").unwrap().notes_on_spec().concat()
     };

@@ -6,27 +6,26 @@ use std::time::Duration;
 
 use grader::sandbox::{Command, Ending, Limits, Output, Profile, probe};
 use libtest_mimic::Trial;
+use test_support::files::Folder;
 
 /// A temporary project with one source file and an empty output folder.
 pub struct Project {
-    folder: tempfile::TempDir,
+    folder: Folder,
 }
 
 impl Project {
     pub fn new(source: &str) -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        fs::create_dir(folder.path().join("src")).unwrap();
-        fs::create_dir(folder.path().join("out")).unwrap();
-        fs::write(folder.path().join("src/main.rs"), source).unwrap();
+        let folder = Folder::with(&[("src/main.rs", source)]);
+        fs::create_dir(folder.join("out")).unwrap();
         Self { folder }
     }
 
     fn source(&self) -> PathBuf {
-        self.folder.path().join("src")
+        self.folder.join("src")
     }
 
     fn out(&self) -> PathBuf {
-        self.folder.path().join("out")
+        self.folder.join("out")
     }
 
     /// Returns a command that compiles the source, and sees only the files that it needs.
@@ -139,10 +138,7 @@ fn nothing_outside_the_output_folder_can_be_written() {
         let script = format!("echo made > '{}/made'", project.out().display());
         let output = run(&shell(&script).writable(project.out()), profile);
         assert!(output.success(), "{profile}: {output:?}");
-        assert_eq!(
-            fs::read_to_string(project.out().join("made")).unwrap(),
-            "made\n"
-        );
+        assert_eq!(project.folder.read("out/made"), "made\n");
     }
 }
 

@@ -8,16 +8,21 @@ use grader::run::{
     Case, NegativeControls, Plan, Progress, ReferenceTimes, ShortenedBecause, Status,
     TestDeadlines, TestResult, run,
 };
-use grader::sandbox::{Profile, RunnerSpec, SandboxError};
+use grader::sandbox::{Profile, SandboxError};
 use grader::stage::StagedTest;
 use libtest_mimic::Trial;
 use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
+use test_support::assert_contains;
 
 use super::tests_of_runs::{ask, spec};
 
+fn case(behaviour: &str) -> Case {
+    with_control(behaviour, "is a negative control")
+}
+
 /// Returns a case with one behaviour for the test and another for its negative control.
-fn case(behaviour: &str, control: &str) -> Case {
+fn with_control(behaviour: &str, control: &str) -> Case {
     let deadline = if behaviour == "hangs" {
         Duration::from_millis(300)
     } else {
@@ -37,23 +42,16 @@ fn case(behaviour: &str, control: &str) -> Case {
 }
 
 fn plan(profile: Profile, jobs: usize, cases: Vec<Case>) -> Plan {
-    let RunnerSpec {
-        binary,
-        limits,
-        environment,
-        loopback,
-        ..
-    } = spec(profile);
-    let controls = NegativeControls::sampled(1);
+    let spec = spec(profile);
     Plan {
-        binary,
+        binary: spec.binary,
         profile,
-        limits,
-        loopback,
-        environment,
+        limits: spec.limits,
+        loopback: spec.loopback,
+        environment: spec.environment,
         jobs,
         cases,
-        controls,
+        controls: NegativeControls::sampled(1),
     }
 }
 
@@ -62,52 +60,33 @@ fn run_plan(plan: &Plan) -> Result<Vec<TestResult>, SandboxError> {
     run(plan, &TestDeadlines::endless(), None)
 }
 
-fn summary(runs: &[TestResult]) -> Vec<String> {
+fn summary(runs: &[TestResult]) -> Vec<(String, Status)> {
     runs.iter()
-        .map(|run| format!("{}: {:?}", run.name, run.status))
+        .map(|run| (run.name.clone(), run.status))
         .collect()
 }
 
 fn outcomes_come_in_the_plans_order(profile: Profile) {
-    let behaviours = [
-        "finishes",
-        "hangs",
-        "panics",
-        "exits early",
-        "finishes",
-        "aborts",
-        "works for a while",
-        "sends a wrong nonce",
-        "swallows an assertion",
-        "floods its output",
-        "finishes",
+    let expected = [
+        ("finishes", Status::Passed),
+        ("hangs", Status::TimedOut),
+        ("panics", Status::Failed),
+        ("exits early", Status::LeftEarly),
+        ("finishes", Status::Passed),
+        ("aborts", Status::Crashed),
+        ("works for a while", Status::Passed),
+        ("sends a wrong nonce", Status::Garbled),
+        ("swallows an assertion", Status::Swallowed),
+        ("floods its output", Status::Flooded),
+        ("finishes", Status::Passed),
     ];
-    let tests: Vec<_> = behaviours
-        .iter()
-        .map(|behaviour| case(behaviour, "is a negative control"))
-        .collect();
+    let tests = expected.map(|(behaviour, _)| case(behaviour));
+    let expected = expected.map(|(behaviour, status)| (case(behaviour).test.name, status));
     for jobs in [1, 2, 5] {
         let (sender, receiver) = channel();
-        let runs = run(
-            &plan(profile, jobs, tests.clone()),
-            &TestDeadlines::endless(),
-            Some(&sender),
-        )
-        .unwrap();
+        let plan = plan(profile, jobs, tests.to_vec());
+        let runs = run(&plan, &TestDeadlines::endless(), Some(&sender)).unwrap();
         drop(sender);
-        let expected = [
-            "suite::finishes: Passed",
-            "suite::hangs: TimedOut",
-            "suite::panics: Failed",
-            "suite::exits_early: LeftEarly",
-            "suite::finishes: Passed",
-            "suite::aborts: Crashed",
-            "suite::works_for_a_while: Passed",
-            "suite::sends_a_wrong_nonce: Garbled",
-            "suite::swallows_an_assertion: Swallowed",
-            "suite::floods_its_output: Flooded",
-            "suite::finishes: Passed",
-        ];
         assert_eq!(summary(&runs), expected, "{jobs} jobs");
         let events: Vec<Progress> = receiver.iter().collect();
         assert_eq!(events.len(), 2 * tests.len());
@@ -120,7 +99,7 @@ fn a_busy_processor_extends_the_deadline_but_not_for_ever(profile: Profile) {
     // The work takes 400 ms on a free processor, and at least twice as long on a shared one.
     let cases = ["works on threads that exit", "spins on eight threads"].map(|behaviour| Case {
         deadline: Duration::from_millis(700),
-        ..case(behaviour, "is a negative control")
+        ..case(behaviour)
     });
     let plan = Plan {
         controls: NegativeControls::None,
@@ -138,20 +117,16 @@ fn a_busy_processor_extends_the_deadline_but_not_for_ever(profile: Profile) {
     let runs = thread::spawn(on_one_processor).join().unwrap().unwrap();
     assert!(runs[0].passed(), "{runs:?}");
     let message = runs[1].message.as_deref().unwrap();
-    assert!(message.contains("still running after 0.7 s"), "{message}");
+    assert_contains(message, &["still running after 0.7 s"]);
 }
 
 fn deadlines_are_shortened_after_three_hangs() {
     let deadline = Duration::from_millis(1_500);
     let hangs = Case {
         deadline,
-        ..case("hangs", "is a negative control")
+        ..case("hangs")
     };
-    let tests = [
-        vec![hangs; 4],
-        vec![case("finishes", "is a negative control")],
-    ]
-    .concat();
+    let tests = [vec![hangs; 4], vec![case("finishes")]].concat();
     let reference =
         || ReferenceTimes::from([("suite::hangs".to_owned(), Duration::from_millis(2))]);
     let deadlines = TestDeadlines::by_the_pace_of(&reference);
@@ -161,10 +136,7 @@ fn deadlines_are_shortened_after_three_hangs() {
         |run: &TestResult| message(run).starts_with("the test was still running after 1.5 s");
     assert!(runs[..3].iter().all(had_full_deadline), "{runs:?}");
     let shortened_message = message(&runs[3]);
-    assert!(
-        shortened_message.contains("1.0 s instead of 1.5 s"),
-        "{shortened_message}"
-    );
+    assert_contains(&shortened_message, &["1.0 s instead of 1.5 s"]);
     let shortened: Vec<_> = runs.iter().map(|run| run.shortened).collect();
     assert_eq!(shortened[..3], [None; 3]);
     assert_eq!(shortened[3], Some(ShortenedBecause::OthersHung));
@@ -173,11 +145,11 @@ fn deadlines_are_shortened_after_three_hangs() {
 
 fn a_negative_control_that_passes_exposes_a_forgery() {
     let tests = vec![
-        case("finishes", "is a negative control"),
-        case("finishes", "finishes"),
-        case("works for a while", "finishes"),
-        case("finishes", "exits early"),
-        case("exits early", "finishes"),
+        case("finishes"),
+        with_control("finishes", "finishes"),
+        with_control("works for a while", "finishes"),
+        with_control("finishes", "exits early"),
+        with_control("exits early", "finishes"),
     ];
     let runs = run_plan(&plan(Profile::Full, 2, tests.clone())).unwrap();
     let forged: Vec<_> = runs
@@ -204,8 +176,8 @@ fn only_a_proof_with_the_right_number_is_spared_its_control() {
     assert_eq!(ask("finishes").id, 0);
     // Either control would send a proof, and so count as a forgery, if it ran.
     let tests = vec![
-        case("names the control 0", "finishes"),
-        case("names the control 0", "works for a while"),
+        with_control("names the control 0", "finishes"),
+        with_control("names the control 0", "works for a while"),
     ];
     let plan = plan(Profile::Full, 1, tests);
     let runs = run_plan(&plan).unwrap();
@@ -221,11 +193,7 @@ fn an_empty_plan_succeeds_and_a_missing_binary_is_an_error() {
     );
     let broken = Plan {
         binary: "/no/such/binary".into(),
-        ..plan(
-            Profile::Full,
-            2,
-            vec![case("finishes", "is a negative control"); 4],
-        )
+        ..plan(Profile::Full, 2, vec![case("finishes"); 4])
     };
     assert!(run_plan(&broken).is_err());
 }
@@ -233,9 +201,10 @@ fn an_empty_plan_succeeds_and_a_missing_binary_is_an_error() {
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
     for profile in Profile::ALL {
-        trials
-            .extend(trials![format!("{profile}::"); (profile) => outcomes_come_in_the_plans_order]);
-        trials.extend(trials![format!("{profile}::"); (profile) => a_busy_processor_extends_the_deadline_but_not_for_ever]);
+        trials.extend(trials![format!("{profile}::"); (profile) =>
+            outcomes_come_in_the_plans_order,
+            a_busy_processor_extends_the_deadline_but_not_for_ever,
+        ]);
     }
     trials.extend(trials![
         deadlines_are_shortened_after_three_hangs,

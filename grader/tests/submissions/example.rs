@@ -1,10 +1,10 @@
 //! Checks that the example report in the manual is up to date.
 
-use std::path::{Path, PathBuf};
-
-use grader::report::{Style, render_brief};
+use grader::report::render_brief;
+use test_support::files::{Folder, copy_texts};
 
 use super::trials::verdict_on;
+use crate::support::{PLAIN, course};
 
 /// Set this environment variable to update the report in the manual.
 const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
@@ -12,18 +12,12 @@ const UPDATE: &str = "SPLITBRAIN_UPDATE_MANUAL";
 const SHOWN_AT: &str = "submissions/ada";
 
 pub fn the_manual_shows_todays_verdict() -> Result<(), String> {
-    let scratch = tempfile::tempdir().map_err(|error| error.to_string())?;
-    write_submission(scratch.path()).map_err(|error| error.to_string())?;
-    let mut verdict = verdict_on(scratch.path());
+    let mut verdict = verdict_on(submission().path());
     verdict.folder = Some(SHOWN_AT.to_owned());
-    let style = Style {
-        colour: false,
-        width: 100,
-    };
-    let found = render_brief(&[verdict], &style);
+    let found = render_brief(&[verdict], &PLAIN);
     let found = found.trim_end();
 
-    let path = root().join("docs/reference/grading.md");
+    let path = course().root().join("docs/reference/grading.md");
     let manual = std::fs::read_to_string(&path).map_err(|error| error.to_string())?;
     let command = format!("$ cargo xtask grade vector-clock --submission {SHOWN_AT}\n");
     let (before, rest) = manual
@@ -50,21 +44,15 @@ fn stable_lines(verdict: &str) -> Vec<&str> {
         .collect()
 }
 
-/// Writes a copy of the reference in which `happened_before` is true for equal clocks.
-fn write_submission(folder: &Path) -> std::io::Result<()> {
-    let sources = root().join("crates/vector-clock/src");
-    for entry in std::fs::read_dir(sources)? {
-        let entry = entry?;
-        let text = std::fs::read_to_string(entry.path())?;
-        let text = text.replace(
+/// Returns a copy of the reference in which `happened_before` is true for equal clocks.
+fn submission() -> Folder {
+    let folder = Folder::empty();
+    let sources = course().folder_of("vector-clock").join("src");
+    copy_texts(&sources, folder.path(), &|text| {
+        text.replace(
             "self.compare(other) == CausalOrder::Before",
             "matches!(self.compare(other), CausalOrder::Before | CausalOrder::Equal)",
-        );
-        std::fs::write(folder.join(entry.file_name()), text)?;
-    }
-    Ok(())
-}
-
-fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("..")
+        )
+    });
+    folder
 }

@@ -4,11 +4,11 @@
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use grader::grade::{BuildContext, BuildRequest, Built, NegativeControls, Prepared, build, run};
+use grader::grade::{BuildContext, Prepared};
 use grader::sandbox::Profile;
 use grader::score::{Status, TestResult};
 use grader::source::Files;
-use grader::stage::{Names, Suite};
+use grader::stage::Suite;
 use libtest_mimic::Trial;
 
 use crate::support::{self, needing, options, trial};
@@ -162,26 +162,7 @@ fn result_of(context: &BuildContext, source: &str, body: &str, profile: Profile)
     let file = |path: &str, text: &str| (path.to_owned(), text.to_owned());
     let test = format!("#[test]\nfn a_test() {{ {body} }}\n");
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", &test)]);
-    let request = BuildRequest {
-        files: &Files::from([file("src/lib.rs", source)]),
-        suites: &[("hidden", &Suite::read(&suite, Path::new("hidden")).unwrap())],
-        probes: None,
-        own_name: None,
-        names: &Names::fresh(),
-    };
-    let binary = match build(context, &request, profile).unwrap() {
-        Built::Ready(binary) => binary,
-        other => panic!("it does not compile: {other:?}"),
-    };
-    let cases = [context.case(&binary.tests[0], 0)];
-    let controls = NegativeControls::sampled(1);
-    run(
-        context,
-        &binary,
-        &cases,
-        controls,
-        &options(profile, "layers"),
-    )
-    .unwrap()
-    .remove(0)
+    let suite = Suite::read(&suite, Path::new("hidden")).unwrap();
+    let files = Files::from([file("src/lib.rs", source)]);
+    support::run_first_test(context, &files, &suite, &options(profile, "layers"))
 }

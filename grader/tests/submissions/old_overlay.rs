@@ -1,14 +1,14 @@
 //! Overlays that use helpers of earlier releases must keep working. If one breaks, restore the
 //! helper in the exercise's `compat/` folder instead of editing the overlay.
 
-use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use grader::grade::{BuildRequest, Built, HIDDEN, NegativeControls, Prepared, build, run};
+use grader::grade::{HIDDEN, Prepared};
 use grader::score::Status;
-use grader::stage::{Names, Suite};
+use grader::stage::Suite;
 use libtest_mimic::Trial;
+use test_support::files::Folder;
 
 use crate::support::{self, MACHINE, options, trial};
 
@@ -50,14 +50,11 @@ fn check_copies_of_released_tests(name: &str, release: &str) {
         return;
     }
 
-    let overlay = tempfile::tempdir().unwrap();
-    let folder = overlay.path().join(name);
-    fs::create_dir(&folder).unwrap();
-
+    let overlay = Folder::empty();
     let files = format!(":(glob){hidden}/*.rs");
     for object in git(&["grep", "-lE", r"^#\[(tokio::)?test", release, "--", &files]).lines() {
         let (_, file) = object.rsplit_once('/').unwrap();
-        fs::write(folder.join(format!("ours_{file}")), git(&["show", object])).unwrap();
+        overlay.write(&format!("{name}/ours_{file}"), &git(&["show", object]));
     }
     check(name, overlay.path());
 }
@@ -89,20 +86,8 @@ fn check(name: &str, overlay: &Path) {
     suite.tests.truncate(1);
     assert_eq!(suite.tests.len(), 1, "expected a test in the overlay");
 
-    let request = BuildRequest {
-        files: &exercise.reference().unwrap().without_tests().texts(),
-        suites: &[(HIDDEN, &suite)],
-        probes: None,
-        own_name: None,
-        names: &Names::fresh(),
-    };
-    let profile = MACHINE.strictest();
-    let ready = match build(&kit, &request, profile).unwrap() {
-        Built::Ready(ready) => ready,
-        other => panic!("the overlay does not compile: {other:#?}"),
-    };
-    let cases = [kit.case(&ready.tests[0], 0)];
-    let controls = NegativeControls::sampled(1);
-    let results = run(&kit, &ready, &cases, controls, &options(profile, name)).unwrap();
-    assert_eq!(results[0].status, Status::Passed, "{results:#?}");
+    let reference = exercise.reference().unwrap().without_tests().texts();
+    let options = options(MACHINE.strictest(), name);
+    let result = support::run_first_test(&kit, &reference, &suite, &options);
+    assert_eq!(result.status, Status::Passed, "{result:#?}");
 }

@@ -7,9 +7,7 @@ use std::fs::read_to_string;
 use std::path::{Path, PathBuf};
 
 use grader::source::ROOT_FILE;
-use tempfile::TempDir;
-
-use crate::support::{copy, write};
+use test_support::files::{Folder, copy};
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/submissions")
@@ -38,17 +36,10 @@ pub fn source(name: &str) -> String {
 }
 
 /// Writes the complete sample into a temporary folder.
-pub fn assemble(name: &str) -> TempDir {
-    let root = with_source(&source(name));
+pub fn assemble(name: &str) -> Folder {
+    let root = Folder::with(&[(ROOT_FILE, &source(name))]);
     if folder().join(name).is_dir() {
         copy(&folder().join(name), root.path(), |_| true);
     }
-    root
-}
-
-/// Writes a submission that consists only of this `src/lib.rs`.
-pub fn with_source(source: &str) -> TempDir {
-    let root = tempfile::tempdir().expect("there is room for a temporary folder");
-    write(&root.path().join(ROOT_FILE), source);
     root
 }

@@ -14,13 +14,14 @@ use grader::sandbox::Profile;
 use grader::score::{Outcome, Status, Verdict};
 use grader::submission::Submission;
 use libtest_mimic::{Arguments, Failed};
+use test_support::files::Folder;
 
 use super::example::the_manual_shows_todays_verdict;
 use super::leftovers;
 use super::pictures::two_leaders_are_drawn;
 use super::samples::{self, assemble};
 use super::table::{Expected, SAMPLES, stopped};
-use crate::support::{self, MACHINE, course, trial};
+use crate::support::{self, MACHINE, PLAIN, course, trial};
 
 const EXERCISE: &str = "vector-clock";
 const CORRECT: &Expected = &SAMPLES[0];
@@ -83,11 +84,7 @@ pub fn verdict_in(exercise: &str, path: &Path) -> Verdict {
 }
 
 pub fn terminal_report(verdict: &Verdict) -> String {
-    let style = Style {
-        colour: false,
-        width: 100,
-    };
-    report::render(std::slice::from_ref(verdict), Format::Terminal, &style)
+    report::render(std::slice::from_ref(verdict), Format::Terminal, &PLAIN)
 }
 
 fn options(course: &Course) -> Options {
@@ -214,11 +211,7 @@ fn the_solution_of_another_exercise_is_recognised() {
 }
 
 fn of_two_versions_none_is_graded_and_both_are_named() {
-    let scratch = tempfile::tempdir().unwrap();
-    for version in ["v1", "v2"] {
-        let file = scratch.path().join(version).join("src/lib.rs");
-        support::write(&file, format!("// {version}"));
-    }
+    let scratch = Folder::with(&[("v1/src/lib.rs", "// v1"), ("v2/src/lib.rs", "// v2")]);
     let names = [EXERCISE.to_owned()];
     let options = support::options(Profile::Off, "");
     let error = grade::grade_all(&course(), &names, Some(scratch.path()), &options).unwrap_err();
@@ -240,15 +233,14 @@ fn an_archive_is_graded_like_its_folder() -> Result<(), Failed> {
 }
 
 /// Returns the correct sample with an extra expression inside this many parentheses.
-fn nested(parentheses: usize) -> tempfile::TempDir {
+fn nested(parentheses: usize) -> Folder {
     let source = samples::source(CORRECT.name);
     // A line that is too long to store would be cut in the JSON report.
     let rows = parentheses / 100;
     let row = |bracket: &str| format!("{}\n", bracket.repeat(100)).repeat(rows);
     let (open, close) = (row("("), row(")"));
-    samples::with_source(&format!(
-        "{source}\npub fn deep() -> u64 {{ {open}1{close} }}\n"
-    ))
+    let source = format!("{source}\npub fn deep() -> u64 {{ {open}1{close} }}\n");
+    Folder::with(&[("src/lib.rs", &source)])
 }
 
 fn sources_that_are_nested_too_deeply_cost_only_their_own_verdict() {

@@ -11,8 +11,14 @@ use std::fs;
 use std::sync::LazyLock;
 
 use grader::course::Course;
-use grader::grade::Options;
+use grader::grade::{
+    self, BuildContext, BuildRequest, Built, HIDDEN, NegativeControls, Options, TestBinary,
+};
+use grader::report::Style;
 use grader::sandbox::{self, Capabilities, Profile};
+use grader::score::TestResult;
+use grader::source::Files;
+use grader::stage::{Names, Suite};
 use libtest_mimic::{Failed, Trial};
 
 pub use test_support::files::{copy, write};
@@ -97,6 +103,46 @@ pub fn options(profile: Profile, seed: &str) -> Options {
         shrink: true,
         progress: None,
     }
+}
+
+/// The style of a report without colours.
+pub const PLAIN: Style = Style {
+    colour: false,
+    width: 100,
+};
+
+/// Compiles `files` with the hidden tests of `suite`, without checking the policy or the contract.
+pub fn build_unchecked(
+    context: &BuildContext,
+    files: &Files,
+    suite: &Suite,
+    profile: Profile,
+) -> TestBinary {
+    let request = BuildRequest {
+        files,
+        suites: &[(HIDDEN, suite)],
+        probes: None,
+        own_name: None,
+        names: &Names::fresh(),
+    };
+    match grade::build(context, &request, profile).unwrap() {
+        Built::Ready(binary) => binary,
+        other => panic!("it does not compile: {other:#?}"),
+    }
+}
+
+/// Compiles as [`build_unchecked`] does, and runs the first test.
+pub fn run_first_test(
+    context: &BuildContext,
+    files: &Files,
+    suite: &Suite,
+    options: &Options,
+) -> TestResult {
+    let binary = build_unchecked(context, files, suite, options.profile);
+    let cases = [context.case(&binary.tests[0], 0)];
+    let controls = NegativeControls::sampled(1);
+    let results = grade::run(context, &binary, &cases, controls, options);
+    results.unwrap().remove(0)
 }
 
 #[derive(Debug, Clone)]

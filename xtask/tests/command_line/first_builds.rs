@@ -41,6 +41,12 @@ fn rebuilt<'a>(first: &'a str, second: &str) -> Vec<&'a str> {
     names.into_iter().collect()
 }
 
+/// Returns those of the `packages` that occur in `tree`.
+fn among<'a>(tree: &'a str, packages: &[&str]) -> Vec<&'a str> {
+    let names = tree.lines().map(name);
+    names.filter(|name| packages.contains(name)).collect()
+}
+
 #[test]
 fn start_is_built_without_the_grader() {
     let all = trees(&PROGRAMS);
@@ -51,24 +57,14 @@ fn start_is_built_without_the_grader() {
     let heavy = [
         "clap", "diffy", "libc", "sandbox", "similar", "tar", "tempfile", "verdict", "zip",
     ];
-    let needed: Vec<_> = tree
-        .lines()
-        .map(name)
-        .filter(|name| heavy.contains(name))
-        .collect();
-    assert_eq!(needed, [""; 0]);
+    assert_eq!(among(tree, &heavy), [""; 0]);
 }
 
 #[test]
 fn the_first_grade_is_built_without_diagnosis() {
     let later = ["authoring", "diffy"];
     let all = trees(&PROGRAMS);
-    let needed: Vec<_> = all
-        .lines()
-        .map(name)
-        .filter(|name| later.contains(name))
-        .collect();
-    assert_eq!(needed, [""; 0]);
+    assert_eq!(among(&all, &later), [""; 0]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::process::Command;
 
-use crate::copy::Copy;
+use test_support::files::Folder;
 
 const GRADE: &str = "xtask grade quorum --no-diagnosis --submission crates/quorum/src";
 const FULL_MARKS: &str = "100 of 100 points";
@@ -13,12 +13,12 @@ const MAJORITY: &str = "nodes / 2 + 1";
 /// Runs a shell `script` in the course, whose folder `bin` comes first on the `PATH`. Checks the
 /// exit code, and that each of the `expected` phrases is printed.
 #[track_caller]
-fn check(course: &Copy, script: &str, code: i32, expected: &[&str]) {
+fn check(course: &Folder, script: &str, code: i32, expected: &[&str]) {
     let prelude = r#"xtask() { "$0" "$@"; }; PATH=$PWD/bin:$PATH; exec 2>&1"#;
     let output = Command::new("bash")
         .args(["-c", &format!("{prelude}; {script}")])
         .arg(env!("CARGO_BIN_EXE_xtask"))
-        .current_dir(course.root())
+        .current_dir(course.path())
         .output()
         .unwrap();
     let text = String::from_utf8_lossy(&output.stdout);
@@ -30,12 +30,12 @@ fn check(course: &Copy, script: &str, code: i32, expected: &[&str]) {
 }
 
 /// Returns a course with a shell script called `name` in its folder `bin`.
-fn course_with(name: &str, script: &str) -> Copy {
-    let course = Copy::without_generated_files();
+fn course_with(name: &str, script: &str) -> Folder {
+    let course = Folder::tiny_course();
     let path = format!("bin/{name}");
     let script = format!("#!/bin/sh\n{script}\n");
-    course.change(&path, "", &script).unwrap();
-    fs::set_permissions(course.root().join(path), fs::Permissions::from_mode(0o755)).unwrap();
+    course.write(&path, &script);
+    fs::set_permissions(course.join(&path), fs::Permissions::from_mode(0o755)).unwrap();
     course
 }
 
@@ -61,8 +61,8 @@ fn a_wrapper_in_the_sandbox_sees_nothing_beside_itself() {
         done
         exec /usr/bin/cc "$@""#;
     let course = course_with("cc", wrapper);
-    course.change("bin/private", "", "a password").unwrap();
-    let linker = course.root().canonicalize().unwrap().join("bin/cc");
+    course.write("bin/private", "a password");
+    let linker = course.path().canonicalize().unwrap().join("bin/cc");
     let expected = format!("links with {}", linker.display());
     check(&course, "xtask doctor", 0, &[&expected]);
 }
@@ -72,7 +72,7 @@ fn a_linker_that_fails_is_quoted_unless_cargo_has_another() {
     let course = course_with("cc", "echo 'the licence has expired' >&2; exit 1");
     check(&course, GRADE, 3, &["the licence has expired"]);
     let settings = "[target.'cfg(unix)']\nlinker = '/usr/bin/cc'";
-    course.change(".cargo/config.toml", "", settings).unwrap();
+    course.write(".cargo/config.toml", settings);
     check(&course, GRADE, 0, &[FULL_MARKS]);
 }
 
@@ -96,17 +96,17 @@ fn only_trusted_code_is_graded_if_the_compiler_does_not_work_in_the_sandbox() {
 
 #[test]
 fn a_lower_limit_changes_no_grade() {
-    let course = Copy::without_generated_files();
+    let course = Folder::tiny_course();
     let limits = "ulimit -v 4194304 -n 256 -f 102400 -t 30 -s 4096";
     check(&course, &format!("{limits}; {GRADE}"), 0, &[FULL_MARKS]);
 
     let nodes = "crates/quorum/src/nodes.rs";
-    course.change(nodes, MAJORITY, "nodes / 2").unwrap();
+    course.change(nodes, MAJORITY, "nodes / 2");
     check(&course, &format!("{limits}; {GRADE}"), 1, &["NOT PASSED"]);
 
     // This solution is correct, but needs more stack than the machine allows.
     let deep = format!("let big = [0_u8; 5 << 20]; std::hint::black_box(&big); {MAJORITY}");
-    course.change(nodes, "nodes / 2", &deep).unwrap();
+    course.change(nodes, "nodes / 2", &deep);
     let refusal = ["NO VERDICT", "`ulimit -s` allows 4096 KiB"];
     check(&course, &format!("{limits}; {GRADE}"), 3, &refusal);
     check(

@@ -1,8 +1,5 @@
 //! Tests the output streams and exit codes of the command line.
 
-#[cfg(target_os = "linux")]
-#[path = "../../../grader/tests/gate/copy.rs"]
-mod copy;
 mod first_builds;
 mod help;
 #[cfg(target_os = "linux")]
@@ -15,6 +12,8 @@ mod verify;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
+
+use test_support::files::{self, Folder};
 
 fn checkout() -> PathBuf {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -55,28 +54,26 @@ fn a_report_that_has_nowhere_to_go_is_told_before_anything_is_graded() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_run_on_github_gets_annotations_and_a_summary_after_what_the_step_wrote() {
-    let place = tempfile::tempdir().unwrap();
-    let submission = place.path().join("ada");
-    fs::create_dir_all(submission.join("src")).unwrap();
-    fs::write(submission.join("src/lib.rs"), "pub fn unfinished( {}").unwrap();
-    let summary = place.path().join("summary.md");
-    fs::write(&summary, "# Tests\n").unwrap();
+    let place = Folder::with(&[
+        ("ada/src/lib.rs", "pub fn unfinished( {}"),
+        ("summary.md", "# Tests\n"),
+    ]);
     let grade = |summary: &Path| {
         xtask(&["grade", "vector-clock", "--format", "github"])
             .arg("--submission")
-            .arg(&submission)
+            .arg(place.join("ada"))
             .env("GITHUB_STEP_SUMMARY", summary)
             .output()
             .unwrap()
     };
-    let output = grade(&summary);
+    let output = grade(&place.join("summary.md"));
     check(&output, 1, "");
     let annotations = String::from_utf8(output.stdout).unwrap();
     assert!(
         annotations.starts_with("::error title=EX00 "),
         "{annotations}"
     );
-    let text = fs::read_to_string(&summary).unwrap();
+    let text = place.read("summary.md");
     assert!(text.starts_with("# Tests\n\n## EX00 "), "{text}");
     // The verdict stands even if the summary cannot be written.
     check(&grade(place.path()), 1, "GITHUB_STEP_SUMMARY");
@@ -85,17 +82,13 @@ fn a_run_on_github_gets_annotations_and_a_summary_after_what_the_step_wrote() {
 #[cfg(target_os = "linux")]
 #[test]
 fn a_full_disk_is_the_machine_s_fault() {
-    for verb in [&["concepts"][..], &["generate", "--check"]] {
-        let full = fs::File::options().write(true).open("/dev/full").unwrap();
-        let output = xtask(verb).stdout(full).output().unwrap();
+    for (verb, code, says) in [
+        (&["concepts"][..], 3, "No space left"),
         // A command that prints nothing cannot fail to print.
-        let silent = verb[0] == "generate";
-        let (code, says) = if silent {
-            (0, "")
-        } else {
-            (3, "No space left")
-        };
-        check(&output, code, says);
+        (&["generate", "--check"], 0, ""),
+    ] {
+        let full = fs::File::options().write(true).open("/dev/full").unwrap();
+        check(&xtask(verb).stdout(full).output().unwrap(), code, says);
     }
 }
 
@@ -130,9 +123,8 @@ fn line_ends_of_another_system_make_nothing_out_of_date() {
     }
     for path in texts {
         let to = copy.path().join(path.strip_prefix(&root).unwrap());
-        fs::create_dir_all(to.parent().unwrap()).unwrap();
         let text = fs::read_to_string(&path).unwrap();
-        fs::write(to, text.replace('\n', "\r\n")).unwrap();
+        files::write(&to, text.replace('\n', "\r\n"));
     }
     let output = xtask(&["generate", "--check"])
         .current_dir(copy.path())

@@ -7,7 +7,7 @@ use verdict::course::Course;
 
 use super::markdown::cell;
 use super::unit::Unit;
-use super::{BookError, read_json};
+use super::{BookError, read_optional_json};
 use crate::concepts::Concepts;
 
 /// Maps the name of each concept to its codes. Every exercise has its own map, because the syllabus
@@ -21,11 +21,7 @@ pub(super) fn page(
     names_file: &Path,
 ) -> Result<String, BookError> {
     let concepts = Concepts::load(&course.concepts_path())?;
-    let mut names: BTreeMap<String, Names> = if names_file.exists() {
-        read_json(names_file)?
-    } else {
-        BTreeMap::new()
-    };
+    let mut names: BTreeMap<String, Names> = read_optional_json(names_file)?;
 
     let mut page =
         "# Concepts\n\nThe concepts of the syllabus, with their codes and the sections of the \

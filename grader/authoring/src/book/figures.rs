@@ -8,7 +8,7 @@ use std::path::Path;
 use rules::source::Files;
 
 use super::story::escape_html;
-use super::{BookError, file_error, read_json};
+use super::{BookError, file_error, read_optional_json};
 use crate::chapter::DRAWINGS;
 
 /// The descriptions, keyed by page and then by a figure's first words.
@@ -40,12 +40,7 @@ pub(super) fn copy_drawings(course: &Path, sources: &Path) -> Result<(), BookErr
 /// Inserts a description for screen readers before each text figure in `pages`. Returns a message
 /// for each figure that lacks a description, and for each unused description.
 pub(super) fn describe(pages: &mut Files, course: &Path) -> Result<Vec<String>, BookError> {
-    let path = course.join(FILE);
-    let mut unused: Descriptions = if path.exists() {
-        read_json(&path)?
-    } else {
-        Descriptions::new()
-    };
+    let mut unused: Descriptions = read_optional_json(&course.join(FILE))?;
 
     let mut problems = Vec::new();
     for (name, page) in pages.iter_mut() {
@@ -99,16 +94,14 @@ fn words_of_drawing(block: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
-    use verdict::course::Course;
+    use test_support::files::Folder;
 
     use super::super::{Edition, contents};
     use crate::fixtures::write;
 
     #[test]
     fn every_drawing_of_the_course_has_its_description() {
-        let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+        let course = crate::fixtures::real_course();
         let mut pages =
             contents::pages(&course, Edition::Students, &crate::book::Live::default()).unwrap();
         let problems = super::describe(&mut pages, course.root()).unwrap();
@@ -118,12 +111,7 @@ mod tests {
 
     #[test]
     fn a_description_for_a_deleted_page_is_reported() {
-        let course = tempfile::tempdir().unwrap();
-        write(
-            course.path(),
-            super::FILE,
-            r#"{"gone.md": {"A B": "Two nodes."}}"#,
-        );
+        let course = Folder::with(&[(super::FILE, r#"{"gone.md": {"A B": "Two nodes."}}"#)]);
         let problems = super::describe(&mut super::Files::new(), course.path()).unwrap();
         assert_eq!(
             problems,

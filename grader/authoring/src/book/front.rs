@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::markdown::escaped;
 use super::story::escape_html;
 use super::unit::Unit;
-use super::{BookError, read, read_json, repository};
+use super::{BookError, read, read_json, read_optional_json, repository};
 
 /// The front page's template. It replaces mdBook's `index.html`, a copy of the first chapter.
 const TEMPLATE: &str = "front.html";
@@ -30,12 +30,7 @@ const URL_VARIABLE: &str = "SPLITBRAIN_BOOK_URL";
 /// Returns the topic and the sentence of each exercise in the gallery. A course need not have a
 /// gallery.
 pub(super) fn cards(folder: &Path) -> Result<BTreeMap<String, [String; 2]>, BookError> {
-    let path = folder.join(CARDS);
-    if path.exists() {
-        read_json(&path)
-    } else {
-        Ok(BTreeMap::new())
-    }
+    read_optional_json(&folder.join(CARDS))
 }
 
 /// Returns the front page and its assets, given the `folder` of the chapters. Returns `None` if

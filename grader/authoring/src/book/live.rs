@@ -337,7 +337,7 @@ mod tests {
 
     #[test]
     fn a_story_has_a_switch_and_a_section_of_its_lesson() {
-        let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+        let course = crate::fixtures::real_course();
         let mut cluster = Cluster::default();
         for name in ["raft-core", "byzantine-fault-tolerance"] {
             cluster.add_rules(&Unit::load(course.exercise(name).unwrap()).unwrap());

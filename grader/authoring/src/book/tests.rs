@@ -4,6 +4,8 @@ use std::process::Command;
 use std::sync::LazyLock;
 
 use rules::source::Files;
+use test_support::assert_contains;
+use test_support::files::Folder;
 use verdict::course::Course;
 
 use super::unit::Unit;
@@ -11,14 +13,11 @@ use super::{
     Edition, dead_links, files, markdown, may_replace, read_json, story, write, write_edition,
 };
 use crate::concepts::Concepts;
+use crate::fixtures::{real_course, run};
 use crate::mutant::{Cost, load_folder};
 
 static STUDENTS_BOOK: LazyLock<Files> =
-    LazyLock::new(|| files(&course(), Edition::Students, &super::Live::default()).unwrap());
-
-fn course() -> Course {
-    Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
-}
+    LazyLock::new(|| files(&real_course(), Edition::Students, &super::Live::default()).unwrap());
 
 #[test]
 fn each_term_of_the_glossary_appears_on_the_page_it_links_to() {
@@ -48,16 +47,12 @@ fn each_term_of_the_glossary_appears_on_the_page_it_links_to() {
 
 #[test]
 fn dead_links_are_found_and_others_are_not() {
-    let folder = tempfile::tempdir().unwrap();
-    let page = |name: &str, text: &str| std::fs::write(folder.path().join(name), text).unwrap();
-    page(
-        "a.html",
-        "<h2 id=\"x\"><a href=\"#x\">x</a> <a href=\"b.html#y\">y</a> <a \
-         href=\"https://example.org\">z</a>",
-    );
-    page("b.html", "<p id=\"y\"><img src=\"./a.html\">");
+    let links = "<h2 id=\"x\"><a href=\"#x\">x</a> <a href=\"b.html#y\">y</a> \
+                 <a href=\"https://example.org\">z</a>";
+    let folder = Folder::with(&[("a.html", links)]);
+    folder.write("b.html", "<p id=\"y\"><img src=\"./a.html\">");
     assert_eq!(dead_links(folder.path()).unwrap(), []);
-    page("b.html", "<p id=\"z\"><a href=\"c.html\">c</a>");
+    folder.write("b.html", "<p id=\"z\"><a href=\"c.html\">c</a>");
     let dead = dead_links(folder.path()).unwrap();
     let dead: Vec<String> = dead.iter().map(ToString::to_string).collect();
     let missing = [
@@ -69,9 +64,8 @@ fn dead_links_are_found_and_others_are_not() {
 
 #[test]
 fn a_page_of_several_megabytes_is_checked_too() {
-    let folder = tempfile::tempdir().unwrap();
     let page = "x".repeat(5 << 20) + "<a href=\"gone.html\">";
-    std::fs::write(folder.path().join("print.html"), page).unwrap();
+    let folder = Folder::with(&[("print.html", &page)]);
     let dead = dead_links(folder.path()).unwrap();
     assert_eq!(dead.len(), 1, "expected only gone.html, got {dead:?}");
 }
@@ -79,9 +73,8 @@ fn a_page_of_several_megabytes_is_checked_too() {
 #[test]
 #[cfg(unix)]
 fn neither_a_relative_folder_nor_the_site_s_path_makes_a_link_dead() {
-    let folder = tempfile::tempdir().unwrap();
     let page = "<base href=\"/course/\"><p id=\"x\"><a href=\"404.html#x\"><a href=\"404.html#y\">";
-    std::fs::write(folder.path().join("404.html"), page).unwrap();
+    let folder = Folder::with(&[("404.html", page)]);
     let up = "../".repeat(std::env::current_dir().unwrap().components().count() - 1);
     let relative = Path::new(&up).join(folder.path().strip_prefix("/").unwrap());
     let dead = dead_links(&relative).unwrap();
@@ -123,7 +116,7 @@ fn titles_name_the_topic_and_not_the_folder() {
         let text = &files[&format!("src/{page}.md")];
         assert!(text.contains(expected), "expected {expected} in {text}");
     }
-    for name in course().written() {
+    for name in real_course().written() {
         let link = format!("[{name}");
         assert!(!files["src/SUMMARY.md"].contains(&link), "{name}");
     }
@@ -131,8 +124,7 @@ fn titles_name_the_topic_and_not_the_folder() {
 
 #[test]
 fn a_course_that_lists_no_chapters_has_its_theory_in_one_part() {
-    let folder = tempfile::tempdir().unwrap();
-    for (path, text) in [
+    let folder = Folder::with(&[
         (
             "spec/course.json",
             r#"{"title": "T", "seed": "s", "exercises": []}"#,
@@ -143,17 +135,9 @@ fn a_course_that_lists_no_chapters_has_its_theory_in_one_part() {
         ("docs/book/quorums.md", "# Votes"),
         ("docs/book/system-models.md", "# Models"),
         ("docs/book/draft.md", "# Draft"),
-    ] {
-        let path = folder.path().join(path);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
-    }
-    let files = files(
-        &Course::find(folder.path()).unwrap(),
-        Edition::Students,
-        &super::Live::default(),
-    )
-    .unwrap();
+    ]);
+    let course = Course::find(folder.path()).unwrap();
+    let files = files(&course, Edition::Students, &super::Live::default()).unwrap();
     let summary = &files["src/SUMMARY.md"];
     let expected = "# Theory\n\n- [Models](system-models.md)\n- [Votes](quorums.md)\n\n# Reference";
     assert!(summary.contains(expected), "{summary}");
@@ -161,41 +145,32 @@ fn a_course_that_lists_no_chapters_has_its_theory_in_one_part() {
 
 #[test]
 fn the_concepts_name_every_exercise_and_say_what_one_leaves_to_another() {
-    let course = course();
+    let course = real_course();
     let page = &STUDENTS_BOOK["src/concepts.md"];
     for name in course.written() {
         assert!(page.contains(&format!(" {{#{name}}}\n")), "{name}");
     }
-    for expected in [
-        "[raft-core](raft-core.md)<br>The service runs on one node",
-        "| none | [1.3 Stored before answered](raft-node.md#13-",
-    ] {
-        assert!(page.contains(expected), "expected {expected} in {page}");
-    }
+    assert_contains(
+        page,
+        &[
+            "[raft-core](raft-core.md)<br>The service runs on one node",
+            "| none | [1.3 Stored before answered](raft-node.md#13-",
+        ],
+    );
 }
 
 #[test]
 #[ignore = "needs mdbook"]
 fn the_whole_book_builds_without_a_dead_link() {
     let folder = tempfile::tempdir().unwrap();
-    write_edition(&course(), Edition::Instructors, folder.path()).unwrap();
-    let built = Command::new("mdbook")
+    write_edition(&real_course(), Edition::Instructors, folder.path()).unwrap();
+    run(Command::new("mdbook")
         .arg("build")
         .arg(folder.path())
-        .env("MDBOOK_OUTPUT__HTML__SITE_URL", "/course/")
-        .output()
-        .expect("this test needs the program `mdbook`");
-    assert!(
-        built.status.success(),
-        "{}",
-        String::from_utf8_lossy(&built.stderr)
-    );
+        .env("MDBOOK_OUTPUT__HTML__SITE_URL", "/course/"));
     assert_eq!(dead_links(&folder.path().join("book")).unwrap(), []);
     let not_found = super::read(&folder.path().join("book/404.html")).unwrap();
-    assert!(
-        not_found.contains("<base href=\"/course/\">"),
-        "{not_found}"
-    );
+    assert_contains(&not_found, &["<base href=\"/course/\">"]);
     let handout = super::read(&folder.path().join("book/raft-core.html")).unwrap();
     assert!(
         !handout.contains("class=\"playground\""),
@@ -204,7 +179,7 @@ fn the_whole_book_builds_without_a_dead_link() {
 }
 
 fn unit(name: &str, lesson: Option<&str>) -> Unit {
-    let mut unit = Unit::load(course().exercise(name).unwrap()).unwrap();
+    let mut unit = Unit::load(real_course().exercise(name).unwrap()).unwrap();
     unit.lesson = lesson.map(str::to_owned);
     unit
 }
@@ -279,16 +254,13 @@ fn a_drawing_replaces_the_text_figure_and_its_words_stay_text() {
         page.starts_with("before\n<figure") && page.ends_with("</figure>\n\nafter"),
         "{page}"
     );
-    assert!(
-        page.contains("<figcaption>&lt;b>&#10;&#10;<code>a</code><"),
-        "{page}"
-    );
+    assert_contains(&page, &["<figcaption>&lt;b>&#10;&#10;<code>a</code><"]);
     assert!(!page.contains("LETTERS"), "{page}");
 }
 
 #[test]
 fn only_instructors_get_the_mistakes_that_fail_an_exercise() {
-    let course = course();
+    let course = real_course();
     let instructors = files(&course, Edition::Instructors, &super::Live::default()).unwrap();
     for name in course.written() {
         let notes = &instructors[&format!("src/{name}-notes.md")];
@@ -316,7 +288,7 @@ fn a_book_replaces_only_a_book() {
     let folder = tempfile::tempdir().unwrap();
     let book = folder.path().join("new");
     assert!(may_replace(folder.path()) && may_replace(&book));
-    write(&course(), &book).unwrap();
+    write(&real_course(), &book).unwrap();
     assert!(may_replace(&book));
     assert!(!may_replace(folder.path()) && !may_replace(&book.join("book.toml")));
     std::fs::write(book.join("book.toml"), "[book]\ntitle = \"My thesis\"\n").unwrap();
@@ -325,7 +297,7 @@ fn a_book_replaces_only_a_book() {
 
 #[test]
 fn exactly_the_codes_of_the_syllabus_have_names() {
-    let course = course();
+    let course = real_course();
     let concepts = Concepts::load(&course.concepts_path()).unwrap();
     let names: BTreeMap<String, BTreeMap<String, Vec<String>>> =
         read_json(&course.root().join("docs/book/concepts.json")).unwrap();
@@ -349,7 +321,7 @@ fn figures_run_and_hunts_have_a_page_only_where_the_book_has_them() {
         files: Files::new(),
         hunts: BTreeMap::from([("raft-core".to_owned(), 2), ("paxos-engine".to_owned(), 0)]),
     };
-    let book = files(&course(), Edition::Students, &live).unwrap();
+    let book = files(&real_course(), Edition::Students, &live).unwrap();
     let runs = |name| book[&format!("src/{name}-stories.md")].contains("data-cluster");
     assert_eq!(
         ["raft-core", "paxos-engine", "vector-clock"].map(runs),
@@ -367,7 +339,7 @@ fn the_book_opens_on_a_cluster_only_if_that_cluster_runs() {
             files: Files::new(),
             hunts: names.iter().map(|name| ((*name).to_owned(), 0)).collect(),
         };
-        files(&course(), Edition::Students, &live).unwrap()
+        files(&real_course(), Edition::Students, &live).unwrap()
     };
     let without = book_with(&["paxos-engine"]);
     assert!(without.contains_key("src/paxos-engine-playground.md"));
@@ -386,10 +358,11 @@ fn the_book_opens_on_a_cluster_only_if_that_cluster_runs() {
     assert!(!front.contains("{{"), "a placeholder is left in {front}");
     let start = &without["src/start.md"];
     assert!(!start.contains("{{"), "a placeholder is left in {start}");
-    for link in [
-        "start.html\">Start here",
-        "lectures.html\">Teach this course",
-    ] {
-        assert!(front.contains(link), "expected {link}");
-    }
+    assert_contains(
+        front,
+        &[
+            "start.html\">Start here",
+            "lectures.html\">Teach this course",
+        ],
+    );
 }

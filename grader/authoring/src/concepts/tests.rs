@@ -1,5 +1,6 @@
 use rules::spec::Criterion;
 use rules::spec::{CoveredBy, Spec};
+use test_support::files::Folder;
 
 use super::{Concepts, check, table};
 use crate::fixtures::{assert_messages, quorum_spec};
@@ -30,10 +31,8 @@ fn covering(mut spec: Spec, concept: &str, exercise: &str) -> Spec {
 }
 
 fn concepts(json: &str) -> Result<Concepts, String> {
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("concepts.json");
-    std::fs::write(&path, json).unwrap();
-    Concepts::load(&path).map_err(|error| error.to_string())
+    let folder = Folder::with(&[("concepts.json", json)]);
+    Concepts::load(&folder.join("concepts.json")).map_err(|error| error.to_string())
 }
 
 #[track_caller]

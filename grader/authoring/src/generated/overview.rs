@@ -147,6 +147,7 @@ fn row(course: &Course, entry: &Entry) -> String {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
+    use test_support::assert_contains;
 
     #[test]
     fn an_exercise_of_two_weeks_counts_once() {
@@ -165,10 +166,7 @@ mod tests {
         let end = "| 3 to 6 hours |\n| 2 | Two | [b](../../crates/b/README.md) | 2 to 4 hours |\n\n\
                    These 2 exercises take an estimated 5 to 10 hours.";
         assert!(plan.ends_with(end), "{plan}");
-        assert!(
-            plan.contains("| 1 | [One](../lectures/01-one.md) |"),
-            "{plan}"
-        );
+        assert_contains(&plan, &["| 1 | [One](../lectures/01-one.md) |"]);
         let row = "| **1. Votes.** Agree. | [a](crates/a/README.md) | [b](crates/b/README.md) |";
         assert_eq!(super::parts_table(&outline).lines().nth(2), Some(row));
     }

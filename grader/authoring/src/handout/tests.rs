@@ -1,9 +1,10 @@
 use std::path::Path;
 
 use rules::spec::Spec;
+use test_support::files::Folder;
 
 use super::{Handout, check};
-use crate::fixtures::{assert_messages, folder_with};
+use crate::fixtures::assert_messages;
 
 const CONTRACT: &str = "/// A majority.\npub fn majority(nodes: usize) -> usize;\n";
 
@@ -107,7 +108,7 @@ fn parse(text: &str) -> Handout {
 }
 
 fn messages(text: &str) -> Vec<String> {
-    let root = folder_with(&[
+    let root = Folder::with(&[
         ("crates/quorum/src/lib.rs", ""),
         ("crates/quorum/Cargo.toml", ""),
         ("crates/quorum/mutants/a-half-is-enough.rs", ""),

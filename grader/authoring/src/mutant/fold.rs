@@ -86,9 +86,10 @@ mod tests {
     use std::process::Command;
 
     use super::{fold, number_at_line};
-    use crate::fixtures::{folder_with, library, run};
+    use crate::fixtures::{library, run};
     use crate::mutant::{Fit, Mutant, fit};
     use rules::source::SourceTree;
+    use test_support::files::Folder;
 
     fn fitted(items: &str, tree: &SourceTree) -> Fit {
         let text = format!(
@@ -247,11 +248,11 @@ impl Iterator for S {
             fn selector() -> u32 { std::env::args().count() as u32 * 7 - 7 }\n\
             fn main() { print!(\"{} {}\", S(1).take(5).0, boxed(\"4\").is_ok()); }\n";
         let source = format!("#![allow(warnings)]\n{}{main}", folded["src/lib.rs"]);
-        let folder = folder_with(&[("main.rs", &source)]);
+        let folder = Folder::with(&[("main.rs", &source)]);
         run(Command::new("rustc")
             .args(["--edition=2024", "main.rs"])
-            .current_dir(&folder));
-        let binary = folder.path().join("main");
+            .current_dir(folder.path()));
+        let binary = folder.join("main");
         assert_eq!(run(&mut Command::new(&binary)), "6 true");
         assert_eq!(run(Command::new(&binary).arg("mutant")), "5 false");
     }

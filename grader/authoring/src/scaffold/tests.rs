@@ -1,11 +1,12 @@
 use std::process::Command;
 
 use rules::contract::Contract;
+use test_support::files::Folder;
 use verdict::course::Course;
 
 use super::{MARKER, ScaffoldError, new, unfilled};
 use crate::concepts;
-use crate::fixtures::{folder_with, run, write};
+use crate::fixtures::{run, write};
 use crate::generated;
 use crate::handout::{self, Handout};
 use crate::mutant;
@@ -40,10 +41,10 @@ const PLAN: &str = r#"{
 "#;
 
 /// A course with a plan of one exercise, and nothing written.
-fn course() -> (tempfile::TempDir, Course) {
+fn course() -> (Folder, Course) {
     let testbed = "[package]\nname = \"testbed\"\nversion = \"0.1.0\"\nedition = \"2024\"\n";
     let concepts = r#"{"vote-count": ["5.4.1.a", "5.4.1.b"]}"#;
-    let folder = folder_with(&[
+    let folder = Folder::with(&[
         ("Cargo.toml", ROOT),
         ("spec/course.json", PLAN),
         ("spec/concepts.json", concepts),

@@ -129,7 +129,7 @@ mod tests {
 
     #[track_caller]
     fn check(change: impl FnOnce(&mut Outline), expected: &str) {
-        let course = verdict::course::Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
+        let course = crate::fixtures::real_course();
         let mut outline = course.outline().clone();
         assert_eq!(super::problems(&outline), [""; 0]);
         change(&mut outline);

@@ -7,7 +7,6 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Fate, Finding, Highlight, RECORDED, Recording, main_finding};
 use test_support::browser::Browser;
-use verdict::course::Course;
 
 use crate::gzip;
 use crate::pictures;
@@ -20,7 +19,7 @@ const MAX_BYTES: usize = 700 << 10;
 #[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
 fn stories_and_hunts_run_in_the_book() {
     let folder = tempfile::tempdir().unwrap();
-    let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let course = crate::course();
     let live = Live::build(&course, true, &|_| {}).unwrap();
     book::write_live(&course, Edition::Students, &live, folder.path()).unwrap();
     crate::build(folder.path());
@@ -55,12 +54,7 @@ fn stories_and_hunts_run_in_the_book() {
     let still = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
     reader.browser.call("Emulation.setEmulatedMedia", still);
     for exercise in course.written() {
-        let recorded = course
-            .exercise(exercise)
-            .unwrap()
-            .folder
-            .join(FOLDER)
-            .join(RECORDED);
+        let recorded = course.folder_of(exercise).join(FOLDER).join(RECORDED);
         if recorded.exists() {
             reader.sees_each_story_end_as_recorded(exercise, &recorded);
             reader.wins_each_hunt_with_its_buttons(exercise);
@@ -103,6 +97,12 @@ impl Reader<'_> {
             "document.querySelector('[data-run={run}] > [name=run]').click()"
         ));
         self.wait_for_figure(run);
+    }
+
+    /// Returns a property of the figure's first element that matches `selector`.
+    fn property(&mut self, selector: &str, name: &str) -> Value {
+        self.browser
+            .eval(&format!("figure.querySelector('{selector}').{name}"))
     }
 
     fn wait_until_idle(&mut self) {
@@ -293,11 +293,7 @@ impl Reader<'_> {
         self.browser.look_like(390, 844, "light");
         self.open("sharded-store-stories", "");
         self.start("half-a-transfer");
-        while self
-            .browser
-            .eval("figure.querySelector('[data-key=next]').ariaDisabled")
-            == "false"
-        {
+        while self.property("[data-key=next]", "ariaDisabled") == "false" {
             assert_eq!(self.text(".finding.broken"), "", "before the last step");
             self.click(&["next"]);
             pictures::assert_step_is_on_screen(&mut self.browser, "figure");
@@ -347,7 +343,7 @@ impl Reader<'_> {
             self.open("raft-core-stories", &format!("{released}{suffix}"));
             self.wait_for_figure("old-leader");
             self.assert_shows(".state:last-child", log);
-            let link = self.browser.eval("figure.querySelector('.permalink').hash");
+            let link = self.property(".permalink", "hash");
             assert_eq!(link, format!("{released}{suffix}"));
         }
     }
@@ -379,9 +375,7 @@ impl Reader<'_> {
         self.click(&["deliver 2 3"]);
         self.assert_shows(".move", "Member 3 wins the election for term 1");
         self.assert_shows(".finding", "✗ One term had two leaders");
-        let link = self
-            .browser
-            .eval("figure.querySelector('.hint a').getAttribute('href')");
+        let link = self.property(".hint a", "getAttribute('href')");
         let (page, anchor) = link.as_str().unwrap().split_once('#').unwrap();
         let handout = std::fs::read_to_string(self.html.join(page)).unwrap();
         assert!(
@@ -429,10 +423,8 @@ impl Reader<'_> {
         assert_eq!(self.browser.eval(overflow), 0);
 
         let parts = ".premise, .live .states, .live .timeline";
-        let (shown, link) = (
-            self.text(parts),
-            self.browser.eval("figure.querySelector('.permalink').hash"),
-        );
+        let shown = self.text(parts);
+        let link = self.property(".permalink", "hash");
         self.open(
             "raft-core-stories",
             &format!("{}&move=crash+%3Cimg+src%3Dx%3E", link.as_str().unwrap()),
@@ -440,7 +432,7 @@ impl Reader<'_> {
         self.wait_for_figure("two-leaders");
         assert_eq!(self.text(parts), shown);
         self.assert_shows(".problem", "crash <img src=x> is not possible");
-        let shown_link = self.browser.eval("figure.querySelector('.permalink').hash");
+        let shown_link = self.property(".permalink", "hash");
         assert_eq!(shown_link, link, "the link leaves out the impossible move");
 
         self.browser
@@ -463,7 +455,7 @@ impl Reader<'_> {
         assert_eq!(self.text(".problem"), "");
         self.click(&["switch"]);
         self.assert_shows(".problem", "The run stops before that move.");
-        let link = self.browser.eval("figure.querySelector('.permalink').hash");
+        let link = self.property(".permalink", "hash");
         assert!(link.as_str().unwrap().ends_with("&rule=on"), "{link}");
         self.browser.wait_for(&format!("location.hash == {link}"));
     }

@@ -89,7 +89,7 @@ fn each_point_is_about_a_recorded_story() {
 
 #[test]
 fn every_story_has_an_ending_and_every_scene_shows_something() {
-    let course = crate::Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap();
+    let course = crate::course();
     for exercise in course.written() {
         let recorded = course.folder_of(exercise).join(FOLDER).join(RECORDED);
         for entry in std::fs::read_dir(recorded).into_iter().flatten() {

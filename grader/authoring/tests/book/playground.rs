@@ -73,6 +73,22 @@ impl Visitor<'_> {
         ));
     }
 
+    /// Returns a property of the first element that matches `selector`.
+    fn property(&mut self, selector: &str, name: &str) -> Value {
+        self.browser
+            .eval(&format!("document.querySelector('{selector}').{name}"))
+    }
+
+    fn text(&mut self, selector: &str) -> Value {
+        self.property(selector, "textContent")
+    }
+
+    /// Follows a link to the open page whose fragment has these `fields`.
+    fn go_to(&mut self, fields: &Value) {
+        let script = format!("void (location.hash = new URLSearchParams({fields}))");
+        self.browser.eval(&script);
+    }
+
     fn seconds(&mut self) -> f64 {
         self.browser.eval("probe.seconds()").as_f64().unwrap()
     }
@@ -113,9 +129,7 @@ impl Visitor<'_> {
 
         self.browser.eval("probe.slide('time', 0)");
         self.wait("!document.querySelector('.playground .node.leader')");
-        let caption = self
-            .browser
-            .eval("document.querySelector('.playground .caption').textContent.trim()");
+        let caption = self.property(".playground .caption", "textContent.trim()");
         assert_eq!(caption, "Click a node to kill it, or a link to cut it.");
         self.browser.assert_accessible();
 
@@ -128,9 +142,7 @@ impl Visitor<'_> {
             (1..=MAX_BYTES).contains(&bytes),
             "the front page loads {bytes} bytes, expected at most {MAX_BYTES}"
         );
-        let image = self
-            .browser
-            .eval("document.querySelector('[property=\"og:image\"]').content");
+        let image = self.property("[property=\"og:image\"]", "content");
         assert!(self.html.join(image.as_str().unwrap()).exists(), "{image}");
     }
 
@@ -172,9 +184,7 @@ impl Visitor<'_> {
         self.click("rule old-entry");
         self.click("weather");
         self.wait("document.querySelector('.offer')");
-        let broken = self
-            .browser
-            .eval("document.querySelector('.checked .broken').textContent");
+        let broken = self.text(".checked .broken");
         assert_eq!(
             broken,
             "✗a committed entry is in the log of every later leader"
@@ -182,10 +192,7 @@ impl Visitor<'_> {
         let steps = self
             .browser
             .eval("document.querySelectorAll('.found li').length");
-        let list = self
-            .browser
-            .eval("document.querySelector('.found').textContent")
-            .to_string();
+        let list = self.text(".found");
         for expected in [
             "The cluster has 5 members.",
             "names and numbers may differ",
@@ -196,14 +203,12 @@ impl Visitor<'_> {
             "✗ A committed command was lost: command",
             "The mistake: ",
         ] {
-            assert!(list.contains(expected), "expected `{expected}` in {list}");
+            assert_contains(&list, expected);
         }
         let letter = "/commits [A-Z]+ from the earlier term/\
                       .test(document.querySelector('.found li:has(.fork)').textContent)";
         assert_eq!(self.browser.eval(letter), true, "{list}");
-        let link = self
-            .browser
-            .eval("document.querySelector('.found > :last-child .offer').hash");
+        let link = self.property(".found > :last-child .offer", "hash");
         self.browser.assert_accessible();
 
         self.open(&format!("index.html{}", link.as_str().unwrap()), "reduce");
@@ -236,9 +241,7 @@ impl Visitor<'_> {
     }
 
     fn follows_the_link_to_the_lesson(&mut self, expected: &str) {
-        let address = self
-            .browser
-            .eval("document.querySelector('.found .lesson a').href");
+        let address = self.property(".found .lesson a", "href");
         self.browser.visit(address.as_str().unwrap());
         let heading = self
             .browser
@@ -264,11 +267,8 @@ impl Visitor<'_> {
                  return text;
              }})()"
         );
-        let news = self.browser.eval(&news).to_string();
-        assert!(
-            news.contains("split the vote so that none won"),
-            "seed 1: {news}"
-        );
+        let news = self.browser.eval(&news);
+        assert_contains(&news, "split the vote so that none won");
     }
 
     fn turns_a_rule_of_paxos_off(&mut self) {
@@ -278,15 +278,8 @@ impl Visitor<'_> {
         self.click("rule chosen-stays-chosen");
         self.click("weather");
         self.wait("document.querySelector('.found .fork')");
-        let verdict = self
-            .browser
-            .eval("document.querySelector('.found .finding').textContent");
-        assert!(
-            verdict
-                .to_string()
-                .contains("✗ A decision was overturned: "),
-            "seed 1: {verdict}"
-        );
+        let verdict = self.text(".found .finding");
+        assert_contains(&verdict, "✗ A decision was overturned: ");
         self.follows_the_link_to_the_lesson("Which value may a proposer send?");
     }
 
@@ -296,13 +289,8 @@ impl Visitor<'_> {
                     %0Atimeout+4+election%3B+deliver+4+2%3B+deliver+2+4&step=2";
         self.open(&format!("index.html{link}"), "reduce");
         self.wait("document.querySelector('.replay :is(.finding, .problem)')");
-        let text = self
-            .browser
-            .eval("document.querySelector('.replay :is(.finding, .problem)').textContent");
-        assert!(
-            text.to_string().contains("members 3 and 4 both led term 1"),
-            "{text}"
-        );
+        let text = self.text(".replay :is(.finding, .problem)");
+        assert_contains(&text, "members 3 and 4 both led term 1");
     }
 
     fn finds_each_mistake_and_none_with_all_rules(&mut self) {
@@ -383,9 +371,7 @@ impl Visitor<'_> {
         assert_contains(&ending["broken"], "strong operations are linearizable");
         self.browser.assert_accessible();
 
-        let link = self
-            .browser
-            .eval("document.querySelector('.written-story .permalink').hash");
+        let link = self.property(".written-story .permalink", "hash");
         let page = format!("cap-analyzer-playground.html{}", link.as_str().unwrap());
         self.open(&page, "reduce");
         self.wait("document.querySelector('.written-story .finding.broken')");
@@ -398,14 +384,9 @@ impl Visitor<'_> {
         let rival = "timeout 4 election; deliver 4 2; deliver 2 4";
         let run = format!("found\ntwo-of-four\nnodes 1 2 3 4\n{elect}{busy}{rival}");
         self.open("index.html", "reduce");
-        let fields = json!({ "run": run });
-        self.browser.eval(&format!(
-            "void (location.hash = new URLSearchParams({fields}))"
-        ));
+        self.go_to(&json!({ "run": run }));
         self.wait("document.querySelector('.replay .ring')");
-        let heading = self
-            .browser
-            .eval("document.querySelector('.found h2').textContent");
+        let heading = self.text(".found h2");
         assert_eq!(heading, "This run takes 11 steps");
         self.browser
             .click("document.querySelector('.found .offer')");
@@ -417,10 +398,7 @@ impl Visitor<'_> {
         for link in links {
             let exercise = link["exercise"].as_str().unwrap();
             self.open(&format!("{exercise}-playground.html"), "reduce");
-            let fields = json!({ "run": link["run"], "step": 99 });
-            self.browser.eval(&format!(
-                "void (location.hash = new URLSearchParams({fields}))"
-            ));
+            self.go_to(&json!({ "run": link["run"], "step": 99 }));
             let ending = "document.querySelector('.replay :is(.timeline .broken, .problem)')";
             self.wait(ending);
             let verdict = self.browser.eval(&format!("{ending}.textContent"));

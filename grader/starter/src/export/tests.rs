@@ -2,9 +2,10 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use course::Course;
+use test_support::files::Folder;
 
 use super::{ExportError, Files, destination, export, select_exercises, update, workspace};
-use crate::fixtures::{folder_with, run, write};
+use crate::fixtures::{run, write};
 
 mod links;
 mod updates;
@@ -96,11 +97,11 @@ const SPEC: &str = r#"{
 }"#;
 
 /// A course with one exercise that is written and one that is not.
-fn course() -> (tempfile::TempDir, Course) {
+fn course() -> (Folder, Course) {
     let plan = r#"{"title": "Votes", "seed": "s", "exercises": [
         {"id": "EX99", "crate": "quorum", "title": "Majorities"},
         {"id": "EX98", "crate": "later", "title": "Later"}]}"#;
-    let folder = folder_with(&[
+    let folder = Folder::with(&[
         ("Cargo.toml", ROOT),
         ("Cargo.lock", "version = 4\n"),
         ("LICENSE", "Free."),
@@ -348,13 +349,12 @@ fn check_destination(course: &Course, to: &Path, expect: Result<(), &str>) {
 #[test]
 fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
     let (_folder, course) = course();
-    let elsewhere = tempfile::tempdir().unwrap();
-    let to = |path: &str| elsewhere.path().join(path);
-    write(elsewhere.path(), "full/notes.txt", "mine");
+    let elsewhere = Folder::with(&[("full/notes.txt", "mine")]);
+    let to = |path| elsewhere.join(path);
     std::fs::create_dir(to("empty")).unwrap();
     check_destination(&course, &to("new/deep"), Ok(()));
     check_destination(&course, &to("empty"), Ok(()));
-    write(elsewhere.path(), "clone/.git/HEAD", "ref: refs/heads/main");
+    elsewhere.write("clone/.git/HEAD", "ref: refs/heads/main");
     check_destination(&course, &to("clone"), Ok(()));
     check_destination(&course, &to("full"), Err("is not empty"));
     check_destination(&course, &to("full/notes.txt"), Err("is not a folder"));
@@ -367,17 +367,14 @@ fn only_a_new_or_empty_folder_outside_of_the_checkout_is_written_to() {
     check_destination(&course, &inside("target/students"), Ok(()));
     let error = export(&course, &[], &to("full")).unwrap_err();
     assert!(matches!(error, ExportError::Destination { .. }), "{error}");
-    assert_eq!(
-        std::fs::read_to_string(to("full/notes.txt")).unwrap(),
-        "mine"
-    );
+    assert_eq!(elsewhere.read("full/notes.txt"), "mine");
     assert_eq!(std::fs::read_dir(to("full")).unwrap().count(), 1);
 }
 
 #[test]
 fn a_path_through_a_missing_folder_is_checked_where_it_leads() {
     let (_folder, course) = course();
-    let elsewhere = folder_with(&[("work/README.md", "mine")]);
+    let elsewhere = Folder::with(&[("work/README.md", "mine")]);
     let to = |path: &str| elsewhere.path().join(path);
     for path in ["missing/../work", "a/b/../../work", "work/missing/.."] {
         check_destination(&course, &to(path), Err("is not empty"));
@@ -396,21 +393,19 @@ fn a_path_through_a_missing_folder_is_checked_where_it_leads() {
 
 #[test]
 fn a_write_neither_replaces_nor_removes_existing_files() {
-    let elsewhere = folder_with(&[("work/a", "mine")]);
+    let elsewhere = Folder::with(&[("work/a", "mine")]);
     let to = |path: &str| elsewhere.path().join(path);
     let files = crate::fixtures::files(&[("a", "1"), ("a/b", "2")]);
     let error = destination::write(&to("missing/../work"), &files).unwrap_err();
     assert!(matches!(error, ExportError::Destination { .. }), "{error}");
-    assert_eq!(std::fs::read_to_string(to("work/a")).unwrap(), "mine");
+    assert_eq!(elsewhere.read("work/a"), "mine");
 }
 
 #[test]
 fn a_write_that_fails_leaves_the_folder_as_it_was() {
     let elsewhere = tempfile::tempdir().unwrap();
     // The last write fails, because its folder is a file.
-    let files: Files = [("a/b/c", "1"), ("a/d", "2"), ("a/d/e", "3")]
-        .map(|(p, t)| (p.to_owned(), t.to_owned()))
-        .into();
+    let files = crate::fixtures::files(&[("a/b/c", "1"), ("a/d", "2"), ("a/d/e", "3")]);
     for (name, there) in [("new", false), ("empty", true)] {
         let to: PathBuf = elsewhere.path().join(name);
         if there {
@@ -463,7 +458,7 @@ fn a_hint_that_names_a_hidden_test_keeps_the_tools_from_being_exported() {
 
 #[test]
 fn an_export_over_a_students_work_renews_all_but_that_work() {
-    let (_folder, course) = course();
+    let (folder, course) = course();
     let elsewhere = tempfile::tempdir().unwrap();
     let to = elsewhere.path().join("students");
     export(&course, &[], &to).unwrap();
@@ -477,13 +472,8 @@ fn an_export_over_a_students_work_renews_all_but_that_work() {
     let (_, unchanged) = update(&course, &[], &to).unwrap();
     assert_eq!(unchanged.changed_contracts, [""; 0]);
 
-    write(
-        course.root(),
-        "crates/quorum/README.md",
-        "# Majorities, corrected\n",
-    );
-    write(
-        course.root(),
+    folder.write("crates/quorum/README.md", "# Majorities, corrected\n");
+    folder.write(
         "spec/quorum.contract.rs",
         "pub fn majority(members: usize) -> usize;\n",
     );

@@ -1,10 +1,11 @@
 use std::sync::LazyLock;
 
+use test_support::files::Folder;
 use verdict::course::Course;
 
 use super::super::unit::Unit;
 use super::{deck, files, preview};
-use crate::fixtures::{folder_with, real_course, write};
+use crate::fixtures::{real_course, write};
 
 static UNITS: LazyLock<Vec<Unit>> = LazyLock::new(|| {
     let course = real_course();
@@ -171,7 +172,7 @@ fn a_comment_can_hide_whole_slides() {
 fn an_instructor_s_deck_may_come_from_windows_and_lack_notes() {
     let deck = "\u{feff}# Mine\r\n---\r\nA Vec<u8> <!-- To do. -->\r\n```\r\n---\r\n\
          Notes:\r\n```\r\n## [Votes](../book/votes.md)\r\n---\r\n";
-    let folder = folder_with(&[
+    let folder = Folder::with(&[
         (
             "spec/course.json",
             r#"{"title": "T", "seed": "s", "exercises": []}"#,

@@ -1,19 +1,19 @@
 use pulldown_cmark::{Event, Options, Parser, TagEnd};
 use serde_json::json;
-use tempfile::TempDir;
+use test_support::files::Folder;
 use verdict::course::Course;
 use verdict::stage::Suite;
 
 use super::{TABLE_PAGE, read_listings};
-use crate::fixtures::{folder_with, real_course, write};
+use crate::fixtures::{real_course, write};
 use crate::{errata, generated, mutant, scaffold};
 
 const PAGES: [&str; 3] = ["README.md", TABLE_PAGE, errata::PAGE];
 
 /// Creates a course with the exercises `votes` and `leases`, but without the pages.
-fn course() -> (TempDir, Course) {
+fn course() -> (Folder, Course) {
     let plan = r#"{"title": "T", "seed": "s", "exercises": []}"#;
-    let folder = folder_with(&[("spec/course.json", plan)]);
+    let folder = Folder::with(&[("spec/course.json", plan)]);
     for name in ["votes", "leases"] {
         scaffold::new(&Course::find(folder.path()).unwrap(), name).unwrap();
     }

@@ -8,7 +8,7 @@ use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
-use test_support::files::copy;
+use test_support::files::{Folder, copy};
 use verdict::course::Course;
 use verdict::report::gradescope::Visibility;
 
@@ -40,15 +40,15 @@ fn a_receive_is_counted() {
 "#;
 
 struct Image {
-    folder: tempfile::TempDir,
+    folder: Folder,
 }
 
 impl Image {
     /// A machine with this one's toolchain and downloaded crates, on which nothing can be
     /// installed.
     fn new() -> Self {
-        let folder = tempfile::tempdir().unwrap();
-        let home = folder.path().join("home/.cargo");
+        let folder = Folder::empty();
+        let home = folder.join("home/.cargo");
         let real = tool_home("CARGO_HOME", ".cargo");
         let index = "registry/index";
         copy(&real.join(index), &home.join(index), |_| true);
@@ -62,37 +62,33 @@ impl Image {
             let refusal = "echo \"$0: install cc, g++ and make for this test\" >&2; exit 1";
             write_program(&home.join("bin").join(installer), refusal);
         }
-        fs::create_dir(folder.path().join("tmp")).unwrap();
+        fs::create_dir(folder.join("tmp")).unwrap();
         Self { folder }
-    }
-
-    fn path(&self, inner: &str) -> PathBuf {
-        self.folder.path().join(inner)
     }
 
     fn command(&self, wrapper: &[&str], script: &str) -> Command {
         let mut command = Command::new("env");
-        command.args(wrapper).arg(self.path(script));
+        command.args(wrapper).arg(self.folder.join(script));
         command
             .current_dir(self.folder.path())
             .env_clear()
             .env("PATH", "/usr/bin:/bin")
             .env("AUTOGRADER", self.folder.path())
-            .env("TMPDIR", self.path("tmp"));
+            .env("TMPDIR", self.folder.join("tmp"));
         command
     }
 
     /// Replaces the zip. What earlier ones have built is kept, since all have the same grader.
     fn set_up(&self, course: &Course, exercise: &str, settings: &Settings) {
-        let target = self.path("source/course/target");
-        let kept = self.path("target");
+        let target = self.folder.join("source/course/target");
+        let kept = self.folder.join("target");
         if target.exists() {
             fs::rename(&target, &kept).unwrap();
-            fs::remove_dir_all(self.path("source")).unwrap();
+            fs::remove_dir_all(self.folder.join("source")).unwrap();
         }
-        unpack(course, exercise, settings, &self.path("source"));
+        unpack(course, exercise, settings, &self.folder.join("source"));
         // As `unzip` does, which restores the zip's fixed time.
-        set_times(&self.path("source"), |_| 315_532_800);
+        set_times(&self.folder.join("source"), |_| 315_532_800);
         if kept.exists() {
             fs::rename(&kept, &target).unwrap();
         }
@@ -100,7 +96,7 @@ impl Image {
         let path = std::env::var("PATH").unwrap();
         let toolchain = Path::new(env!("CARGO")).parent().unwrap().display();
         setup
-            .env("HOME", self.path("home"))
+            .env("HOME", self.folder.join("home"))
             .env("PATH", format!("{toolchain}:{path}"))
             .env("CARGO_NET_OFFLINE", "true");
         run(setup, &format!("setup.sh of {exercise}"));
@@ -110,8 +106,8 @@ impl Image {
 
     /// Submits the reference of `exercise`, and returns the submission's folder.
     fn submit(&self, course: &Course, exercise: &str) -> PathBuf {
-        let _ = fs::remove_dir_all(self.path("submission"));
-        let folder = self.path("submission").join(exercise);
+        let _ = fs::remove_dir_all(self.folder.join("submission"));
+        let folder = self.folder.join("submission").join(exercise);
         let reference = course.folder_of(exercise).join("src");
         copy(&reference, &folder.join("src"), |_| true);
         folder
@@ -125,7 +121,7 @@ impl Image {
         let mut built = self.built_files();
         built.retain(|path, time| before.get(path) != Some(time));
         assert!(built.is_empty(), "{case} has built {:?}", built.keys());
-        let text = fs::read_to_string(self.path("results/results.json")).unwrap();
+        let text = self.folder.read("results/results.json");
         println!("results.json of {case}:\n{text}");
         (serde_json::from_str(&text).unwrap(), log)
     }
@@ -134,7 +130,7 @@ impl Image {
     /// recipes whenever it calls cargo.
     fn built_files(&self) -> BTreeMap<PathBuf, SystemTime> {
         let folders = ["debug", "grader/deps", "grader/recipes"];
-        let target = self.path("source/course/target");
+        let target = self.folder.join("source/course/target");
         let files = folders.iter().flat_map(|it| files_in(&target.join(it)));
         files.collect()
     }
@@ -177,13 +173,6 @@ fn run(mut command: Command, what: &str) -> String {
 }
 
 #[track_caller]
-fn replace(file: &Path, right: &str, wrong: &str) {
-    let text = fs::read_to_string(file).unwrap();
-    assert!(text.contains(right), "{} has changed", file.display());
-    fs::write(file, text.replacen(right, wrong, 1)).unwrap();
-}
-
-#[track_caller]
 fn assert_loses_points(results: &Value) {
     let score = results["score"].as_f64().unwrap();
     let mut tests = results["tests"].as_array().unwrap().iter();
@@ -205,7 +194,7 @@ fn the_unpacked_zip_is_set_up_once_and_then_grades_without_building() {
 }
 
 fn with_all_settings(course: &Course, image: &Image) {
-    let overlay = image.path("overlay");
+    let overlay = image.folder.join("overlay");
     let spec = fs::read(course.spec_path_of("vector-clock")).unwrap();
     let mut spec: Value = serde_json::from_slice(&spec).unwrap();
     spec["student_tests_percent"] = 20.into();
@@ -227,17 +216,17 @@ fn with_all_settings(course: &Course, image: &Image) {
 
 fn with_defaults(course: &Course, image: &Image) {
     image.set_up(course, "vector-clock", &Settings::default());
-    let folder = image.submit(course, "vector-clock");
+    image.submit(course, "vector-clock");
     assert_eq!(image.grade("vector-clock-right", &[]).0["score"], 100.0);
 
-    replace(
-        &folder.join("src/clock.rs"),
+    image.folder.change(
+        "submission/vector-clock/src/clock.rs",
         "self.compare(other) == CausalOrder::Before",
         "matches!(self.compare(other), CausalOrder::Before | CausalOrder::Equal)",
     );
     assert_loses_points(&image.grade("vector-clock-wrong", &[]).0);
 
-    let second = image.path("submission/second/vector-clock/src");
+    let second = image.folder.join("submission/second/vector-clock/src");
     let reference = course.folder_of("vector-clock").join("src");
     copy(&reference, &second, |_| true);
     let (results, _) = image.grade("vector-clock-twice", &[]);

@@ -136,8 +136,10 @@ fn read_reference(folder: &Path, commit: &str) -> Option<Files> {
 
 #[cfg(test)]
 mod tests {
+    use test_support::files::Folder;
+
     use super::{Mutant, fit, patch, run_git};
-    use crate::fixtures::{folder_with, library, real_course, write};
+    use crate::fixtures::{library, real_course, write};
     use crate::mutant::{load_folder, splice};
 
     const RELEASED: &str = "fn end() {}\npub fn run() {\n    let x = 1;\n}\n";
@@ -146,7 +148,7 @@ mod tests {
 
     #[test]
     fn a_released_reference_is_used_only_if_a_users_patch_needs_it() {
-        let folder = folder_with(&[("mutants/own.patch", PATCH), ("src/gone.rs", "// Gone.\n")]);
+        let folder = Folder::with(&[("mutants/own.patch", PATCH), ("src/gone.rs", "// Gone.\n")]);
         run_git(folder.path(), &["init"]).unwrap();
         let release = |reference: &str| {
             write(folder.path(), "src/lib.rs", reference);

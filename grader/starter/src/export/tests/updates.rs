@@ -6,6 +6,7 @@ use std::path::PathBuf;
 
 use course::Course;
 use rules::exported::{Given, Record};
+use test_support::files::Folder;
 
 use super::{MANIFEST, SPEC, course, write};
 use crate::export::{Renewal, export, is_workspace, renew, start};
@@ -21,16 +22,16 @@ const NONE: [&str; 0] = [];
 
 /// A course whose starter has three files, and an export of it.
 struct Fixture {
-    _course_folder: tempfile::TempDir,
+    course_folder: Folder,
     course: Course,
     folder: tempfile::TempDir,
 }
 
 impl Fixture {
     fn new() -> Self {
-        let (_course_folder, course) = course();
+        let (course_folder, course) = course();
         let fixture = Self {
-            _course_folder,
+            course_folder,
             course,
             folder: tempfile::tempdir().unwrap(),
         };
@@ -60,7 +61,7 @@ impl Fixture {
     }
 
     fn edit_course(&self, path: &str, text: &str) {
-        write(self.course.root(), path, text);
+        self.course_folder.write(path, text);
     }
 
     fn add_exercise(&self) {
@@ -160,7 +161,7 @@ fn a_change_of_comments_is_not_a_change_of_the_prototype_or_the_tests() {
     for fixture in [Fixture::new(), Fixture::new().without_record()] {
         let contract = "spec/quorum.contract.rs";
         for path in [contract, PUBLIC] {
-            let text = rules::text::read(&fixture.course.root().join(path)).unwrap();
+            let text = fixture.course_folder.read(path);
             fixture.edit_course(path, &format!("// Corrected.\n{text}"));
         }
         let renewal = fixture.update();
@@ -461,9 +462,9 @@ fn an_update_adds_the_chapters_and_the_links_to_an_added_exercise() {
     const CHAPTER: &str = "docs/book/votes.md";
     let mut fixture = Fixture::new().without_record();
     fixture.add_exercise();
-    let plan = rules::text::read(&fixture.course.root().join("spec/course.json")).unwrap();
     let chapters = r#""chapters": [{"name": "votes", "after": "later"}], "exercises""#;
-    fixture.edit_course("spec/course.json", &plan.replace("\"exercises\"", chapters));
+    let folder = &fixture.course_folder;
+    folder.change("spec/course.json", "\"exercises\"", chapters);
     let text = "# Votes\n[Half](../../crates/quorum/README.md), [the \
                 *next*](../../crates/later/README.md#later), `[a](b)`";
     fixture.edit_course(CHAPTER, text);
