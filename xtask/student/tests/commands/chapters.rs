@@ -11,15 +11,11 @@ fn next_names_the_chapters_and_quiz_asks_their_questions() {
             text.replace(r#""tiny","#, chapters)
         });
         for name in ["votes", "ties"] {
-            it.edit_course(&format!("docs/book/{name}.md"), |_| {
-                format!("# On {name}\n")
-            });
+            it.write_course(&format!("docs/book/{name}.md"), format!("# On {name}\n"));
         }
-        it.edit_course("docs/book/quizzes.json", |_| {
-            r#"{"votes": [{"question": "Who votes?", "choices": ["All", "One"], "answer": 0,
-                "explanation": "Each has a say."}]}"#
-                .to_owned()
-        });
+        let quizzes = r#"{"votes": [{"question": "Who votes?", "choices": ["All", "One"],
+            "answer": 0, "explanation": "Each has a say."}]}"#;
+        it.write_course("docs/book/quizzes.json", quizzes);
     });
     let order = "First    docs/book/votes.md\n  Handout  crates/quorum/README.md\n  Then     \
                  docs/book/ties.md";

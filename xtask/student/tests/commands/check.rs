@@ -41,11 +41,7 @@ fn one_failure_is_shown_unless_all_are_asked_for() {
             "To see 1 more, run: cargo xtask check quorum --all",
         ],
     );
-    assert!(
-        !first.text.contains("two of three decide"),
-        "{}",
-        first.text
-    );
+    first.expect_no("two of three decide");
     workspace
         .run("check --all")
         .expect(1, &["half is no majority", "two of three decide"]);
@@ -176,8 +172,7 @@ fn the_students_manifests_settings_and_lint_levels_change_nothing() {
 
 #[test]
 fn a_breach_of_the_prototype_that_only_the_compiler_sees_is_found() {
-    let workspace =
-        Workspace::with(|it| it.edit_course(FIRST_STEPS, |_| "#[test] fn nothing() {}".to_owned()));
+    let workspace = Workspace::with(|it| it.write_course(FIRST_STEPS, "#[test] fn nothing() {}"));
     let made =
         "macro_rules! make { () => { pub fn majority(nodes: u8) -> u8 { nodes } } }\nmake!();";
     workspace.write(NODES, made);
@@ -197,7 +192,7 @@ fn an_inherent_method_does_not_stand_in_for_that_of_a_trait() {
         });
         it.edit_course(LIB, |text| format!("{text}{term} {{ Self(self.0) }}\n}}\n"));
         let test = "#[test] fn copies() { assert_eq!(crate::Term(7).clone().0, 7); }";
-        it.edit_course(FIRST_STEPS, |_| test.to_owned());
+        it.write_course(FIRST_STEPS, test);
     });
     workspace.write(LIB, workspace.read(LIB).replace("todo!()", "Self(0)"));
     workspace.append(
@@ -212,18 +207,11 @@ fn an_inherent_method_does_not_stand_in_for_that_of_a_trait() {
 #[test]
 fn a_source_with_an_old_time_is_checked_and_cargo_test_keeps_its_own_build() {
     let workspace = Workspace::new();
-    let set_old = |path: &str| {
-        let file = std::fs::File::options()
-            .write(true)
-            .open(workspace.root().join(path));
-        file.unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
-    };
     workspace.solve("nodes / 2 + 1");
     workspace.append(NODES, "#[test] fn mine() {}");
     workspace.run("check").expect(0, &[]);
     workspace.cargo("test --lib").expect(0, &["3 passed"]);
-    workspace.solve("nodes / 2 + 0");
-    set_old(NODES);
+    workspace.restore("nodes / 2 + 0");
     workspace.run("check").expect(1, &["public tests 1 of 2"]);
 }
 

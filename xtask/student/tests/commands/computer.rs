@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use crate::workspace::{Answer, Workspace};
+use crate::workspace::{Answer, Workspace, report};
 
 /// A clone of the workspace, isolated from the machine's git configuration.
 pub struct Computer<'a> {
@@ -37,13 +37,9 @@ impl<'a> Computer<'a> {
         git.args(["-c", "user.name=Ada", "-c", "user.email=ada@example.org"]);
         git.env("GIT_CONFIG_GLOBAL", "/dev/null")
             .env("GIT_CONFIG_NOSYSTEM", "1");
-        let output = git
-            .args(line.split(' '))
-            .current_dir(&self.root)
-            .output()
-            .unwrap();
-        println!("git {line}: {output:?}");
-        output.status.success()
+        let answer = Answer::of(git.args(line.split(' ')).current_dir(&self.root));
+        println!("git {line}: {answer:?}");
+        answer.code == 0
     }
 
     #[track_caller]
@@ -66,19 +62,16 @@ impl<'a> Computer<'a> {
     }
 
     pub fn grade(&self, points: u8) {
-        let verdict = format!(
-            r#"{{"exercise": "quorum", "outcome": "graded", "points": {points}, "passed": {}}}"#,
-            points >= 70
-        );
-        self.write(
-            "../report.json",
-            &format!(r#"{{"schema_version": 1, "verdicts": [{verdict}]}}"#),
-        );
+        self.write("../report.json", &report(points));
         self.run(
             "progress --add ../report.json",
             &[&format!("graded {points} ")],
         );
         self.commit();
+    }
+
+    pub fn read(&self, path: &str) -> String {
+        std::fs::read_to_string(self.root.join(path)).unwrap()
     }
 
     pub fn write(&self, path: impl AsRef<Path>, text: &str) {

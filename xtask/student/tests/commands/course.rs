@@ -6,7 +6,7 @@ use std::process::Command;
 use rules::source::Files;
 use verdict::course::Course;
 
-use crate::workspace::{Answer, checkout};
+use crate::workspace::{Answer, cargo_in, checkout};
 
 const HEARTBEAT: &str = "pub fn on_heartbeat_timeout";
 
@@ -14,16 +14,10 @@ fn run(program: &str, folder: &Path, arguments: &[&str]) -> Answer {
     let mut command = Command::new(program);
     command.args(arguments).env_remove("CARGO_TARGET_DIR");
     command.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
-    let output = command.current_dir(folder).output().unwrap();
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    assert!(
-        !text.contains("warning") && !text.contains('\x1b'),
-        "{text}"
-    );
-    Answer {
-        code: output.status.code().unwrap(),
-        text,
-    }
+    let answer = Answer::of(command.current_dir(folder));
+    answer.expect_no("warning");
+    answer.expect_no("\x1b");
+    answer
 }
 
 #[test]
@@ -66,8 +60,7 @@ fn a_learner_gets_from_start_to_the_solution() {
         .unwrap();
     let solve = || {
         for (path, text) in reference.texts() {
-            std::fs::create_dir_all(raft.join(&path).parent().unwrap()).unwrap();
-            std::fs::write(raft.join(path), text).unwrap();
+            test_support::files::write(&raft.join(path), text);
         }
     };
     let solve_with = |mutant: &str| {
@@ -141,11 +134,8 @@ fn a_panic_is_traced_to_its_line(root: &Path, texts: &Files, xtask: impl Fn(&str
             "cargo xtask play raft-core --seed",
         ],
     );
-    assert!(
-        !graded.text.contains("rule is broken") && !graded.text.contains("xtask why"),
-        "{}",
-        graded.text
-    );
+    graded.expect_no("rule is broken");
+    graded.expect_no("xtask why");
     let report = std::fs::read_to_string(root.join("target/reports/raft-core.json")).unwrap();
     let places = report.matches("\"column\"").count();
     assert_eq!(
@@ -183,10 +173,7 @@ fn a_new_clone_finds_the_course(root: &Path, parent: &Path) {
 fn a_hunt_reads_moves_from_stdin(root: &Path, parent: &Path) {
     let moves = parent.join("moves");
     std::fs::write(&moves, "timeout 1\n").unwrap();
-    let hunt = Command::new(env!("CARGO"))
-        .args(["xtask", "hunt", "raft-core", "1"])
-        .env_remove("CARGO_TARGET_DIR")
-        .current_dir(root)
+    let hunt = cargo_in(root, "xtask hunt raft-core 1")
         .stdin(std::fs::File::open(moves).unwrap())
         .output()
         .unwrap();

@@ -1,46 +1,28 @@
 //! An exercise that uses an earlier one, and a given library.
 
-use crate::workspace::{NODES, SPEC, Workspace};
+use crate::workspace::{NODES, Workspace, manifest};
 
 const LEASES: &str = "crates/leases/src/lib.rs";
 const KIT: &str = "crates/kit/src/lib.rs";
+const SIGNATURE: &str = "pub fn grants(nodes: usize) -> usize";
 
 fn solution(body: &str) -> String {
-    format!("pub fn grants(nodes: usize) -> usize {{\n    {body}\n}}\n")
+    format!("{SIGNATURE} {{\n    {body}\n}}\n")
 }
 
 fn workspace() -> Workspace {
     let workspace = Workspace::with(|it| {
-        let mut spec = String::new();
-        it.edit_course(SPEC, |text| {
-            spec = text.replace("quorum", "leases").replace("EX00", "EX01");
-            text
+        let test = "assert_eq!(crate::grants(4), 3)";
+        it.add_exercise("EX01", "leases", SIGNATURE, "quorum::majority(nodes)", test);
+        it.edit_course("spec/leases.json", |spec| {
+            let listed = r#""dependencies": ["kit", "quorum"]"#;
+            spec.replace(r#""dependencies": []"#, listed)
         });
-        let spec = spec.replace(
-            "\"dependencies\": []",
-            "\"dependencies\": [\"kit\", \"quorum\"]",
-        );
-        let manifest = |name: &str| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         let uses =
             "[dependencies]\nkit = { path = \"../kit\" }\nquorum = { path = \"../quorum\" }\n";
-        let test = "#[test] fn three_of_four() { assert_eq!(crate::grants(4), 3); }";
-        for (path, text) in [
-            ("spec/leases.json", spec.as_str()),
-            (
-                "spec/leases.contract.rs",
-                "pub fn grants(nodes: usize) -> usize;",
-            ),
-            ("crates/kit/Cargo.toml", &manifest("kit")),
-            (KIT, ""),
-            ("crates/leases/Cargo.toml", &(manifest("leases") + uses)),
-            ("crates/leases/README.md", "# Leases"),
-            (LEASES, &solution("quorum::majority(nodes)")),
-            ("crates/leases/public/mod.rs", "mod grants;"),
-            ("crates/leases/public/grants.rs", test),
-            ("crates/leases/hidden/mod.rs", ""),
-        ] {
-            it.edit_course(path, |_| text.to_owned());
-        }
+        it.edit_course("crates/leases/Cargo.toml", |text| text + uses);
+        it.write_course("crates/kit/Cargo.toml", manifest("kit"));
+        it.write_course(KIT, "");
     });
     workspace.write(LEASES, solution("quorum::majority(nodes)"));
     workspace

@@ -12,13 +12,13 @@ fn the_workspace_of_a_class_has_neither_grade_nor_solution() {
     workspace
         .run("hunt")
         .expect(2, &["use `play` to run your own code"]);
-    assert!(!workspace.run("--help").text.contains("solution"));
+    workspace.run("--help").expect_no("solution");
 }
 
 #[test]
 fn next_and_progress_follow_the_outline() {
     let workspace = Workspace::with(|it| {
-        it.edit_course("crates/quorum/LESSON.md", |_| "# Lesson\n".to_owned());
+        it.write_course("crates/quorum/LESSON.md", "# Lesson\n");
         it.edit_course("spec/course.json", |text| {
             text.replace(
                 r#""tiny","#,
@@ -76,28 +76,27 @@ fn a_failure_of_the_grader_records_no_grade_and_reuses_no_report() {
     let workspace = Workspace::new();
     workspace.start("/bin/sh".as_ref());
     let grade = |script: &str| {
-        workspace.edit_course("grade-own", |_| script.to_owned());
+        workspace.write_course("grade-own", script);
         workspace.run("grade")
     };
-    let report = r#"echo '{"schema_version": 1, "verdicts":
-        [{"exercise": "quorum", "outcome": "graded", "points": 60, "passed": false}]}' >"$3""#;
-    grade(&format!("{report}; exit 1")).expect(1, &["Your grade was recorded."]);
+    let write = |points: u8| format!("echo '{}' >\"$3\"", crate::workspace::report(points));
+    grade(&format!("{}; exit 1", write(60))).expect(1, &["Your grade was recorded."]);
     grade("exit 1").expect(3, &["without a report"]);
     grade("exit 101").expect(3, &["not caused by your code"]);
-    grade(&format!("{}; exit 3", report.replace("60", "0"))).expect(3, &["no grade was recorded"]);
+    grade(&format!("{}; exit 3", write(0))).expect(3, &["no grade was recorded"]);
     workspace
         .run("progress")
         .expect(0, &["graded 60", "not passed"]);
     workspace
         .run("solution")
         .expect(1, &["only after you pass"]);
-    workspace.edit_course("hunt", |_| r#"echo "$@""#.to_owned());
+    workspace.write_course("hunt", r#"echo "$@""#);
     workspace
         .run("hunt 3")
         .expect(0, &["quorum 3 --folder /", "my workspace"]);
-    workspace.edit_course("doctor", |_| "echo no linker; exit 3".to_owned());
+    workspace.write_course("doctor", "echo no linker; exit 3");
     workspace.run("doctor").expect(3, &["no linker"]);
-    workspace.edit_course("book", |_| r#"echo "$@""#.to_owned());
+    workspace.write_course("book", r#"echo "$@""#);
     workspace
         .run("book --open")
         .expect(0, &["--open --to /", "my workspace/target/book"]);

@@ -1,6 +1,6 @@
 //! `hint`, `quiz` and `progress`, and the file in which they keep their state.
 
-use crate::workspace::{FIRST_STEPS, NODES, SPEC, Workspace};
+use crate::workspace::{FIRST_STEPS, NODES, SPEC, Workspace, report};
 
 #[test]
 fn each_call_shows_one_more_hint_for_the_first_failing_test() {
@@ -8,7 +8,7 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
     workspace.solve("nodes / 2");
     let first = workspace.run("hint");
     first.expect(0, &["1.2 Majorities, hint 1 of 2", "What is half of four"]);
-    assert!(!first.text.contains("Add one."), "{}", first.text);
+    first.expect_no("Add one.");
     // The failing test does not call `is_decided`.
     let suspects = "first:\n    majority  crates/quorum/src/nodes.rs:1\nquorum, 1.2";
     first.expect(0, &[suspects]);
@@ -62,11 +62,11 @@ fn after_a_grade_the_hint_belongs_to_the_first_finding() {
     ] {
         let answer = hint_after(kinds, "");
         answer.expect(0, &[expected]);
-        assert!(!answer.text.contains("hint 1"), "{}", answer.text);
+        answer.expect_no("hint 1");
     }
 
     let table = serde_json::json!({DECISION: ["1.2#2", "1.3#1"]});
-    workspace.edit_course("spec/quorum/hints.json", |_| table.to_string());
+    workspace.write_course("spec/quorum/hints.json", table.to_string());
     workspace.start("/bin/sh".as_ref());
     let exported = workspace.read("tools/hints/quorum.json");
     assert!(!exported.contains("majority"), "{exported}");
@@ -187,23 +187,18 @@ fn only_a_finished_quiz_is_recorded() {
 #[test]
 fn a_graded_report_gives_the_experience_points() {
     let workspace = Workspace::new();
-    let report = |outcome: &str, points: f64| {
-        let verdict = format!(
-            r#"{{"exercise": "quorum", "outcome": "{outcome}", "points": {points}, "passed": {}}}"#,
-            points >= 70.0
-        );
-        workspace.write(
-            "report.json",
-            format!("\u{feff}{{\"schema_version\": 1,\r\n\"verdicts\": [{verdict}]}}"),
-        );
+    let add = |text: String| {
+        let saved_on_windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+        workspace.write("report.json", saved_on_windows);
         workspace.run("progress --add report.json")
     };
-    report("graded", 60.0).expect(
+    add(report(60)).expect(
         0,
         &["graded 60", "not passed", "0 of 10 XP", "Next: quorum"],
     );
-    report("graded", 92.5).expect(0, &["graded 92.5", "done", "10 of 10 XP"]);
-    report("grader_fault", 0.0).expect(0, &["graded 92.5", "the grader failed"]);
+    add(report(92.5)).expect(0, &["graded 92.5", "done", "10 of 10 XP"]);
+    add(report(0).replace("graded", "grader_fault"))
+        .expect(0, &["graded 92.5", "the grader failed"]);
     workspace.write("report.html", "<!doctype html>");
     workspace
         .run("progress --add report.html")
@@ -248,10 +243,9 @@ fn a_stored_file_of_version_1_opens() {
 #[test]
 fn a_released_workspace_opens_before_and_after_an_update() {
     let workspace = Workspace::new();
-    let root = workspace.root();
     let files: std::collections::BTreeMap<String, String> =
         serde_json::from_str(include_str!("workspace-0.1.0.json")).unwrap();
-    std::fs::remove_dir_all(&root).unwrap();
+    std::fs::remove_dir_all(workspace.root()).unwrap();
     for (path, text) in &files {
         workspace.write(path, text);
     }
@@ -261,20 +255,18 @@ fn a_released_workspace_opens_before_and_after_an_update() {
     workspace.update();
     workspace.run("progress").expect(0, &reached);
     workspace.run("check").expect(1, &["public tests 1 of 2"]);
-    let solution = std::fs::read_to_string(root.join(NODES)).unwrap();
-    assert_eq!(solution, files[NODES]);
+    assert_eq!(workspace.read(NODES), files[NODES]);
 }
 
 #[test]
 fn a_damaged_file_is_kept_and_a_newer_one_is_not_touched() {
     let workspace = Workspace::new();
-    let read = |name| std::fs::read_to_string(workspace.root().join(name)).unwrap();
     workspace.write("progress.json", "<<<<<<< HEAD");
     workspace
         .run("hint 1.2")
         .expect(0, &["renamed to progress.json.bad", "hint 1 of 2"]);
-    assert_eq!(read("progress.json.bad"), "<<<<<<< HEAD");
+    assert_eq!(workspace.read("progress.json.bad"), "<<<<<<< HEAD");
     workspace.write("progress.json", r#"{"version": 2}"#);
     workspace.run("hint 1.2").expect(3, &["has version 2"]);
-    assert_eq!(read("progress.json"), r#"{"version": 2}"#);
+    assert_eq!(workspace.read("progress.json"), r#"{"version": 2}"#);
 }

@@ -2,9 +2,7 @@
 
 use test_support::manual;
 
-use std::path::Path;
-
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, checkout};
 
 #[test]
 fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
@@ -25,7 +23,6 @@ fn the_manual_shows_the_help_of_both_kinds_of_workspace() {
         only_in(&learners_help, &students_help),
         only_in(&students_help, &learners_help),
     );
-    let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let page = checkout.join("docs/reference/workspace-commands.md");
+    let page = checkout().join("docs/reference/workspace-commands.md");
     manual::check_generated(&page, "workspace commands", &text);
 }

@@ -1,7 +1,6 @@
 //! Tests that a workspace finds the course on each computer, and after it has moved.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 
 use rules::exported::{CourseLink, Record};
@@ -11,18 +10,9 @@ use crate::workspace::Workspace;
 
 /// Creates a stand-in for the course's program, which prints `name`.
 fn program(workspace: &Workspace, name: &str) -> PathBuf {
-    let path = workspace.root().with_file_name(format!("{name}-program"));
-    // Let `cp` create the executable. If we wrote it, another test's child process could inherit
-    // the open file, and Linux would refuse to run it.
-    let source = path.with_extension("sh");
-    fs::write(&source, format!("#!/bin/sh\necho built by {name}\n")).unwrap();
-    fs::set_permissions(&source, fs::Permissions::from_mode(0o755)).unwrap();
-    let copy = std::process::Command::new("cp")
-        .arg(source)
-        .arg(&path)
-        .status();
-    assert!(copy.unwrap().success());
-    path
+    let file = format!("{name}-program");
+    workspace.write_program(&format!("../{file}"), &format!("echo built by {name}"));
+    workspace.root().with_file_name(file)
 }
 
 /// Imitates an earlier release's `start`, which stored the course's location in a tracked file.

@@ -5,7 +5,8 @@ use std::process::Command;
 
 use verdict::course::Course;
 
-use crate::workspace::{Answer, Workspace, checkout};
+use crate::computer::Computer;
+use crate::workspace::{Answer, Workspace, cargo_in, checkout};
 
 #[test]
 fn a_project_needs_a_free_name_and_leaves_the_exercises_alone() {
@@ -99,47 +100,33 @@ fn a_project_is_built_again_after_an_older_file_was_moved_back() {
 
 #[test]
 fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
-    let folder = tempfile::tempdir().unwrap();
-    let [class, own] = ["class", "own"].map(|name| folder.path().join(name));
-    let run = |program: &str, root: &Path, line: &str| {
-        Answer::of(
-            Command::new(program)
-                .args(line.split(' '))
-                .current_dir(root),
-        )
-        .expect(0, &[]);
-    };
-    let git = |root: &Path, line: &str| {
-        let settings = "-c user.name=Ada -c user.email=ada@example.org -c commit.gpgsign=false";
-        run("git", root, &format!("{settings} {line}"));
-    };
-    let commit = |root: &Path| {
-        git(root, "add --all");
-        git(root, "commit --message=Work");
-    };
+    let workspace = Workspace::new();
+    let beside = |name| Computer::at(&workspace, workspace.root().with_file_name(name));
+    let [class, own] = ["class", "own"].map(beside);
+    let cargo = |line| Answer::of(&mut cargo_in(own.root(), line)).expect(0, &[]);
     let course = Course::find(checkout()).unwrap();
-    authoring::export::export(&course, &["EX0".to_owned()], &class).unwrap();
-    git(&class, "init");
-    commit(&class);
+    authoring::export::export(&course, &["EX0".to_owned()], class.root()).unwrap();
+    class.git("init");
+    class.commit();
 
     // In Cargo.lock, this project gets the same place as the next exercise.
-    git(folder.path(), "clone class own");
-    run(env!("CARGO_BIN_EXE_student"), &own, "project consensus");
-    run(env!("CARGO_BIN_EXE_student"), &own, "next ex0");
-    run(env!("CARGO"), &own, "update --workspace --offline");
-    commit(&own);
+    class.git("clone . ../own");
+    own.run("project consensus", &[]);
+    own.run("next ex0", &[]);
+    cargo("update --workspace --offline");
+    own.commit();
 
-    authoring::export::update(&course, &["consistent-hash".to_owned()], &class).unwrap();
-    commit(&class);
-    let lock = |root: &Path| std::fs::read_to_string(root.join("Cargo.lock")).unwrap();
-    git(&own, "tag before");
+    authoring::export::update(&course, &["consistent-hash".to_owned()], class.root()).unwrap();
+    class.commit();
+    own.git("tag before");
     for way in ["--rebase", "--no-rebase"] {
-        git(&own, "reset --hard before");
-        git(&own, &format!("pull {way} --no-edit"));
-        assert_eq!(lock(&own), lock(&class), "{way} must take the class's file");
+        own.git("reset --hard before");
+        own.git(&format!("pull {way} --no-edit"));
+        let [actual, expected] = [&own, &class].map(|it| it.read("Cargo.lock"));
+        assert_eq!(actual, expected, "{way} must take the class's file");
     }
-    run(env!("CARGO"), &own, "tree -p consensus -p consistent-hash");
-    let manifest = std::fs::read_to_string(own.join("Cargo.toml")).unwrap();
+    cargo("tree -p consensus -p consistent-hash");
+    let manifest = own.read("Cargo.toml");
     assert!(
         manifest.contains("[profile.test.package.consensus]\nopt-level = 2"),
         "{manifest}"
@@ -172,15 +159,7 @@ fn any_command_replaces_the_earlier_merge_driver_but_not_the_students_own() {
 /// Follows the guide "Test your own protocol" in the workspace at `root`, which was made from the
 /// real course.
 pub fn follows_the_guide(root: &Path) {
-    let cargo = |line: &str| {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(line.split(' ')).current_dir(root);
-        Answer::of(
-            cargo
-                .env_remove("CARGO_TARGET_DIR")
-                .env_remove("SPLITBRAIN_SEED"),
-        )
-    };
+    let cargo = |line: &str| Answer::of(cargo_in(root, line).env_remove("SPLITBRAIN_SEED"));
     cargo("xtask project tickets").expect(0, &[]);
     cargo("test -p tickets").expect(0, &["1 passed"]);
     cargo("xtask replay tickets").expect(0, &["Every guarantee holds"]);

@@ -19,7 +19,7 @@ fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
     let frame = format!("{place}, in `majority`");
     let hint = workspace.run("hint");
     hint.expect(0, &[panic, &frame, "(second * 3 - second"]);
-    assert!(!hint.text.contains("hint 1"), "{}", hint.text);
+    hint.expect_no("hint 1");
     workspace.run(REPLAY).expect(1, &[panic, &frame]);
 
     // The debug information names the folder in which it was built.
@@ -42,7 +42,7 @@ fn long_output_keeps_its_end_and_the_whole_is_in_a_file() {
             "expected: 3",
         ],
     );
-    assert!(!answer.text.contains("line 460"), "{}", answer.text);
+    answer.expect_no("line 460");
     assert_eq!(workspace.read(whole).lines().count(), 500);
     workspace.solve("nodes / 2 + 1");
     workspace.run(REPLAY).expect(0, &["The test passes."]);
@@ -121,14 +121,11 @@ fn check_shows_the_warnings_that_no_todo_and_no_attribute_explains() {
     workspace.append(NODES, "fn later(unused: u8) { todo!() }");
     let answer = workspace.run("check");
     answer.expect(1, &["unused variable: `half`", "src/nodes.rs:2"]);
-    assert!(!answer.text.contains("later"), "{}", answer.text);
+    answer.expect_no("later");
     workspace.solve("#[allow(unused_variables)]\nlet half = 2; nodes / 2 + 1");
     let answer = workspace.run("check");
-    assert!(
-        answer.code == 0 && !answer.text.contains("warning"),
-        "{}",
-        answer.text
-    );
+    answer.expect(0, &[]);
+    answer.expect_no("warning");
 }
 
 /// Gives the command the default action for Ctrl-C, as in a terminal. If the tests were started as
@@ -159,13 +156,10 @@ fn reset_ctrl_c(command: &mut std::process::Command) {
 fn with_gdb(workspace: &Workspace, script: &str, line: &str) -> crate::workspace::Answer {
     use std::os::unix::process::CommandExt;
 
-    // Let `cp` create the executable. If we wrote it, another test's child process could inherit
-    // the open file, and Linux would refuse to run it.
-    workspace.write("bin/script", format!("#!/bin/sh\n{script}\n"));
+    for name in ["bin/gdb", "bin/rust-gdb"] {
+        workspace.write_program(name, script);
+    }
     let folder = workspace.root().join("bin");
-    let mut install = std::process::Command::new("sh");
-    install.args(["-c", "cp script gdb && chmod +x gdb && cp gdb rust-gdb"]);
-    assert!(install.current_dir(&folder).status().unwrap().success());
     let path = format!("{}:{}", folder.display(), std::env::var("PATH").unwrap());
     let mut command = workspace.command(line);
     reset_ctrl_c(&mut command);
@@ -189,7 +183,7 @@ fn a_gdb_that_may_not_trace_gives_no_diagnosis() {
     let script = "echo 'ptrace: Operation not permitted.'; echo 'No stack.'";
     let answer = with_gdb(&workspace, script, REPLAY);
     answer.expect(1, &["the stack overflowed", "allowed to trace programs"]);
-    assert!(!answer.text.contains(".await"), "{}", answer.text);
+    answer.expect_no(".await");
 }
 
 #[test]

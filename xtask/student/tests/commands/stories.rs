@@ -1,10 +1,7 @@
 //! `play`, `why`, and the stories in `check`, with a simulation that echoes what it gets.
 
-use std::fs::File;
-use std::time::{Duration, UNIX_EPOCH};
-
 use crate::computer::Computer;
-use crate::workspace::{NODES, Workspace};
+use crate::workspace::{Workspace, manifest};
 
 const PROGRAM: &str = r#"fn never_used() {}
 fn main() {
@@ -17,20 +14,14 @@ fn main() {
 
 pub fn with_a_story() -> Workspace {
     Workspace::with(|it| {
-        let package = |name| format!("[package]\nname = \"{name}\"\nedition = \"2024\"\n");
         for name in ["testbed", "spacetime"] {
-            it.edit_course(&format!("crates/{name}/Cargo.toml"), |_| package(name));
-            it.edit_course(&format!("crates/{name}/src/lib.rs"), |_| String::new());
+            it.write_course(&format!("crates/{name}/Cargo.toml"), manifest(name));
+            it.write_course(&format!("crates/{name}/src/lib.rs"), "");
         }
-        it.edit_course("crates/quorum/simulation/Cargo.toml", |_| {
-            package("quorum-simulation") + "[dependencies]\nquorum.path = \"..\"\n"
-        });
-        it.edit_course("crates/quorum/simulation/src/main.rs", |_| {
-            PROGRAM.to_owned()
-        });
-        it.edit_course("crates/quorum/stories/nine.story", |_| {
-            "sections: 1.2\n".to_owned()
-        });
+        let package = manifest("quorum-simulation") + "[dependencies]\nquorum.path = \"..\"\n";
+        it.write_course("crates/quorum/simulation/Cargo.toml", package);
+        it.write_course("crates/quorum/simulation/src/main.rs", PROGRAM);
+        it.write_course("crates/quorum/stories/nine.story", "sections: 1.2\n");
     })
 }
 
@@ -48,11 +39,8 @@ fn stories_must_pass_but_are_skipped_while_a_todo_remains() {
     workspace.solve("nodes.div_ceil(2)");
     let answer = workspace.run("check");
     answer.expect(1, &["<test>"]);
-    assert!(
-        !answer.text.contains("why"),
-        "the story passes:\n{}",
-        answer.text
-    );
+    // The story passes.
+    answer.expect_no("why");
     workspace.solve("nodes - 1");
     workspace
         .run("check")
@@ -96,17 +84,7 @@ fn a_story_of_a_later_step_is_not_reported_as_a_failure() {
     check_with("`nine` `ten`").expect(1, &["it stalls", "of the lesson: ten (step 2)."]);
     let answer = check_with("");
     answer.expect(1, &["0 of 2 stories", "nine (step 3), ten"]);
-    assert!(!answer.text.contains("it stalls"), "{}", answer.text);
-}
-
-/// Writes a solution whose file is dated 1980, as if it came out of a zip archive.
-fn restore(workspace: &Workspace, body: &str) {
-    let text = format!("pub fn majority(nodes: usize) -> usize {{\n    {body}\n}}\n");
-    workspace.write(NODES, text);
-    let path = workspace.root().join(NODES);
-    let file = File::options().write(true).open(path).unwrap();
-    let ten_years = Duration::from_secs(3_653 * 24 * 3_600);
-    file.set_modified(UNIX_EPOCH + ten_years).unwrap();
+    answer.expect_no("it stalls");
 }
 
 #[test]
@@ -117,7 +95,7 @@ fn no_command_runs_code_that_was_replaced_by_an_older_file() {
     workspace.solve(wrong);
     for command in ["check", "why", "play", "replay nine"] {
         for (body, code) in [(wrong, 1), (right, 0)] {
-            restore(&workspace, body);
+            workspace.restore(body);
             let answer = workspace.run(command);
             assert_eq!(answer.code, code, "{command} of {body}: {}", answer.text);
         }
@@ -126,7 +104,7 @@ fn no_command_runs_code_that_was_replaced_by_an_older_file() {
     // The commands never see this version, which only plain cargo builds.
     workspace.solve(wrong);
     workspace.cargo("build --offline").expect(0, &[]);
-    restore(&workspace, right);
+    workspace.restore(right);
     workspace.run("why").expect(0, &[]);
 
     let program = workspace.root().join("target/debug/quorum-simulation");
@@ -143,7 +121,7 @@ fn own_tests_are_built_again_after_they_were_replaced_by_an_older_file() {
     let with_test = |test| format!("nodes / 2 + 1 }}\n#[test]\nfn mine() {{ {test}");
     workspace.solve(&with_test("majority(3);"));
     workspace.run("check").expect(0, &[]);
-    restore(&workspace, &with_test("majority();"));
+    workspace.restore(&with_test("majority();"));
     workspace
         .run("check")
         .expect(0, &["Your own tests do not compile"]);
@@ -166,7 +144,7 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
     workspace.solve("nodes / 2 + 1");
     let played = workspace.run_with_input("play --seed 0x1", "undo");
     played.expect(0, &["<play --seed 0x1> undo"]);
-    assert!(!played.text.contains("never_used"), "{}", played.text);
+    played.expect_no("never_used");
     workspace
         .run("play --port 8000 --web")
         .expect(0, &["<play --web --port 8000>"]);

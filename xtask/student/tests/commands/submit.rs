@@ -32,7 +32,7 @@ fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
 fn the_zip_states_the_version_of_an_exercise_that_has_two() {
     let workspace = Workspace::with(|it| {
         let version = r#"{"hours": [1, 2], "spec": {}, "mutants": {}, "added_rules": {}}"#;
-        it.edit_course("spec/quorum/syllabus.json", |_| version.to_owned());
+        it.write_course("spec/quorum/syllabus.json", version);
     });
     workspace.run("submit").expect(0, &["quorum.zip: 3 files"]);
     let zip = HandIn::open(&workspace.root().join("quorum.zip")).unwrap();

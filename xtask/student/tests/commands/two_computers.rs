@@ -1,7 +1,7 @@
 //! Tests that no progress is lost when git merges the work of two computers.
 
 use crate::computer::Computer;
-use crate::workspace::Workspace;
+use crate::workspace::{Workspace, report};
 
 /// Returns the text of a `progress.json`, as early releases wrote it.
 fn snapshot(points: u8, hints: u8) -> String {
@@ -36,18 +36,15 @@ fn a_merge_and_a_rebase_keep_the_results_of_both_computers() {
 #[test]
 fn a_grade_says_how_to_commit_it_and_survives_git_s_ways_to_undo_work() {
     let workspace = Workspace::new();
-    let report = r#"{"schema_version": 1, "verdicts": [
-        {"exercise": "quorum", "outcome": "graded", "points": 90, "passed": true}]}"#;
-    workspace.write("../report.json", report);
+    workspace.write("../report.json", report(90));
     let add = "progress --add ../report.json";
-    let without_git = workspace.run(add).text;
-    assert!(!without_git.contains("git "), "{without_git}");
+    workspace.run(add).expect_no("git ");
 
     let [desktop, laptop] = Computer::two(&workspace);
-    desktop.write("../report.json", &report.replace("90", "95"));
+    desktop.write("../report.json", &report(95));
     desktop.run(add, &["`git commit -a` leaves out; run `git add --all`"]);
-    let again = desktop.answer(add).text;
-    assert!(!again.contains("git "), "one reminder is enough: {again}");
+    // One reminder is enough.
+    desktop.answer(add).expect_no("git ");
     for line in ["stash", "restore .", "reset --hard"] {
         desktop.git(line);
     }
@@ -100,14 +97,12 @@ fn a_commit_gets_one_file_however_many_commands_have_run() {
 #[test]
 fn commands_that_run_at_once_all_keep_their_results() {
     let workspace = Workspace::new();
-    let report = r#"{"schema_version": 1, "verdicts":
-        [{"exercise": "quorum", "outcome": "graded", "points": POINTS, "passed": true}]}"#;
     let points = 70..90;
     let children: Vec<_> = points
         .clone()
         .map(|points| {
             let name = format!("{points}.json");
-            workspace.write(&name, report.replace("POINTS", &points.to_string()));
+            workspace.write(&name, report(points));
             let mut command = workspace.command(&format!("progress --add {name}"));
             command.spawn().unwrap()
         })
@@ -238,7 +233,7 @@ fn a_result_that_git_has_put_under_another_exercise_comes_back() {
     laptop.write("progress.json", &file("clock", "clock"));
     laptop.commit();
     assert!(!laptop.try_git("pull --no-rebase"));
-    let merged = std::fs::read_to_string(laptop.root().join("progress.json")).unwrap();
+    let merged = laptop.read("progress.json");
     assert!(!merged.contains("\"quorum\": {"), "{merged}");
     laptop.run("progress", &["graded 80 "]);
 }

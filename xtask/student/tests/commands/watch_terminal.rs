@@ -2,14 +2,13 @@
 
 use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
-use std::process::Command;
 
 use signal_hook::consts::SIGINT;
 
 use crate::stories::with_a_story;
 use crate::terminal::Terminal;
 use crate::watch::{three_exercises, wait_for_file};
-use crate::workspace::{NODES, VOTES, Workspace};
+use crate::workspace::{NODES, VOTES, Workspace, cargo_in};
 
 const CTRL_C: &str = "\x03";
 const ARROW_UP: &str = "\x1b[A";
@@ -30,7 +29,7 @@ fn set_grade(workspace: &Workspace, points: u32) {
         }],
     }]});
     let script = format!("echo {points} points; printf %s '{report}' >\"$3\"; {passed}");
-    workspace.edit_course("grade-own", |_| script);
+    workspace.write_course("grade-own", script);
 }
 
 #[test]
@@ -80,7 +79,7 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
     workspace.solve("nodes / 2 + 1");
     terminal.expect(&["2 of 2 tests", "n grade and move on"]);
 
-    workspace.edit_course("grade-own", |_| "exit 101".to_owned());
+    workspace.write_course("grade-own", "exit 101");
     terminal.press("n");
     terminal.expect(&["not caused by your code", "Watching crates/quorum"]);
     set_grade(&workspace, 60);
@@ -115,7 +114,7 @@ fn set_hidden_test(workspace: &Workspace) {
         format!("echo \"thread 'main' panicked at hidden/s0/a.rs:1:1:\"; ! grep -o '//.*' {NODES}"),
     );
     let json = serde_json::to_string(&program).unwrap();
-    workspace.edit_course("build-own", |_| format!("printf %s '{json}' >\"$4\""));
+    workspace.write_course("build-own", format!("printf %s '{json}' >\"$4\""));
 }
 
 #[test]
@@ -153,7 +152,7 @@ fn a_finding_stays_until_its_hidden_test_passes() {
     terminal.press("h");
     terminal.expect(&["got: true", "1.3 Decisions, hint"]);
 
-    workspace.edit_course("build-own", |_| "echo disk full; exit 3".to_owned());
+    workspace.write_course("build-own", "echo disk full; exit 3");
     workspace.solve("1 + nodes / 2");
     terminal.expect(&["got: true", "could not be rerun: disk full"]);
     set_hidden_test(&workspace);
@@ -369,12 +368,7 @@ fn every_file_that_the_build_reads_is_watched() {
 
 /// Grades the solved `raft-core` with the real grader, in a workspace of the real course.
 pub fn grades_raft_and_moves_on(root: &Path) {
-    let mut command = Command::new(env!("CARGO"));
-    command
-        .args(["xtask", "watch", "raft-core"])
-        .current_dir(root)
-        .env_remove("CARGO_TARGET_DIR")
-        .env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
+    let command = cargo_in(root, "xtask watch raft-core");
     let mut terminal = Terminal::open(&command, "xterm");
     terminal.expect(&["Step 7 of 7", "n grade and move on"]);
     terminal.press("n");

@@ -9,6 +9,8 @@ use std::process::{Child, Command, Stdio};
 use serde_json::json;
 use test_support::browser::Browser;
 
+use crate::workspace::cargo_in;
+
 /// Ends cargo, the commands and the server together.
 struct ProcessGroup(Child);
 
@@ -23,23 +25,31 @@ impl Drop for ProcessGroup {
 
 /// Runs cargo with these `arguments` and `--web`. Returns the server and the address of its page.
 fn serve(root: &Path, arguments: &str) -> (ProcessGroup, String) {
-    let mut play = Command::new(env!("CARGO"));
-    play.args(arguments.split(' '))
-        .arg("--web")
-        .env_remove("CARGO_TARGET_DIR");
-    let mut server = ProcessGroup(
-        play.current_dir(root)
-            .stdout(Stdio::piped())
-            .process_group(0)
-            .spawn()
-            .unwrap(),
-    );
+    let mut play = cargo_in(root, arguments);
+    play.arg("--web").stdout(Stdio::piped()).process_group(0);
+    let mut server = ProcessGroup(play.spawn().unwrap());
     let address = BufReader::new(server.0.stdout.as_mut().unwrap())
         .lines()
         .map(Result::unwrap)
         .find_map(|line| Some(line.strip_prefix("Open ")?.to_owned()))
         .expect("an address");
     (server, address)
+}
+
+/// Waits until the page shows `selector` or an error. A build can take any time on a busy machine,
+/// so this wait has no limit of its own.
+fn wait_for(browser: &mut Browser, selector: &str) {
+    browser.eval(&format!(
+        "new Promise(done => setInterval(() => document.querySelector('{selector}, pre') && \
+         done(), 50))"
+    ));
+}
+
+/// Loads the page from scratch, and waits for `selector`.
+fn load(browser: &mut Browser, address: &str, selector: &str) {
+    browser.visit("about:blank");
+    browser.visit(address);
+    wait_for(browser, selector);
 }
 
 /// `play` opens a failed run of a project, and `correct` repairs the project.
@@ -51,12 +61,7 @@ pub fn shows_a_failed_run_until_the_project_is_corrected(
     let (_server, address) = serve(root, play);
     let mut browser = Browser::start();
     let mut expect = |part: &str| {
-        browser.visit("about:blank");
-        browser.visit(&address);
-        browser.eval(
-            "new Promise(done => setInterval(() => document.querySelector('.ring, pre') \
-             && done(), 50))",
-        );
+        load(&mut browser, &address, ".ring");
         let text = browser.eval("document.body.textContent").to_string();
         assert!(text.contains(part), "expected `{part}` in {text}");
     };
@@ -70,13 +75,8 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
     let (_server, address) = serve(root, "xtask play raft-core");
     let mut browser = Browser::start();
     let page_after_loading = |browser: &mut Browser, address: &str, moves: &str| {
-        browser.visit("about:blank");
-        browser.visit(&format!("{address}#run=two-leaders&step=99{moves}"));
-        // The build can take any time on a busy machine, so this wait has no limit of its own.
-        browser.eval(
-            "new Promise(done => setInterval(() => document.querySelector('.ring, pre') \
-             && done(), 50))",
-        );
+        let page = format!("{address}#run=two-leaders&step=99{moves}");
+        load(browser, &page, ".ring");
         browser.eval(
             "[...document.querySelectorAll('.finding, .problem, pre, .state dl > :first-child \
              dd')].map(it => it.textContent.split(/[:,]/)[0])",
@@ -88,17 +88,9 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
     );
     browser.assert_accessible();
     // These members elect two leaders once random faults are on, if not before.
-    browser.visit("about:blank");
-    browser.visit(&address);
-    let appears = |selector| {
-        format!(
-            "new Promise(done => setInterval(() => document.querySelector('{selector}, pre') && \
-             done(), 50))"
-        )
-    };
-    browser.eval(&appears(".playground .ring"));
+    load(&mut browser, &address, ".playground .ring");
     browser.click("document.querySelector('[data-key=weather]')");
-    browser.eval(&appears(".offer"));
+    wait_for(&mut browser, ".offer");
     assert_eq!(
         browser.eval("document.querySelector('.checked .broken').textContent"),
         "✗at most one leader is elected in a term"

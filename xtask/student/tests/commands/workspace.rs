@@ -1,9 +1,12 @@
 //! An export of the tiny course that the grader's tests use, with a second public test.
 
+use std::fs::File;
 use std::io::Write;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
+use std::time::{Duration, UNIX_EPOCH};
 
+use test_support::files;
 use verdict::course::Course;
 
 pub const NODES: &str = "crates/quorum/src/nodes.rs";
@@ -33,6 +36,29 @@ pub fn checkout() -> &'static Path {
         .unwrap()
 }
 
+/// Prepares a call of cargo in `folder`, which builds into that folder's own `target`.
+pub fn cargo_in(folder: &Path, line: &str) -> Command {
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(line.split_whitespace()).current_dir(folder);
+    cargo.env_remove("CARGO_TARGET_DIR");
+    cargo.env("XDG_STATE_HOME", env!("CARGO_TARGET_TMPDIR"));
+    cargo
+}
+
+pub fn manifest(package: &str) -> String {
+    format!("[package]\nname = \"{package}\"\nedition = \"2024\"\n")
+}
+
+/// Returns the grader's JSON report of a grade for `quorum`.
+pub fn report(points: impl Into<f64>) -> String {
+    let points = points.into();
+    format!(
+        r#"{{"schema_version": 1, "verdicts": [
+        {{"exercise": "quorum", "outcome": "graded", "points": {points}, "passed": {}}}]}}"#,
+        points >= 70.0
+    )
+}
+
 pub struct Workspace {
     folder: tempfile::TempDir,
 }
@@ -47,7 +73,11 @@ pub struct Answer {
 impl Answer {
     #[track_caller]
     pub fn of(command: &mut Command) -> Self {
-        let output = command.output().unwrap();
+        Self::from_output(command.output().unwrap())
+    }
+
+    #[track_caller]
+    fn from_output(output: Output) -> Self {
         Self {
             code: output.status.code().expect("no signal should end it"),
             text: String::from_utf8([output.stdout, output.stderr].concat()).unwrap(),
@@ -56,14 +86,17 @@ impl Answer {
 
     #[track_caller]
     pub fn expect(&self, code: i32, parts: &[&str]) {
-        assert_eq!(self.code, code, "the exit code of:\n{}", self.text);
+        let text = &self.text;
+        assert_eq!(self.code, code, "the exit code of:\n{text}");
         for part in parts {
-            assert!(
-                self.text.contains(part),
-                "expected `{part}` in:\n{}",
-                self.text
-            );
+            assert!(text.contains(part), "expected `{part}` in:\n{text}");
         }
+    }
+
+    #[track_caller]
+    pub fn expect_no(&self, part: &str) {
+        let text = &self.text;
+        assert!(!text.contains(part), "expected no {part:?} in:\n{text}");
     }
 }
 
@@ -76,25 +109,16 @@ impl Workspace {
     pub fn with(prepare: impl FnOnce(&Self)) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let tiny = checkout().join("grader/tests/gate/course");
-        let course = folder.path().join("course");
-        for entry in walkdir::WalkDir::new(&tiny) {
-            let from = entry.unwrap().into_path();
-            let to = course.join(from.strip_prefix(&tiny).unwrap());
-            if from.is_dir() {
-                std::fs::create_dir_all(to).unwrap();
-            } else {
-                std::fs::copy(from, to).unwrap();
-            }
-        }
-        std::fs::write(course.join(FIRST_STEPS), PUBLIC).unwrap();
-        let spec = std::fs::read_to_string(course.join(SPEC)).unwrap();
-        let spec = spec.replace("more than half?\"]", "more than half?\", \"Add one.\"]");
-        // Raise the time limit, so that a busy machine cannot fail a test.
-        let spec = spec.replace("\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 200000");
-        std::fs::write(course.join(SPEC), spec).unwrap();
         let workspace = Self { folder };
+        files::copy_texts(&tiny, &workspace.in_course(""), &str::to_owned);
+        workspace.write_course(FIRST_STEPS, PUBLIC);
+        workspace.edit_course(SPEC, |spec| {
+            let spec = spec.replace("more than half?\"]", "more than half?\", \"Add one.\"]");
+            // Raise the time limit, so that a busy machine cannot fail a test.
+            spec.replace("\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 200000")
+        });
         prepare(&workspace);
-        authoring::export::export(&Course::find(&course).unwrap(), &[], &workspace.root()).unwrap();
+        authoring::export::export(&workspace.course(), &[], &workspace.root()).unwrap();
         workspace
     }
 
@@ -104,8 +128,7 @@ impl Workspace {
     }
 
     pub fn try_update(&self) -> Result<(), authoring::export::ExportError> {
-        let course = Course::find(&self.folder.path().join("course")).unwrap();
-        authoring::export::update(&course, &[], &self.root()).map(drop)
+        authoring::export::update(&self.course(), &[], &self.root()).map(drop)
     }
 
     /// Makes it a learner's workspace, which runs `program` for a grade.
@@ -115,8 +138,7 @@ impl Workspace {
 
     /// Runs `start` on the clone at `root`.
     pub fn start_at(&self, root: &Path, program: &Path) {
-        let course = Course::find(&self.folder.path().join("course")).unwrap();
-        authoring::export::start(&course, root, Some(program)).unwrap();
+        authoring::export::start(&self.course(), root, Some(program)).unwrap();
     }
 
     /// The names of the files in `progress/`, which follow from their contents.
@@ -128,16 +150,44 @@ impl Workspace {
         names
     }
 
-    /// Changes a file of the course, which need not exist.
-    pub fn edit_course(&self, path: &str, change: impl FnOnce(String) -> String) {
-        let path = self.folder.path().join("course").join(path);
-        let text = change(std::fs::read_to_string(&path).unwrap_or_default());
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
+    fn course(&self) -> Course {
+        Course::find(&self.folder.path().join("course")).unwrap()
+    }
+
+    fn in_course(&self, path: &str) -> PathBuf {
+        self.folder.path().join("course").join(path)
     }
 
     pub fn read_course(&self, path: &str) -> String {
-        std::fs::read_to_string(self.folder.path().join("course").join(path)).unwrap()
+        std::fs::read_to_string(self.in_course(path)).unwrap()
+    }
+
+    pub fn write_course(&self, path: &str, text: impl AsRef<[u8]>) {
+        files::write(&self.in_course(path), text);
+    }
+
+    pub fn edit_course(&self, path: &str, change: impl FnOnce(String) -> String) {
+        self.write_course(path, change(self.read_course(path)));
+    }
+
+    /// Adds an exercise to the course, with one function and one public test.
+    pub fn add_exercise(&self, id: &str, name: &str, signature: &str, body: &str, test: &str) {
+        let spec = self.read_course(SPEC).replace("quorum", name);
+        self.write_course(&format!("spec/{name}.json"), spec.replace("EX00", id));
+        self.write_course(&format!("spec/{name}.contract.rs"), format!("{signature};"));
+        for (path, text) in [
+            ("Cargo.toml", manifest(name).as_str()),
+            ("README.md", "# Handout"),
+            ("src/lib.rs", &format!("{signature} {{ {body} }}")),
+            ("public/mod.rs", "mod only;"),
+            (
+                "public/only.rs",
+                &format!("#[test] fn holds() {{ {test} }}"),
+            ),
+            ("hidden/mod.rs", ""),
+        ] {
+            self.write_course(&format!("crates/{name}/{path}"), text);
+        }
     }
 
     pub fn read(&self, path: &str) -> String {
@@ -153,9 +203,18 @@ impl Workspace {
     }
 
     pub fn write(&self, path: &str, bytes: impl AsRef<[u8]>) {
-        let path = self.root().join(path);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, bytes).unwrap();
+        files::write(&self.root().join(path), bytes);
+    }
+
+    /// Writes a shell script that can be run as a program.
+    #[cfg(unix)]
+    pub fn write_program(&self, path: &str, script: &str) {
+        // Let `cp` create the executable. If we wrote it, another test's child process could
+        // inherit the open file, and Linux would refuse to run it.
+        self.write(&format!("{path}.sh"), format!("#!/bin/sh\n{script}\n"));
+        let program = self.root().join(path);
+        let install = r#"cp "$0.sh" "$0" && chmod +x "$0""#;
+        Answer::of(Command::new("sh").args(["-c", install]).arg(&program)).expect(0, &[]);
     }
 
     /// Writes a solution in which `majority` has this body.
@@ -165,10 +224,20 @@ impl Workspace {
             "pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= \
              crate::majority(nodes) }",
         );
-        self.write(
-            NODES,
-            format!("pub fn majority(nodes: usize) -> usize {{\n    {body}\n}}\n"),
-        );
+        self.write_majority(body);
+    }
+
+    /// Changes only `majority`, and dates its file 1980, as if it came out of a zip archive.
+    pub fn restore(&self, body: &str) {
+        self.write_majority(body);
+        let file = File::options().write(true).open(self.root().join(NODES));
+        let ten_years = Duration::from_secs(3_653 * 24 * 3_600);
+        file.unwrap().set_modified(UNIX_EPOCH + ten_years).unwrap();
+    }
+
+    fn write_majority(&self, body: &str) {
+        let text = format!("pub fn majority(nodes: usize) -> usize {{\n    {body}\n}}\n");
+        self.write(NODES, text);
     }
 
     pub fn command(&self, line: &str) -> Command {
@@ -188,9 +257,7 @@ impl Workspace {
     }
 
     pub fn cargo(&self, line: &str) -> Answer {
-        let mut cargo = Command::new(env!("CARGO"));
-        cargo.args(line.split_whitespace()).current_dir(self.root());
-        Answer::of(cargo.env_remove("CARGO_TARGET_DIR"))
+        Answer::of(&mut cargo_in(&self.root(), line))
     }
 
     pub fn run(&self, line: &str) -> Answer {
@@ -205,15 +272,9 @@ impl Workspace {
             .unwrap()
             .write_all(input.as_bytes())
             .unwrap();
-        let output = child.wait_with_output().unwrap();
-        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert!(
-            !text.contains('\x1b'),
-            "an escape code went into a pipe: {text:?}"
-        );
-        Answer {
-            code: output.status.code().unwrap(),
-            text,
-        }
+        let answer = Answer::from_output(child.wait_with_output().unwrap());
+        // No escape code may go into a pipe.
+        answer.expect_no("\x1b");
+        answer
     }
 }
