@@ -1,107 +1,36 @@
 //! Snapshots and long lists are written on other threads, so that the event loop keeps running.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Condvar, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock};
 use std::thread::ThreadId;
 
 use http::Method;
 use node_kit::{Bounds, MemoryStore, Pairs, Store, StoreError, Writes};
-use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
 
-use crate::support::{cluster, create, get, store_products};
+use crate::cluster::TestCluster;
+use crate::support::{PRODUCTS, cluster, create, store_products};
 
-/// A store in which the commits of background threads wait until the gate opens.
-#[derive(Debug)]
-struct GatedStore {
-    store: MemoryStore,
-    test_thread: ThreadId,
-    gate: Arc<Gate>,
-}
+const COMMIT_TIME: Duration = Duration::from_millis(5);
 
-#[derive(Debug, Default)]
-struct Gate {
-    is_open: Mutex<bool>,
-    opened: Condvar,
-    was_reached: AtomicBool,
-}
-
-impl Store for GatedStore {
-    fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError> {
-        self.store.range(table, range)
-    }
-
-    fn commit(&self, writes: Writes) -> Result<(), StoreError> {
-        if std::thread::current().id() != self.test_thread {
-            self.gate.was_reached.store(true, Ordering::Relaxed);
-            let is_open = self
-                .gate
-                .is_open
-                .lock()
-                .unwrap_or_else(PoisonError::into_inner);
-            let wait = self.gate.opened.wait_while(is_open, |is_open| !*is_open);
-            drop(wait.unwrap_or_else(PoisonError::into_inner));
-        }
-        self.store.commit(writes)
-    }
-}
-
-/// This test runs in real time, because paused time would stand still while a snapshot is written.
-#[tokio::test]
-async fn products_are_created_while_a_snapshot_is_written() {
-    let gate = Arc::<Gate>::default();
-    let shared = gate.clone();
-    let test_thread = std::thread::current().id();
-    let cluster = cluster(move |store| {
-        let gate = shared.clone();
-        Arc::new(GatedStore {
-            store,
-            test_thread,
-            gate,
-        })
-    });
-    for n in 0..100 {
-        create(&cluster, n % 3, None, &format!("product {n}")).await;
-    }
-
-    let size = |node: usize| {
-        cluster
-            .node(node)
-            .map(|node| node.metrics().log_size_entries)
-    };
-    assert!(
-        gate.was_reached.load(Ordering::Relaxed),
-        "no snapshot was begun after 100 events"
-    );
-    assert!(
-        size(0) > Some(100),
-        "the log keeps its entries until the snapshot is stored"
-    );
-
-    *gate.is_open.lock().expect("no thread panics") = true;
-    gate.opened.notify_all();
-    let start = Instant::now();
-    while (0..3).any(|node| size(node) > Some(40)) {
-        assert!(
-            start.elapsed() < Duration::from_secs(30),
-            "{:?} entries",
-            size(0)
-        );
-        create(&cluster, 0, None, "later").await;
-    }
-}
-
-/// A store in which each commit of a background thread takes `COMMIT_TIME`. It records the pauses
-/// between those commits.
+/// A store in which each commit of a background thread waits for the gate to open, and then takes
+/// `COMMIT_TIME`.
 #[derive(Debug)]
 struct SlowStore {
     store: MemoryStore,
     test_thread: ThreadId,
     last: Mutex<Option<std::time::Instant>>,
-    pauses: Arc<Mutex<Vec<Duration>>>,
+    gate: Arc<Gate>,
 }
 
-const COMMIT_TIME: Duration = Duration::from_millis(5);
+/// What the stores of a cluster share with the test.
+#[derive(Debug, Default)]
+struct Gate {
+    opened: OnceLock<()>,
+    was_reached: AtomicBool,
+    /// The pauses between the slow commits of each store.
+    pauses: Mutex<Vec<Duration>>,
+}
 
 impl Store for SlowStore {
     fn range(&self, table: &str, range: Bounds) -> Result<Pairs, StoreError> {
@@ -112,9 +41,12 @@ impl Store for SlowStore {
         if std::thread::current().id() == self.test_thread {
             return self.store.commit(writes);
         }
+        self.gate.was_reached.store(true, Ordering::Relaxed);
+        self.gate.opened.wait();
+
         let mut last = self.last.lock().expect("no thread panics");
         if let Some(last) = *last {
-            let mut pauses = self.pauses.lock().expect("no thread panics");
+            let mut pauses = self.gate.pauses.lock().expect("no thread panics");
             pauses.push(last.elapsed());
         }
         std::thread::sleep(COMMIT_TIME);
@@ -124,24 +56,61 @@ impl Store for SlowStore {
     }
 }
 
-#[tokio::test]
-async fn the_parts_of_a_snapshot_leave_time_for_other_commits() {
-    let pauses = Arc::<Mutex<Vec<Duration>>>::default();
-    let shared = pauses.clone();
+/// Starts a cluster with slow stores, whose gate is closed.
+fn slow_cluster() -> (TestCluster, Arc<Gate>) {
+    let gate = Arc::<Gate>::default();
+    let shared = gate.clone();
     let test_thread = std::thread::current().id();
     let cluster = cluster(move |store| {
         Arc::new(SlowStore {
             store,
             test_thread,
             last: Mutex::default(),
-            pauses: shared.clone(),
+            gate: shared.clone(),
         })
     });
+    (cluster, gate)
+}
+
+/// This test runs in real time, because paused time would stand still while a snapshot is written.
+#[tokio::test]
+async fn products_are_created_while_a_snapshot_is_written() {
+    let (cluster, gate) = slow_cluster();
+    for n in 0..100 {
+        create(&cluster, n % 3, None, &format!("product {n}")).await;
+    }
+
+    let size = |node| cluster.metrics(node).log_size_entries;
+    assert!(
+        gate.was_reached.load(Ordering::Relaxed),
+        "no snapshot was begun after 100 events"
+    );
+    assert!(
+        size(0) > 100,
+        "the log keeps its entries until the snapshot is stored"
+    );
+
+    gate.opened.set(()).expect("the gate was closed");
+    let start = Instant::now();
+    while (0..3).any(|node| size(node) > 40) {
+        assert!(
+            start.elapsed() < Duration::from_secs(30),
+            "{:?} entries",
+            size(0)
+        );
+        create(&cluster, 0, None, "later").await;
+    }
+}
+
+#[tokio::test]
+async fn the_parts_of_a_snapshot_leave_time_for_other_commits() {
+    let (cluster, gate) = slow_cluster();
+    gate.opened.set(()).expect("the gate was closed");
 
     // JSON has 6 bytes for each of these characters: the snapshot has several parts of 256 KiB.
     let long = "\u{1}".repeat(10_000);
     let start = Instant::now();
-    while pauses.lock().expect("no thread panics").len() < 5 {
+    while gate.pauses.lock().expect("no thread panics").len() < 5 {
         assert!(
             start.elapsed() < Duration::from_secs(30),
             "no large snapshot"
@@ -149,7 +118,7 @@ async fn the_parts_of_a_snapshot_leave_time_for_other_commits() {
         create(&cluster, 0, None, &long).await;
     }
 
-    let pauses = pauses.lock().expect("no thread panics").clone();
+    let pauses = gate.pauses.lock().expect("no thread panics").clone();
     assert!(
         pauses.iter().all(|pause| *pause >= COMMIT_TIME),
         "pauses between the parts, each of which took 5 ms: {pauses:?}, expected at least 5 ms"
@@ -171,10 +140,9 @@ fn a_long_list_is_not_written_by_the_thread_that_sends_heartbeats() {
         let (free, is_free) = std::sync::mpsc::channel::<()>();
         tokio::task::spawn_blocking(move || is_free.recv());
 
-        let list = cluster.ask(0, Method::GET, "/api/products", &[], String::new());
-        let list = tokio::spawn(list);
+        let list = tokio::spawn(cluster.ask(0, Method::GET, PRODUCTS, &[], ""));
         sleep(Duration::from_millis(50)).await;
-        let (status, _) = get(&cluster, 0, "/raft/metrics").await;
+        let (status, _) = cluster.ask(0, Method::GET, "/raft/metrics", &[], "").await;
         assert_eq!(status, 200, "the node answers other requests meanwhile");
         assert!(
             !list.is_finished(),
@@ -182,9 +150,7 @@ fn a_long_list_is_not_written_by_the_thread_that_sends_heartbeats() {
         );
 
         drop(free);
-        let list = list.await.expect("a request does not panic");
-        let list = list.expect("node 1 runs");
-        let list: Vec<Value> = serde_json::from_slice(list.body()).expect("a list");
-        assert_eq!(list.len(), 1_000);
+        let (_, list) = list.await.expect("a request does not panic");
+        assert_eq!(list.as_array().map(Vec::len), Some(1_000));
     });
 }

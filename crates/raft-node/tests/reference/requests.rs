@@ -5,26 +5,23 @@ use std::sync::Arc;
 use http::Method;
 use serde_json::json;
 
-use crate::support::{KEY, ask, cluster, create, get};
+use crate::support::{KEY, PRODUCTS, cluster, create};
 
 #[tokio::test(start_paused = true)]
 async fn a_503_covers_only_its_own_call() {
     let mut cluster = cluster(|store| Arc::new(store));
     create(&cluster, 0, None, "milk").await;
-    let metrics = cluster.node(0).expect("it runs").metrics();
-    let leader = metrics.current_leader.expect("it has created a product") as usize - 1;
-    let followers = [(leader + 1) % 3, (leader + 2) % 3];
-    for node in followers {
-        cluster.kill(node, 0);
+    let leader = cluster.wait_for_leader().await;
+    let followers = cluster.others(leader);
+    for &node in &followers {
+        cluster.machines.kill(node, 0);
     }
-    let path = "/api/products";
-    let tea = json!({ "name": "tea", "price": 1 });
-    let (status, _) = ask(&cluster, leader, Method::POST, path, Some(KEY), tea.clone()).await;
+    let (status, _) = cluster.create_with_key(leader, "tea", 7).await;
     assert_eq!(status, 504, "the leader has appended the event");
 
-    cluster.part(&[leader], &followers);
-    cluster.start(followers[0]);
-    let (status, body) = ask(&cluster, followers[0], Method::POST, path, Some(KEY), tea).await;
+    cluster.isolate(leader);
+    cluster.machines.start(followers[0]);
+    let (status, body) = cluster.create_with_key(followers[0], "tea", 7).await;
     assert_eq!(status, 503, "this follower knows no leader");
     let error = body["error"].as_str().unwrap_or_default();
     assert!(
@@ -32,10 +29,9 @@ async fn a_503_covers_only_its_own_call() {
         "{error:?} must say nothing about the first call"
     );
 
-    cluster.network().heal();
+    cluster.machines.network().heal();
     create(&cluster, leader, None, "rice").await;
-    let (_, list) = get(&cluster, leader, path).await;
-    let names = [0, 1, 2].map(|place| list[place]["name"].clone());
+    let names = cluster.names(leader).await;
     assert_eq!(names, ["milk", "tea", "rice"], "the first call took effect");
 }
 
@@ -43,34 +39,26 @@ async fn a_503_covers_only_its_own_call() {
 async fn a_key_may_be_quoted_and_belongs_to_one_request() {
     let cluster = cluster(|store| Arc::new(store));
     let tea = create(&cluster, 0, Some(KEY), "tea").await;
-    let path = "/api/products";
-    let price = format!("{path}/{}/price", tea["id"].as_str().expect("an id"));
+    let price = format!("{PRODUCTS}/{}/price", tea["id"].as_str().expect("an id"));
+    let quoted = format!("\"{KEY}\"");
     // Before a snapshot, and after it.
     for _ in 0..2 {
         for node in 0..3 {
-            let quoted = format!("\"{KEY}\"");
-            let body = json!({ "price": 1, "name": "tea" });
-            let again = ask(&cluster, node, Method::POST, path, Some(&quoted), body).await;
+            let ask = |method, path, key, body| {
+                cluster.ask(node, method, path, &[("idempotency-key", key)], body)
+            };
+            let body = r#"{"price": 1, "name": "tea"}"#;
             assert_eq!(
-                again,
+                ask(Method::POST, PRODUCTS, quoted.as_str(), body).await,
                 (201, tea.clone()),
                 "the same request, its key in quotation marks"
             );
-            let others = [
-                (Method::POST, path, json!({ "name": "coffee", "price": 1 })),
-                (Method::POST, path, json!({ "name": "tea", "price": 2 })),
-                (Method::PUT, &price, json!({ "price": 1 })),
-            ];
-            for (method, path, body) in others {
-                let (status, _) = ask(
-                    &cluster,
-                    node,
-                    method.clone(),
-                    path,
-                    Some(KEY),
-                    body.clone(),
-                )
-                .await;
+            for (method, path, body) in [
+                (Method::POST, PRODUCTS, r#"{"name": "coffee", "price": 1}"#),
+                (Method::POST, PRODUCTS, r#"{"name": "tea", "price": 2}"#),
+                (Method::PUT, &price, r#"{"price": 1}"#),
+            ] {
+                let (status, _) = ask(method.clone(), path, KEY, body).await;
                 assert_eq!(
                     status, 422,
                     "{method} {path} {body} with the key of another request"
@@ -82,12 +70,8 @@ async fn a_key_may_be_quoted_and_belongs_to_one_request() {
         }
     }
 
-    let (_, list) = get(&cluster, 0, "/api/products").await;
-    assert_eq!(
-        list.as_array().map(Vec::len),
-        Some(61),
-        "one tea, and 60 products without a key"
-    );
+    let names = cluster.names(0).await;
+    assert_eq!(names.len(), 61, "one tea, and 60 products without a key");
 }
 
 /// The hidden tests check this rule only by comparing a solution with the reference.
@@ -96,8 +80,8 @@ async fn the_lowest_price_is_one_cent() {
     let cluster = cluster(|store| Arc::new(store));
     create(&cluster, 0, None, "milk").await;
     for (price, expected) in [(0.01, 201), (0.009, 400)] {
-        let body = json!({ "name": "tea", "price": price });
-        let (status, _) = ask(&cluster, 0, Method::POST, "/api/products", None, body).await;
+        let body = json!({ "name": "tea", "price": price }).to_string();
+        let (status, _) = cluster.ask(0, Method::POST, PRODUCTS, &[], &body).await;
         assert_eq!(status, expected, "for the price {price}");
     }
 }

@@ -8,7 +8,7 @@ use serde_json::json;
 use tokio::time::{Duration, sleep};
 use uuid::Uuid;
 
-use crate::support::{KEY, cluster, create, get, store_products, store_snapshot};
+use crate::support::{KEY, cluster, create, store_products, store_snapshot};
 
 /// What version 0.1.0 has stored: a snapshot in one piece, and the log after it.
 fn store_of_version_0_1_0(store: &MemoryStore) {
@@ -35,15 +35,12 @@ async fn data_of_version_0_1_0_is_kept() {
         let tea = create(&cluster, round, Some(KEY), "tea").await;
         assert_eq!(tea["stock"], 3, "the answer that was stored with the key");
         let path = "/api/products?consistency=strong";
-        let (_, list) = get(&cluster, round, path).await;
+        let list = cluster.get(round, path).await;
         assert_eq!(list[0], tea, "the oldest product");
         for n in 0..30 {
             create(&cluster, n % 3, None, &format!("product {round} {n}")).await;
         }
-        for node in 0..3 {
-            cluster.kill(node, 1);
-            cluster.start(node);
-        }
+        cluster.restart(&[0, 1, 2]);
     }
 }
 
@@ -85,6 +82,5 @@ async fn a_snapshot_of_many_products_reaches_an_empty_node() {
     });
     create(&cluster, 1, None, "coffee").await;
     sleep(Duration::from_secs(2)).await;
-    let (_, list) = get(&cluster, 0, "/api/products").await;
-    assert_eq!(list.as_array().map(Vec::len), Some(13_001));
+    assert_eq!(cluster.names(0).await.len(), 13_001);
 }

@@ -3,77 +3,43 @@
 use std::sync::Arc;
 
 use http::Method;
-use node_kit::{Cluster, MemoryStore, Network, Program, Store, Writes};
-use raft_node::{RaftConfig, RaftNode};
+use node_kit::{MemoryStore, Store, Writes};
+use raft_node::RaftConfig;
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant, sleep};
 use uuid::Uuid;
 
+use crate::cluster::TestCluster;
+
 pub(crate) const KEY: &str = "7b0a2f60-1f4e-4a8c-9a64-0d7a1b1a0001";
+pub(crate) const PRODUCTS: &str = "/api/products";
 
 /// Starts three nodes that take a snapshot every 20 entries. At each start, `store` may fill or
 /// wrap a node's store.
 pub(crate) fn cluster(
     store: impl Fn(MemoryStore) -> Arc<dyn Store> + Send + Sync + 'static,
-) -> Cluster<RaftNode> {
-    let addresses: Vec<_> = (8080..8083)
-        .map(|port| format!("127.0.0.1:{port}"))
-        .collect();
-    let all = addresses.clone();
-    Cluster::new(&Network::new(1), &addresses, move |node, machine| {
-        let config = RaftConfig {
-            node_id: u32::try_from(node).expect("a small cluster") + 1,
-            cluster_nodes: all.clone(),
-            snapshot_threshold: 20,
-            // A call that times out between two attempts, which are 50 ms apart, can get 503.
-            request_timeout_ms: 2_025,
-            ..RaftConfig::default()
-        };
-        let node = RaftNode::open(config, store(machine.store().clone()), machine.peers());
-        let node = node.expect("the store can be read");
-        let running = node.clone();
-        Program {
-            router: node.router(),
-            node,
-            run: Box::pin(async move { running.run().await }),
-        }
-    })
-}
-
-/// Returns the status and the JSON of the answer. The status is 0 if there is no answer.
-pub(crate) async fn ask(
-    cluster: &Cluster<RaftNode>,
-    node: usize,
-    method: Method,
-    path: &str,
-    key: Option<&str>,
-    body: Value,
-) -> (u16, Value) {
-    let header = key.map(|key| ("idempotency-key", key));
-    let answer = cluster
-        .ask(node, method, path, header.as_slice(), body.to_string())
-        .await;
-    answer.map_or((0, Value::Null), |answer| {
-        let body = serde_json::from_slice(answer.body()).unwrap_or_default();
-        (answer.status().as_u16(), body)
-    })
-}
-
-pub(crate) async fn get(cluster: &Cluster<RaftNode>, node: usize, path: &str) -> (u16, Value) {
-    ask(cluster, node, Method::GET, path, None, Value::Null).await
+) -> TestCluster {
+    let configure = |_, config: &mut RaftConfig| {
+        config.snapshot_threshold = 20;
+        // A call that times out between two attempts, which are 50 ms apart, can get 503.
+        config.request_timeout_ms = 2_025;
+    };
+    TestCluster::start_with_stores(3, configure, move |_, own| store(own))
 }
 
 /// Creates a product, however long it takes to elect a leader.
 pub(crate) async fn create(
-    cluster: &Cluster<RaftNode>,
+    cluster: &TestCluster,
     node: usize,
     key: Option<&str>,
     name: &str,
 ) -> Value {
     let start = Instant::now();
+    let header = key.map(|key| ("idempotency-key", key));
+    let body = json!({ "name": name, "price": 1 }).to_string();
     loop {
-        let body = json!({ "name": name, "price": 1 });
-        let (status, answer) = ask(cluster, node, Method::POST, "/api/products", key, body).await;
+        let asked = cluster.ask(node, Method::POST, PRODUCTS, header.as_slice(), &body);
+        let (status, answer) = asked.await;
         if status == 201 {
             return answer;
         }
