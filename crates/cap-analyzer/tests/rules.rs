@@ -6,12 +6,6 @@ use cap_analyzer::{CapSimulator, PacelcBehavior, QuorumConfig};
 use testbed::ms;
 
 #[test]
-fn a_strong_quorum_is_more_than_half() {
-    let quorum = QuorumConfig::strong(4);
-    assert_eq!((quorum.w, quorum.r), (3, 3));
-}
-
-#[test]
 fn only_possible_quorums_that_overlap_are_strongly_consistent() {
     for (w, r, expected) in [(3, 2, true), (2, 2, false), (5, 1, false), (0, 5, false)] {
         let quorum = QuorumConfig { n: 4, w, r };

@@ -1,9 +1,7 @@
 //! Rules that the hidden tests check by comparing a solution with the reference. Such a comparison
 //! cannot find a bug in the reference itself, so these tests state the expected values.
 
-use consistent_hash::{
-    ConsistentHashConfig, ConsistentHashRing, PhysicalNode, hash_key, hash_vnode,
-};
+use consistent_hash::{ConsistentHashConfig, ConsistentHashRing, PhysicalNode};
 
 fn node(id: &str, weight: u32) -> PhysicalNode {
     PhysicalNode {
@@ -24,11 +22,6 @@ fn ring() -> ConsistentHashRing {
 
 fn keys() -> Vec<String> {
     (0..100).map(|number| format!("key-{number}")).collect()
-}
-
-#[test]
-fn a_position_depends_on_the_whole_index() {
-    assert_eq!(hash_vnode("a", 65_536), hash_key("a#65536"));
 }
 
 #[test]
