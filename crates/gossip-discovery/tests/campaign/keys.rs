@@ -3,18 +3,18 @@
 use std::collections::BTreeMap;
 
 use gossip_discovery::{ChitchatCluster, ClusterState, Delta, Digest};
-use testbed::Random;
 use testbed::campaign::Injector;
+use testbed::{Boot, Check, Cluster, Effects, NodeId, Process, Random, World};
 
-use crate::network::{Network, Packet};
 use crate::poll::now;
+use crate::rounds::{self, ROUND};
 
 /// The round in which faults and changes end.
-const FAULTS_END: u64 = 10;
+const FAULTS_END: u32 = 10;
 /// The round by which all running nodes must agree.
-const DEADLINE: u64 = 600;
+const DEADLINE: u32 = 600;
 
-#[derive(Clone)]
+#[derive(Debug, Clone)]
 enum Message {
     Digest(Digest),
     Delta(Delta),
@@ -35,73 +35,82 @@ type Deletions = BTreeMap<(Start, String), u64>;
 
 struct Node {
     cluster: ChitchatCluster,
+    max_changes: usize,
     /// The greatest version that each of its copies has ever had.
     reached: BTreeMap<Start, u64>,
+}
+
+impl Process for Node {
+    type Message = Message;
+    type Timer = ();
+    type Input = ();
+    type Durable = ();
+
+    fn on_message(&mut self, from: NodeId, message: Message, fx: &mut Effects<Self>) {
+        match message {
+            Message::Digest(digest) => {
+                let delta = now(self.cluster.delta(&digest, self.max_changes));
+                fx.send(from, Message::Delta(delta));
+            }
+            Message::Delta(delta) => now(self.cluster.apply(delta)),
+            Message::State(state) => now(self.cluster.merge(&state)),
+        }
+    }
 }
 
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = random.pick(&[2, 3, 3, 3, 4, 6]);
     let max_changes = random.pick(&[1, 1, 2, 3, 100]);
-    let mut nodes: Vec<_> = (0..size).map(|id| Node::new(id, 0)).collect();
-    let mut network = Network::new(faults, size, FAULTS_END);
-    let mut deletions = Deletions::new();
+    let start = move |boot: Boot<()>| Node {
+        cluster: ChitchatCluster::with_generation(boot.id.to_string(), boot.restarts),
+        max_changes,
+        reached: BTreeMap::new(),
+    };
+    Cluster::new(size, start).run_with_faults(faults, |world| {
+        let mut random = random.clone();
+        let mut deletions = Deletions::new();
+        let play = |world: &mut _, round| gossip(world, round, &mut random, &mut deletions);
+        rounds::run(world, faults, FAULTS_END, DEADLINE, play, check_copies)
+    })
+}
 
-    while network.round < DEADLINE {
-        for id in network.next_round() {
-            nodes[id] = Node::new(id, network.round);
-        }
-        let running = network.running();
-
-        for &id in &running {
+fn gossip(
+    world: &mut World<Node>,
+    round: u32,
+    random: &mut Random,
+    deletions: &mut Deletions,
+) -> Check {
+    let has_faults = round <= FAULTS_END;
+    let size = *world.ids().end();
+    let running: Vec<_> = world.nodes().map(|(id, _)| id).collect();
+    for id in running {
+        let node = world.node(id);
+        if has_faults {
             // The first node is the busiest.
-            let calls = random.below(if id == 0 { 5 } else { 2 });
-            if !network.is_fault_free() {
-                for _ in 0..calls {
-                    nodes[id].change(network.round, &mut random, &mut deletions);
-                }
+            for _ in 0..random.below(if id == 1 { 5 } else { 2 }) {
+                node.change(round.into(), random, deletions);
             }
-
-            // Once the faults have ended, digests alone must bring the copies up to date.
-            let peer = (id + 1 + random.below(size - 1)) % size;
-            let cluster = &nodes[id].cluster;
-            let message = match random.below(12) {
-                0 if !network.is_fault_free() => Message::State(now(cluster.state.read()).clone()),
-                _ => Message::Digest(now(cluster.digest())),
-            };
-            network.send(id, peer, message);
         }
 
-        while let Some(Packet {
-            from, to, message, ..
-        }) = network.receive()
-        {
-            match message {
-                Message::Digest(digest) => {
-                    let delta = now(nodes[to].cluster.delta(&digest, max_changes));
-                    network.send(to, from, Message::Delta(delta));
-                }
-                Message::Delta(delta) => now(nodes[to].cluster.apply(delta)),
-                Message::State(state) => now(nodes[to].cluster.merge(&state)),
-            }
-            nodes[to].observe_copies(&deletions)?;
-        }
+        // Once the faults have ended, digests alone must bring the copies up to date.
+        let message = match random.below(12) {
+            0 if has_faults => Message::State(now(node.cluster.state.read()).clone()),
+            _ => Message::Digest(now(node.cluster.digest())),
+        };
+        let peer = 1 + (id + world.random_below(size - 1)) % size;
+        world.call(id, |_, fx| fx.send(peer, message))?;
+    }
 
-        if network.is_fault_free() && check_copies(&nodes, &running).is_ok() {
-            break;
+    while world.step_until(ROUND * round)? {
+        if let Some(id) = world.last_stepped().filter(|&id| world.is_up(id)) {
+            world.node_mut(id).observe_copies(deletions)?;
         }
     }
-    check_copies(&nodes, &network.running())
+    Ok(())
 }
 
 impl Node {
-    fn new(id: usize, generation: u64) -> Self {
-        Self {
-            cluster: ChitchatCluster::with_generation(id.to_string(), generation),
-            reached: BTreeMap::new(),
-        }
-    }
-
     /// Makes a random call of `purge`, `delete` or `set`.
     fn change(&self, round: u64, random: &mut Random, deletions: &mut Deletions) {
         let own = now(self.cluster.self_node_state()).expect("a node has a state");
@@ -152,11 +161,11 @@ impl Node {
     }
 }
 
-fn check_copies(nodes: &[Node], running: &[usize]) -> Result<(), String> {
-    for &id in running {
-        let copies = now(nodes[id].cluster.node_states());
-        for owner in running {
-            let expected = now(nodes[*owner].cluster.self_node_state()).map(|own| own.key_values);
+fn check_copies(world: &World<Node>) -> Result<(), String> {
+    for (id, node) in world.nodes() {
+        let copies = now(node.cluster.node_states());
+        for (owner, original) in world.nodes() {
+            let expected = now(original.cluster.self_node_state()).map(|own| own.key_values);
             let actual = copies.get(&owner.to_string()).map(|copy| &copy.key_values);
             if actual != expected.as_ref() {
                 return Err(format!(

@@ -3,9 +3,9 @@
 mod averages;
 mod keys;
 mod members;
-mod network;
 #[path = "../../hidden/poll.rs"]
 mod poll;
+mod rounds;
 
 use testbed::campaign::Campaign;
 

@@ -1,70 +1,79 @@
 //! Nodes gossip about their members, in each mode. A node that restarts has a new address.
 
 use gossip_discovery::{GossipMessage, GossipMode, GossipProtocol, MemberState};
-use testbed::Random;
 use testbed::campaign::Injector;
+use testbed::{Boot, Check, Cluster, Effects, NodeId, Process, Random, World};
 
-use crate::network::{Network, Packet};
 use crate::poll::now;
+use crate::rounds::{self, ROUND};
 
 /// The round in which faults end. By then, the sides of a partition may consider each other dead.
-const FAULTS_END: u64 = 35;
+const FAULTS_END: u32 = 35;
 /// The round by which all running nodes must agree.
-const DEADLINE: u64 = 300;
+const DEADLINE: u32 = 300;
+
+struct Node {
+    protocol: GossipProtocol,
+    address: String,
+    is_introduced: bool,
+}
+
+impl Process for Node {
+    type Message = GossipMessage;
+    type Timer = ();
+    type Input = ();
+    type Durable = ();
+
+    fn on_message(&mut self, from: NodeId, message: GossipMessage, fx: &mut Effects<Self>) {
+        let answer = now(self.protocol.handle_data(message));
+        if answer != GossipMessage::Ack {
+            fx.send(from, answer);
+        }
+    }
+}
 
 pub fn run(faults: &Injector) -> Result<(), String> {
     let mut random = Random::from_seed(faults.seed());
     let size = random.pick(&[2, 3, 3, 4, 6]);
     let fanout = 1 + random.below(4);
     let mode = random.pick(&[GossipMode::Push, GossipMode::Pull, GossipMode::PushPull]);
-    let mut start = |id: usize, round: u64| {
-        let mut node = GossipProtocol::with_seed(id.to_string(), mode, round, random.next());
-        node.fanout = fanout;
-        now(node.announce(format!("host {id}.{round}")));
-        node
+    let start = move |boot: Boot<()>| {
+        let id = boot.id.to_string();
+        let address = format!("host {id}.{}", boot.restarts);
+        let mut protocol = GossipProtocol::with_seed(id, mode, boot.restarts, boot.seed);
+        protocol.fanout = fanout;
+        now(protocol.announce(address.clone()));
+        Node {
+            protocol,
+            address,
+            is_introduced: false,
+        }
     };
-    let mut nodes: Vec<_> = (0..size).map(|id| start(id, 0)).collect();
-    for (id, node) in nodes.iter().enumerate() {
-        for other in &nodes[..id] {
-            introduce(node, other);
+    Cluster::new(size, start).run_with_faults(faults, |world| {
+        rounds::run(world, faults, FAULTS_END, DEADLINE, gossip, check_records)
+    })
+}
+
+fn gossip(world: &mut World<Node>, _round: u32) -> Check {
+    let running: Vec<_> = world.nodes().map(|(id, _)| id).collect();
+    for &id in &running {
+        if !world.node(id).is_introduced {
+            for (_, other) in world.nodes() {
+                introduce(&world.node(id).protocol, &other.protocol);
+            }
+            world.node_mut(id).is_introduced = true;
         }
     }
-    let mut network = Network::new(faults, size, FAULTS_END);
 
-    while network.round < DEADLINE {
-        let restarted = network.next_round();
-        let running = network.running();
-        for id in restarted {
-            nodes[id] = start(id, network.round);
-            for &other in &running {
-                introduce(&nodes[id], &nodes[other]);
+    for id in running {
+        for (peer, message) in now(world.node(id).protocol.gossip_round()) {
+            let to = peer.id.parse().expect("an id is a number");
+            if world.get(to).is_none_or(|it| it.address == peer.address) {
+                world.call(id, |_, fx| fx.send(to, message))?;
             }
-        }
-
-        for &id in &running {
-            for (peer, message) in now(nodes[id].gossip_round()) {
-                let to: usize = peer.id.parse().expect("an id is a number");
-                if peer.address == address(&nodes[to]) {
-                    network.send(id, to, message);
-                }
-            }
-        }
-
-        while let Some(Packet {
-            from, to, message, ..
-        }) = network.receive()
-        {
-            let answer = now(nodes[to].handle_data(message));
-            if answer != GossipMessage::Ack {
-                network.send(to, from, answer);
-            }
-        }
-
-        if network.is_fault_free() && check_records(&nodes, &running).is_ok() {
-            break;
         }
     }
-    check_records(&nodes, &network.running())
+    world.run_for(ROUND)
 }
 
 fn introduce(one: &GossipProtocol, other: &GossipProtocol) {
@@ -73,20 +82,17 @@ fn introduce(one: &GossipProtocol, other: &GossipProtocol) {
     }
 }
 
-fn address(node: &GossipProtocol) -> String {
-    now(node.members.read())[&node.node_id].address.clone()
-}
-
-fn check_records(nodes: &[GossipProtocol], running: &[usize]) -> Result<(), String> {
-    let expected: Vec<_> = running.iter().map(|&id| address(&nodes[id])).collect();
-    for &id in running {
-        let mut members = now(nodes[id].members());
+fn check_records(world: &World<Node>) -> Result<(), String> {
+    let expected: Vec<_> = world.nodes().map(|(_, node)| &node.address).collect();
+    for (id, node) in world.nodes() {
+        let mut members = now(node.protocol.members());
         members.retain(|member| member.state != MemberState::Dead);
         members.sort_by(|one, other| one.id.cmp(&other.id));
+        let addresses: Vec<_> = members.iter().map(|member| &member.address).collect();
         let is_alive = members
             .iter()
             .all(|member| member.state == MemberState::Alive);
-        if !is_alive || !members.iter().map(|member| &member.address).eq(&expected) {
+        if !is_alive || addresses != expected {
             return Err(format!(
                 "in round {DEADLINE}, node {id} lists {members:?} besides the dead, expected the \
                  running members {expected:?} as `Alive`: the faults ended in round {FAULTS_END} \
