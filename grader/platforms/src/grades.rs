@@ -22,6 +22,7 @@ mod update;
 use entry::Entry;
 pub use error::FillError;
 pub use gradebook::Assignment;
+pub(crate) use moodle::add_participant_numbers;
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
 #[doc(hidden)]
@@ -70,14 +71,6 @@ pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillErr
     Ok(moodle::fill(worksheet, grades, &[])?.filled)
 }
 
-/// Looks up the participant numbers of `people` in a Moodle worksheet.
-pub(crate) fn add_participant_numbers(
-    worksheet: &Table,
-    people: &mut [&mut Person],
-) -> Result<Vec<Note>, FillError> {
-    moodle::add_participant_numbers(worksheet, people)
-}
-
 /// Fills in one column of the gradebook that Canvas exports, and leaves out the other assignments.
 ///
 /// # Errors
@@ -89,9 +82,8 @@ pub fn fill_canvas(
     column: &Assignment,
     grades: &[Grade],
 ) -> Result<Filled, FillError> {
-    let mut table = gradebook.header_where(canvas::is_header);
+    let table = gradebook.header_where(canvas::is_header);
     let entry = canvas::entry(&table, Some(column))?;
-    canvas::prepare_for_import(&mut table);
     Ok(entry.fill(table, grades, &[]))
 }
 
@@ -109,13 +101,10 @@ pub fn fill(
     column: Option<&Assignment>,
     grades: &[Grade],
 ) -> Result<Filled, FillError> {
-    let Some((mut table, entry)) = gradebook(&table, column)? else {
-        return fill_moodle(table, grades);
-    };
-    if canvas::is_header(table.headers()) {
-        canvas::prepare_for_import(&mut table);
+    match gradebook(&table, column)? {
+        Some((table, entry)) => Ok(entry.fill(table, grades, &[])),
+        None => fill_moodle(table, grades),
     }
-    Ok(entry.fill(table, grades, &[]))
 }
 
 /// Returns the assignment's maximum points, if the file states them. [`Grade::points`] must be

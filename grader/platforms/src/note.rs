@@ -16,7 +16,8 @@ pub struct Note {
 
 impl Note {
     /// A note about the file.
-    pub(crate) fn on_file(text: impl Into<String>) -> Self {
+    #[doc(hidden)]
+    pub fn on_file(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
             people: Vec::new(),
@@ -24,7 +25,8 @@ impl Note {
     }
 
     /// Adds a note about `people` to `notes`, if there are any.
-    pub(crate) fn add(notes: &mut Vec<Self>, text: impl Into<String>, people: Vec<String>) {
+    #[doc(hidden)]
+    pub fn add(notes: &mut Vec<Self>, text: impl Into<String>, people: Vec<String>) {
         if !people.is_empty() {
             notes.push(Self {
                 text: text.into(),
@@ -84,6 +86,17 @@ pub fn excerpt(text: &str) -> String {
     match text.char_indices().nth(MAX_CHARS) {
         Some((end, _)) => one_line(&text[..end]) + "…",
         None => one_line(text),
+    }
+}
+
+/// Lists the first `max` of the `items` for a message, and counts the rest: `a, b and 3 more`.
+#[doc(hidden)]
+pub fn list(items: impl IntoIterator<Item = String>, max: usize) -> String {
+    let mut items = items.into_iter();
+    let shown = items.by_ref().take(max).collect::<Vec<_>>().join(", ");
+    match items.count() {
+        0 => shown,
+        more => format!("{shown} and {more} more"),
     }
 }
 

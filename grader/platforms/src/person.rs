@@ -83,6 +83,35 @@ pub struct Person {
 }
 
 impl Person {
+    /// Creates a person with these ids, except for the blank ones.
+    #[doc(hidden)]
+    pub fn new<'a>(name: &str, ids: impl IntoIterator<Item = (IdKind, &'a str)>) -> Self {
+        let ids = ids.into_iter().map(|(kind, text)| Id::new(kind, text));
+        Self {
+            name: name.to_owned(),
+            ids: ids.filter(|id| !id.text.is_empty()).collect(),
+        }
+    }
+
+    /// Returns the ids that are valid beyond one assignment.
+    #[doc(hidden)]
+    pub fn lasting_ids(&self) -> impl Iterator<Item = &Id> {
+        self.ids
+            .iter()
+            .filter(|id| !id.kind.belongs_to_one_assignment())
+    }
+
+    /// Returns the lasting ids, or the others if there are none. Those are less reliable, because a
+    /// group may share a folder, for example.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn best_ids(&self) -> Vec<&Id> {
+        match self.lasting_ids().next() {
+            Some(_) => self.lasting_ids().collect(),
+            None => self.ids.iter().collect(),
+        }
+    }
+
     /// The id of a kind, if it is known.
     #[must_use]
     pub fn id(&self, kind: IdKind) -> Option<&Id> {

@@ -221,6 +221,11 @@ impl Table {
         cell.map_or("", |cell| &cell.text)
     }
 
+    /// Returns the text of a column's cell in each row.
+    pub(crate) fn cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
+        (0..self.rows.len()).map(move |row| self.cell(row, column))
+    }
+
     /// Sets the text of a cell. If the dialect cannot represent a backslash before a quote, a space
     /// is inserted between them.
     ///

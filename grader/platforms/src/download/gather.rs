@@ -5,7 +5,7 @@ use std::io;
 
 use super::claim::{Claim, person};
 use super::item::Item;
-use super::lay_out::{Content, Piece};
+use super::lay_out::{Content, Piece, join};
 use super::{HandIn, LeftAside, Options, Platform, blackboard, canvas, gradescope, ilias, naming};
 use crate::person::IdKind;
 
@@ -281,22 +281,16 @@ fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
     let mut is_changed = false;
     let mut superseded = Vec::new();
     let mut newest: BTreeMap<String, (u32, Item)> = BTreeMap::new();
-    let mut folders: Vec<(String, Item)> = pieces
-        .iter()
-        .map(|piece| (piece.name.clone(), piece.item.clone()))
-        .collect();
+    let mut folders = pieces.to_vec();
 
-    while let Some((parent, folder)) = folders.pop() {
-        for item in folder.list().unwrap_or_default().items {
-            let place = |name: &str| match &*parent {
-                "" => name.to_owned(),
-                _ => format!("{parent}/{name}"),
-            };
+    while let Some(folder) = folders.pop() {
+        for item in folder.item.list().unwrap_or_default().items {
             let without_mark = ilias::without_late(&item.name);
             is_late |= without_mark.is_some();
             // ILIAS also renames files in team members' folders, but in no other subfolder.
             if naming::read(Platform::Ilias, &item, &jiff::tz::TimeZone::UTC).is_some() {
-                folders.push((place(&item.name), item));
+                let name = join(&folder.name, &item.name);
+                folders.push(Piece { name, item });
                 continue;
             }
 
@@ -307,7 +301,7 @@ fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
                 ilias::upload(name)
             };
             is_changed |= name != item.name;
-            let place = place(&name);
+            let place = join(&folder.name, &name);
             let known = newest.get(&place).map(|(known, _)| *known);
             let older = match known {
                 Some(known) if known >= upload => Some(item),

@@ -11,7 +11,7 @@ use saphyr_parser::{Event, Parser, SpannedEventReceiver};
 
 use super::claim::Claim;
 use crate::names::is_number;
-use crate::person::{Id, IdKind, Person};
+use crate::person::{IdKind, Person};
 
 pub(super) const METADATA: &str = "submission_metadata.yml";
 
@@ -46,11 +46,7 @@ pub(super) fn read(text: &str) -> Result<HashMap<String, Claim>, MetadataError> 
         Err(MetadataError::Damaged(_)) if outline.len() < text.len() => load(text)?,
         documents => documents?,
     };
-    let lists = documents.iter().filter_map(|document| match document {
-        Yaml::Mapping(submissions) => Some(submissions),
-        _ => None,
-    });
-    let lists: Vec<_> = lists.collect();
+    let lists: Vec<_> = documents.iter().filter_map(Yaml::as_mapping).collect();
     if lists.is_empty() {
         return Err(MetadataError::Damaged(
             "it does not list submissions".to_owned(),
@@ -186,22 +182,19 @@ fn claim(folder: &str, node: &Yaml<'_>) -> Claim {
 
 fn person(node: &Yaml<'_>) -> Option<Person> {
     let text = |key| get(node, key).and_then(scalar).unwrap_or("").trim();
-    let ids: Vec<Id> = [(IdKind::StudentNumber, ":sid"), (IdKind::Email, ":email")]
-        .into_iter()
-        .map(|(kind, key)| Id::new(kind, text(key)))
-        .filter(|id| !id.text.is_empty())
-        .collect();
-    let name = match text(":name") {
-        "" => ids.first()?.text.clone(),
-        name => name.to_owned(),
-    };
-    Some(Person { name, ids })
+    let ids = [
+        (IdKind::StudentNumber, text(":sid")),
+        (IdKind::Email, text(":email")),
+    ];
+    let mut person = Person::new(text(":name"), ids);
+    if person.name.is_empty() {
+        person.name.clone_from(&person.ids.first()?.text);
+    }
+    Some(person)
 }
 
 fn get<'a, 'input>(node: &'a Yaml<'input>, key: &str) -> Option<&'a Yaml<'input>> {
-    let Yaml::Mapping(fields) = node else {
-        return None;
-    };
+    let fields = node.as_mapping()?;
     let found = fields.iter().find(|(name, _)| scalar(name) == Some(key));
     found.map(|(_, value)| value)
 }

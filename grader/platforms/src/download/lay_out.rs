@@ -117,15 +117,19 @@ fn list_files(label: &str, content: &Content) -> Result<Vec<(String, Item)>, Dow
             continue;
         }
         let listing = item.list().map_err(|cause| damaged(label, &name, cause))?;
-        pending.extend(listing.items.into_iter().map(|item| {
-            let path = match &*name {
-                "" => item.name.clone(),
-                _ => format!("{name}/{}", item.name),
-            };
-            (path, depth + 1, item)
-        }));
+        for item in listing.items {
+            pending.push((join(&name, &item.name), depth + 1, item));
+        }
     }
     Ok(files)
+}
+
+/// Returns the path of `name` in the `folder` of a submission, which is empty for the top level.
+pub(super) fn join(folder: &str, name: &str) -> String {
+    match folder {
+        "" => name.to_owned(),
+        _ => format!("{folder}/{name}"),
+    }
 }
 
 /// Checks for a folder of build output or installed packages. Inside `src`, a folder with such a

@@ -12,6 +12,7 @@ use super::gather::gather;
 use super::item::{Item, Listing};
 use super::packed::{Archive, Refused};
 use super::{Download, LeftAside, Options, Platform, naming};
+use crate::note::list;
 
 /// How many nested wrapper folders are searched. Browsers, platforms and people all add them.
 const MAX_WRAPPER_DEPTH: usize = 4;
@@ -257,14 +258,9 @@ fn is_checkout(item: &Item) -> bool {
 }
 
 fn describe_contents(items: &[Item]) -> String {
-    let names: Vec<String> = items
-        .iter()
-        .take(3)
-        .map(|item| format!("`{}`", item.name))
-        .collect();
-    match (names.len(), items.len()) {
-        (0, _) => "it is empty".to_owned(),
-        (few, all) if few < all => format!("it holds {} and {} more", names.join(", "), all - few),
-        _ => format!("it holds {}", names.join(", ")),
+    if items.is_empty() {
+        return "it is empty".to_owned();
     }
+    let names = items.iter().map(|item| format!("`{}`", item.name));
+    format!("it holds {}", list(names, 3))
 }

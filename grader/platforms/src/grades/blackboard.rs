@@ -11,7 +11,7 @@ use super::number::{self, Decimals, first_number};
 use super::{Assignment, FillError};
 use crate::download::Platform;
 use crate::names::is_number;
-use crate::person::{Id, IdKind, Person};
+use crate::person::{IdKind, Person};
 use crate::roster::no_student::is_preview_user;
 use crate::table::{Row, Table};
 
@@ -53,26 +53,18 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
 
     let number = table.column(&["Student ID"]);
     let person = |row: Row<'_>| {
+        let number = number.map_or("", |at| &row[at]);
         let ids = [
-            (IdKind::Username, Some(username)),
+            (IdKind::Username, &row[username]),
             (IdKind::StudentNumber, number),
         ];
-        let ids = ids
-            .into_iter()
-            .filter_map(|(kind, at)| Some(Id::new(kind, &row[at?])));
         // The columns before the username hold the last name and then the first name.
         let name = (0..username)
             .rev()
             .map(|at| row[at].trim())
             .collect::<Vec<_>>()
             .join(" ");
-        (
-            row.position(),
-            Person {
-                name,
-                ids: ids.filter(|id| !id.text.is_empty()).collect(),
-            },
-        )
+        (row.position(), Person::new(&name, ids))
     };
     let people = table.rows().map(person);
 
@@ -91,5 +83,6 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         above_maximum_note: "These students have more than the total points, which Blackboard \
             treats as extra credit",
         refusal: |_| None,
+        prepare_for_import: |_| {},
     })
 }

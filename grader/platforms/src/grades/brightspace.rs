@@ -7,7 +7,7 @@ use super::gradebook::{Column, choose};
 use super::number::{self, Decimals, first_number};
 use super::{Assignment, FillError};
 use crate::download::Platform;
-use crate::person::{Id, IdKind, Person};
+use crate::person::{IdKind, Person};
 use crate::table::{Row, Table};
 
 const POINTS: &str = " Points Grade";
@@ -42,20 +42,11 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     let (column, assignment) = choose(&columns, wanted)?;
 
     let person = |row: Row<'_>| {
-        let ids = IDS.iter().filter_map(|(name, kind)| {
-            let text = &row[table.column(&[name])?];
-            // The export prefixes ids with `#`, so that spreadsheets keep their leading zeros.
-            Some(Id::new(*kind, text.trim().trim_start_matches('#')))
-        });
-        let name = |name| table.column(&[name]).map_or("", |at| row[at].trim());
-        let name = format!("{} {}", name("First Name"), name("Last Name"));
-        (
-            row.position(),
-            Person {
-                name,
-                ids: ids.filter(|id| !id.text.is_empty()).collect(),
-            },
-        )
+        let cell = |name| table.column(&[name]).map_or("", |at| row[at].trim());
+        // The export prefixes ids with `#`, so that spreadsheets keep their leading zeros.
+        let ids = IDS.map(|(name, kind)| (kind, cell(name).trim_start_matches('#')));
+        let name = format!("{} {}", cell("First Name"), cell("Last Name"));
+        (row.position(), Person::new(&name, ids))
     };
 
     let maximum = table.headers()[column]
@@ -79,5 +70,6 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         above_maximum_note: "These grades are above the maximum, and Brightspace will cap them \
             unless the item is set to \"can exceed\"",
         refusal: |_| None,
+        prepare_for_import: |_| {},
     })
 }

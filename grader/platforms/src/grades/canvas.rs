@@ -10,7 +10,7 @@ use super::number::{self, Decimals};
 use super::{Assignment, FillError};
 use crate::download::Platform;
 use crate::names::is_number;
-use crate::person::{Id, IdKind, Person};
+use crate::person::{IdKind, Person};
 use crate::roster::no_student::is_canvas_test_student;
 use crate::table::{Row, Table};
 
@@ -27,14 +27,7 @@ const TOTALS: [&str; 8] = [
 ];
 
 pub(super) fn is_header(headers: &[String]) -> bool {
-    let begins = |names: &[&str]| {
-        names
-            .iter()
-            .zip(headers)
-            .all(|(name, header)| name == header)
-    };
-    (begins(&["Student", "ID"]) || begins(&["LastName", "FirstName", "ID"]))
-        && section(headers).is_some()
+    section(headers).is_some()
 }
 
 /// Selects the gradebook's header row. Returns `None` if the table is not a Canvas gradebook.
@@ -43,7 +36,17 @@ pub(super) fn select_header(table: Table) -> Option<Table> {
     is_header(table.headers()).then_some(table)
 }
 
+/// Returns the index of the column "Section", if these are the headers of a Canvas gradebook.
 fn section(headers: &[String]) -> Option<usize> {
+    let begins = |names: &[&str]| {
+        names
+            .iter()
+            .zip(headers)
+            .all(|(name, header)| name == header)
+    };
+    if !begins(&["Student", "ID"]) && !begins(&["LastName", "FirstName", "ID"]) {
+        return None;
+    }
     headers.iter().position(|header| header == "Section")
 }
 
@@ -61,12 +64,7 @@ fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
 
 /// Finds the assignment's column and the students' rows.
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
-    let section = if is_header(table.headers()) {
-        section(table.headers())
-    } else {
-        None
-    };
-    let Some(section) = section else {
+    let Some(section) = section(table.headers()) else {
         let missing =
             "its header must begin with \"Student\" and \"ID\", and have a column \"Section\"";
         return Err(FillError::NotThis {
@@ -128,11 +126,12 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
             ),
             _ => None,
         },
+        prepare_for_import,
     })
 }
 
 /// Converts the table to an encoding and a separator that the importer accepts.
-pub(super) fn prepare_for_import(table: &mut Table) {
+fn prepare_for_import(table: &mut Table) {
     table.make_utf8();
     if table.headers()[0] == "LastName" {
         // Canvas does not recognise this header after a byte order mark.
@@ -152,14 +151,11 @@ fn person(row: Row<'_>, headers: &[String]) -> Person {
             "SIS Login ID" => &[IdKind::Username],
             _ => &[],
         };
-        kinds.iter().map(move |&kind| Id::new(kind, text))
+        kinds.iter().map(move |&kind| (kind, text))
     });
     let name = match headers[0].as_str() {
         "LastName" => format!("{} {}", &row[1], &row[0]),
         _ => row[0].to_owned(),
     };
-    Person {
-        name,
-        ids: ids.filter(|id| !id.text.is_empty()).collect(),
-    }
+    Person::new(&name, ids)
 }

@@ -27,11 +27,14 @@ pub(super) struct Entry {
     pub(super) above_maximum_note: &'static str,
     /// Given a cell's current text, returns the reason why it must not be graded, if there is one.
     pub(super) refusal: fn(&str) -> Option<&'static str>,
+    /// Converts the table to a form that the platform's importer accepts.
+    pub(super) prepare_for_import: fn(&mut Table),
 }
 
 impl Entry {
     /// Fills in the column, and omits the other assignments and the rows in `left_out`.
     pub(super) fn fill(self, mut table: Table, grades: &[Grade], left_out: &[usize]) -> Filled {
+        (self.prepare_for_import)(&mut table);
         let (rows, people): (Vec<usize>, Vec<Person>) = self.students.into_iter().unzip();
         let mut notes = Vec::new();
         let mut causes = Causes::default();

@@ -1,6 +1,6 @@
 //! Why a platform's file cannot be filled in.
 
-use crate::note::excerpt;
+use crate::note::{excerpt, list};
 use crate::table::Table;
 
 /// Why a platform's file cannot be filled in, and what to do.
@@ -88,15 +88,9 @@ impl FillError {
 /// Quotes the first few names for a message, and counts the rest.
 pub(super) fn listed(names: &[impl AsRef<str>]) -> String {
     const MAX_LISTED: usize = 12;
-    let shown = names
-        .iter()
-        .take(MAX_LISTED)
-        .map(|name| format!("\"{}\"", excerpt(name.as_ref())));
-    let mut list = shown.collect::<Vec<_>>().join(", ");
-    match names.len() {
-        0 => "none".clone_into(&mut list),
-        more if more > MAX_LISTED => list.push_str(&format!(" and {} more", more - MAX_LISTED)),
-        _ => {}
+    if names.is_empty() {
+        return "none".to_owned();
     }
-    list
+    let quote = |name| format!("\"{}\"", excerpt(name));
+    list(names.iter().map(AsRef::as_ref).map(quote), MAX_LISTED)
 }

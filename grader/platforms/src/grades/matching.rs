@@ -41,33 +41,23 @@ impl<'p> Rows<'p> {
         }
     }
 
+    fn rows_with<'i>(&self, ids: impl Iterator<Item = &'i Id>) -> BTreeSet<usize> {
+        let rows = ids.filter_map(|id| self.by_id.get(&id.without_zeros()));
+        rows.flatten().copied().collect()
+    }
+
     /// Returns the row of `person`, or records in `unmatched` why there is no single match.
     pub(crate) fn find(&self, person: &Person, unmatched: &mut Unmatched) -> Option<usize> {
-        let found = |permanent: bool| -> BTreeSet<usize> {
-            let ids = person
-                .ids
-                .iter()
-                .filter(|id| id.kind.belongs_to_one_assignment() != permanent);
-            ids.filter_map(|id| self.by_id.get(&id.without_zeros()))
-                .flatten()
-                .copied()
-                .collect()
-        };
-
-        // Prefer permanent ids. An id from one assignment may be another student's in the next.
-        let permanent = found(true);
-        let temporary = found(false);
-        let rows = if permanent.is_empty() {
-            &temporary
-        } else {
-            &permanent
-        };
+        // Prefer lasting ids. An id from one assignment may be another student's in the next.
+        let mut rows = self.rows_with(person.lasting_ids());
+        let is_certain = !rows.is_empty();
+        if !is_certain {
+            rows = self.rows_with(person.ids.iter());
+        }
         match rows.first() {
             None => unmatched.missing.push(person.clone()),
             Some(_) if rows.len() > 1 => unmatched.ambiguous.push(person.clone()),
-            Some(&row)
-                if permanent.is_empty() && !may_be_same_person(&self.people[row], person) =>
-            {
+            Some(&row) if !is_certain && !may_be_same_person(&self.people[row], person) => {
                 unmatched.mismatched.push((person.clone(), row));
             }
             Some(&row) => return Some(row),

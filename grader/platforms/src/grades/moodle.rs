@@ -72,15 +72,11 @@ pub(super) fn resembles_worksheet(table: &Table) -> bool {
 pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillError> {
     let table = select_header(worksheet);
     let column = Columns::find(&table)?.maximum;
-    let cell = |column| {
-        let mut rows = 0..table.rows().len();
-        rows.find_map(|row| parse_number(table.cell(row, column)))
-    };
-    Ok(column.and_then(cell))
+    Ok(column.and_then(|column| table.cells(column).find_map(parse_number)))
 }
 
 /// Adds the worksheet's ids to each person in `wanted`, dropping any earlier participant number.
-pub(super) fn add_participant_numbers(
+pub(crate) fn add_participant_numbers(
     worksheet: &Table,
     wanted: &mut [&mut Person],
 ) -> Result<Vec<Note>, FillError> {
@@ -92,15 +88,12 @@ pub(super) fn add_participant_numbers(
     for person in wanted {
         let row = rows.find(person, &mut unmatched);
         person.ids.retain(|id| id.kind != IdKind::MoodleParticipant);
-        let known = row
-            .map(|row| people[row].ids.as_slice())
-            .unwrap_or_default();
-        let new: Vec<_> = known
-            .iter()
-            .filter(|id| person.id(id.kind).is_none())
-            .cloned()
-            .collect();
-        person.ids.extend(new);
+        let before = person.clone();
+        for id in row.into_iter().flat_map(|row| &people[row].ids) {
+            if before.id(id.kind).is_none() {
+                person.ids.push(id.clone());
+            }
+        }
     }
     unmatched.report(&rows, &mut notes);
     Ok(notes)

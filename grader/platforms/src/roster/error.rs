@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::note::excerpt;
+use crate::note::{excerpt, list};
 use crate::table::TableError;
 
 /// An error in reading a roster.
@@ -104,20 +104,11 @@ pub enum RosterError {
 /// Quotes the first few headers that are not empty, and counts the rest.
 fn quoted(headers: &[String]) -> String {
     const MAX_LISTED: usize = 12;
-    let names: Vec<String> = headers
-        .iter()
-        .filter(|name| !name.is_empty())
-        .map(|name| format!("`{}`", excerpt(name)))
-        .collect();
-    match names.len() {
-        0 => "without names".to_owned(),
-        1..=MAX_LISTED => names.join(", "),
-        count => format!(
-            "{} and {} more",
-            names[..MAX_LISTED].join(", "),
-            count - MAX_LISTED
-        ),
+    if headers.iter().all(String::is_empty) {
+        return "without names".to_owned();
     }
+    let names = headers.iter().filter(|name| !name.is_empty());
+    list(names.map(|name| format!("`{}`", excerpt(name))), MAX_LISTED)
 }
 
 #[cfg(test)]

@@ -201,7 +201,7 @@ fn find_participants(table: &Table) -> Option<(usize, String)> {
         if taken.contains(&Some(at)) || simplify(header).starts_with("section") {
             continue;
         }
-        let cells = table.rows().map(|row| table.cell(row.position(), at));
+        let cells = table.cells(at);
         let Some(first) = cells.clone().find_map(parse_identifier) else {
             continue;
         };
@@ -234,7 +234,7 @@ fn parse_identifier(text: &str) -> Option<Identifier<'_>> {
 
 /// Infers the kind of id in a column from the majority of its cells.
 fn infer_id_kind(table: &Table, at: usize) -> IdKind {
-    let cells = table.rows().map(|row| clean(&row[at]));
+    let cells = table.cells(at).map(clean);
     let cells: Vec<String> = cells.filter(|text| !is_placeholder(text)).collect();
     let is_mostly =
         |test: fn(&str) -> bool| cells.iter().filter(|cell| test(cell)).count() * 2 > cells.len();

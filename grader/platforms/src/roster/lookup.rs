@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use super::Roster;
 use super::columns::{kind_name, simplify};
 use super::groups::Groups;
-use super::{Enrolled, Roster};
 use crate::download::{HandIn, Platform};
 use crate::names::{disagree, normalize};
 use crate::person::{Id, IdKind, Person};
@@ -222,58 +222,34 @@ impl<'a> Lookup<'a> {
     }
 
     fn with_id(&self, id: &Id, ends_in_username: Option<&str>) -> BTreeSet<usize> {
-        let exact = |id: &Id| self.by_id.get(id).cloned().unwrap_or_default();
-        match (id.kind, ends_in_username) {
+        let exact = self.by_id.get(id);
+        let other = |kind, text: &str| self.by_id.get(&Id::new(kind, text));
+        let found = match (id.kind, ends_in_username) {
             (IdKind::Username, Some(text)) => {
                 // The username may begin after any underscore, so try each of them.
                 let separators = text.match_indices('_').map(|(at, _)| at + 1);
-                std::iter::once(0)
+                return std::iter::once(0)
                     .chain(separators)
                     .filter(|at| *at <= self.max_username_start)
                     .flat_map(|at| self.with_id(&Id::new(IdKind::Username, &text[at..]), None))
-                    .collect()
+                    .collect();
             }
-            (IdKind::Username, None) => {
-                let found = exact(id);
-                // Many universities let people log in with their number.
-                let number = Id::new(IdKind::StudentNumber, &id.text);
-                if found.is_empty() {
-                    exact(&number)
-                } else {
-                    found
-                }
-            }
+            // Many universities let people log in with their number.
+            (IdKind::Username, None) => exact.or_else(|| other(IdKind::StudentNumber, &id.text)),
             (IdKind::Folder, _) => {
-                let found = exact(id);
                 let text = normalize(&id.text).to_lowercase();
                 // Gradescope's roster has the submission's number without the prefix.
                 let number = text.strip_prefix("submission_").unwrap_or(&text);
-                let found = if found.is_empty() {
-                    exact(&Id::new(IdKind::Folder, number))
-                } else {
-                    found
-                };
-                if !found.is_empty() {
-                    return found;
-                }
-                let by_text = self
-                    .by_text
-                    .get(&text)
-                    .or_else(|| self.groups.members(&text));
-                by_text.cloned().unwrap_or_default()
+                exact
+                    .or_else(|| other(IdKind::Folder, number))
+                    .or_else(|| self.by_text.get(&text))
+                    .or_else(|| self.groups.members(&text))
             }
-            (IdKind::GitLogin, _) => {
-                // A repository may be a group's, and is then named after it.
-                let found = exact(id);
-                let group = || self.groups.members(&id.text).cloned();
-                if found.is_empty() {
-                    group().unwrap_or_default()
-                } else {
-                    found
-                }
-            }
-            _ => exact(id),
-        }
+            // A repository may be a group's, and is then named after it.
+            (IdKind::GitLogin, _) => exact.or_else(|| self.groups.members(&id.text)),
+            _ => exact,
+        };
+        found.cloned().unwrap_or_default()
     }
 
     /// Checks whether the download and the roster clearly name different people.
@@ -290,15 +266,11 @@ impl<'a> Lookup<'a> {
             .collect();
         let why = format!("no student on the roster has {}", ids.join(" or "));
 
+        let ids_on_roster = || self.roster.people.iter().flat_map(|row| &row.person.ids);
         let strip_zeros = |text: &str| text.trim_start_matches('0').to_owned();
         let without_zeros = member.ids.iter().find_map(|id| {
-            let people = self
-                .roster
-                .people
-                .iter()
-                .flat_map(|enrolled| &enrolled.person.ids);
             let mut same =
-                people.filter(|other| other.kind == id.kind || id.kind == IdKind::Folder);
+                ids_on_roster().filter(|other| other.kind == id.kind || id.kind == IdKind::Folder);
             same.find(|other| {
                 other.text != id.text && strip_zeros(&other.text) == strip_zeros(&id.text)
             })
@@ -310,11 +282,8 @@ impl<'a> Lookup<'a> {
         }
 
         // If the roster has the right kind of id, the student may be listed under a different one.
-        let id = member.ids.first();
-        let kind = id.map(|id| id.kind);
-        let of_kind =
-            |enrolled: &Enrolled| enrolled.person.ids.iter().any(|id| Some(id.kind) == kind);
-        if kind == Some(IdKind::Folder) || self.roster.people.iter().any(of_kind) {
+        let kind = member.ids.first().map(|id| id.kind);
+        if kind == Some(IdKind::Folder) || ids_on_roster().any(|id| Some(id.kind) == kind) {
             let same = simplify(&member.name);
             let mut named = self.roster.people.iter();
             if let Some(same) = named.find(|enrolled| simplify(&enrolled.person.name) == same) {

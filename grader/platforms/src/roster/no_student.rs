@@ -27,9 +27,7 @@ fn is_unlabelled_sum(table: &Table, row: Row<'_>) -> bool {
     let cells = row.iter().enumerate();
     let mut numbers = cells.filter(|(_, cell)| is_number(cell.trim()));
     numbers.any(|(column, cell)| {
-        let parts: Option<Vec<u128>> = (0..above)
-            .map(|at| number(table.cell(at, column)))
-            .collect();
+        let parts: Option<Vec<u128>> = table.cells(column).take(above).map(number).collect();
         // A student number is longer than any number of points.
         cell.trim().len() > 4 && parts.map(|parts| parts.iter().sum()) == number(cell)
     })

@@ -160,10 +160,7 @@ fn read_submission_times(
     let Some(at) = find(table.headers(), Column::SubmittedAt) else {
         return Ok(none);
     };
-    let texts: Vec<&str> = table
-        .rows()
-        .map(|row| table.cell(row.position(), at).trim())
-        .collect();
+    let texts: Vec<&str> = table.cells(at).map(str::trim).collect();
     // A column called "Submitted" may contain just yes or no.
     if texts
         .iter()

@@ -77,7 +77,7 @@ pub(super) fn overridden_due_dates(table: &Table, zone: &TimeZone) -> Vec<Option
 fn due_date_column(table: &Table) -> Option<usize> {
     let headers = table.headers();
     let has_times = |column: usize| {
-        let mut cells = (0..table.rows().len()).map(|row| table.cell(row, column).trim());
+        let mut cells = table.cells(column).map(str::trim);
         cells.all(|cell| cell.is_empty() || wall_clock(cell).is_some())
     };
     let named = headers

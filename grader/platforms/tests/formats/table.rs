@@ -1,11 +1,14 @@
 //! Tables are read as people save them, and written back with nothing changed but what was set.
 
+use csv::{QuoteStyle, Terminator};
 use platforms::table::{Encoding, Table, TableError};
 use proptest::prelude::*;
 
 const WORKSHEET: &str = "Identifier,Full name,Grade,Feedback comments\n\
     Participant 4711,\"Example, Ada\",,\n\
     Participant 4712,Müller Example,\"12.50\",\"Said \"\"well done\"\"\nand more\"\n";
+
+const HEADERS: [&str; 4] = ["Identifier", "Full name", "Grade", "Feedback comments"];
 
 pub fn table(text: &str) -> Table {
     Table::from_bytes(text.as_bytes()).expect(text)
@@ -19,20 +22,14 @@ fn cells(table: &Table) -> Vec<Vec<String>> {
 }
 
 pub fn utf16(text: &str) -> Vec<u8> {
-    "\u{feff}"
-        .encode_utf16()
-        .chain(text.encode_utf16())
-        .flat_map(u16::to_le_bytes)
-        .collect()
+    let marked = format!("\u{feff}{text}");
+    marked.encode_utf16().flat_map(u16::to_le_bytes).collect()
 }
 
 #[test]
 fn cells_are_unquoted() {
     let table = table(WORKSHEET);
-    assert_eq!(
-        table.headers(),
-        ["Identifier", "Full name", "Grade", "Feedback comments"]
-    );
+    assert_eq!(table.headers(), HEADERS);
     assert_eq!(table.rows().len(), 2);
     assert_eq!(table.cell(0, 1), "Example, Ada");
     let müller = table.rows().nth(1).unwrap();
@@ -66,11 +63,7 @@ fn the_same_table_is_read_from_every_way_to_save_it() {
         ("as Unicode text without a mark", utf16(&tabs)[2..].to_vec()),
         (
             "in Windows-1252",
-            WORKSHEET
-                .replace('ü', "?")
-                .bytes()
-                .map(|byte| if byte == b'?' { 0xFC } else { byte })
-                .collect(),
+            encoding_rs::WINDOWS_1252.encode(WORKSHEET).0.into(),
         ),
         (
             "with a line for Excel",
@@ -92,11 +85,7 @@ fn the_same_table_is_read_from_every_way_to_save_it() {
     ];
     for (form, bytes) in saved {
         let table = Table::from_bytes(&bytes).expect(form);
-        assert_eq!(
-            table.headers(),
-            ["Identifier", "Full name", "Grade", "Feedback comments"],
-            "{form}"
-        );
+        assert_eq!(table.headers(), HEADERS, "{form}");
         assert_eq!(cells(&table), clean, "{form}");
         assert_eq!(table.to_bytes(), bytes, "{form}");
     }
@@ -258,37 +247,26 @@ fn text() -> impl Strategy<Value = String> {
 fn saved() -> impl Strategy<Value = (Vec<Vec<String>>, Vec<u8>)> {
     let rows = prop::collection::vec(prop::collection::vec(text(), 3), 1..6);
     let separator = prop::sample::select(vec![b',', b';', b'\t']);
-    let style = prop::sample::select(vec![csv::QuoteStyle::Necessary, csv::QuoteStyle::Always]);
-    (rows, separator, style, any::<[bool; 2]>()).prop_map(
-        |(rows, separator, style, [crlf, wide])| {
-            let mut writer = csv::WriterBuilder::new()
-                .delimiter(separator)
-                .quote_style(style)
-                .terminator(if crlf {
-                    csv::Terminator::CRLF
-                } else {
-                    csv::Terminator::Any(b'\n')
-                })
-                .from_writer(Vec::new());
-            writer
-                .write_record(["id", "name", "grade", "comment"])
-                .unwrap();
-            let numbered =
-                |(nth, row): (usize, Vec<String>)| [vec![format!("{nth}")], row].concat();
-            let rows: Vec<Vec<String>> = rows.into_iter().enumerate().map(numbered).collect();
-            rows.iter()
-                .for_each(|row| writer.write_record(row).unwrap());
-            let text = String::from_utf8(writer.into_inner().unwrap()).unwrap();
-            (
-                rows,
-                if wide {
-                    utf16(&text)
-                } else {
-                    text.into_bytes()
-                },
-            )
-        },
-    )
+    let style = prop::sample::select(vec![QuoteStyle::Necessary, QuoteStyle::Always]);
+    let line_end = prop::sample::select(vec![Terminator::CRLF, Terminator::Any(b'\n')]);
+    let choices = (rows, separator, style, line_end, any::<bool>());
+    choices.prop_map(|(mut rows, separator, style, line_end, is_wide)| {
+        let mut writer = csv::WriterBuilder::new()
+            .delimiter(separator)
+            .quote_style(style)
+            .terminator(line_end)
+            .from_writer(Vec::new());
+        writer
+            .write_record(["id", "name", "grade", "comment"])
+            .unwrap();
+        for (nth, row) in rows.iter_mut().enumerate() {
+            row.insert(0, nth.to_string());
+            writer.write_record(&*row).unwrap();
+        }
+        let text = String::from_utf8(writer.into_inner().unwrap()).unwrap();
+        let bytes = if is_wide { utf16(&text) } else { text.into() };
+        (rows, bytes)
+    })
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use super::super::{FillError, parse_number};
 use crate::number::Number;
 use crate::participant::{Identifier, number_at_end};
-use crate::person::{Id, IdKind, Person};
+use crate::person::{IdKind, Person};
 use crate::roster::worksheet;
 use crate::table::Table;
 
@@ -77,8 +77,8 @@ pub(in crate::grades) fn select_header(table: Table) -> Table {
 /// Whether every row begins with the same word and a number.
 fn names_participants(table: &Table) -> bool {
     let mut words = table
-        .rows()
-        .map(|row| Some(Identifier::parse(table.cell(row.position(), 0))?.word));
+        .cells(0)
+        .map(|cell| Some(Identifier::parse(cell)?.word));
     let first = words.next().flatten();
     first.is_some() && words.all(|word| word == first)
 }
@@ -210,18 +210,9 @@ impl Columns {
     pub(in crate::grades) fn people(&self, table: &Table) -> Vec<Person> {
         let person = |row: crate::table::Row<'_>| {
             let number = number_at_end(row[self.identifier].trim());
-            let id_columns = self
-                .id_columns
-                .iter()
-                .map(|&(column, kind)| Id::new(kind, &row[column]));
-            let ids = std::iter::once(Id::new(IdKind::MoodleParticipant, number)).chain(id_columns);
-            Person {
-                name: self
-                    .name
-                    .map(|column| row[column].to_owned())
-                    .unwrap_or_default(),
-                ids: ids.filter(|id| !id.text.is_empty()).collect(),
-            }
+            let others = self.id_columns.iter().map(|&(at, kind)| (kind, &row[at]));
+            let ids = std::iter::once((IdKind::MoodleParticipant, number)).chain(others);
+            Person::new(self.name.map_or("", |at| &row[at]), ids)
         };
         table.rows().map(person).collect()
     }
@@ -229,9 +220,8 @@ impl Columns {
     /// Returns how many decimal places Moodle displays. A spreadsheet may have dropped trailing
     /// zeros, so we go by the grade or maximum that has the most digits after its decimal point.
     pub(in crate::grades) fn decimals(&self, table: &Table) -> usize {
-        let columns = || self.maximum.into_iter().chain([self.grade]);
-        let cells =
-            (0..table.rows().len()).flat_map(|row| columns().map(move |at| table.cell(row, at)));
+        let columns = self.maximum.into_iter().chain([self.grade]);
+        let cells = columns.flat_map(|at| table.cells(at));
         let numbers = cells.filter_map(|cell| cell.parse::<Number>().ok());
         let decimals = numbers.map(|number| number.digits().1.len());
         decimals.max().unwrap_or(0)
@@ -293,9 +283,7 @@ fn find_name(table: &Table, grade: usize) -> Option<usize> {
     if is_english(table.headers()) {
         return table.column(&["Full name"]);
     }
-    let different: BTreeSet<&str> = (0..table.rows().len())
-        .map(|row| table.cell(row, 1))
-        .collect();
+    let different: BTreeSet<&str> = table.cells(1).collect();
     // The identifier and the status always precede the grade, so names would be a third column.
     let has_room = grade > 2;
     let is_mostly_distinct = different.len() * 2 > table.rows().len();
@@ -321,15 +309,12 @@ fn id_kind(table: &Table, column: usize) -> Option<IdKind> {
 }
 
 fn all_cells(table: &Table, column: usize, predicate: impl Fn(&str) -> bool) -> bool {
-    table.rows().len() > 0 && table.rows().all(|row| predicate(&row[column]))
+    table.rows().len() > 0 && table.cells(column).all(predicate)
 }
 
 /// Checks that all cells of a column have the same text, and that it satisfies `predicate`.
 fn is_constant(table: &Table, column: usize, predicate: impl Fn(&str) -> bool) -> bool {
-    let values: BTreeSet<&str> = table
-        .rows()
-        .map(|row| table.cell(row.position(), column))
-        .collect();
+    let values: BTreeSet<&str> = table.cells(column).collect();
     values.len() == 1 && values.into_iter().all(predicate)
 }
 

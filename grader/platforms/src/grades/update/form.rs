@@ -193,7 +193,7 @@ impl Form {
         }
     }
 
-    pub(super) fn fill(mut self, grades: &[Grade]) -> Result<Filled, FillError> {
+    pub(super) fn fill(self, grades: &[Grade]) -> Result<Filled, FillError> {
         match self.kind {
             Kind::Worksheet(_) => {
                 let worksheet = moodle::fill(self.table, grades, &self.left_out)?;
@@ -203,12 +203,7 @@ impl Form {
                 }
                 Ok(filled)
             }
-            Kind::Gradebook(entry) => {
-                if canvas::is_header(self.table.headers()) {
-                    canvas::prepare_for_import(&mut self.table);
-                }
-                Ok(entry.fill(self.table, grades, &self.left_out))
-            }
+            Kind::Gradebook(entry) => Ok(entry.fill(self.table, grades, &self.left_out)),
         }
     }
 }

@@ -1,11 +1,9 @@
 //! Tests each platform's naming scheme for downloads.
 
-use platforms::download::{DownloadError, HandIn, Options, Platform, open};
+use platforms::download::{Download, DownloadError, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
 
-use super::support::{
-    Fixture, all_forms, files_below, left_aside, names_below, options, write, zip_of,
-};
+use super::support::{Fixture, each_way, each_way_with, left_aside, options, zip_of};
 
 /// Returns all ids of a submission's members, each as `kind:id`.
 fn ids(hand_in: &HandIn) -> Vec<String> {
@@ -13,13 +11,9 @@ fn ids(hand_in: &HandIn) -> Vec<String> {
     ids.map(|id| format!("{:?}:{id}", id.kind)).collect()
 }
 
-/// Opens the same files as a folder, as a zip, and inside one more folder, and checks each.
-fn each_way(files: &[(&str, &str)], check: impl Fn(platforms::download::Download, &Fixture)) {
-    for fixture in all_forms(files) {
-        let download = open(&fixture.path, &options())
-            .unwrap_or_else(|error| panic!("{}: {error}", fixture.form));
-        check(download, &fixture);
-    }
+/// Returns the ids of all submissions.
+fn all_ids(download: &Download) -> Vec<String> {
+    download.hand_ins.iter().flat_map(ids).collect()
 }
 
 /// Checks the id, lateness and time of a submission with a single `lib.rs`, whose path in the
@@ -34,34 +28,27 @@ fn check_one(
     let path = format!("{label}{rest}");
     let (id, late, time) = expected;
     each_way(&[(path.as_str(), "pub fn it() {}")], |download, fixture| {
-        let form = format!("{path} {}", fixture.form);
-        assert_eq!(download.platform, platform, "{form}");
-        assert_eq!(download.left_aside, [], "{form}");
+        assert_eq!(download.platform, platform);
+        assert_eq!(download.left_aside, []);
         let [hand_in] = &*download.hand_ins else {
-            panic!("{form}: {:#?}", download.hand_ins);
+            panic!("{:#?}", download.hand_ins);
         };
-        assert_eq!(hand_in.label, label, "{form}");
-        assert_eq!(ids(hand_in), [id], "{form}");
-        assert_eq!(hand_in.late, late, "{form}");
+        assert_eq!(hand_in.label, label);
+        assert_eq!(ids(hand_in), [id]);
+        assert_eq!(hand_in.late, late);
         let at = hand_in.handed_in_at.map(|at| at.to_string());
-        assert_eq!(at.as_deref(), time, "{form}");
-        let graded = hand_in.lay_out(&fixture.scratch()).unwrap();
-        let found = files_below(&graded);
-        assert_eq!(found.len(), 1, "{form}: {found:?}");
-        assert_eq!(found[0].1, "pub fn it() {}", "{form}");
-        assert!(found[0].0.ends_with("lib.rs"), "{form}: {found:?}");
+        assert_eq!(at.as_deref(), time);
+        let found = fixture.files_of(hand_in);
+        assert_eq!(found.len(), 1, "{found:?}");
+        assert!(found[0].ends_with("lib.rs: pub fn it() {}"), "{found:?}");
     });
 }
 
 #[test]
 fn each_platform_is_detected_from_its_file_names() {
     let moodle = |label, rest| {
-        check_one(
-            Platform::Moodle,
-            label,
-            rest,
-            ("MoodleParticipant:4711", None, None),
-        )
+        let expected = ("MoodleParticipant:4711", None, None);
+        check_one(Platform::Moodle, label, rest, expected);
     };
     for rest in ["/src/lib.rs", "_/lib.rs", "_lib.rs"] {
         moodle("Ada Example_4711_assignsubmission_file", rest);
@@ -117,24 +104,18 @@ fn a_students_files_form_one_submission_with_their_original_names() {
     ];
     each_way(&files, |download, fixture| {
         let [ada, bo] = &*download.hand_ins else {
-            panic!("{}: {:#?}", fixture.form, download.hand_ins);
+            panic!("{:#?}", download.hand_ins);
         };
-        let laid_out = ada.lay_out(&fixture.scratch()).unwrap();
-        let names = names_below(&laid_out);
-        assert_eq!(
-            names,
-            ["clock.rs", "lib.rs", "notes.pdf"],
-            "{}",
-            fixture.form
-        );
+        let expected = [
+            "clock.rs: // clock",
+            "lib.rs: mod clock;",
+            "notes.pdf: %PDF",
+        ];
+        assert_eq!(fixture.files_of(ada), expected);
         assert_eq!(ada.places.len(), 3);
         // An archive by itself is the path to grade, and keeps its name.
         let laid_out = bo.lay_out(&fixture.scratch()).unwrap();
-        assert!(
-            laid_out.ends_with("hw-1.zip"),
-            "{}: {laid_out:?}",
-            fixture.form
-        );
+        assert!(laid_out.ends_with("hw-1.zip"), "{laid_out:?}");
         assert_eq!(bo.late, Some(true));
     });
 }
@@ -148,16 +129,9 @@ fn files_with_the_same_original_name_are_both_kept() {
         ("samplebo_813_99020_lib.rs", "two"),
     ];
     each_way(&files, |download, fixture| {
-        let of = |index: usize| {
-            files_below(
-                &download.hand_ins[index]
-                    .lay_out(&fixture.scratch())
-                    .unwrap(),
-            )
-        };
-        let pair = |name: &str, content: &str| (name.to_owned(), content.to_owned());
-        assert_eq!(of(0), [pair("lib-1.rs", "new"), pair("lib.rs", "old")]);
-        assert_eq!(of(1), [pair("2/lib.rs", "two"), pair("lib.rs", "one")]);
+        let of = |index: usize| fixture.files_of(&download.hand_ins[index]);
+        assert_eq!(of(0), ["lib-1.rs: new", "lib.rs: old"]);
+        assert_eq!(of(1), ["2/lib.rs: two", "lib.rs: one"]);
     });
 }
 
@@ -172,15 +146,15 @@ fn entries_without_source_code_are_skipped_and_reported() {
         ("Bo Sample_4712_assignsubmission_file/lib.rs", ""),
         ("grades.csv", "a,b"),
     ];
-    each_way(&files, |download, fixture| {
-        assert_eq!(download.hand_ins.len(), 2, "{}", fixture.form);
+    each_way(&files, |download, _| {
+        assert_eq!(download.hand_ins.len(), 2);
         let aside = left_aside(&download);
         let expected = [
             "Ada Example_4711_assignsubmission_onlinetext was typed into Moodle's text field and \
              is not a source file",
             "grades.csv does not have the kind of name that Moodle gives to submissions",
         ];
-        assert_eq!(aside, expected, "{}", fixture.form);
+        assert_eq!(aside, expected);
     });
 }
 
@@ -196,8 +170,8 @@ fn a_blackboard_receipt_resolves_a_username_with_underscores() {
         ),
         ("HW_1_b_sample_attempt_2026-10-05-15-00-00.txt", "no file"),
     ];
-    each_way(&files, |download, fixture| {
-        assert_eq!(download.hand_ins.len(), 2, "{}", fixture.form);
+    each_way(&files, |download, _| {
+        assert_eq!(download.hand_ins.len(), 2);
         assert_eq!(ids(&download.hand_ins[0]), ["Username:a_example"]);
         assert_eq!(download.hand_ins[0].members[0].name, "Ada Example");
         let aside = download.left_aside[0].to_string();
@@ -237,9 +211,9 @@ submission_3302:
         ("submission_3302/lib.rs", "cy"),
         ("submission_3303/lib.rs", "nobody"),
     ];
-    each_way(&files, |download, fixture| {
+    each_way(&files, |download, _| {
         assert_eq!(download.platform, Platform::Gradescope);
-        assert_eq!(download.left_aside, [], "{}", fixture.form);
+        assert_eq!(download.left_aside, []);
         let [together, alone, unknown] = &*download.hand_ins else {
             panic!("{:#?}", download.hand_ins);
         };
@@ -269,18 +243,16 @@ fn an_ilias_team_is_one_submission() {
         ("Team 13/Person_Cy_cperson_6023/lib.rs", ""),
     ];
     each_way(&files, |download, fixture| {
-        assert_eq!(download.platform, Platform::Ilias, "{}", fixture.form);
+        assert_eq!(download.platform, Platform::Ilias);
         let first = &download.hand_ins[0];
         assert_eq!(ids(first), ["Username:aexample", "Username:bsample"]);
         assert_eq!(first.group.as_deref(), Some("Team 12"));
         assert_eq!(first.late, Some(true));
         let feedback = Feedback::on(first, &first.members[1], Layout::Ilias, Vec::new());
         assert_eq!(feedback.label, "Sample_Bo_bsample_6022");
-        let files = files_below(&first.lay_out(&fixture.scratch()).unwrap());
         assert_eq!(
-            files[0].0, "Example_Ada_aexample_6021/lib.rs",
-            "{}",
-            fixture.form
+            fixture.files_of(first)[0],
+            "Example_Ada_aexample_6021/lib.rs: mod a;"
         );
     });
 }
@@ -298,17 +270,12 @@ fn the_newest_upload_in_ilias_counts_under_its_own_name() {
     let files = files.map(|name| (format!("{folder}/{name}"), name));
     let files = files.each_ref().map(|(path, text)| (path.as_str(), *text));
     each_way(&files, |download, fixture| {
-        let found = files_below(&download.hand_ins[0].lay_out(&fixture.scratch()).unwrap());
-        let found: Vec<(&str, &str)> = found
-            .iter()
-            .map(|(path, text)| (path.as_str(), text.as_str()))
-            .collect();
         let expected = [
-            ("clock.rs", "clock.rs"),
-            ("lib.rs", "lib (2)rs.sec"),
-            ("notes.md", "notes (1).md"),
+            "clock.rs: clock.rs",
+            "lib.rs: lib (2)rs.sec",
+            "notes.md: notes (1).md",
         ];
-        assert_eq!(found, expected, "{}", fixture.form);
+        assert_eq!(fixture.files_of(&download.hand_ins[0]), expected);
         let mut superseded = download.hand_ins[0].superseded.clone();
         superseded.sort();
         assert_eq!(superseded, ["lib (1)rs.sec", "librs.sec"]);
@@ -318,21 +285,18 @@ fn the_newest_upload_in_ilias_counts_under_its_own_name() {
 #[test]
 fn an_exercise_folder_is_not_mistaken_for_a_student() {
     let files = [("ada/EX00/src/lib.rs", ""), ("ada/EX00/Cargo.toml", "")];
-    for fixture in all_forms(&files) {
-        let found = |options| {
-            let download = open(&fixture.path, &options).unwrap();
-            download.hand_ins.iter().flat_map(ids).collect::<Vec<_>>()
-        };
-        let by_exercise = Options {
-            exercises: vec!["EX00".to_owned()],
-            ..options()
-        };
-        assert_eq!(found(by_exercise), ["Folder:ada"], "{}", fixture.form);
-        let by_list = Options {
-            students: vec!["Ada".to_owned()],
-            ..options()
-        };
-        assert_eq!(found(by_list), ["Folder:ada"], "{}", fixture.form);
+    let by_exercise = Options {
+        exercises: vec!["EX00".to_owned()],
+        ..options()
+    };
+    let by_list = Options {
+        students: vec!["Ada".to_owned()],
+        ..options()
+    };
+    for options in [by_exercise, by_list] {
+        each_way_with(&options, &files, |download, _| {
+            assert_eq!(all_ids(&download), ["Folder:ada"], "{options:?}");
+        });
     }
 }
 
@@ -345,11 +309,10 @@ fn one_folder_archive_or_file_for_each_student_is_enough() {
         ("dee.rar", "Rar!"),
         ("notes.txt", ""),
     ];
-    each_way(&files, |download, fixture| {
-        assert_eq!(download.platform, Platform::Plain, "{}", fixture.form);
-        let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
+    each_way(&files, |download, _| {
+        assert_eq!(download.platform, Platform::Plain);
         assert_eq!(
-            found,
+            all_ids(&download),
             ["Folder:ada", "Folder:bo", "Folder:cy", "Folder:dee"]
         );
         assert_eq!(download.left_aside[0].path, "notes.txt");
@@ -364,50 +327,35 @@ fn logins_follow_the_prefix_of_repositories() {
         ("CS1-HW1-bsample/src/lib.rs", ""),
         ("cs1-hw1/src/lib.rs", "the template"),
     ];
-    for fixture in all_forms(&files) {
-        let options = Options {
-            prefix: Some("cs1-hw1-".to_owned()),
-            ..options()
-        };
-        let download = open(&fixture.path, &options).unwrap();
-        assert_eq!(download.platform, Platform::Checkouts, "{}", fixture.form);
-        let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
-        assert_eq!(
-            found,
-            ["GitLogin:bsample", "GitLogin:ada-example"],
-            "{}",
-            fixture.form
-        );
+    let with_prefix = |prefix: &str| Options {
+        prefix: Some(prefix.to_owned()),
+        ..options()
+    };
+    each_way_with(&with_prefix("cs1-hw1-"), &files, |download, fixture| {
+        assert_eq!(download.platform, Platform::Checkouts);
+        let expected = ["GitLogin:bsample", "GitLogin:ada-example"];
+        assert_eq!(all_ids(&download), expected);
         assert_eq!(
             download.left_aside[0].to_string(),
             "cs1-hw1 does not begin with `cs1-hw1-`"
         );
-        let other = Options {
-            prefix: Some("cs2-".to_owned()),
-            ..options
-        };
-        let error = open(&fixture.path, &other).unwrap_err();
+        let error = open(&fixture.path, &with_prefix("cs2-")).unwrap_err();
         assert!(
             matches!(error, DownloadError::PrefixUnknown { .. }),
             "{error}"
         );
-    }
+    });
 }
 
 #[test]
 fn an_invalid_download_is_refused_with_the_reason() {
-    let folder = tempfile::TempDir::new().unwrap();
-    let path = folder.path().join("ada");
-    let message = || open(&path, &options()).unwrap_err().to_string();
-    assert!(message().contains("there is nothing at"), "{}", message());
-    write(&path, &[("Cargo.toml", ""), ("src/lib.rs", "")]);
-    assert!(
-        message().contains("is a single submission, with Cargo.toml in it"),
-        "{}",
-        message()
-    );
-    let path = folder.path().join("all.zip");
-    let message = || open(&path, &options()).unwrap_err().to_string();
+    let check = |fixture: Fixture, expected: &str| {
+        let message = fixture.open().unwrap_err().to_string();
+        assert!(message.contains(expected), "{message}");
+    };
+    check(Fixture::missing(), "there is nothing at");
+    let one_crate = Fixture::folder(&[("Cargo.toml", ""), ("src/lib.rs", "")]);
+    check(one_crate, "is a single submission, with Cargo.toml in it");
     for (content, expected) in [
         (&b""[..], "is empty (0 bytes)"),
         (b"<!DOCTYPE html><title>Log in</title>", "is a web page"),
@@ -419,8 +367,7 @@ fn an_invalid_download_is_refused_with_the_reason() {
         (&zip_of(&[]), "there are no submissions in"),
         (&zip_of(&[("a.txt", "")]), "a.txt is neither a folder"),
     ] {
-        std::fs::write(&path, content).unwrap();
-        assert!(message().contains(expected), "{}", message());
+        check(Fixture::file(content), expected);
     }
 }
 
@@ -436,9 +383,8 @@ fn the_crates_of_a_single_student_are_not_mistaken_for_a_class() {
         ("ada/consistent-hash/src/lib.rs", ""),
     ];
     for files in [&files[..], &files[..2]] {
-        each_way(files, |download, fixture| {
-            let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
-            assert_eq!(found, ["Folder:ada"], "{}", fixture.form);
+        each_way(files, |download, _| {
+            assert_eq!(all_ids(&download), ["Folder:ada"]);
         });
     }
     // A student may name a crate after themselves.
@@ -458,12 +404,8 @@ fn the_package_name_is_found_in_any_toml_spelling() {
         "[package]\nname = \"clock\"\n[dependencies]\nunfinished =\n",
         &too_long,
     ] {
-        each_way(
-            &[("ada/clock/Cargo.toml", manifest)],
-            |download, fixture| {
-                let found: Vec<String> = download.hand_ins.iter().flat_map(ids).collect();
-                assert_eq!(found, ["Folder:ada"], "{}: {manifest:.80}", fixture.form);
-            },
-        );
+        each_way(&[("ada/clock/Cargo.toml", manifest)], |download, _| {
+            assert_eq!(all_ids(&download), ["Folder:ada"], "{manifest:.80}");
+        });
     }
 }

@@ -1,14 +1,11 @@
 //! Tests that damaged, oversized or malicious files do not affect the rest of the class.
 
-use platforms::download::{DownloadError, Options, open};
-use tempfile::TempDir;
+use platforms::download::DownloadError;
 
-use super::support::{files_below, left_aside, names_below, write, zip_of};
+use super::support::{Fixture, files_below, left_aside, zip_of};
 
 #[test]
 fn names_in_an_archive_never_lead_out_of_it() {
-    let folder = TempDir::new().unwrap();
-    let path = folder.path().join("all.zip");
     let files = [
         ("ada/lib.rs", "ada"),
         ("ada/../../outside.rs", "out"),
@@ -16,29 +13,28 @@ fn names_in_an_archive_never_lead_out_of_it() {
         ("/outside.rs", "out"),
         ("bo/./src//lib.rs", "bo"),
     ];
-    std::fs::write(&path, zip_of(&files)).unwrap();
-    let download = open(&path, &Options::default()).unwrap();
+    let fixture = Fixture::file(zip_of(&files));
+    let download = fixture.open().unwrap();
     let aside = left_aside(&download);
     let why = "has a path that leads out of the download";
     let expected = ["ada/../../outside.rs", "../outside.rs", "/outside.rs"];
     assert_eq!(aside, expected.map(|path| format!("{path} {why}")));
-    let scratch = folder.path().join("deep/scratch");
+    let scratch = fixture.scratch();
     for hand_in in &download.hand_ins {
         let path = hand_in.lay_out(&scratch).unwrap();
         assert!(path.starts_with(&scratch), "{path:?}");
     }
-    let written = files_below(folder.path());
-    assert!(
-        written.iter().all(|(name, _)| !name.contains("outside")),
-        "{written:?}"
-    );
-    assert_eq!(written.len(), 3, "{written:?}");
+    let mut written = files_below(fixture.folder.path());
+    written.retain(|file| !file.starts_with("download"));
+    let expected = [
+        "deep/scratch/hand-in-1/lib.rs: ada",
+        "deep/scratch/hand-in-2/src/lib.rs: bo",
+    ];
+    assert_eq!(written, expected);
 }
 
 #[test]
 fn a_damaged_file_harms_its_own_hand_in_only() {
-    let folder = TempDir::new().unwrap();
-    let path = folder.path().join("all.zip");
     let marked = "pub fn marked() {}";
     let files = [
         ("ada/lib.rs", "pub fn ada() {}"),
@@ -54,12 +50,12 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
     for byte in &mut bytes[name + 9..name + 19] {
         *byte = !*byte;
     }
-    std::fs::write(&path, bytes).unwrap();
-    let download = open(&path, &Options::default()).unwrap();
+    let fixture = Fixture::file(bytes);
+    let download = fixture.open().unwrap();
     let results: Vec<Result<_, _>> = download
         .hand_ins
         .iter()
-        .map(|hand_in| hand_in.lay_out(&folder.path().join("scratch")))
+        .map(|hand_in| hand_in.lay_out(&fixture.scratch()))
         .collect();
     let [Ok(_), Err(error), Ok(cy)] = &*results else {
         panic!("{results:?}");
@@ -74,28 +70,21 @@ fn a_damaged_file_harms_its_own_hand_in_only() {
             .contains("lib.rs of `bo` cannot be unpacked"),
         "{error}"
     );
-    assert_eq!(files_below(cy)[0].1, "pub fn cy() {}");
+    assert_eq!(files_below(cy), ["lib.rs: pub fn cy() {}"]);
 }
 
 #[test]
 fn a_huge_file_among_others_is_truncated() {
-    let folder = TempDir::new().unwrap();
-    let path = folder.path().join("all");
-    write(
-        &path,
-        &[
-            ("exampleada_812_1_lib.rs", "pub fn ada() {}"),
-            ("exampleada_812_2_core", ""),
-        ],
-    );
+    let fixture = Fixture::folder(&[
+        ("exampleada_812_1_lib.rs", "pub fn ada() {}"),
+        ("exampleada_812_2_core", ""),
+    ]);
     let core = std::fs::File::options()
         .write(true)
-        .open(path.join("exampleada_812_2_core"));
+        .open(fixture.path.join("exampleada_812_2_core"));
     core.unwrap().set_len(1 << 40).unwrap();
-    let download = open(&path, &Options::default()).unwrap();
-    let graded = download.hand_ins[0]
-        .lay_out(&folder.path().join("scratch"))
-        .unwrap();
+    let download = fixture.open().unwrap();
+    let graded = download.hand_ins[0].lay_out(&fixture.scratch()).unwrap();
     assert_eq!(graded.join("core").metadata().unwrap().len(), 33 << 20);
     assert_eq!(
         std::fs::read_to_string(graded.join("lib.rs")).unwrap(),
@@ -105,8 +94,6 @@ fn a_huge_file_among_others_is_truncated() {
 
 #[test]
 fn build_results_are_not_unpacked_but_modules_of_that_name_are() {
-    let folder = TempDir::new().unwrap();
-    let path = folder.path().join("all.zip");
     let files = [
         ("ada/vector-clock/src/lib.rs", ""),
         ("ada/vector-clock/src/target/mod.rs", ""),
@@ -114,31 +101,24 @@ fn build_results_are_not_unpacked_but_modules_of_that_name_are() {
         ("ada/vector-clock/.git/HEAD", ""),
         ("bo/lib.rs", ""),
     ];
-    std::fs::write(&path, zip_of(&files)).unwrap();
-    let download = open(&path, &Options::default()).unwrap();
-    let graded = download.hand_ins[0]
-        .lay_out(&folder.path().join("scratch"))
-        .unwrap();
-    assert_eq!(
-        names_below(&graded),
-        ["vector-clock/src/lib.rs", "vector-clock/src/target/mod.rs"]
-    );
+    let fixture = Fixture::file(zip_of(&files));
+    let download = fixture.open().unwrap();
+    let expected = [
+        "vector-clock/src/lib.rs: ",
+        "vector-clock/src/target/mod.rs: ",
+    ];
+    assert_eq!(fixture.files_of(&download.hand_ins[0]), expected);
 }
 
 #[cfg(unix)]
 #[test]
 fn symlinks_are_skipped() {
-    let folder = TempDir::new().unwrap();
-    let path = folder.path().join("all");
-    write(&path, &[("ada/lib.rs", ""), ("bo/lib.rs", "")]);
-    std::os::unix::fs::symlink("/etc", path.join("cy")).unwrap();
-    let download = open(&path, &Options::default()).unwrap();
+    let fixture = Fixture::folder(&[("ada/lib.rs", ""), ("bo/lib.rs", "")]);
+    std::os::unix::fs::symlink("/etc", fixture.path.join("cy")).unwrap();
+    let download = fixture.open().unwrap();
     assert_eq!(download.hand_ins.len(), 2);
-    assert!(
-        download.left_aside[0]
-            .to_string()
-            .starts_with("cy is a link")
-    );
+    let aside = left_aside(&download);
+    assert!(aside[0].starts_with("cy is a link"), "{aside:?}");
 }
 
 #[test]
@@ -154,15 +134,11 @@ fn metadata_of_gradescope_above_a_limit_is_refused_with_that_limit() {
         ("\"".repeat(5 << 20), "more than 4 MB besides the results"),
         ("\n".repeat(300_000), "more than 250000 lines"),
     ] {
-        let folder = TempDir::new().unwrap();
         let files = [
             ("submission_metadata.yml", &*metadata),
             ("submission_1/lib.rs", ""),
         ];
-        write(folder.path(), &files);
-        let message = open(folder.path(), &Options::default())
-            .unwrap_err()
-            .to_string();
+        let message = Fixture::folder(&files).open().unwrap_err().to_string();
         assert!(
             message.contains(expected),
             "expected `{expected}`: {message}"
@@ -187,14 +163,12 @@ fn huge_output_from_one_student_does_not_block_the_class() {
             submitter("Bo")
         );
         for metadata in [metadata.replace('\n', "\r\n"), metadata] {
-            let folder = TempDir::new().unwrap();
             let files = [
                 ("submission_metadata.yml", &*metadata),
                 ("submission_1/lib.rs", ""),
                 ("submission_2/lib.rs", ""),
             ];
-            write(folder.path(), &files);
-            let download = open(folder.path(), &Options::default()).unwrap();
+            let download = Fixture::folder(&files).open().unwrap();
             let members = download.hand_ins.iter().flat_map(|one| &one.members);
             let names: Vec<_> = members.map(|member| &member.name).collect();
             assert_eq!(names, ["Ada", "Bo"], "{:?}", download.left_aside);

@@ -1,11 +1,8 @@
 //! Tests that ids are parsed correctly from paths, whatever the students are called.
 
-use jiff::tz::TimeZone;
-use platforms::download::{Options, open};
 use proptest::prelude::*;
-use tempfile::TempDir;
 
-use super::support::{files_below, write, zip_of};
+use super::support::{Fixture, zip_of};
 
 /// Generates names with quotes, emoji, other scripts and the platforms' own separators.
 fn name() -> impl Strategy<Value = String> {
@@ -37,26 +34,13 @@ fn file() -> impl Strategy<Value = String> {
 /// names for their files.
 fn check(names: &[String], ids: &[String], own: &str) -> Result<(), TestCaseError> {
     let files: Vec<(&str, &str)> = names.iter().map(|name| (&**name, "content")).collect();
-    let folder = TempDir::new().unwrap();
-    let packed = folder.path().join("all.zip");
-    let unpacked = folder.path().join("all");
-    std::fs::write(&packed, zip_of(&files)).unwrap();
-    write(&unpacked, &files);
-    let options = Options {
-        time_zone: TimeZone::UTC,
-        ..Options::default()
-    };
-    for path in [packed, unpacked] {
-        let download = open(&path, &options).unwrap();
+    for fixture in [Fixture::file(zip_of(&files)), Fixture::folder(&files)] {
+        let download = fixture.open().unwrap();
         prop_assert_eq!(&download.left_aside, &[]);
         let mut found = Vec::new();
         for hand_in in &download.hand_ins {
             found.push(hand_in.members[0].ids[0].text.clone());
-            let laid_out = hand_in.lay_out(&folder.path().join("scratch")).unwrap();
-            prop_assert_eq!(
-                files_below(&laid_out),
-                [(own.to_owned(), "content".to_owned())]
-            );
+            prop_assert_eq!(fixture.files_of(hand_in), [format!("{own}: content")]);
         }
         found.sort();
         prop_assert_eq!(&found, ids);

@@ -3,14 +3,11 @@
 use platforms::download::{Options, open};
 use platforms::person::IdKind;
 use platforms::roster::{Attribution, Enrolled, Roster, RosterError, attribute};
-use tempfile::TempDir;
 
-use super::support::{all_forms, options, write};
+use super::support::{Fixture, each_way, options};
 
 fn read(content: &str) -> Result<Roster, RosterError> {
-    let folder = TempDir::new().unwrap();
-    write(folder.path(), &[("list.csv", content)]);
-    Roster::read_in(&folder.path().join("list.csv"), &options().time_zone)
+    Roster::read_in(&Fixture::file(content).path, &options().time_zone)
 }
 
 /// Formats a student as `name kind:id ...`.
@@ -182,10 +179,9 @@ fn a_list_that_cannot_be_understood_is_refused_with_the_reason() {
 /// Opens a download in every form, and checks how it is matched against the roster `list`.
 fn attributed(files: &[(&str, &str)], list: &str, check: impl Fn(Attribution)) {
     let roster = read(list).unwrap();
-    for fixture in all_forms(files) {
-        let download = open(&fixture.path, &options()).unwrap();
-        check(attribute(download, Some(&roster)));
-    }
+    each_way(files, |download, _| {
+        check(attribute(download, Some(&roster)))
+    });
 }
 
 /// Each submission's label and members.
@@ -347,11 +343,7 @@ fn an_unmatched_submission_comes_with_the_likely_cause() {
     let files = [("123.zip", ""), ("bo.zip", "")];
     let list = "student number,name\n00123,Ada Example\n00124,Bo\n";
     attributed(&files, list, |attribution| {
-        let why: Vec<&str> = attribution
-            .unclear
-            .iter()
-            .map(|unclear| &*unclear.why)
-            .collect();
+        let why: Vec<_> = attribution.unclear.iter().map(|it| &it.why).collect();
         let expected = [
             "no student on the roster has the folder `123`, but one has `00123`: has a \
              spreadsheet dropped the leading zeros?",
@@ -377,19 +369,13 @@ fn a_folder_or_repository_may_belong_to_a_group() {
     attributed(&files, list, |attribution| {
         assert_eq!(members(&attribution), expected)
     });
-    let folder = TempDir::new().unwrap();
-    write(
-        folder.path(),
-        &[("hw1-team-rocket/.git/HEAD", ""), ("hw1-cy/.git/HEAD", "")],
-    );
+    let repositories = [("hw1-team-rocket/.git/HEAD", ""), ("hw1-cy/.git/HEAD", "")];
     let options = Options {
         prefix: Some("hw1-".to_owned()),
         ..Options::default()
     };
-    let attribution = attribute(
-        open(folder.path(), &options).unwrap(),
-        Some(&read(list).unwrap()),
-    );
+    let download = open(&Fixture::folder(&repositories).path, &options).unwrap();
+    let attribution = attribute(download, Some(&read(list).unwrap()));
     let expected = [
         "hw1-cy: Cy Person",
         "hw1-team-rocket: Ada Example, Bo Sample",
@@ -400,17 +386,14 @@ fn a_folder_or_repository_may_belong_to_a_group() {
 #[test]
 fn a_roster_without_participant_numbers_is_reported() {
     let files = [("Ada Example_4711_assignsubmission_file/lib.rs", "")];
-    attributed(
-        &files,
-        "student number,name\n00123,Ada Example\n",
-        |attribution| {
-            let why = &attribution.unclear[0].why;
-            assert!(
-                why.ends_with("grading worksheet has these numbers; download it from Moodle"),
-                "{why}"
-            );
-        },
-    );
+    let list = "student number,name\n00123,Ada Example\n";
+    attributed(&files, list, |attribution| {
+        let why = &attribution.unclear[0].why;
+        assert!(
+            why.ends_with("grading worksheet has these numbers; download it from Moodle"),
+            "{why}"
+        );
+    });
 }
 
 #[test]

@@ -1,15 +1,12 @@
 //! Tests reading scores from the platforms' exports.
 
 use platforms::roster::read_scores;
-use tempfile::TempDir;
 
-use super::support::write;
+use super::support::Fixture;
 
 /// Each row as its first id and its cell, with a `?` if it is not graded yet.
 fn read(content: &str, header: &str) -> Vec<String> {
-    let folder = TempDir::new().unwrap();
-    write(folder.path(), &[("export.csv", content)]);
-    let rows = read_scores(&folder.path().join("export.csv"), header).unwrap();
+    let rows = read_scores(&Fixture::file(content).path, header).unwrap();
     let described = rows.iter().map(|row| {
         let pending = if row.is_pending { "?" } else { "" };
         format!("{} {}{pending}", row.person.ids[0], row.text)

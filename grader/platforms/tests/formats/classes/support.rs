@@ -4,30 +4,68 @@ use std::fs;
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use platforms::download::{Download, Options};
+use platforms::download::{self, Download, DownloadError, HandIn, Options};
 use tempfile::TempDir;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-/// A download in one of the forms that it may have on an instructor's disk.
+/// A download on an instructor's disk.
 pub struct Fixture {
-    /// A description of the form, for failure messages.
-    pub form: &'static str,
     /// The path that the instructor would pass.
     pub path: PathBuf,
-    folder: TempDir,
+    pub folder: TempDir,
 }
 
 impl Fixture {
+    pub fn missing() -> Self {
+        let folder = TempDir::new().unwrap();
+        // Browsers rename what they save.
+        let path = folder.path().join("download (1)");
+        Self { path, folder }
+    }
+
+    pub fn folder(files: &[(&str, &str)]) -> Self {
+        let fixture = Self::missing();
+        for (name, content) in files {
+            let path = fixture.path.join(name);
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(path, content).unwrap();
+        }
+        fixture
+    }
+
+    pub fn file(bytes: impl AsRef<[u8]>) -> Self {
+        let fixture = Self::missing();
+        fs::write(&fixture.path, bytes).unwrap();
+        fixture
+    }
+
+    pub fn open(&self) -> Result<Download, DownloadError> {
+        download::open(&self.path, &options())
+    }
+
     /// Returns a folder to extract submissions into.
     pub fn scratch(&self) -> PathBuf {
-        self.folder.path().join("scratch")
+        self.folder.path().join("deep/scratch")
+    }
+
+    /// Lays a submission out, and returns its files as [`files_below`] does.
+    pub fn files_of(&self, hand_in: &HandIn) -> Vec<String> {
+        files_below(&hand_in.lay_out(&self.scratch()).unwrap())
     }
 }
 
-/// Writes the files as a folder and as a zip, and then both again with a wrapper folder and the
+/// Checks the files as a folder and as a zip, and then both again with a wrapper folder and the
 /// system files of macOS and Windows.
-pub fn all_forms(files: &[(&str, &str)]) -> Vec<Fixture> {
+pub fn each_way(files: &[(&str, &str)], check: impl Fn(Download, &Fixture)) {
+    each_way_with(&options(), files, check);
+}
+
+pub fn each_way_with(
+    options: &Options,
+    files: &[(&str, &str)],
+    check: impl Fn(Download, &Fixture),
+) {
     let around: Vec<(String, &str)> = files
         .iter()
         .map(|(path, content)| (format!("HW 1 (2)/{path}"), *content))
@@ -38,32 +76,15 @@ pub fn all_forms(files: &[(&str, &str)]) -> Vec<Fixture> {
         ])
         .collect();
     let around: Vec<(&str, &str)> = around.iter().map(|(path, text)| (&**path, *text)).collect();
-    vec![
-        fixture("as a folder", files, false),
-        fixture("as a zip", files, true),
-        fixture("as a folder in a folder", &around, false),
-        fixture("as a zip with a folder around", &around, true),
-    ]
-}
 
-fn fixture(form: &'static str, files: &[(&str, &str)], packed: bool) -> Fixture {
-    let folder = TempDir::new().unwrap();
-    // Browsers rename what they save.
-    let path = folder.path().join("download (1)");
-    if packed {
-        fs::write(&path, zip_of(files)).unwrap();
-    } else {
-        write(&path, files);
-    }
-    Fixture { form, path, folder }
-}
-
-/// Writes files below a folder.
-pub fn write(folder: &Path, files: &[(&str, &str)]) {
-    for (name, content) in files {
-        let path = folder.join(name);
-        fs::create_dir_all(path.parent().unwrap()).unwrap();
-        fs::write(path, content).unwrap();
+    for (form, fixture) in [
+        ("as a folder", Fixture::folder(files)),
+        ("as a zip", Fixture::file(zip_of(files))),
+        ("in a wrapper", Fixture::folder(&around)),
+        ("as a zip with a wrapper", Fixture::file(zip_of(&around))),
+    ] {
+        println!("{} {form}", files[0].0);
+        check(download::open(&fixture.path, options).unwrap(), &fixture);
     }
 }
 
@@ -76,8 +97,8 @@ pub fn zip_of(files: &[(&str, &str)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-/// Returns the relative path and content of each file at or below `path`.
-pub fn files_below(path: &Path) -> Vec<(String, String)> {
+/// Lists the files at or below `path`, each as `relative path: content`.
+pub fn files_below(path: &Path) -> Vec<String> {
     walkdir::WalkDir::new(path)
         .sort_by_file_name()
         .into_iter()
@@ -89,14 +110,9 @@ pub fn files_below(path: &Path) -> Vec<(String, String)> {
                 inner => inner.to_owned(),
             };
             let content = String::from_utf8_lossy(&fs::read(entry.path()).unwrap()).into_owned();
-            (name.to_string_lossy().into_owned(), content)
+            format!("{}: {content}", name.display())
         })
         .collect()
-}
-
-pub fn names_below(path: &Path) -> Vec<String> {
-    let files = files_below(path).into_iter();
-    files.map(|(name, _)| name).collect()
 }
 
 pub fn left_aside(download: &Download) -> Vec<String> {

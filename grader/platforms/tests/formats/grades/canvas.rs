@@ -3,7 +3,7 @@
 use platforms::grades::{Assignment, FillError, fill, fill_canvas};
 use platforms::person::IdKind;
 
-use super::{grade, table, text};
+use super::{grade, named, table, text};
 
 const GRADEBOOK: &str = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Homework 1 \
     (5512),Homework 2 (5513),Homework Current Score,Current Score,Final Grade (2026)\n\
@@ -39,20 +39,10 @@ fn only_the_graded_assignment_is_uploaded() {
         \"Student, Test\",899,,8f3c,Section A,\n";
     assert_eq!(text(&filled), expected);
     assert_eq!(filled.filled, 2);
-    let notes: Vec<String> = filled.notes.iter().map(ToString::to_string).collect();
-    for (cause, who) in [
-        ("are not in", "999"),
-        ("excused", "Example, Cy"),
-        ("(N/A)", "Example, Di"),
-    ] {
-        assert!(
-            notes
-                .iter()
-                .any(|note| note.contains(cause) && note.ends_with(&format!(": {who}"))),
-            "{cause} in {notes:#?}"
-        );
-    }
-    assert_eq!(notes.len(), 3, "{notes:#?}");
+    assert_eq!(named(&filled, "are not in"), "999");
+    assert_eq!(named(&filled, "excused"), "Example, Cy");
+    assert_eq!(named(&filled, "(N/A)"), "Example, Di");
+    assert_eq!(filled.notes.len(), 3, "{:#?}", filled.notes);
 }
 
 #[test]
@@ -60,12 +50,8 @@ fn semicolons_go_with_decimal_commas() {
     let european = "\u{feff}Student;ID;SIS Login ID;Section;Homework 1 (5512)\r\n    Points \
         Possible;;;;100,0\r\n\
         Example, Ada;812;aexample;Section A;\r\n";
-    let filled = fill_canvas(
-        table(european),
-        &homework_1(),
-        &[grade(IdKind::CanvasUser, "812", 101.25)],
-    )
-    .unwrap();
+    let grades = [grade(IdKind::CanvasUser, "812", 101.25)];
+    let filled = fill_canvas(table(european), &homework_1(), &grades).unwrap();
     assert_eq!(
         text(&filled),
         european.replace("Section A;", "Section A;101,25")

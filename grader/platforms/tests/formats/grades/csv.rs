@@ -62,12 +62,7 @@ fn the_excel_flavour_escapes_formulas_and_numeric_ids() {
         "@ada",
     ] {
         let table = csv(&["id"], [[Value::from(id)]], Flavour::Excel);
-        assert!(
-            String::from_utf8(table)
-                .unwrap()
-                .ends_with(&format!("\n'{id}\n")),
-            "{id}"
-        );
+        assert!(table.ends_with(format!("\n'{id}\n").as_bytes()), "{id}");
     }
 }
 
@@ -88,26 +83,22 @@ fn every_text_comes_back_from_both_flavours() {
         prop::collection::vec(special, 0..5).prop_map(|parts| parts.concat())
     };
     let rows = prop::collection::vec((text(), text()), 1..5);
-    testbed::property(
-        "every_text_comes_back_from_both_flavours",
-        300,
-        rows,
-        |rows| {
-            for flavour in [Flavour::Plain, Flavour::Excel] {
-                let written = rows
-                    .iter()
-                    .map(|(one, other)| ["id".into(), one.as_str().into(), other.as_str().into()]);
-                let bytes = csv(&["key", "one", "other"], written, flavour);
-                let table = read_csv(&bytes).map_err(|error| error.to_string())?;
-                let read: Vec<(String, String)> = table
-                    .rows()
-                    .map(|row| (row[1].to_owned(), row[2].to_owned()))
-                    .collect();
-                if read != rows {
-                    return Err(format!("{flavour:?} gave {read:?} for {rows:?}"));
-                }
+    let name = "every_text_comes_back_from_both_flavours";
+    testbed::property(name, 300, rows, |rows| {
+        for flavour in [Flavour::Plain, Flavour::Excel] {
+            let written = rows
+                .iter()
+                .map(|(one, other)| ["id".into(), one.as_str().into(), other.as_str().into()]);
+            let bytes = csv(&["key", "one", "other"], written, flavour);
+            let table = read_csv(&bytes).map_err(|error| error.to_string())?;
+            let read: Vec<(String, String)> = table
+                .rows()
+                .map(|row| (row[1].to_owned(), row[2].to_owned()))
+                .collect();
+            if read != rows {
+                return Err(format!("{flavour:?} gave {read:?} for {rows:?}"));
             }
-            Ok(())
-        },
-    );
+        }
+        Ok(())
+    });
 }

@@ -1,15 +1,17 @@
 //! Tests that feedback is either addressed to the right student or reported as undeliverable.
 
-use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::Read;
-use std::path::Path;
 
 use platforms::feedback::{Feedback, Layout, address, write_folder, write_zip};
 use platforms::person::{IdKind, Person};
 use zip::ZipArchive;
 
-use super::{person, table};
+use super::table;
+
+/// Creates feedback for a student whom only the `label` identifies.
+fn feedback_on(label: &str, name: &str) -> Feedback {
+    feedback(Person::new(name, []), label, "good")
+}
 
 fn feedback(person: Person, label: &str, text: &str) -> Feedback {
     let file = |name: &str| (name.to_owned(), text.as_bytes().to_vec());
@@ -20,16 +22,9 @@ fn feedback(person: Person, label: &str, text: &str) -> Feedback {
     }
 }
 
-fn unzipped(path: &Path) -> BTreeMap<String, String> {
-    let mut zip = ZipArchive::new(File::open(path).unwrap()).unwrap();
-    let mut files = BTreeMap::new();
-    for number in 0..zip.len() {
-        let mut file = zip.by_index(number).unwrap();
-        let mut text = String::new();
-        file.read_to_string(&mut text).unwrap();
-        files.insert(file.name().unwrap().to_string(), text);
-    }
-    files
+/// Returns the paths of the two files that [`feedback`] has, under this `prefix`.
+fn both_files(prefix: &str) -> [String; 2] {
+    ["html", "md"].map(|ending| format!("{prefix}feedback.{ending}"))
 }
 
 /// The paths in the zip for `items`, and the notes.
@@ -37,32 +32,32 @@ fn packed(layout: Layout, items: &[Feedback]) -> (Vec<String>, Vec<String>) {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("out/feedback.zip");
     let notes = write_zip(layout, items, &path).unwrap();
-    (
-        unzipped(&path).into_keys().collect(),
-        notes.iter().map(ToString::to_string).collect(),
-    )
+    let mut zip = ZipArchive::new(File::open(path).unwrap()).unwrap();
+    let mut paths = Vec::new();
+    for number in 0..zip.len() {
+        let mut file = zip.by_index(number).unwrap();
+        std::io::read_to_string(&mut file).expect("the file is intact");
+        paths.push(file.name().unwrap().to_string());
+    }
+    paths.sort();
+    (paths, notes.iter().map(ToString::to_string).collect())
 }
 
 #[test]
 fn moodle_finds_people_by_their_participant_numbers() {
-    let ada = person(
+    let ada = Person::new(
         "Ada_Example",
-        &[
+        [
             (IdKind::MoodleParticipant, "4711"),
             (IdKind::Email, "ada@example.org"),
         ],
     );
-    let bo = person("Bo Example", &[(IdKind::Email, "bo@example.org")]);
-    let (paths, notes) = packed(
-        Layout::Moodle,
-        &[feedback(ada, "Ada", "good"), feedback(bo, "Bo", "good")],
-    );
+    let bo = Person::new("Bo Example", [(IdKind::Email, "bo@example.org")]);
+    let items = [feedback(ada, "Ada", "good"), feedback(bo, "Bo", "good")];
+    let (paths, notes) = packed(Layout::Moodle, &items);
     assert_eq!(
         paths,
-        [
-            "Ada Example_4711_assignsubmission_file_/feedback.html",
-            "Ada Example_4711_assignsubmission_file_/feedback.md"
-        ]
+        both_files("Ada Example_4711_assignsubmission_file_/")
     );
     assert_eq!(notes.len(), 2, "{notes:?}");
     assert!(notes[0].contains("have no participant number") && notes[0].ends_with(": Bo Example"));
@@ -71,7 +66,8 @@ fn moodle_finds_people_by_their_participant_numbers() {
 
 #[test]
 fn moodle_finds_groups_by_the_folders_of_the_download() {
-    let people = ["Ada", "Bo", "Cy"].map(|name| person(name, &[(IdKind::MoodleParticipant, "3")]));
+    let people =
+        ["Ada", "Bo", "Cy"].map(|name| Person::new(name, [(IdKind::MoodleParticipant, "3")]));
     let [ada, bo, cy] = people;
     let items = [
         feedback(ada, "Team 3_58_assignsubmission_file", "good"),
@@ -79,13 +75,7 @@ fn moodle_finds_groups_by_the_folders_of_the_download() {
         feedback(cy, "Default group_assignsubmission_file", "good"),
     ];
     let (paths, notes) = packed(Layout::Moodle, &items);
-    assert_eq!(
-        paths,
-        [
-            "Team 3_58_assignsubmission_file_/feedback.html",
-            "Team 3_58_assignsubmission_file_/feedback.md"
-        ]
-    );
+    assert_eq!(paths, both_files("Team 3_58_assignsubmission_file_/"));
     assert!(notes.len() == 2 && notes[0].ends_with(": Cy"), "{notes:?}");
 }
 
@@ -98,7 +88,7 @@ fn a_student_without_a_hand_in_is_found_by_the_number_in_the_worksheet() {
         (IdKind::MoodleParticipant, "58"),
         (IdKind::Email, "ada@example.org"),
     ];
-    let mut items = [feedback(person("Ada", &ids), "", "good")];
+    let mut items = [feedback(Person::new("Ada", ids), "", "good")];
     assert_eq!(address(&mut items, &table(worksheet)).unwrap(), []);
     let (paths, _) = packed(Layout::Moodle, &items);
     assert_eq!(paths[0], "Ada_4711_assignsubmission_file_/feedback.html");
@@ -106,20 +96,10 @@ fn a_student_without_a_hand_in_is_found_by_the_number_in_the_worksheet() {
 
 #[test]
 fn canvas_gets_the_numbers_of_its_own_file_names() {
-    let ada = feedback(
-        person("Ada Example", &[]),
-        "exampleada_LATE_812_99017_lib_2.rs",
-        "good",
-    );
-    let bo = feedback(person("Bo Example", &[]), "examplebo_813", "good");
+    let ada = feedback_on("exampleada_LATE_812_99017_lib_2.rs", "Ada Example");
+    let bo = feedback_on("examplebo_813", "Bo Example");
     let (paths, notes) = packed(Layout::Canvas, &[ada, bo]);
-    assert_eq!(
-        paths,
-        [
-            "exampleada_LATE_812_99017_feedback.html",
-            "exampleada_LATE_812_99017_feedback.md"
-        ]
-    );
+    assert_eq!(paths, both_files("exampleada_LATE_812_99017_"));
     assert!(
         notes[0].ends_with(": Bo Example")
             && notes[1].contains("under the name of the submitted file"),
@@ -136,10 +116,8 @@ fn canvas_feedback_is_named_after_a_submitted_file() {
         platforms::download::open(folder.path(), &platforms::download::Options::default()).unwrap();
     let files = || vec![("feedback.md".to_owned(), b"good".to_vec())];
     let give = |hand_in| Feedback::on(hand_in, &hand_in.members[0], Layout::Canvas, files());
-    let (paths, _) = packed(
-        Layout::Canvas,
-        &download.hand_ins.iter().map(give).collect::<Vec<_>>(),
-    );
+    let items: Vec<_> = download.hand_ins.iter().map(give).collect();
+    let (paths, _) = packed(Layout::Canvas, &items);
     assert_eq!(
         paths,
         [
@@ -151,21 +129,11 @@ fn canvas_feedback_is_named_after_a_submitted_file() {
 
 #[test]
 fn ilias_gets_its_own_folders() {
-    let ada = feedback(
-        person("Ada Example", &[]),
-        "Team 12/Example_Ada_aexample_6021",
-        "good",
-    );
-    let (paths, notes) = packed(
-        Layout::Ilias,
-        &[ada, feedback(person("Bo", &[]), "bo", "good")],
-    );
+    let ada = feedback_on("Team 12/Example_Ada_aexample_6021", "Ada Example");
+    let (paths, notes) = packed(Layout::Ilias, &[ada, feedback_on("bo", "Bo")]);
     assert_eq!(
         paths,
-        [
-            "multi_feedback/Example_Ada_aexample_6021/feedback.html",
-            "multi_feedback/Example_Ada_aexample_6021/feedback.md"
-        ]
+        both_files("multi_feedback/Example_Ada_aexample_6021/")
     );
     assert!(notes.len() == 1 && notes[0].ends_with(": Bo"), "{notes:?}");
 }
@@ -184,7 +152,7 @@ fn no_name_leads_out_of_the_folder() {
         "=1+1",
         &"ü".repeat(300),
     ];
-    let items = labels.map(|label| feedback(person(label, &[]), label, label));
+    let items = labels.map(|label| feedback(Person::new(label, []), label, label));
     let notes = write_folder(Layout::Plain, &items, &to).unwrap();
     assert_eq!(notes, []);
     let mut found: Vec<String> = std::fs::read_dir(&to)
@@ -214,7 +182,7 @@ fn no_name_leads_out_of_the_folder() {
 
 #[test]
 fn members_of_a_group_share_one_folder_but_nothing_is_overwritten() {
-    let give = |name: &str, text: &str| feedback(person(name, &[]), "Team 3", text);
+    let give = |name: &str, text: &str| feedback(Person::new(name, []), "Team 3", text);
     let (paths, notes) = packed(
         Layout::Plain,
         &[

@@ -4,7 +4,7 @@ use platforms::grades::{Assignment, FillError, fill, maximum};
 use platforms::person::IdKind;
 use platforms::table::Table;
 
-use super::grade;
+use super::{grade, named, text};
 use crate::table::utf16;
 
 #[test]
@@ -29,14 +29,8 @@ fn blackboards_column_is_known_by_its_number() {
         "{}",
         String::from_utf8_lossy(&filled.bytes)
     );
-    assert!(
-        filled.notes.len() == 1
-            && filled.notes[0]
-                .to_string()
-                .ends_with("extra credit: Bo Example"),
-        "{:?}",
-        filled.notes
-    );
+    assert_eq!(named(&filled, "extra credit"), "Bo Example");
+    assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
     assert_eq!(
         maximum(&table(), Some(&Assignment::new("Homework 2"))).unwrap(),
         Some(10.0)
@@ -63,12 +57,9 @@ fn brightspace_gets_ids_and_points() {
             Weight:5>,End-of-Line Indicator\r\n\
             #00123,#aexample,8.75,#\r\n\
             #00124,#bexample,12,#\r\n";
-        assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
-        assert!(
-            filled.notes.len() == 1 && filled.notes[0].to_string().ends_with(": Bo Example"),
-            "{:?}",
-            filled.notes
-        );
+        assert_eq!(text(&filled), expected);
+        assert_eq!(named(&filled, "above the maximum"), "Bo Example");
+        assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
     }
 }
 

@@ -1,10 +1,10 @@
 //! Tests filling in Moodle's worksheet, and the notes on rows that Moodle would skip.
 
-use platforms::grades::{FillError, Filled, Grade, fill, fill_moodle, maximum};
-use platforms::person::IdKind;
+use platforms::grades::{FillError, Grade, fill, fill_moodle, maximum};
+use platforms::person::{Id, IdKind};
 use platforms::table::Table;
 
-use super::{person, table, text};
+use super::{assert_has, named, table, text};
 
 const ENGLISH: &str = "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum \
     grade\",\"Grade can be changed\",\"Last modified (submission)\",\"Last modified \
@@ -41,14 +41,6 @@ fn bo(points: f64) -> Grade {
     grade("Bo Example", IdKind::Email, "Bo@Example.org", points)
 }
 
-/// The one note that contains `part`.
-fn note(filled: &Filled, part: &str) -> String {
-    let notes: Vec<String> = filled.notes.iter().map(ToString::to_string).collect();
-    let found: Vec<&String> = notes.iter().filter(|note| note.contains(part)).collect();
-    assert_eq!(found.len(), 1, "{part:?} in {notes:#?}");
-    found[0].clone()
-}
-
 #[test]
 fn only_grades_and_comments_change() {
     let mut ada = ada(87.5);
@@ -63,7 +55,10 @@ fn only_grades_and_comments_change() {
         );
     assert_eq!(text(&filled), expected);
     assert_eq!(filled.filled, 2);
-    assert!(note(&filled, "have no grade, so their rows are unchanged").ends_with(": Cy Example"));
+    assert_eq!(
+        named(&filled, "have no grade, so their rows are unchanged"),
+        "Cy Example"
+    );
     assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
 }
 
@@ -85,15 +80,11 @@ fn a_grade_that_no_run_has_written_was_entered_in_moodle() {
     // Bo's row has 55.
     bo.previous = vec![55.0, 70.0];
     let filled = fill_moodle(table(ENGLISH), &[bo.clone()]).unwrap();
-    assert!(text(&filled).contains("Graded\",60,"), "{}", text(&filled));
+    assert_has(&filled, "Graded\",60,");
     bo.previous = vec![70.0];
     let filled = fill_moodle(table(ENGLISH), &[bo]).unwrap();
-    assert!(
-        text(&filled).contains("Graded\",55.00,"),
-        "{}",
-        text(&filled)
-    );
-    assert!(note(&filled, "graded by hand in Moodle").ends_with(": Bo Example"));
+    assert_has(&filled, "Graded\",55.00,");
+    assert_eq!(named(&filled, "graded by hand in Moodle"), "Bo Example");
 }
 
 #[test]
@@ -104,7 +95,7 @@ fn a_worksheet_in_another_language_is_filled_in_by_position() {
         .replacen("\"55,00\"", "\"60\"", 1);
     assert_eq!(text(&filled), expected);
     // Moodle cannot parse the German date, and would skip Bo's row as outdated.
-    assert!(note(&filled, "tick").ends_with(": Bo Example"));
+    assert_eq!(named(&filled, "tick"), "Bo Example");
 }
 
 #[test]
@@ -133,11 +124,11 @@ fn rows_that_moodle_would_silently_skip_are_reported() {
     cy.comment = Some("Nothing handed in".to_owned());
     let nobody = grade("Di Example", IdKind::Email, "di@example.org", 70.0);
     let filled = fill_moodle(table(ENGLISH), &[ada(101.0), bo(f64::NAN), cy, nobody]).unwrap();
-    assert!(note(&filled, "above the maximum").ends_with(": Ada Example"));
-    assert!(note(&filled, "negative or not numbers").ends_with(": Bo Example"));
-    assert!(note(&filled, "0 points").ends_with(": Cy Example"));
-    assert!(note(&filled, "are locked").ends_with(": Cy Example"));
-    assert!(note(&filled, "are not in the worksheet").ends_with(": Di Example"));
+    assert_eq!(named(&filled, "above the maximum"), "Ada Example");
+    assert_eq!(named(&filled, "negative or not numbers"), "Bo Example");
+    assert_eq!(named(&filled, "0 points"), "Cy Example");
+    assert_eq!(named(&filled, "are locked"), "Cy Example");
+    assert_eq!(named(&filled, "are not in the worksheet"), "Di Example");
     assert!(text(&filled).contains(",101,100.00,") && text(&filled).contains(",55.00,100.00,"));
 }
 
@@ -145,23 +136,24 @@ fn rows_that_moodle_would_silently_skip_are_reported() {
 fn a_number_from_another_assignment_or_a_group_never_grades_the_wrong_student() {
     // In the worksheet, 4711 is Ada and 4712 is Bo.
     let mut cy = grade("Cy Example", IdKind::MoodleParticipant, "4711", 40.0);
-    cy.person
-        .ids
-        .extend(person("", &[(IdKind::Email, "cy@example.org")]).ids);
+    cy.person.ids.push(Id::new(IdKind::Email, "cy@example.org"));
     let team = grade("Team 3", IdKind::MoodleParticipant, "4712", 40.0);
     let filled = fill_moodle(table(ENGLISH), &[cy, team]).unwrap();
     assert_eq!(
         text(&filled),
         ENGLISH.replacen("\"No submission\",,", "\"No submission\",40,", 1)
     );
-    assert!(note(&filled, "another student").ends_with(": Team 3 (the worksheet says Bo Example)"));
+    assert_eq!(
+        named(&filled, "another student"),
+        "Team 3 (the worksheet says Bo Example)"
+    );
 }
 
 #[test]
 fn two_grades_for_one_person_fill_in_neither() {
     let filled = fill_moodle(table(ENGLISH), &[ada(40.0), ada(60.0)]).unwrap();
     assert_eq!((text(&filled), filled.filled), (ENGLISH, 0));
-    assert!(note(&filled, "Several grades").ends_with(": Ada Example"));
+    assert_eq!(named(&filled, "Several grades"), "Ada Example");
 }
 
 #[test]
@@ -170,11 +162,7 @@ fn comments_are_escaped_as_html() {
     ada.comment = Some("=1+1 & <b>\n  \"C:\\\" \u{1b}[31m\\".to_owned());
     let filled = fill_moodle(table(ENGLISH), &[ada]).unwrap();
     let comment = "<p>=1+1 &amp; &lt;b&gt;<br>&nbsp;&nbsp;&quot;C:\\&quot; \u{fffd}[31m\\</p>";
-    assert!(
-        text(&filled).contains(&format!("PM\",-,{comment}\n")),
-        "{}",
-        text(&filled)
-    );
+    assert_has(&filled, &format!("PM\",-,{comment}\n"));
 }
 
 #[test]
@@ -192,7 +180,7 @@ fn what_a_spreadsheet_did_to_the_worksheet_is_undone() {
         Teilnehmer/in4711,Ada Example,ada@example.org,Zur Bewertung abgegeben - \
         ,87.5,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\r\n";
     assert_eq!(text(&filled), expected);
-    note(&filled, "above the header");
+    named(&filled, "above the header");
 }
 
 #[test]
@@ -200,26 +188,21 @@ fn a_malformed_worksheet_is_repaired_or_refused() {
     let short = ENGLISH.replacen("PM\",-,\n", "PM\",-\n", 1);
     let filled = fill_moodle(table(&short), &[]).unwrap();
     assert_eq!(text(&filled), ENGLISH);
-    assert!(note(&filled, "too few cells").ends_with("line 2"));
+    named(
+        &filled,
+        "too few cells were padded with empty cells: line 2",
+    );
 
     let name = ENGLISH.replacen("\"Cy Example\"", "\"Cy \\\"\"Example\\\"", 1);
     let filled = fill_moodle(table(&name), &[]).unwrap();
-    assert!(
-        text(&filled).contains(r#","Cy \ ""Example\ ","#),
-        "{}",
-        text(&filled)
-    );
-    note(&filled, "backslash");
+    assert_has(&filled, r#","Cy \ ""Example\ ","#);
+    named(&filled, "backslash");
 
     let unquoted = ENGLISH
         .replace(',', ";")
         .replace("\"Cy Example\"", "Cy, Example\\");
     let filled = fill_moodle(table(&unquoted), &[]).unwrap();
-    assert!(
-        text(&filled).contains("\"Cy, Example\\ \""),
-        "{}",
-        text(&filled)
-    );
+    assert_has(&filled, "\"Cy, Example\\ \"");
 
     let wide = ENGLISH.replacen("PM\",-,\n", "PM\",-,well, done\n", 1);
     assert_eq!(
@@ -234,17 +217,11 @@ fn a_malformed_worksheet_is_repaired_or_refused() {
         .replace("Maximum grade", "Scale")
         .replace("100.00", "\"poor\ngood\"")
         .replace("55.00", "good");
-    assert!(
-        fill_moodle(table(&words), &[ada(1.0)])
-            .unwrap_err()
-            .to_string()
-            .contains("(poor good)")
-    );
+    let error = fill_moodle(table(&words), &[ada(1.0)]).unwrap_err();
+    assert!(error.to_string().contains("(poor good)"), "{error}");
 
-    let other = fill_moodle(table("name,grade\nAda,1\n"), &[])
-        .unwrap_err()
-        .to_string();
-    assert!(other.contains("Participant 4711"), "{other}");
+    let other = fill_moodle(table("name,grade\nAda,1\n"), &[]).unwrap_err();
+    assert!(other.to_string().contains("Participant 4711"), "{other}");
 }
 
 #[test]
@@ -285,7 +262,7 @@ fn a_note_tells_students_with_the_same_name_apart() {
     let cy = grade("Cy Example", IdKind::Email, "cy@example.org", 0.0);
     let filled = fill_moodle(table(&worksheet), &[ada(0.0), bo(0.0), cy]).unwrap();
     assert_eq!(
-        note(&filled, "have 0 points").rsplit_once(": ").unwrap().1,
+        named(&filled, "have 0 points"),
         "Ada Example [ada@example.org]; Ada Example [bo@example.org]; Cy Example"
     );
 
@@ -296,6 +273,6 @@ fn a_note_tells_students_with_the_same_name_apart() {
         ("have no grade", "Ada Example [bo@example.org]; Cy Example"),
         ("are not in", "Ada Example [ada3@example.org]"),
     ] {
-        assert_eq!(note(&filled, cause).rsplit_once(": ").unwrap().1, expected);
+        assert_eq!(named(&filled, cause), expected);
     }
 }

@@ -2,17 +2,18 @@
 
 use jiff::Timestamp;
 use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update_timed};
-use platforms::person::IdKind;
+use platforms::person::{IdKind, Person};
 
-use super::{person, table, text};
+use super::{table, text};
 
 const NAMES: [&str; 3] = ["Ada", "Bo", "Cy"];
 const ADA: usize = 0;
 const BO: usize = 1;
 const CY: usize = 2;
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
 enum Kind {
+    #[default]
     Moodle,
     GermanMoodle,
     MoodleWithoutComments,
@@ -34,6 +35,7 @@ type Download = (String, i64);
 
 /// A model of an assignment in Moodle 4.2 or Canvas, together with our upload records. Time is
 /// counted in hours, and each action takes one.
+#[derive(Default)]
 struct Platform {
     kind: Kind,
     decimals: usize,
@@ -51,12 +53,7 @@ impl Platform {
         Self {
             kind,
             decimals: 2,
-            entries: Default::default(),
-            now: 0,
-            records: Records::new(),
-            overwrite: false,
-            timings: Default::default(),
-            late_deduction: 0.0,
+            ..Self::default()
         }
     }
 
@@ -129,11 +126,9 @@ impl Platform {
     fn fill(&mut self, download: &Download, points: [Option<f64>; 3]) -> Updated {
         let grades = (0..3).map(|at| {
             let id = at.to_string();
+            let ids = [IdKind::MoodleParticipant, IdKind::CanvasUser].map(|kind| (kind, &*id));
             Grade {
-                person: person(
-                    NAMES[at],
-                    &[(IdKind::MoodleParticipant, &id), (IdKind::CanvasUser, &id)],
-                ),
+                person: Person::new(NAMES[at], ids),
                 points: points[at],
                 previous: Vec::new(),
                 comment: points[at]
@@ -251,13 +246,13 @@ fn assert_named(updated: &Updated, part: &str, expected: &str) {
 }
 
 fn on_each_platform(test: impl Fn(Platform)) {
-    for (name, kind) in [
-        ("Moodle", Kind::Moodle),
-        ("Moodle in German", Kind::GermanMoodle),
-        ("Moodle without comments", Kind::MoodleWithoutComments),
-        ("Canvas", Kind::Canvas),
+    for kind in [
+        Kind::Moodle,
+        Kind::GermanMoodle,
+        Kind::MoodleWithoutComments,
+        Kind::Canvas,
     ] {
-        println!("{name}");
+        println!("{kind:?}");
         test(Platform::new(kind));
     }
 }
@@ -433,7 +428,7 @@ fn rounded_grades_are_recognised_but_never_uploaded() {
     for kind in [Kind::Moodle, Kind::MoodleWithoutComments] {
         let mut moodle = Platform::new(kind);
         moodle.decimals = 0;
-        moodle.by_hand(2).points = Some(9.6);
+        moodle.by_hand(CY).points = Some(9.6);
         let with_cy = |ada, bo| [Some(ada), Some(bo), Some(9.6)];
         moodle.round(points(13.8, 5.5));
         let updated = moodle.round(points(13.8, 5.5));
@@ -456,14 +451,12 @@ fn a_withdrawn_grade_is_removed_or_named() {
         assert_eq!(named(&updated, "have no grade"), None);
         if platform.kind != Kind::Canvas {
             assert_named(&updated, "withdrawn", "Cy (11)");
-            platform.by_hand(2).points = None;
+            platform.by_hand(CY).points = None;
         }
-        assert_eq!(
-            (platform.points(), &*platform.entries[2].comment),
-            (points(20.0, 12.0), "")
-        );
+        assert_eq!(platform.points(), points(20.0, 12.0));
+        assert_eq!(platform.entries[CY].comment, "");
         platform.round([Some(20.0), Some(12.0), Some(9.0)]);
-        assert_eq!(platform.entries[2].points, Some(9.0));
+        assert_eq!(platform.entries[CY].points, Some(9.0));
     });
 }
 
@@ -479,13 +472,8 @@ fn a_reopened_attempt_is_graded_only_once_it_is_submitted() {
         ..Entry::default()
     };
     let updated = moodle.round(points(6.6, 12.0));
-    assert_eq!(
-        (
-            moodle.entries[ADA].points,
-            named(&updated, "reopened attempt").unwrap()
-        ),
-        (None, "Ada".to_owned())
-    );
+    assert_eq!(moodle.entries[ADA].points, None);
+    assert_named(&updated, "reopened attempt", "Ada");
     moodle.entries[ADA].submitted_at = moodle.tick();
     moodle.entries[ADA].is_reopened = false;
     let updated = moodle.round(points(20.0, 12.0));
