@@ -202,10 +202,7 @@ impl Gradebook {
     /// The file cannot be read.
     #[doc(hidden)]
     pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {
-        self.connection
-            .prepare_cached("SELECT 1 FROM attempt WHERE label = ?")
-            .and_then(|mut query| query.exists([label]))
-            .map_err(|error| self.wrap_error(error))
+        self.exists("SELECT 1 FROM attempt WHERE label = ?", label)
     }
 }
 

@@ -10,9 +10,7 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn has_group(&self, name: &str) -> Result<bool, GradebookError> {
-        self.connection
-            .prepare("SELECT 1 FROM attempt WHERE lower(handed_in_by) = lower(?)")
-            .and_then(|mut query| query.exists([name.trim()]))
-            .map_err(|error| self.wrap_error(error))
+        let sql = "SELECT 1 FROM attempt WHERE lower(handed_in_by) = lower(?)";
+        self.exists(sql, name.trim())
     }
 }

@@ -164,8 +164,8 @@ fn known_owners(tx: &Connection, delivery: &Delivery<'_>) -> rusqlite::Result<Ve
 
 /// Returns whether any member has an id that is valid beyond this assignment.
 fn is_named(delivery: &Delivery<'_>) -> bool {
-    let mut ids = delivery.members.iter().flat_map(|member| &member.ids);
-    ids.any(|id| !id.kind.belongs_to_one_assignment())
+    let mut ids = delivery.members.iter().flat_map(Person::lasting_ids);
+    ids.next().is_some()
 }
 
 /// Removes a submission from everyone but its `owners`. Former members of a group also lose the

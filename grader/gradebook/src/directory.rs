@@ -5,7 +5,7 @@ use std::collections::{HashMap, HashSet};
 use platforms::person::{Id, IdKind};
 
 use crate::error::GradebookError;
-use crate::people::Student;
+use crate::identity::Student;
 use crate::store::Gradebook;
 
 /// Parts of the usual words for a group. They identify a group that has not submitted anything yet.
@@ -126,24 +126,24 @@ impl Gradebook {
 
 #[cfg(test)]
 mod tests {
-    use platforms::person::{Id, IdKind, Person};
+    use platforms::person::{IdKind, Person};
 
     use super::{Directory, Student};
 
-    #[test]
-    fn a_group_hides_a_participant_number_but_no_other_id() {
-        let student = |key, kind| Student {
+    fn student(key: i64, name: &str, id: (IdKind, &str)) -> Student {
+        Student {
             key,
-            person: Person {
-                name: String::new(),
-                ids: vec![Id::new(kind, "7")],
-            },
+            person: Person::new(name, [id]),
             former: Vec::new(),
             is_listed: true,
-        };
+        }
+    }
+
+    #[test]
+    fn a_group_hides_a_participant_number_but_no_other_id() {
         let students = [
-            student(1, IdKind::MoodleParticipant),
-            student(2, IdKind::StudentNumber),
+            student(1, "", (IdKind::MoodleParticipant, "7")),
+            student(2, "", (IdKind::StudentNumber, "7")),
         ];
         let directory = Directory::with_groups(&students, &["7".to_owned()]);
         assert_eq!(directory.find("7").unwrap().key, 2);
@@ -152,16 +152,10 @@ mod tests {
 
     #[test]
     fn the_number_of_a_group_is_no_participant_number() {
-        let student = |key: i64, name: &str| Student {
-            key,
-            person: Person {
-                name: name.to_owned(),
-                ids: vec![Id::new(IdKind::MoodleParticipant, &key.to_string())],
-            },
-            former: Vec::new(),
-            is_listed: true,
-        };
-        let students = [student(7, "Ada"), student(8, "Candidate 8")];
+        let students = [
+            student(7, "Ada", (IdKind::MoodleParticipant, "7")),
+            student(8, "Candidate 8", (IdKind::MoodleParticipant, "8")),
+        ];
         let directory = Directory::with_groups(&students, &["Table 7".to_owned()]);
         for (name, expected) in [
             ("7", Some(7)),

@@ -33,10 +33,9 @@ impl Gradebook {
         points: &BTreeMap<StudentKey, Points>,
     ) -> Result<Vec<Change>, GradebookError> {
         let mut history = self.told_points(exercise)?;
-        let last = |history: &Vec<Points>| history.last().copied();
         let before: BTreeMap<StudentKey, Points> = history
             .iter()
-            .filter_map(|(&student, history)| Some((student, last(history)?)))
+            .filter_map(|(&student, history)| Some((student, *history.last()?)))
             .collect();
         let changes = points.iter().filter_map(|(&student, &now)| {
             let before = *before.get(&student)?;

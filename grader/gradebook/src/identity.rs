@@ -9,18 +9,35 @@ use std::collections::{BTreeSet, HashMap};
 use platforms::names::disagree;
 use platforms::person::{Id, IdKind, Person};
 
+use crate::store::variant_name;
+
 /// A student's number in one gradebook.
 pub type StudentKey = i64;
 
-/// A student as stored in the gradebook.
-#[derive(Debug, Clone)]
-pub(crate) struct Known {
-    pub(crate) key: StudentKey,
-    pub(crate) name: String,
-    /// Every id that the student has had, and whether it is current.
-    pub(crate) ids: Vec<(Id, bool)>,
-    /// Whether the student is on the latest roster.
-    pub(crate) is_listed: bool,
+/// A student as the gradebook knows them.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Student {
+    /// The student's number in this gradebook.
+    pub key: StudentKey,
+    /// The student's name and ids on the latest roster that listed them.
+    pub person: Person,
+    /// The student's ids from earlier rosters, unless another student has taken them over.
+    pub former: Vec<Id>,
+    /// Whether they are on the latest roster.
+    pub is_listed: bool,
+}
+
+impl Student {
+    /// Returns the student's current and former ids.
+    pub fn ids(&self) -> impl Iterator<Item = &Id> {
+        self.person.ids.iter().chain(&self.former)
+    }
+
+    /// Whether they have an id that lasts beyond one assignment.
+    #[must_use]
+    pub fn is_named(&self) -> bool {
+        self.ids().any(|id| !id.kind.belongs_to_one_assignment())
+    }
 }
 
 /// What to do when a roster contradicts the gradebook.
@@ -54,7 +71,7 @@ fn is_permanent(kind: IdKind) -> bool {
 /// Identifies all `people` at once, so that no two of them become the same student. The slice must
 /// not contain duplicates.
 pub(crate) fn identify(
-    known: &[Known],
+    known: &[Student],
     people: &[Person],
     contradiction: Contradiction,
 ) -> Vec<Identity> {
@@ -104,21 +121,21 @@ pub(crate) fn identify(
 
 /// The students that a person could be, the likeliest first.
 struct Claim<'a> {
-    students: Vec<&'a Known>,
+    students: Vec<&'a Student>,
     unclear: Option<String>,
 }
 
 /// The gradebook's students, by their ids.
 struct StudentIndex<'a> {
-    known: &'a [Known],
+    known: &'a [Student],
     by_id: HashMap<&'a Id, Vec<usize>>,
 }
 
 impl<'a> StudentIndex<'a> {
-    fn new(known: &'a [Known]) -> Self {
+    fn new(known: &'a [Student]) -> Self {
         let mut by_id: HashMap<&Id, Vec<usize>> = HashMap::new();
         for (index, student) in known.iter().enumerate() {
-            for (id, _) in &student.ids {
+            for id in student.ids() {
                 by_id.entry(id).or_default().push(index);
             }
         }
@@ -126,7 +143,7 @@ impl<'a> StudentIndex<'a> {
     }
 
     /// Returns the students who share an id of the given `kinds` with `person`.
-    fn sharing_id(&self, person: &Person, kinds: impl Fn(IdKind) -> bool) -> Vec<&'a Known> {
+    fn sharing_id(&self, person: &Person, kinds: impl Fn(IdKind) -> bool) -> Vec<&'a Student> {
         let ids = person.ids.iter().filter(|id| kinds(id.kind));
         let places = ids.filter_map(|id| self.by_id.get(id)).flatten();
         let places: BTreeSet<usize> = places.copied().collect();
@@ -138,14 +155,10 @@ impl<'a> StudentIndex<'a> {
             students,
             unclear: None,
         };
-        if person
-            .ids
-            .iter()
-            .all(|id| id.kind.belongs_to_one_assignment())
-        {
+        if person.lasting_ids().next().is_none() {
             // A person without a lasting id can only match a student who has none either.
             let mut same = self.sharing_id(person, |_| true);
-            same.retain(|student| !has_lasting_id(student) && !names_conflict(person, student));
+            same.retain(|student| !student.is_named() && !names_conflict(person, student));
             same.truncate(1);
             return clear(same);
         }
@@ -190,7 +203,7 @@ impl<'a> StudentIndex<'a> {
     fn ambiguous_claim(
         &self,
         person: &Person,
-        mut students: Vec<&'a Known>,
+        mut students: Vec<&'a Student>,
         contradiction: Contradiction,
     ) -> Claim<'a> {
         let unclear = (contradiction == Contradiction::Ask).then(|| {
@@ -207,7 +220,7 @@ impl<'a> StudentIndex<'a> {
         students.sort_by_key(|student| std::cmp::Reverse(match_quality(person, student)));
         // When trusting the roster, do not merge a student with a different name: they only had the
         // wrong id.
-        let names_agree = |student: &&Known| !names_conflict(person, student);
+        let names_agree = |student: &&Student| !names_conflict(person, student);
         if unclear.is_none() && students.iter().any(names_agree) {
             students.retain(names_agree);
         } else if unclear.is_none() {
@@ -218,17 +231,16 @@ impl<'a> StudentIndex<'a> {
 }
 
 /// Ranks a match, first by whether the names agree and then by the number of shared ids.
-fn match_quality(person: &Person, student: &Known) -> (bool, usize) {
-    let same = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
+fn match_quality(person: &Person, student: &Student) -> (bool, usize) {
+    let same = student.ids().filter(|id| person.ids.contains(id));
     (!names_conflict(person, student), same.count())
 }
 
 /// Returns whether both have a name, and the names cannot belong to the same person.
-fn names_conflict(person: &Person, student: &Known) -> bool {
-    let student_ids = student.ids.iter().map(|(id, _)| id);
+fn names_conflict(person: &Person, student: &Student) -> bool {
     is_name(&person.name, person.ids.iter())
-        && is_name(&student.name, student_ids)
-        && disagree(&person.name, &student.name)
+        && is_name(&student.person.name, student.ids())
+        && disagree(&person.name, &student.person.name)
 }
 
 /// Returns whether `name` is a real name, as opposed to an id that stands in for one.
@@ -238,26 +250,21 @@ fn is_name<'a>(name: &str, mut ids: impl Iterator<Item = &'a Id>) -> bool {
         && !ids.any(|id| id.text.eq_ignore_ascii_case(name.trim()))
 }
 
-fn has_lasting_id(student: &Known) -> bool {
-    let mut kinds = student.ids.iter().map(|(id, _)| id.kind);
-    kinds.any(|kind| !kind.belongs_to_one_assignment())
+fn has_permanent_id(student: &Student) -> bool {
+    student.ids().any(|id| is_permanent(id.kind))
 }
 
-fn has_permanent_id(student: &Known) -> bool {
-    student.ids.iter().any(|(id, _)| is_permanent(id.kind))
-}
-
-fn shares_current_id(person: &Person, student: &Known) -> bool {
-    let mut current = student.ids.iter().filter(|(_, is_current)| *is_current);
-    current.any(|(id, _)| is_permanent(id.kind) && person.ids.contains(id))
+fn shares_current_id(person: &Person, student: &Student) -> bool {
+    let mut current = student.person.ids.iter();
+    current.any(|id| is_permanent(id.kind) && person.ids.contains(id))
 }
 
 /// Returns whether both have a permanent id of the same kind, but with different values.
-fn ids_conflict(person: &Person, student: &Known) -> bool {
+fn ids_conflict(person: &Person, student: &Student) -> bool {
     person.ids.iter().any(|id| {
         is_permanent(id.kind)
-            && student.ids.iter().any(|(other, _)| other.kind == id.kind)
-            && student.ids.iter().all(|(other, _)| other != id)
+            && student.ids().any(|other| other.kind == id.kind)
+            && student.ids().all(|other| other != id)
     })
 }
 
@@ -269,13 +276,15 @@ fn list_permanent_ids(person: &Person) -> String {
 }
 
 /// Names a student and the ids that they share with `person`.
-fn describe_match(person: &Person, student: &Known) -> String {
-    let shared = student.ids.iter().filter(|(id, _)| person.ids.contains(id));
-    let shared: Vec<String> = shared.map(|(id, _)| format!("`{id}`")).collect();
-    format!("{} with the id {}", student.name, shared.join(" and "))
+fn describe_match(person: &Person, student: &Student) -> String {
+    let mut shared: Vec<&Id> = student.ids().filter(|id| person.ids.contains(id)).collect();
+    shared.sort_by_key(|id| (variant_name(id.kind), &id.text));
+    let shared: Vec<String> = shared.iter().map(|id| format!("`{id}`")).collect();
+    let name = &student.person.name;
+    format!("{name} with the id {}", shared.join(" and "))
 }
 
-fn explain_name_conflict(person: &Person, student: &Known) -> String {
+fn explain_name_conflict(person: &Person, student: &Student) -> String {
     format!(
         "the gradebook has {}, but the roster now gives that id to {}; correct the roster, or \
          add --trust-roster if this is the same person with another name",

@@ -6,34 +6,8 @@ use platforms::person::{Id, IdKind, Person};
 use rusqlite::{Connection, params};
 
 use crate::error::GradebookError;
-use crate::identity::{Contradiction, Identity, Known, StudentKey, identify};
+use crate::identity::{Contradiction, Identity, Student, StudentKey, identify};
 use crate::store::{Gradebook, variant_name};
-
-/// A student as the gradebook knows them.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Student {
-    /// The student's number in this gradebook.
-    pub key: StudentKey,
-    /// The student's name and ids on the latest roster that listed them.
-    pub person: Person,
-    /// The student's ids from earlier rosters, unless another student has taken them over.
-    pub former: Vec<Id>,
-    /// Whether they are on the latest roster.
-    pub is_listed: bool,
-}
-
-impl Student {
-    /// Returns the student's current and former ids.
-    pub fn ids(&self) -> impl Iterator<Item = &Id> {
-        self.person.ids.iter().chain(&self.former)
-    }
-
-    /// Whether they have an id that lasts beyond one assignment.
-    #[must_use]
-    pub fn is_named(&self) -> bool {
-        self.ids().any(|id| !id.kind.belongs_to_one_assignment())
-    }
-}
 
 impl Gradebook {
     /// Adds new people and updates known ones, overriding any conflicting ids in the gradebook.
@@ -59,8 +33,7 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
-        let known = load_students(&self.connection).map_err(|error| self.wrap_error(error))?;
-        Ok(known.into_iter().map(Student::from).collect())
+        load_students(&self.connection).map_err(|error| self.wrap_error(error))
     }
 
     /// Returns the students who are no longer on the roster. Their records are kept in case they
@@ -80,40 +53,21 @@ impl Gradebook {
     }
 }
 
-impl From<Known> for Student {
-    fn from(known: Known) -> Self {
-        let (current, former): (Vec<_>, Vec<_>) = known
-            .ids
-            .into_iter()
-            .partition(|(_, is_current)| *is_current);
-        let ids = |ids: Vec<(Id, bool)>| ids.into_iter().map(|(id, _)| id).collect();
-        Self {
-            key: known.key,
-            person: Person {
-                name: known.name,
-                ids: ids(current),
-            },
-            former: ids(former),
-            is_listed: known.is_listed,
-        }
-    }
-}
-
-fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
+fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Student>> {
     let mut query = connection.prepare_cached(
         "SELECT s.id, s.name, s.is_listed, i.kind, i.text, i.is_current \
          FROM student s LEFT JOIN student_id i ON i.student = s.id \
          ORDER BY s.id, i.kind, i.text",
     )?;
     let mut rows = query.query([])?;
-    let mut students: Vec<Known> = Vec::new();
+    let mut students: Vec<Student> = Vec::new();
     while let Some(row) = rows.next()? {
         let key = row.get(0)?;
         if students.last().is_none_or(|last| last.key != key) {
-            students.push(Known {
+            students.push(Student {
                 key,
-                name: row.get(1)?,
-                ids: Vec::new(),
+                person: Person::new(&row.get::<_, String>(1)?, []),
+                former: Vec::new(),
                 is_listed: row.get(2)?,
             });
         }
@@ -121,7 +75,11 @@ fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Known>> {
         if let Some(kind) = kind.as_deref().and_then(parse_id_kind) {
             let text: String = row.get(4)?;
             let student = students.last_mut().expect("one was just added");
-            student.ids.push((Id { kind, text }, row.get(5)?));
+            if row.get("is_current")? {
+                student.person.ids.push(Id { kind, text });
+            } else {
+                student.former.push(Id { kind, text });
+            }
         }
     }
     Ok(students)
@@ -183,20 +141,19 @@ pub(crate) fn enrol(
 }
 
 /// Returns the student's key if their record needs no update. `known` must be sorted by key.
-fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Known]) -> Option<StudentKey> {
+fn key_if_unchanged(person: &Person, identity: &Identity, known: &[Student]) -> Option<StudentKey> {
     let Identity::Known(key, others) = identity else {
         return None;
     };
     let student = &known[known
         .binary_search_by_key(key, |student| student.key)
         .ok()?];
-    let current = student.ids.iter().filter(|(_, is_current)| *is_current);
     let is_listed_kind = |id: &&Id| person.id(id.kind).is_some();
-    let mut stored: Vec<&Id> = current.map(|(id, _)| id).filter(is_listed_kind).collect();
+    let mut stored: Vec<&Id> = student.person.ids.iter().filter(is_listed_kind).collect();
     let mut listed: Vec<&Id> = person.ids.iter().collect();
     stored.sort();
     listed.sort();
-    (others.is_empty() && student.name == person.name && stored == listed).then_some(*key)
+    (others.is_empty() && student.person.name == person.name && stored == listed).then_some(*key)
 }
 
 /// Merges duplicates. Returns the distinct people, and each input's index among them.
@@ -205,14 +162,7 @@ fn merge_duplicates(people: &[&Person]) -> (Vec<Person>, Vec<usize>) {
     let mut by_id = std::collections::HashMap::new();
     let mut indices = Vec::new();
     for person in people {
-        let is_lasting = |id: &&Id| !id.kind.belongs_to_one_assignment();
-        // A group may share a folder, so use folders only if there is no better id.
-        let has_lasting = person.ids.iter().any(|id| is_lasting(&id));
-        let identifying: Vec<&Id> = person
-            .ids
-            .iter()
-            .filter(|id| !has_lasting || is_lasting(id))
-            .collect();
+        let identifying = person.best_ids();
         let index = identifying.iter().find_map(|id| by_id.get(*id).copied());
         let index = index.unwrap_or_else(|| {
             distinct.push((*person).clone());

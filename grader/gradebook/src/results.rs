@@ -3,7 +3,7 @@
 use grader::report::{Format, Style, json, render};
 use grader::score::Verdict;
 use grader::version::Version;
-use rusqlite::{Connection, OptionalExtension, params};
+use rusqlite::{Connection, params};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
@@ -23,12 +23,12 @@ impl Gradebook {
         if self.distrusted.contains(fingerprint) {
             return Ok(None);
         }
-        let report: Option<String> = self
-            .connection
-            .prepare_cached("SELECT report FROM result WHERE fingerprint = ?")
-            .and_then(|mut query| query.query_row([fingerprint], |row| row.get(0)).optional())
-            .map_err(|error| self.wrap_error(error))?;
-        report.map(|report| self.verdict(&report)).transpose()
+        let sql = "SELECT report FROM result WHERE fingerprint = ?";
+        let reports: Vec<String> = self.select(sql, [fingerprint], |row| row.get(0))?;
+        reports
+            .first()
+            .map(|report| self.verdict(report))
+            .transpose()
     }
 
     /// Ignores the cached results of a student's attempts, so that they are tested again. Each one
@@ -51,10 +51,7 @@ impl Gradebook {
     ///
     /// The file cannot be read.
     pub fn has_results(&self, exercise: &str) -> Result<bool, GradebookError> {
-        self.connection
-            .prepare_cached("SELECT 1 FROM result WHERE exercise = ?")
-            .and_then(|mut query| query.exists([exercise]))
-            .map_err(|error| self.wrap_error(error))
+        self.exists("SELECT 1 FROM result WHERE exercise = ?", exercise)
     }
 
     /// Caches a verdict on a full exercise, unless the fingerprint already has one.
@@ -104,22 +101,21 @@ impl Gradebook {
             .connection
             .prepare("SELECT fingerprint, report, is_syllabus, is_for_other_version FROM result")
             .map_err(|error| other.wrap_error(error))?;
-        let mut verdicts = query
-            .query_map([], |row| row.try_into())
-            .map_err(|error| other.wrap_error(error))?
-            .map(|row| {
-                let (fingerprint, report, is_syllabus, is_for_other_version): (
-                    String,
-                    String,
-                    _,
-                    _,
-                ) = row.map_err(|error| other.wrap_error(error))?;
-                let graded_as = GradedAs {
-                    version: Version::syllabus_if(is_syllabus),
-                    is_for_other_version,
-                };
-                Ok((fingerprint, other.verdict(&report)?, graded_as))
-            });
+        let rows = query.query_map([], |row| {
+            let graded_as = GradedAs {
+                version: Version::syllabus_if(row.get(2)?),
+                is_for_other_version: row.get(3)?,
+            };
+            Ok((
+                row.get::<_, String>(0)?,
+                row.get::<_, String>(1)?,
+                graded_as,
+            ))
+        });
+        let mut verdicts = rows.map_err(|error| other.wrap_error(error))?.map(|row| {
+            let (fingerprint, report, graded_as) = row.map_err(|error| other.wrap_error(error))?;
+            Ok((fingerprint, other.verdict(&report)?, graded_as))
+        });
         let mut taken = 0;
         loop {
             let batch = verdicts.by_ref().take(IMPORT_BATCH_SIZE);
@@ -138,18 +134,11 @@ impl Gradebook {
     }
 
     pub(crate) fn verdict(&self, report: &str) -> Result<Verdict, GradebookError> {
-        let to_error = |error: String| GradebookError::Damaged {
-            path: self.path().to_owned(),
-            fault: error,
-        };
-        let mut verdicts = json::parse(report).map_err(|error| to_error(error.to_string()))?;
-        if verdicts.len() != 1 {
-            return Err(to_error(format!(
-                "it holds {} verdicts instead of one",
-                verdicts.len()
-            )));
+        let mut verdicts = json::parse(report).map_err(|error| self.damaged(error))?;
+        match verdicts.len() {
+            1 => Ok(verdicts.remove(0)),
+            count => Err(self.damaged(format!("it holds {count} verdicts instead of one"))),
         }
-        Ok(verdicts.remove(0))
     }
 }
 

@@ -142,12 +142,24 @@ impl Gradebook {
             .map_err(|error| self.wrap_error(error))
     }
 
+    /// Returns whether a query finds any row.
+    pub(crate) fn exists(&self, sql: &str, value: &str) -> Result<bool, GradebookError> {
+        self.connection
+            .prepare_cached(sql)
+            .and_then(|mut query| query.exists([value]))
+            .map_err(|error| self.wrap_error(error))
+    }
+
     /// Parses the contents of a JSON column.
     pub(crate) fn parse<T: DeserializeOwned>(&self, json: &str) -> Result<T, GradebookError> {
-        serde_json::from_str(json).map_err(|error| GradebookError::Damaged {
+        serde_json::from_str(json).map_err(|error| self.damaged(error))
+    }
+
+    pub(crate) fn damaged(&self, cause: impl ToString) -> GradebookError {
+        GradebookError::Damaged {
             path: self.path.clone(),
-            fault: error.to_string(),
-        })
+            fault: cause.to_string(),
+        }
     }
 
     pub(crate) fn wrap_error(&self, error: rusqlite::Error) -> GradebookError {

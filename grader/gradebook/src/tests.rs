@@ -3,24 +3,14 @@ use std::path::Path;
 
 use grader::score::{Outcome, Points, Times, Verdict};
 use jiff::Timestamp;
-use platforms::person::{Id, IdKind, Person};
+use platforms::person::{IdKind, Person};
 
 use crate::rules::Counting;
 use crate::standing::{Lateness, standing};
 use crate::{
     Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookError, HandedIn, Rules,
-    StudentKey,
+    Standing, StudentKey,
 };
-
-pub(crate) fn person(name: &str, ids: &[(IdKind, &str)]) -> Person {
-    Person {
-        name: name.to_owned(),
-        ids: ids
-            .iter()
-            .map(|(kind, text)| Id::new(*kind, text))
-            .collect(),
-    }
-}
 
 fn verdict(points: f64, label: &str) -> Verdict {
     Verdict {
@@ -59,10 +49,14 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
     }
 }
 
-fn new_gradebook() -> (Gradebook, tempfile::TempDir) {
-    let folder = tempfile::tempdir().unwrap();
-    let book = Gradebook::open(&folder.path().join("class.db")).unwrap();
-    (book, folder)
+pub(crate) fn new_gradebook() -> Gradebook {
+    Gradebook::open(Path::new(":memory:")).unwrap()
+}
+
+/// Adds a student with this name, which is also their username.
+fn enrol(book: &mut Gradebook, name: &str) -> StudentKey {
+    let person = Person::new(name, [(IdKind::Username, name)]);
+    book.enrol(&[person]).unwrap()[0]
 }
 
 fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
@@ -72,9 +66,9 @@ fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
 
 #[test]
 fn two_records_are_merged_when_a_roster_links_their_ids() {
-    let (mut book, _folder) = new_gradebook();
-    let by_login = person("", &[(IdKind::Username, "ada")]);
-    let by_mail = person("Ada Example", &[(IdKind::Email, "Ada@Example.org")]);
+    let mut book = new_gradebook();
+    let by_login = Person::new("", [(IdKind::Username, "ada")]);
+    let by_mail = Person::new("Ada Example", [(IdKind::Email, "Ada@Example.org")]);
     let keys = book.enrol(&[by_login, by_mail]).unwrap();
     record(&mut book, keys[0], handed_in("a", 80.0, None));
 
@@ -82,7 +76,7 @@ fn two_records_are_merged_when_a_roster_links_their_ids() {
         (IdKind::Username, "ada"),
         (IdKind::Email, "ada@example.org"),
     ];
-    let known = book.enrol(&[person("Ada Example", &both)]).unwrap();
+    let known = book.enrol(&[Person::new("Ada Example", both)]).unwrap();
 
     // The record with the email address survives, and inherits the other one's attempt.
     assert_eq!(known, [keys[1]]);
@@ -99,10 +93,8 @@ fn two_records_are_merged_when_a_roster_links_their_ids() {
 
 #[test]
 fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
-    let (mut book, _folder) = new_gradebook();
-    let ada = book
-        .enrol(&[person("Ada", &[(IdKind::Folder, "ada")])])
-        .unwrap()[0];
+    let mut book = new_gradebook();
+    let ada = enrol(&mut book, "ada");
     for (content, points, time) in [
         ("a", 50.0, "2026-10-05T20:00:00Z"),
         ("b", 90.0, "2026-10-05T21:00:00Z"),
@@ -111,31 +103,21 @@ fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
         record(&mut book, ada, handed_in(content, points, Some(time)));
     }
 
-    let attempts = &book.attempts("quorum").unwrap()[&ada];
-    let seen: Vec<_> = attempts
+    let attempts = book.attempts_of("quorum", ada).unwrap();
+    let seen = attempts
         .iter()
-        .map(|attempt| {
-            (
-                attempt.number,
-                attempt.is_current,
-                attempt.handed_in_at.unwrap().to_string(),
-            )
-        })
-        .collect();
-    assert_eq!(
-        seen,
-        [
-            (1, true, "2026-10-05T20:00:00Z".to_owned()),
-            (2, false, "2026-10-05T21:00:00Z".to_owned())
-        ]
-    );
+        .map(|it| (it.number, it.is_current, it.handed_in_at));
+    let expected = [
+        (1, true, "2026-10-05T20:00:00Z".parse().ok()),
+        (2, false, "2026-10-05T21:00:00Z".parse().ok()),
+    ];
+    assert_eq!(seen.collect::<Vec<_>>(), expected);
 }
 
 #[test]
 fn the_same_code_does_not_become_late_by_being_submitted_again() {
-    let (mut book, _folder) = new_gradebook();
-    let ada = [person("Ada", &[(IdKind::Folder, "ada")])];
-    let ada = book.enrol(&ada).unwrap()[0];
+    let mut book = new_gradebook();
+    let ada = enrol(&mut book, "ada");
     for (content, late) in [("a", false), ("b", true), ("a", true)] {
         let mut one = handed_in(content, 90.0, None);
         one.late = Some(late);
@@ -148,9 +130,8 @@ fn the_same_code_does_not_become_late_by_being_submitted_again() {
 
 #[test]
 fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
-    let folder = tempfile::tempdir().unwrap();
-    let mut first = Gradebook::open(&folder.path().join("1.db")).unwrap();
-    let mut second = Gradebook::open(&folder.path().join("2.db")).unwrap();
+    let mut first = new_gradebook();
+    let mut second = new_gradebook();
     first.keep_result("f", &verdict(33.33, "ada")).unwrap();
     assert_eq!(second.result("f").unwrap(), None);
     assert_eq!(second.take_results_of(&first).unwrap(), 1);
@@ -159,9 +140,8 @@ fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
 
 #[test]
 fn a_distrusted_result_counts_until_it_is_replaced() {
-    let (mut book, _folder) = new_gradebook();
-    let ada = [person("Ada", &[(IdKind::Folder, "ada")])];
-    let ada = book.enrol(&ada).unwrap()[0];
+    let mut book = new_gradebook();
+    let ada = enrol(&mut book, "ada");
     let points = |book: &Gradebook| book.attempts_of("quorum", ada).unwrap()[0].verdict.points;
     record(&mut book, ada, handed_in("a", 69.0, None));
 
@@ -181,21 +161,17 @@ fn a_foreign_or_newer_file_is_left_alone() {
     let text = folder.path().join("notes.txt");
     let notes = "not a gradebook, but long enough to have the head of one ".repeat(4);
     std::fs::write(&text, &notes).unwrap();
-    assert!(matches!(
-        Gradebook::open(&text),
-        Err(GradebookError::NotAGradebook(_))
-    ));
-    assert_eq!(std::fs::read_to_string(&text).unwrap(), notes);
 
     let foreign = folder.path().join("foreign.db");
     let other = rusqlite::Connection::open(&foreign).unwrap();
     other
         .execute_batch("CREATE TABLE recipe (name TEXT)")
         .unwrap();
-    assert!(matches!(
-        Gradebook::open(&foreign),
-        Err(GradebookError::NotAGradebook(_))
-    ));
+    for path in [&text, &foreign] {
+        let error = Gradebook::open(path).unwrap_err();
+        assert!(matches!(error, GradebookError::NotAGradebook(_)), "{error}");
+    }
+    assert_eq!(std::fs::read_to_string(&text).unwrap(), notes);
 
     let newer = folder.path().join("newer.db");
     let book = Gradebook::open(&newer).unwrap();
@@ -209,27 +185,17 @@ fn a_foreign_or_newer_file_is_left_alone() {
 
 #[test]
 fn only_changed_points_are_reported() {
-    let (mut book, _folder) = new_gradebook();
-    let people = ["ada", "bob"].map(|name| person(name, &[(IdKind::Folder, name)]));
-    let keys = book.enrol(&people).unwrap();
-    let points = |ada, bob| {
-        let points = [ada, bob].map(Points::from);
-        BTreeMap::from([(keys[0], points[0]), (keys[1], points[1])])
+    let mut book = new_gradebook();
+    let [ada, bob] = ["ada", "bob"].map(|name| enrol(&mut book, name));
+    let mut tell = |of_ada: f64| {
+        let points = BTreeMap::from([(ada, of_ada.into()), (bob, Points::whole(100))]);
+        book.tell_points("quorum", &points).unwrap()
     };
-    assert_eq!(
-        book.tell_points("quorum", &points(62.5, 100.0)).unwrap(),
-        []
-    );
-    let changes = book.tell_points("quorum", &points(70.0, 100.0)).unwrap();
+    assert_eq!(tell(62.5), []);
+    let changes = tell(70.0);
     assert_eq!(changes.len(), 1);
-    assert_eq!(
-        (changes[0].student, changes[0].before),
-        (keys[0], Points::from(62.5))
-    );
-    assert_eq!(
-        book.tell_points("quorum", &points(70.0, 100.0)).unwrap(),
-        []
-    );
+    assert_eq!((changes[0].student, changes[0].before), (ada, 62.5.into()));
+    assert_eq!(tell(70.0), []);
 }
 
 const CLASS: &str = r#"
@@ -271,6 +237,16 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
 
 pub(crate) fn parsed(rules: &str) -> Rules {
     Rules::parse(rules, Path::new("class.toml")).unwrap()
+}
+
+pub(crate) fn refusal(rules: &str) -> String {
+    let refused = Rules::parse(rules, Path::new("class.toml"));
+    refused.expect_err(rules).to_string()
+}
+
+/// Returns the standing of a student without an extension in an exercise of [`CLASS`].
+fn standing_in(exercise: &str, attempts: &[Attempt]) -> Standing {
+    standing(attempts, &parsed(CLASS).conditions(exercise, &[]), None).unwrap()
 }
 
 /// Returns the points that count for an attempt that `earned` these points and was submitted at
@@ -351,12 +327,8 @@ fn what_comes_after_closing_does_not_replace_the_last_attempt() {
         attempt(1, 90.0, Some("2026-10-05T10:00:00Z")),
         attempt(2, 100.0, Some("2026-10-20T10:00:00Z")),
     ];
-    let conditions = parsed(CLASS).conditions("quorum", &[]);
-    let standing = standing(&attempts, &conditions, None).unwrap();
-    assert_eq!(
-        (standing.attempt.number, f64::from(standing.points)),
-        (1, 90.0)
-    );
+    let standing = standing_in("quorum", &attempts);
+    assert_eq!((standing.attempt.number, standing.points), (1, 90.0.into()));
 }
 
 #[test]
@@ -377,14 +349,7 @@ fn the_best_attempt_counts_unless_the_rules_want_the_last() {
         attempt(1, 90.0, Some("2026-10-01T10:00:00Z")),
         attempt(2, 60.0, Some("2026-10-02T10:00:00Z")),
     ];
-    let rules = parsed(CLASS);
-    let number = |exercise| {
-        let conditions = rules.conditions(exercise, &[]);
-        standing(&attempts, &conditions, None)
-            .unwrap()
-            .attempt
-            .number
-    };
+    let number = |exercise| standing_in(exercise, &attempts).attempt.number;
     assert_eq!((number("vector-clock"), number("quorum")), (1, 2));
 }
 
@@ -418,17 +383,12 @@ fn points_come_in_steps_of_the_platforms_scale() {
 
 #[test]
 fn invalid_rules_are_refused_with_advice() {
-    let said = |text: &str| {
-        Rules::parse(text, Path::new("class.toml"))
-            .unwrap_err()
-            .to_string()
-    };
-    assert!(said("maximum = -3").contains("must be more than 0"));
-    assert!(said("time-zone = \"Berlin\"").contains("like `Europe/Berlin`"));
-    assert!(said("due = 23:59:00").contains("has no date"));
-    assert!(said("deadline = 2026-10-05").contains("deadline"));
-    assert!(said("[late]\nper-day = 400").contains("between 0 and 100"));
-    assert!(said("[late]\ngrace = \"soon\"").contains("like 10m, 36h or 7d"));
+    assert!(refusal("maximum = -3").contains("must be more than 0"));
+    assert!(refusal("time-zone = \"Berlin\"").contains("like `Europe/Berlin`"));
+    assert!(refusal("due = 23:59:00").contains("has no date"));
+    assert!(refusal("deadline = 2026-10-05").contains("deadline"));
+    assert!(refusal("[late]\nper-day = 400").contains("between 0 and 100"));
+    assert!(refusal("[late]\ngrace = \"soon\"").contains("like 10m, 36h or 7d"));
 }
 
 #[test]
@@ -437,7 +397,7 @@ fn the_example_in_the_manual_is_understood() {
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
     let rules = parsed(example);
-    let gradebook = Gradebook::open(":memory:".as_ref()).unwrap();
+    let gradebook = new_gradebook();
     assert_eq!(rules.ineffective_settings(&[], &gradebook).unwrap(), []);
     let due = |id| rules.conditions("raft-core", &[id]).due.unwrap();
     assert!(due("ada@example.org") > due("bob@example.org"));
@@ -454,10 +414,7 @@ const FORMATS: [&str; 7] = [
     include_str!("tests/format-4.sql"),
     include_str!("tests/format-5.sql"),
     include_str!("tests/format-6.sql"),
-    concat!(
-        include_str!("tests/format-6.sql"),
-        include_str!("tests/format-6-to-7.sql")
-    ),
+    include_str!("tests/format-7.sql"),
 ];
 
 /// Each column, as `table.column`.
@@ -499,6 +456,11 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert_eq!(book.versions().unwrap().remove("leases"), version);
         let reason = (number >= 6).then_some(crate::Ungraded::ForOtherVersion);
         assert_eq!(book.ungraded("quorum").unwrap().remove(&ada.key), reason);
+        if number >= 6 {
+            // Of Ada's two attempts, only the second was graded with the class's version.
+            assert_eq!(book.attempts_of("leases", ada.key).unwrap()[0].number, 2);
+            assert_eq!(book.count_other_version("leases").unwrap(), 1);
+        }
         // From the third format on, it says what was uploaded, and with which overlay.
         let has_records = number >= 2;
         assert_eq!(
@@ -522,7 +484,7 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
             has_download.then(|| "2026-10-08T21:59:00Z".parse().unwrap())
         );
 
-        let new = Gradebook::open(&folder.path().join("new.db")).unwrap();
+        let new = new_gradebook();
         assert_eq!(
             columns(&book),
             columns(&new),
@@ -606,9 +568,12 @@ fn held(book: &Gradebook) -> Vec<(String, usize)> {
 
 #[test]
 fn a_roster_replaces_the_placeholders_of_earlier_runs() {
-    let (mut book, _folder) = new_gradebook();
-    let nameless = [person("ada", &[(IdKind::Folder, "ada")])];
-    let ada = [person("Ada Example", &[(IdKind::Email, "ada@example.org")])];
+    let mut book = new_gradebook();
+    let nameless = [Person::new("ada", [(IdKind::Folder, "ada")])];
+    let ada = [Person::new(
+        "Ada Example",
+        [(IdKind::Email, "ada@example.org")],
+    )];
 
     let key = deliver(&mut book, "ada", "first", &nameless)[0];
     let correction = Correction {
@@ -622,22 +587,14 @@ fn a_roster_replaces_the_placeholders_of_earlier_runs() {
     assert_eq!(book.corrections("quorum").unwrap()[&key], correction);
 
     // Bob is known only by his participant number until the names are revealed.
-    let [number, email] = [
-        (IdKind::MoodleParticipant, "53"),
-        (IdKind::Email, "bob@example.org"),
-    ];
-    deliver(
-        &mut book,
-        "Participant_53",
-        "third",
-        &[person("53", &[number])],
-    );
-    deliver(
-        &mut book,
-        "Bob_53",
-        "fourth",
-        &[person("Bob Sample", &[number, email])],
-    );
+    let number = (IdKind::MoodleParticipant, "53");
+    let hidden = [Person::new("53", [number])];
+    let bob = [Person::new(
+        "Bob Sample",
+        [number, (IdKind::Email, "bob@example.org")],
+    )];
+    deliver(&mut book, "Participant_53", "third", &hidden);
+    deliver(&mut book, "Bob_53", "fourth", &bob);
     assert_eq!(held(&book)[1..], [("Bob Sample".to_owned(), 1)]);
 
     // If a later run has no roster, Ada keeps her submission.
@@ -647,9 +604,9 @@ fn a_roster_replaces_the_placeholders_of_earlier_runs() {
 
 #[test]
 fn a_student_who_left_a_group_loses_its_hand_ins() {
-    let (mut book, _folder) = new_gradebook();
-    let [ada, bob] =
-        ["ada", "bob"].map(|name| person(name, &[(IdKind::Email, &format!("{name}@example.org"))]));
+    let mut book = new_gradebook();
+    let [ada, bob] = ["ada", "bob"]
+        .map(|name| Person::new(name, [(IdKind::Email, &*format!("{name}@example.org"))]));
     let own = |name: &str, attempts| (name.to_owned(), attempts);
     deliver(&mut book, "team1", "first", &[ada.clone(), bob]);
     assert_eq!(held(&book), [own("ada", 1), own("bob", 1)]);
@@ -659,16 +616,12 @@ fn a_student_who_left_a_group_loses_its_hand_ins() {
 
 #[test]
 fn the_version_that_was_handed_in_last_is_the_last_attempt() {
-    let conditions = parsed(CLASS).conditions("quorum", &[]);
     let mut first = attempt(1, 90.0, Some("2026-10-01T10:00:00Z"));
     let second = attempt(2, 60.0, Some("2026-10-02T10:00:00Z"));
     let counts = |again: &str, first: &mut Attempt| {
         first.times.push(again.parse().unwrap());
         let attempts = [first.clone(), second.clone()];
-        standing(&attempts, &conditions, None)
-            .unwrap()
-            .attempt
-            .number
+        standing_in("quorum", &attempts).attempt.number
     };
     // Resubmitting the old version makes it the last attempt, but only before closing.
     assert_eq!(counts("2026-10-20T10:00:00Z", &mut first.clone()), 2);
@@ -768,13 +721,10 @@ fn hand_ins_stay_open_as_long_as_one_can_change_the_points() {
 
 #[test]
 fn work_that_fails_leaves_the_gradebook_as_it_was() {
-    let (mut book, _folder) = new_gradebook();
+    let file = tempfile::NamedTempFile::new().unwrap();
+    let mut book = Gradebook::open(file.path()).unwrap();
     let enrol = |book: &mut Gradebook, name: &str, outcome: Result<(), ()>| {
-        let person = Person {
-            name: name.to_owned(),
-            ids: vec![Id::new(IdKind::Username, name)],
-        };
-        book.enrol(&[person]).unwrap();
+        enrol(book, name);
         outcome
     };
     let refused = book.all_or_nothing(|book| {
@@ -797,17 +747,11 @@ fn work_that_fails_leaves_the_gradebook_as_it_was() {
 
 #[test]
 fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
-    let (mut book, _folder) = new_gradebook();
+    let mut book = new_gradebook();
     let statuses = ["passed", "passed", "failed", "passed"];
     for (at, status) in statuses.into_iter().enumerate() {
         let name = at.to_string();
-        let ids = vec![Id::new(IdKind::Username, &name)];
-        let student = book
-            .enrol(&[Person {
-                name: name.clone(),
-                ids,
-            }])
-            .unwrap()[0];
+        let student = enrol(&mut book, &name);
         record(&mut book, student, handed_in(&name, at as f64, None));
         let sql = "INSERT INTO test_outcome VALUES ('result of ' || ?, 'majority', ?)";
         book.connection.execute(sql, [&name, status]).unwrap();
@@ -829,8 +773,8 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
 
 #[test]
 fn only_a_group_that_has_submitted_is_found_by_its_name() {
-    let (mut book, _folder) = new_gradebook();
-    let people = ["ada", "bob", "cy"].map(|name| person(name, &[(IdKind::Username, name)]));
+    let mut book = new_gradebook();
+    let people = ["ada", "bob", "cy"].map(|name| Person::new(name, [(IdKind::Username, name)]));
     deliver(&mut book, "Owls", "first", &people[..2]);
     deliver(&mut book, "cy", "second", &people[2..]);
     assert!(book.has_group(" owls ").unwrap());
@@ -840,9 +784,8 @@ fn only_a_group_that_has_submitted_is_found_by_its_name() {
 /// Every release changes all fingerprints, because they cover the workspace's version.
 #[test]
 fn grading_the_same_code_under_a_new_fingerprint_keeps_the_attempt() {
-    let (mut book, _folder) = new_gradebook();
-    let ada = [person("Ada", &[(IdKind::Username, "ada")])];
-    let ada = book.enrol(&ada).unwrap()[0];
+    let mut book = new_gradebook();
+    let ada = enrol(&mut book, "ada");
     let first = handed_in("a", 90.0, Some("2026-10-05T20:00:00Z"));
     let mut again = handed_in("a", 90.0, None);
     again.fingerprint = "from the next release".to_owned();

@@ -20,14 +20,13 @@ where
 
 #[cfg(test)]
 mod tests {
-    use crate::Rules;
+    use crate::tests::parsed;
 
     #[test]
     fn a_count_may_have_a_decimal_point() {
         let text = "late-days = 2.0\nfinal.groups = [\n\
                     { items = ['a', 'b'], weight = 50, best = 1.0 },\n\
                     { items = ['c', 'd'], weight = 50, drop-lowest = 1.00 }]";
-        let rules = Rules::parse(text, "class.toml".as_ref()).unwrap();
-        assert_eq!(rules.conditions("a", &[]).late_days, 2);
+        assert_eq!(parsed(text).conditions("a", &[]).late_days, 2);
     }
 }

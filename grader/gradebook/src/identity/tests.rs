@@ -1,24 +1,22 @@
-use platforms::person::IdKind;
+use platforms::person::{IdKind, Person};
 
-use super::{Contradiction, Identity, Known, identify};
-use crate::tests::person;
+use super::{Contradiction, Identity, Student, identify};
 
 const NUMBER: IdKind = IdKind::StudentNumber;
 const EMAIL: IdKind = IdKind::Email;
 const LOGIN: IdKind = IdKind::GitLogin;
 
-fn known(key: i64, name: &str, own: &[(IdKind, &str)]) -> Known {
-    let ids = person(name, own).ids;
-    Known {
+fn known(key: i64, name: &str, ids: &[(IdKind, &str)]) -> Student {
+    Student {
         key,
-        name: name.to_owned(),
-        ids: ids.into_iter().map(|id| (id, true)).collect(),
+        person: Person::new(name, ids.to_vec()),
+        former: Vec::new(),
         is_listed: true,
     }
 }
 
 /// Ada, Bob and Cy with numbers and addresses.
-fn class() -> [Known; 3] {
+fn class() -> [Student; 3] {
     [
         known(1, "Ada Example", &[(NUMBER, "1001"), (EMAIL, "ada@x.org")]),
         known(2, "Bob Sample", &[(NUMBER, "1002"), (EMAIL, "bob@x.org")]),
@@ -37,10 +35,10 @@ fn a_login_that_changed_hands_does_not_make_two_students_one() {
         known(2, "Bob Sample", &[(EMAIL, "bob@x.org"), (LOGIN, "other")]),
     ];
     let now = [
-        person("Ada Example", &[(EMAIL, "ada@x.org"), (LOGIN, "ada-e")]),
-        person("Bob Sample", &[(EMAIL, "bob@x.org"), (LOGIN, "quick")]),
+        Person::new("Ada Example", [(EMAIL, "ada@x.org"), (LOGIN, "ada-e")]),
+        Person::new("Bob Sample", [(EMAIL, "bob@x.org"), (LOGIN, "quick")]),
         // A new student takes the login that Bob left.
-        person("Cy Test", &[(EMAIL, "cy@x.org"), (LOGIN, "other")]),
+        Person::new("Cy Test", [(EMAIL, "cy@x.org"), (LOGIN, "other")]),
     ];
     let found = identify(&before, &now, Contradiction::Ask);
     assert_eq!(found, [same(1), same(2), Identity::New(None)]);
@@ -49,9 +47,9 @@ fn a_login_that_changed_hands_does_not_make_two_students_one() {
 #[test]
 fn a_column_that_was_sorted_alone_is_a_question_for_each_student() {
     let sorted = [
-        person("Ada Example", &[(NUMBER, "1001"), (EMAIL, "cy@x.org")]),
-        person("Bob Sample", &[(NUMBER, "1002"), (EMAIL, "ada@x.org")]),
-        person("Cy Test", &[(NUMBER, "1003"), (EMAIL, "bob@x.org")]),
+        Person::new("Ada Example", [(NUMBER, "1001"), (EMAIL, "cy@x.org")]),
+        Person::new("Bob Sample", [(NUMBER, "1002"), (EMAIL, "ada@x.org")]),
+        Person::new("Cy Test", [(NUMBER, "1003"), (EMAIL, "bob@x.org")]),
     ];
     for found in identify(&class(), &sorted, Contradiction::Ask) {
         let Identity::Unclear(why) = found else {
@@ -70,8 +68,8 @@ fn a_column_that_was_sorted_alone_is_a_question_for_each_student() {
 #[test]
 fn a_new_address_or_name_is_the_same_student_and_another_name_a_question() {
     let now = [
-        person("Ada Lovelace", &[(NUMBER, "1001"), (EMAIL, "al@x.org")]),
-        person("Dan Other", &[(NUMBER, "1002"), (EMAIL, "dan@x.org")]),
+        Person::new("Ada Lovelace", [(NUMBER, "1001"), (EMAIL, "al@x.org")]),
+        Person::new("Dan Other", [(NUMBER, "1002"), (EMAIL, "dan@x.org")]),
     ];
     let found = identify(&class(), &now, Contradiction::Ask);
     assert_eq!(found[0], same(1));
@@ -91,8 +89,8 @@ fn a_roster_splits_two_students_who_were_wrongly_merged() {
         (EMAIL, "cy@x.org"),
     ];
     let now = [
-        person("Ada Example", &[(NUMBER, "1001"), (EMAIL, "ada@x.org")]),
-        person("Cy Test", &[(NUMBER, "1003"), (EMAIL, "cy@x.org")]),
+        Person::new("Ada Example", [(NUMBER, "1001"), (EMAIL, "ada@x.org")]),
+        Person::new("Cy Test", [(NUMBER, "1003"), (EMAIL, "cy@x.org")]),
     ];
     let found = identify(&[known(7, "Cy Test", &both)], &now, Contradiction::Ask);
     assert_eq!(found, [Identity::New(Some(7)), same(7)]);
@@ -104,7 +102,7 @@ fn a_record_with_only_a_login_is_merged_into_its_owners() {
         known(1, "Ada Example", &[(EMAIL, "ada@x.org")]),
         known(2, "quick", &[(LOGIN, "quick")]),
     ];
-    let ada = person("Ada Example", &[(EMAIL, "ada@x.org"), (LOGIN, "quick")]);
+    let ada = Person::new("Ada Example", [(EMAIL, "ada@x.org"), (LOGIN, "quick")]);
     let found = identify(&before, &[ada], Contradiction::Ask);
     assert_eq!(found, [Identity::Known(1, vec![2])]);
 }
@@ -121,11 +119,11 @@ fn a_folder_or_participant_number_does_not_identify_a_named_student() {
         ],
     )];
     let now = [
-        person(
+        Person::new(
             "Bob Sample",
-            &[(EMAIL, "bob@x.org"), (IdKind::Folder, "team1")],
+            [(EMAIL, "bob@x.org"), (IdKind::Folder, "team1")],
         ),
-        person("", &[(IdKind::MoodleParticipant, "53")]),
+        Person::new("", [(IdKind::MoodleParticipant, "53")]),
     ];
     let found = identify(&before, &now, Contradiction::Ask);
     assert_eq!(found, [Identity::New(None), Identity::New(None)]);

@@ -175,15 +175,13 @@ fn check_late(late: Late, has_deadline: bool) -> Vec<Cause> {
 
 #[cfg(test)]
 mod tests {
-    use crate::Gradebook;
-    use crate::tests::parsed;
+    use crate::tests::{new_gradebook, parsed};
 
     /// Checks the warnings for a class with the exercises `a` and `b`.
     #[track_caller]
     fn check(rules: &str, expected: &[&str]) {
-        let gradebook = Gradebook::open(":memory:".as_ref()).unwrap();
         let found = parsed(rules)
-            .ineffective_settings(&["a", "b"], &gradebook)
+            .ineffective_settings(&["a", "b"], &new_gradebook())
             .unwrap();
         assert_eq!(found.len(), expected.len(), "{rules}\n{found:?}");
         for (setting, expected) in found.iter().zip(expected) {

@@ -210,16 +210,9 @@ impl fmt::Display for Typo {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
     use super::Typo;
     use crate::Rules;
-
-    fn refusal(text: &str) -> String {
-        Rules::parse(text, Path::new("class.toml"))
-            .expect_err(text)
-            .to_string()
-    }
+    use crate::tests::refusal;
 
     #[test]
     fn a_refusal_names_the_typing_mistake() {

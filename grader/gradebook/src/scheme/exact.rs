@@ -99,7 +99,7 @@ impl From<&Number> for Exact {
 
 impl From<Points> for Exact {
     fn from(points: Points) -> Self {
-        Self::parse(&points.to_string()).expect("points are displayed as a decimal")
+        Self::ratio((f64::from(points) * 100.0).round() as usize, 100)
     }
 }
 
