@@ -47,14 +47,14 @@ impl<'a> Deadlines<'a> {
         (due.is_none(), due)
     }
 
-    /// Returns the conditions for a student, including the extensions of the `groups` that they
-    /// have submitted with.
-    pub(crate) fn conditions<'s>(
-        &'s self,
+    /// Returns the conditions for a student, including the extensions of the groups that made
+    /// their `attempts`.
+    pub(crate) fn conditions(
+        &self,
         exercise: &str,
-        student: &'s Student,
-        enrolment: Option<&'s Enrolment>,
-        groups: impl IntoIterator<Item = &'s str>,
+        student: &Student,
+        enrolment: Option<&Enrolment>,
+        attempts: &[Attempt],
     ) -> Conditions {
         let mut ids = Vec::new();
         for id in student.ids() {
@@ -64,7 +64,7 @@ impl<'a> Deadlines<'a> {
                 ids.push(text);
             }
         }
-        ids.extend(groups);
+        ids.extend(attempts.iter().filter_map(|it| it.group.as_deref()));
         ids.extend(enrolment.and_then(|enrolment| enrolment.group.as_deref()));
         ids.extend(self.names.get(&student.key).into_iter().flatten());
         let mut conditions = self.rules.conditions(exercise, &ids);

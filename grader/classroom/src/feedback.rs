@@ -121,7 +121,10 @@ pub(crate) fn write<E: From<FeedbackError>>(
 
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
     // A student with a correction gets feedback even without a submission in this download.
-    let corrected = corrected_students(standings);
+    let corrections = standings.iter().flat_map(Standings::corrections);
+    let corrected: BTreeMap<StudentKey, &Person> = corrections
+        .map(|(student, _)| (student.key, &student.person))
+        .collect();
     // In a team assignment, Moodle would take a student's number for a team's, and deliver the file
     // to the wrong people.
     let is_team_work = run.hand_ins.iter().any(|upload| upload.group.is_some());
@@ -146,10 +149,10 @@ pub(crate) fn write<E: From<FeedbackError>>(
     let text = "These students have a correction but no submission, and get no feedback file \
                 because Moodle gives files only to whole teams; their comments are in the \
                 grading worksheet";
-    notes.extend(note_on(without_folder, text));
+    Note::add(&mut notes, text, without_folder);
     let text = "The feedback files of these students show no grade, because a group shares its \
                 files and its members' grades differ; the grades are in the grading worksheet";
-    notes.extend(note_on(differing, text));
+    Note::add(&mut notes, text, differing);
 
     // Address and write the items that were held back.
     if layout == Layout::Moodle {
@@ -166,24 +169,6 @@ pub(crate) fn write<E: From<FeedbackError>>(
     notes.extend(in_folder.into_iter().flat_map(Earlier::notes));
     notes.extend(writer.finish()?);
     Ok(notes)
-}
-
-/// Returns the students who have a correction in any of the exercises.
-fn corrected_students(standings: &[Standings]) -> BTreeMap<StudentKey, &Person> {
-    let mut students = BTreeMap::new();
-    for results in standings {
-        for entry in &results.entries {
-            if entry.standing.correction.is_some() {
-                students.insert(entry.student.key, &entry.student.person);
-            }
-        }
-        for absent in &results.absent {
-            if absent.correction.is_some() {
-                students.insert(absent.student.key, &absent.student.person);
-            }
-        }
-    }
-    students
 }
 
 fn audience<'a>(label: &str, parts: impl IntoIterator<Item = &'a Part<'a>>) -> Audience {
@@ -245,7 +230,9 @@ fn for_members(
     let Some((first, others)) = written.split_first() else {
         return Vec::new();
     };
-    let people = parts_by_member.iter().filter_map(|parts| person(parts));
+    let people = parts_by_member
+        .iter()
+        .map(|parts| &parts[0].student().person);
     let people: Vec<&Person> = people.collect();
     let for_all = |files: &Vec<(String, Vec<u8>)>| {
         people
@@ -274,10 +261,6 @@ fn for_members(
 /// The folder of one member of a group whose grades differ.
 fn member_label(label: &str, member: &Person) -> String {
     format!("{label} ({})", name_or_id(member))
-}
-
-fn person<'a>(parts: &'a [Part<'_>]) -> Option<&'a Person> {
-    parts.first().map(|part| &part.student().person)
 }
 
 fn name_or_id(person: &Person) -> String {
@@ -416,10 +399,4 @@ fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
             }
         }
     }
-}
-
-/// A note about `people`, if there are any.
-fn note_on(people: Vec<String>, text: &str) -> Option<Note> {
-    let text = text.to_owned();
-    (!people.is_empty()).then_some(Note { text, people })
 }

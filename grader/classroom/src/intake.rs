@@ -108,12 +108,7 @@ impl<'a> Keys<'a> {
     /// Looks a person up by their ids. An id that is valid for only one assignment is used only if
     /// they have no other.
     pub(crate) fn find(&self, person: &Person) -> Option<StudentKey> {
-        let is_lasting = |id: &Id| !id.kind.belongs_to_one_assignment();
-        let has_lasting = person.ids.iter().any(is_lasting);
-        let mut ids = person
-            .ids
-            .iter()
-            .filter(|id| is_lasting(id) || !has_lasting);
+        let mut ids = person.best_ids().into_iter();
         ids.find_map(|id| self.0.get(id).copied())
     }
 }

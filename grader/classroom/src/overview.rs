@@ -156,23 +156,9 @@ pub(crate) fn exercise(
     })
 }
 
-fn without_verdict(person: &Person) -> page::HandIn {
-    page::HandIn {
-        student: key(person),
-        points: None,
-        outcome: None,
-        passed: false,
-        late: None,
-        correction: None,
-        remarks: Vec::new(),
-        seconds: 0.0,
-        report: String::new(),
-    }
-}
-
 /// Adds a submission without a verdict, unless the student has an earlier one that still counts.
 fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
-    let mut submission = without_verdict(person);
+    let mut submission = page::HandIn::without_verdict(key(person));
     submission.remarks.push(why.to_owned());
     if exercise
         .hand_ins
@@ -193,7 +179,7 @@ fn correction_only(absent: &Absent) -> Option<page::HandIn> {
             before: None,
             reason: correction.reason.clone(),
         }),
-        ..without_verdict(&absent.student.person)
+        ..page::HandIn::without_verdict(key(&absent.student.person))
     })
 }
 

@@ -113,15 +113,10 @@ mod tests {
     #[test]
     fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {
         let submission = |student: &str| HandIn {
-            student: student.into(),
             points: Some(f64::NAN),
             outcome: Some(Outcome::Graded),
-            passed: false,
-            late: None,
-            correction: None,
-            remarks: Vec::new(),
-            seconds: 0.0,
             report: "<p>a report</p>".into(),
+            ..HandIn::without_verdict(student.into())
         };
         let overview = Overview {
             students: vec![Student {

@@ -107,59 +107,43 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
 mod tests {
     use jiff::tz::TimeZone;
     use platforms::person::IdKind;
+    use platforms::roster::Roster;
 
-    use super::roster;
+    /// Merges rosters that have these contents.
+    fn merged(texts: &[&str]) -> Option<Roster> {
+        let folder = tempfile::tempdir().unwrap();
+        let mut files = Vec::new();
+        for (number, text) in texts.iter().enumerate() {
+            files.push(folder.path().join(format!("{number}.csv")));
+            std::fs::write(&files[number], text).unwrap();
+        }
+        super::roster(&files, &TimeZone::UTC).unwrap()
+    }
 
     #[test]
     fn two_lists_that_share_an_id_make_one_person() {
-        let folder = tempfile::tempdir().unwrap();
-        let write = |name: &str, text: &str| {
-            let path = folder.path().join(name);
-            std::fs::write(&path, text).unwrap();
-            path
-        };
-        let files = [
-            write(
-                "participants.csv",
-                "Name,Email\nAda Example,ada@example.org\n",
-            ),
-            write(
-                "logins.csv",
-                "Email,GitHub\nADA@example.org,ada-e\nbob@example.org,bob\n",
-            ),
-        ];
-        let merged = roster(&files, &TimeZone::UTC).unwrap().unwrap();
-        assert_eq!(merged.people.len(), 2);
-        let ada = &merged.people[0].person;
+        let participants = "Name,Email\nAda Example,ada@example.org\n";
+        let logins = "Email,GitHub\nADA@example.org,ada-e\nbob@example.org,bob\n";
+        let people = merged(&[participants, logins]).unwrap().people;
+        assert_eq!(people.len(), 2);
+        let ada = &people[0].person;
         assert_eq!(ada.name, "Ada Example");
         assert_eq!(ada.id(IdKind::GitLogin).unwrap().text, "ada-e");
-        assert!(roster(&[], &TimeZone::UTC).unwrap().is_none());
+        assert!(merged(&[]).is_none());
     }
 
     #[test]
     fn a_row_without_an_id_is_reported_from_any_roster() {
-        let folder = tempfile::tempdir().unwrap();
-        let files = ["first.csv", "second.csv"].map(|name| folder.path().join(name));
-        std::fs::write(&files[0], "Name,Email\nAda,ada@x.org\n").unwrap();
-        std::fs::write(&files[1], "Name,Email\nBob,bob@x.org\nCleo,\n").unwrap();
-        let merged = roster(&files, &TimeZone::UTC).unwrap().unwrap();
-        assert_eq!(merged.left_aside, ["line 3 (`Cleo`) has no id"]);
+        let first = "Name,Email\nAda,ada@x.org\n";
+        let roster = merged(&[first, "Name,Email\nBob,bob@x.org\nCleo,\n"]).unwrap();
+        assert_eq!(roster.left_aside, ["line 3 (`Cleo`) has no id"]);
     }
 
     #[test]
     fn members_who_share_a_folder_stay_two_students() {
-        let folder = tempfile::tempdir().unwrap();
-        let path = folder.path().join("list.csv");
         let list = "Name,Email,Folder\nAda,ada@x.org,team1\nBob,bob@x.org,team1\n";
-        std::fs::write(&path, list).unwrap();
-        let merged = roster(&[path.clone(), path], &TimeZone::UTC)
-            .unwrap()
-            .unwrap();
-        let names: Vec<&str> = merged
-            .people
-            .iter()
-            .map(|enrolled| enrolled.person.name.as_str())
-            .collect();
+        let people = merged(&[list, list]).unwrap().people;
+        let names: Vec<_> = people.iter().map(|row| &row.person.name).collect();
         assert_eq!(names, ["Ada", "Bob"]);
     }
 }

@@ -177,9 +177,8 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
 
 /// Resolves `names` to packages, without duplicates.
 fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, SimulationError> {
-    let written = || course.written().into_iter().map(str::to_owned).collect();
     if names.is_empty() {
-        return Ok(written());
+        return Ok(course.written().into_iter().map(str::to_owned).collect());
     }
     let mut packages: Vec<String> = Vec::new();
     for name in names {

@@ -32,6 +32,20 @@ pub struct Standings {
     pub changes: Vec<Change>,
 }
 
+impl Standings {
+    /// Returns the students who have a correction, with or without an attempt.
+    pub(crate) fn corrections(&self) -> impl Iterator<Item = (&Student, &Correction)> {
+        let entries = self
+            .entries
+            .iter()
+            .map(|it| (&it.student, &it.standing.correction));
+        let absent = self.absent.iter().map(|it| (&it.student, &it.correction));
+        entries
+            .chain(absent)
+            .filter_map(|(student, correction)| Some((student, correction.as_ref()?)))
+    }
+}
+
 /// One student in one exercise.
 #[derive(Debug, Clone)]
 pub struct Entry {
@@ -95,13 +109,8 @@ pub fn standings(
     rules: &Rules,
     exercises: &[Exercise],
 ) -> Result<Vec<Standings>, GradebookError> {
-    let standings = compute(
-        gradebook,
-        rules,
-        exercises,
-        Detail::Reports,
-        &BTreeSet::new(),
-    )?;
+    let excused = BTreeSet::new();
+    let standings = compute(gradebook, rules, exercises, Detail::Reports, &excused)?;
     record_points(gradebook, standings)
 }
 
@@ -111,10 +120,9 @@ fn record_points(
     mut standings: Vec<Standings>,
 ) -> Result<Vec<Standings>, GradebookError> {
     for results in &mut standings {
-        let corrected = results.absent.iter().filter_map(|absent| {
-            let correction = absent.correction.as_ref()?;
-            Some((absent.student.key, correction.points))
-        });
+        let corrected = results
+            .corrections()
+            .map(|(student, correction)| (student.key, correction.points));
         let points = results
             .entries
             .iter()
@@ -304,10 +312,7 @@ fn entries(
 
         let enrolment = enrolments.get(&student.key);
         share_extension(&mut attempts, enrolment);
-        let groups = attempts
-            .iter()
-            .filter_map(|attempt| attempt.group.as_deref());
-        let conditions = deadlines.conditions(&exercise.name, student, enrolment, groups);
+        let conditions = deadlines.conditions(&exercise.name, student, enrolment, &attempts);
         if let Some(standing) = standing(&attempts, &conditions, corrections.get(&student.key)) {
             entries.push(Entry {
                 student: student.clone(),

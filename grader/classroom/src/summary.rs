@@ -295,9 +295,8 @@ fn submitted_nothing(run: &Run, standings: &[Standings], concerns: &Concerns) ->
     let entries = standings.iter().flat_map(|results| &results.entries);
     let others = concerns.other_version.iter().map(|(student, ..)| student);
     let students = entries.map(|entry| &entry.student).chain(others);
-    let ids = students.flat_map(|student| &student.person.ids);
-    let present: BTreeSet<&Id> = ids
-        .filter(|id| !id.kind.belongs_to_one_assignment())
+    let present: BTreeSet<&Id> = students
+        .flat_map(|student| student.person.lasting_ids())
         .collect();
     let has_earlier = |person: &Person| person.ids.iter().any(|id| present.contains(id));
     let missing = run.missing.iter().filter(|person| !has_earlier(person));
@@ -407,10 +406,7 @@ mod tests {
     #[test]
     fn quoted_text_is_shortened_and_escaped_but_advice_is_complete() {
         let advice = "check that the roster belongs to this assignment; ".repeat(8) + "then retry";
-        let person = Person {
-            name: "N".repeat(9_000),
-            ids: Vec::new(),
-        };
+        let person = Person::new(&"N".repeat(9_000), []);
         for quoted in ["Ada\n\u{1b}[2J", &display_name(&person), &person.name] {
             let lines = vec![format!("{quoted}: {advice}")];
             let text = attention(vec![Group {

@@ -9,7 +9,7 @@ use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
 use grader::report::junit;
-use grader::score::{Outcome, Points, Verdict};
+use grader::score::{Outcome, Points, StudentTests, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use platforms::grades::{self, Assignment, FillError, Flavour, Grade, Value};
@@ -195,13 +195,10 @@ impl<'a> GradesFile<'a> {
         let maximum = self
             .maximum
             .filter(|maximum| *maximum != self.scale.maximum)?;
-        Some(Note {
-            text: format!(
-                "The platform gives {maximum} points for `{}`, but the rules say {}",
-                self.standings.exercise.name, self.scale.maximum
-            ),
-            people: Vec::new(),
-        })
+        Some(Note::on_file(format!(
+            "The platform gives {maximum} points for `{}`, but the rules say {}",
+            self.standings.exercise.name, self.scale.maximum
+        )))
     }
 }
 
@@ -260,13 +257,8 @@ fn comment(entry: &Entry) -> String {
 /// Excel flavours use `zone`.
 #[must_use]
 pub fn csv(standings: &[Standings], flavour: Flavour, zone: &TimeZone) -> Vec<u8> {
-    csv_with(
-        standings,
-        &vec![BTreeMap::new(); standings.len()],
-        &BTreeSet::new(),
-        flavour,
-        zone,
-    )
+    let ungraded = vec![BTreeMap::new(); standings.len()];
+    csv_with(standings, &ungraded, &BTreeSet::new(), flavour, zone)
 }
 
 /// Works like [`csv()`], but distinguishes ungraded submissions from missing ones. If any student
@@ -284,13 +276,9 @@ pub fn csv_of_gradebook(
     let ungraded = standings
         .iter()
         .map(|results| gradebook.ungraded(&results.exercise.name));
-    Ok(csv_with(
-        standings,
-        &ungraded.collect::<Result<Vec<_>, _>>()?,
-        &gradebook.leavers()?,
-        flavour,
-        zone,
-    ))
+    let ungraded: Vec<_> = ungraded.collect::<Result<_, _>>()?;
+    let leavers = gradebook.leavers()?;
+    Ok(csv_with(standings, &ungraded, &leavers, flavour, zone))
 }
 
 /// Formats the grades as CSV. `ungraded` has a map for each of the `standings`.
@@ -334,44 +322,37 @@ fn csv_with(
         .chain(has_leavers.then_some("on the roster"))
         .collect();
 
-    let rows = standings.iter().flat_map(|results| {
-        results.entries.iter().map(move |entry| {
-            let tests = entry.standing.attempt.verdict.student_tests;
-            (graded_row(results, entry, &time), tests, entry.student.key)
-        })
-    });
-    let absent = standings
-        .iter()
-        .zip(ungraded)
-        .flat_map(|(results, ungraded)| {
-            results.absent.iter().map(move |absent| {
-                let reason = ungraded.get(&absent.student.key).copied();
-                (
-                    absent_row(results, absent, reason),
-                    None,
-                    absent.student.key,
-                )
-            })
-        });
-    let rows = rows.chain(absent).map(|(mut row, tests, student)| {
+    let mut rows = Vec::new();
+    let mut add = |mut row: Vec<Value>, tests: Option<StudentTests>, student: &Student| {
         if has_tests {
             row.push(tests.map(|tests| f64::from(tests.score)).into());
         }
         if has_leavers {
-            let is_listed = if leavers.contains(&student) {
-                "no"
-            } else {
-                "yes"
-            };
-            row.push(is_listed.into());
+            row.push(yes_or_no(!leavers.contains(&student.key)));
         }
-        row
-    });
+        rows.push(row);
+    };
+    for results in standings {
+        for entry in &results.entries {
+            let tests = entry.standing.attempt.verdict.student_tests;
+            add(graded_row(results, entry, &time), tests, &entry.student);
+        }
+    }
+    for (results, ungraded) in standings.iter().zip(ungraded) {
+        for absent in &results.absent {
+            let reason = ungraded.get(&absent.student.key).copied();
+            add(absent_row(results, absent, reason), None, &absent.student);
+        }
+    }
     grades::csv(&columns, rows, flavour)
 }
 
+fn yes_or_no(is_true: bool) -> Value {
+    if is_true { "yes" } else { "no" }.into()
+}
+
 /// Returns the cells with a person's name and ids.
-pub(crate) fn identity_cells(person: &Person) -> Vec<Value> {
+fn identity_cells(person: &Person) -> Vec<Value> {
     let ids = IDS.iter().map(|(_, kind)| person.id(*kind));
     let ids = ids.map(|id| id.map(|id| id.text.clone()).into());
     [person.name.as_str().into()]
@@ -392,9 +373,7 @@ fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) 
         absent.grade.into(),
         standings.scale.maximum.into(),
         points.into(),
-        (!is_open)
-            .then_some(if absent.passed { "yes" } else { "no" })
-            .into(),
+        (!is_open).then_some(yes_or_no(absent.passed)).into(),
         reason.map_or("nothing handed in", Ungraded::outcome).into(),
         0.0.into(),
         Value::Nothing,
@@ -424,7 +403,7 @@ fn graded_row(
         entry.grade.into(),
         standings.scale.maximum.into(),
         f64::from(standing.points).into(),
-        if standing.passed { "yes" } else { "no" }.into(),
+        yes_or_no(standing.passed),
         outcome_name(verdict).into(),
         (standing.attempts as f64).into(),
         standing.attempt.handed_in_at.map(time).into(),

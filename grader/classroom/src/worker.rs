@@ -266,7 +266,8 @@ impl<'a> Worker<'a> {
         }
 
         // Wait for any worker that is grading identical sources, and then try the cache.
-        let _turn = self.context.in_flight.take(&fingerprint);
+        let lock = self.context.in_flight.lock_for(&fingerprint);
+        let _turn = lock.lock().unwrap_or_else(PoisonError::into_inner);
         let key_with_limit = self.key_with_limit(&fingerprint);
         for fingerprint in [&fingerprint, &key_with_limit] {
             if let Some(verdict) = self.gradebook().result(fingerprint)? {

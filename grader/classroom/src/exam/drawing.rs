@@ -96,6 +96,7 @@ fn states(nodes: &[&Node]) -> Vec<String> {
     groups.collect()
 }
 
+#[derive(Default)]
 struct Canvas {
     parts: Vec<Markup>,
     rows: Vec<Markup>,
@@ -150,11 +151,7 @@ fn draw(trace: &Trace, steps: usize, asked: Option<usize>) -> Drawing {
         [(left, number), (left + 22, event), (middle, reaction)]
     };
 
-    let mut canvas = Canvas {
-        parts: Vec::new(),
-        rows: Vec::new(),
-        bottom: 0,
-    };
+    let mut canvas = Canvas::default();
     canvas.add_row(
         "head",
         &cells(String::new(), "Event".into(), REACTION.into()),

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use grader::authoring::exam::{Pool, Scope};
+use platforms::note::list;
 use platforms::person::Person;
 
 use super::deal::{self, Sheet};
@@ -176,16 +177,10 @@ impl Edition<'_> {
             .collect();
         let mut notes = Vec::new();
         if !unclaimed.is_empty() {
-            let (named, others) = unclaimed.split_at(unclaimed.len().min(MAX_NAMES));
-            let named: Vec<_> = named.iter().map(|entry| entry.label.as_str()).collect();
-            let others = match others.len() {
-                0 => String::new(),
-                count => format!(" and {count} more"),
-            };
+            let labels = unclaimed.iter().map(|entry| entry.label.clone());
             notes.push(format!(
-                "these students are not in the roster, but their sheets and keys were kept: \
-                 {}{others}",
-                named.join(", ")
+                "these students are not in the roster, but their sheets and keys were kept: {}",
+                list(labels, MAX_NAMES)
             ));
         }
         for student in latecomers {

@@ -213,22 +213,12 @@ impl Printed {
         // Match the id on the sheet first, and fall back to any lasting id.
         let mut indices: Vec<Option<usize>> = students
             .iter()
-            .map(|student| {
-                take_first(
-                    by_main_id
-                        .get(main_id(student))
-                        .into_iter()
-                        .collect::<Vec<_>>(),
-                )
-            })
+            .map(|student| take_first(by_main_id.get(main_id(student)).into_iter().collect()))
             .collect();
         for (student, index) in students.iter().zip(&mut indices) {
-            let lasting = student
-                .ids
-                .iter()
-                .filter(|id| !id.kind.belongs_to_one_assignment());
-            let found =
-                lasting.flat_map(|id| [by_main_id.get(&*id.text), by_listed_id.get(&*id.text)]);
+            let found = student
+                .lasting_ids()
+                .flat_map(|id| [by_main_id.get(&*id.text), by_listed_id.get(&*id.text)]);
             *index = index.or_else(|| take_first(found.flatten().collect()));
         }
         indices

@@ -68,6 +68,18 @@ fn students(numbers: impl Iterator<Item = usize>) -> Vec<Person> {
     numbers.map(student).collect()
 }
 
+/// Returns an exam for the students of the released files, who are known only by their addresses.
+fn released_exam(numbers: &[usize]) -> Exam {
+    let student = |number| {
+        let email = format!("s00{number}@example.org");
+        Person::new(
+            &format!("Student Example00{number}"),
+            [(IdKind::Email, &*email)],
+        )
+    };
+    exam(numbers.iter().map(student).collect())
+}
+
 /// Reads a folder with these sheets and this key. An empty text means that the file is missing.
 fn read(texts: [&str; 2]) -> Result<Printed, String> {
     let folder = tempfile::tempdir().unwrap();
@@ -165,31 +177,18 @@ fn a_printed_sheet_stays_when_the_roster_or_the_course_changes() {
     );
     assert!(new.notes[1].contains("under another id"), "{:?}", new.notes);
 
-    let refusal = edit(
-        &exam(students(10..40)),
-        [&old.sheets, &old.key],
-        "other",
-        pool(5, 6),
-    );
+    let class = exam(students(10..40));
+    let refusal = edit(&class, [&old.sheets, &old.key], "other", pool(5, 6));
     assert!(matches!(refusal, Err(ExamError::OtherExam)));
 }
 
 #[test]
 fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
-    let student = |number| Person {
-        name: format!("Student Example00{number}"),
-        ids: vec![Id::new(IdKind::Email, &format!("s00{number}@example.org"))],
-    };
-    let same = edit(
-        &exam([3, 1, 2].map(student).into()),
-        RELEASED,
-        "autumn",
-        Pool::default(),
-    )
-    .unwrap();
+    let class = released_exam(&[3, 1, 2]);
+    let same = edit(&class, RELEASED, "autumn", Pool::default()).unwrap();
     assert_eq!([&*same.sheets, &*same.key], RELEASED);
 
-    let mut more = exam([4, 2].map(student).into());
+    let mut more = released_exam(&[4, 2]);
     more.submissions = vec![Err("ill".to_owned()), Err("away".to_owned())];
     let new = edit(&more, RELEASED, "autumn", pool(2, 6)).unwrap();
     assert!(
@@ -211,16 +210,12 @@ fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
 #[test]
 fn an_exam_whose_key_lists_ids_knows_its_students_by_any_of_them() {
     // The sheets have their student numbers.
-    let student = |number| Person {
-        name: format!("Student Example00{number}"),
-        ids: vec![Id::new(IdKind::Email, &format!("s00{number}@example.org"))],
-    };
     for files in [RELEASED_WITH_IDS, RELEASED_WITH_LONG_CODES] {
-        let class = exam([2, 1].map(student).into());
+        let class = released_exam(&[2, 1]);
         let same = edit(&class, files, "autumn", Pool::default()).unwrap();
         assert_eq!([&*same.sheets, &*same.key], files);
 
-        let class = exam([3, 2, 1].map(student).into());
+        let class = released_exam(&[3, 2, 1]);
         let more = edit(&class, files, "autumn", pool(2, 6)).unwrap();
         assert_eq!((more.kept, more.added), (2, 1));
         assert_eq!(sections(&more.sheets)[..2], sections(files[0]));
@@ -246,14 +241,8 @@ fn a_lost_file_is_written_again_only_with_the_same_runs() {
     let mut revised = pool(2, 6);
     revised.open_questions.clear();
     let restored = edit(&class, [&old.sheets, ""], "s", revised).unwrap();
-    assert_eq!(
-        restored
-            .notes
-            .iter()
-            .filter(|note| note.contains("question 3"))
-            .count(),
-        7
-    );
+    let notes = restored.notes.iter();
+    assert_eq!(notes.filter(|note| note.contains("question 3")).count(), 7);
     let refusal = edit(&class, [&old.sheets, ""], "s", pool(2, 7));
     assert!(matches!(refusal, Err(ExamError::OtherExam)));
 }

@@ -13,7 +13,7 @@ use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 
 use super::stamp::{self, Audience, digest};
-use super::{MARKDOWN, PAGE, member_label, note_on, unstamped};
+use super::{MARKDOWN, PAGE, member_label, unstamped};
 
 /// The first release's suffix for Moodle folders, which it named after students even in team
 /// assignments.
@@ -119,23 +119,21 @@ impl Earlier {
     pub(super) fn notes(self) -> Vec<Note> {
         let mut notes = Vec::new();
         if self.removed > 0 {
-            notes.push(Note {
-                text: format!(
-                    "Removed earlier feedback that this run wrote again under another name ({})",
-                    self.removed
-                ),
-                people: Vec::new(),
-            });
+            notes.push(Note::on_file(format!(
+                "Removed earlier feedback that this run wrote again under another name ({})",
+                self.removed
+            )));
         }
         let unknown = self.found.into_iter().filter(|(_, found)| !found.has_stamp);
         let text = "These students now have two feedback folders or files, because their earlier \
                     feedback was edited or has other files beside it; remove the earlier one \
                     before you upload";
-        notes.extend(note_on(self.kept, text));
+        Note::add(&mut notes, text, self.kept);
         let text = "This run has not replaced the following feedback from an earlier version of \
                     Splitbrain; remove it if the same students have newer feedback under another \
                     name";
-        notes.extend(note_on(unknown.map(|(prefix, _)| prefix).collect(), text));
+        let unknown = unknown.map(|(prefix, _)| prefix);
+        Note::add(&mut notes, text, unknown.collect());
         notes
     }
 

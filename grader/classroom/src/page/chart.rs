@@ -147,22 +147,14 @@ fn alt_text(bars: &[Bar; BARS], scale: Scale) -> String {
 
 #[cfg(test)]
 mod tests {
-    use grader::score::Outcome;
-
     use super::{Bar, bars, distribution, step};
     use crate::page::{HandIn, Scale};
 
     fn submission(points: Option<f64>, passed: bool) -> HandIn {
         HandIn {
-            student: "ada".into(),
             points,
-            outcome: Some(Outcome::Graded),
             passed,
-            late: None,
-            correction: None,
-            remarks: Vec::new(),
-            seconds: 1.0,
-            report: String::new(),
+            ..HandIn::without_verdict("ada".into())
         }
     }
 

@@ -91,6 +91,23 @@ pub struct HandIn {
     pub report: String,
 }
 
+impl HandIn {
+    /// Creates a submission without a verdict, by the student with this key.
+    pub(crate) fn without_verdict(student: String) -> Self {
+        Self {
+            student,
+            points: None,
+            outcome: None,
+            passed: false,
+            late: None,
+            correction: None,
+            remarks: Vec::new(),
+            seconds: 0.0,
+            report: String::new(),
+        }
+    }
+}
+
 /// Points that an instructor changed.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Correction {

@@ -56,7 +56,7 @@ struct Finder<'a> {
 }
 
 impl Finder<'_> {
-    fn add(&mut self, signature: &syn::Signature, whole: Range<usize>, body: Range<usize>) {
+    fn add(&mut self, signature: &syn::Signature, whole: &impl Spanned, body: &syn::Block) {
         // `todo!()` can break the build in a `const fn`, or in one that returns `impl Trait`.
         let output = &self.text[signature.output.span().byte_range()];
         if signature.constness.is_some() || output.contains("impl ") {
@@ -66,8 +66,8 @@ impl Finder<'_> {
             file: self.file.to_owned(),
             owner: self.owner.clone(),
             name: signature.ident.to_string(),
-            whole,
-            body,
+            whole: whole.span().byte_range(),
+            body: body.span().byte_range(),
             in_trait_impl: self.in_trait_impl,
         });
     }
@@ -91,15 +91,11 @@ impl<'ast> Visit<'ast> for Finder<'_> {
 
     // Neither visitor recurses, so nested functions count as part of the enclosing body.
     fn visit_impl_item_fn(&mut self, item: &'ast syn::ImplItemFn) {
-        let whole = item.span().byte_range();
-        let body = item.block.span().byte_range();
-        self.add(&item.sig, whole, body);
+        self.add(&item.sig, item, &item.block);
     }
 
     fn visit_item_fn(&mut self, item: &'ast syn::ItemFn) {
-        let whole = item.span().byte_range();
-        let body = item.block.span().byte_range();
-        self.add(&item.sig, whole, body);
+        self.add(&item.sig, item, &item.block);
     }
 }
 

@@ -127,13 +127,6 @@ impl<'a> Generator<'a> {
     }
 
     fn work(&self, kind: Kind, turn: usize, random: &mut Random) -> Option<Work> {
-        let material = &self.material;
-        let mutants = |hangs: bool| {
-            material
-                .mutants
-                .iter()
-                .filter(move |mutant| mutant.hangs == hangs)
-        };
         match kind {
             Kind::Nothing => Some(Work {
                 detail: None,
@@ -141,12 +134,12 @@ impl<'a> Generator<'a> {
                 answer: Answer::NothingHandedIn,
             }),
             Kind::Reference | Kind::Mishap => Some(self.reference()),
-            Kind::Mutant => self.random_mutant(mutants(false).collect(), random),
+            Kind::Mutant => self.random_mutant(|mutant| !mutant.hangs, random),
             Kind::EndlessLoop => self
-                .random_mutant(mutants(true).collect(), random)
+                .random_mutant(|mutant| mutant.hangs, random)
                 .or_else(|| self.hanging(random)),
             Kind::Unfinished => self.unfinished(random),
-            Kind::Starter => material.starter().map(|files| Work {
+            Kind::Starter => self.material.starter().map(|files| Work {
                 detail: None,
                 files: files.clone(),
                 answer: self.at_most(Points::ZERO),
@@ -172,7 +165,8 @@ impl<'a> Generator<'a> {
         Answer::at_most(points, self.material.spec.passing_score)
     }
 
-    fn random_mutant(&self, mutants: Vec<&Mutant>, random: &mut Random) -> Option<Work> {
+    fn random_mutant(&self, is_wanted: fn(&&Mutant) -> bool, random: &mut Random) -> Option<Work> {
+        let mutants: Vec<&Mutant> = self.material.mutants.iter().filter(is_wanted).collect();
         if mutants.is_empty() {
             return None;
         }

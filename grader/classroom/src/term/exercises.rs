@@ -175,12 +175,9 @@ impl<'a> Exercises<'a> {
         let mut attempts = attempts.cloned().unwrap_or_default();
         let enrolment = graded.enrolments.get(&student.key);
         share_extension(&mut attempts, enrolment);
-        let groups = attempts
-            .iter()
-            .filter_map(|attempt| attempt.group.as_deref());
         Work {
             exercise: graded.name,
-            conditions: (self.deadlines).conditions(graded.name, student, enrolment, groups),
+            conditions: (self.deadlines).conditions(graded.name, student, enrolment, &attempts),
             correction: graded.corrections.get(&student.key),
             attempts,
         }

@@ -153,13 +153,10 @@ impl Term<'_> {
     pub fn notes_on_table(&self) -> Vec<Note> {
         let mut notes = Vec::new();
         if self.rows.iter().any(|row| row.lowered_mark().is_some()) {
-            notes.push(Note {
-                text: format!(
-                    "Import the column `{PLATFORM_MARK}`. If you imported `mark`, students who \
-                     missed an `at-least` requirement would appear to have passed"
-                ),
-                people: Vec::new(),
-            });
+            notes.push(Note::on_file(format!(
+                "Import the column `{PLATFORM_MARK}`. If you imported `mark`, students who \
+                 missed an `at-least` requirement would appear to have passed"
+            )));
         }
 
         let people = || self.rows.iter().map(|row| &row.student.person);

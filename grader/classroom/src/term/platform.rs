@@ -23,8 +23,7 @@ impl OnPlatform {
         let records = gradebook.upload_records(exercise)?;
         let mut by_id = HashMap::new();
         for kept in records.values().filter_map(Record::kept) {
-            let ids = kept.person.ids.iter();
-            for id in ids.filter(|id| !id.kind.belongs_to_one_assignment()) {
+            for id in kept.person.lasting_ids() {
                 by_id.entry(id.clone()).or_insert_with(|| kept.clone());
             }
         }

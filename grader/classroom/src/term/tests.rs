@@ -105,15 +105,8 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     let (mut gradebook, course, folder) = open(include_str!("tests/gradebook.sql"));
     let rules_path = files.join("class.toml");
     let rules = Rules::read(&rules_path).unwrap();
-    let term = Term::new(
-        &mut gradebook,
-        &course,
-        &rules,
-        &rules_path,
-        &[],
-        Contradiction::Ask,
-    )
-    .unwrap();
+    let ask = Contradiction::Ask;
+    let term = Term::new(&mut gradebook, &course, &rules, &rules_path, &[], ask).unwrap();
     assert!(term.is_complete());
     let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
     let rows: Vec<&str> = table.lines().collect();
@@ -142,25 +135,6 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
         .unwrap();
     let expected = export.replace(",91", ",87").replace(",55", ",49");
     assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
-}
-
-#[test]
-fn settings_that_match_nothing_in_the_gradebook_or_the_course_are_reported() {
-    let sql = include_str!("tests/format-4/gradebook.sql");
-    let (gradebook, course, _folder) = open(&format!("{sql} UPDATE attempt SET label = 'ada';"));
-    for (text, expected) in [
-        ("choose = { ada = 'v2', adda = 'v2' }", "is called `adda`"),
-        ("final.groups = [{ items = ['quorun'] }]", "names `quorun`"),
-        (
-            "final.groups = [{ items = ['quorum'] }]\n\
-             final.excused = [{ student = 'zoe', from = ['quorum'] }]",
-            "has the id `zoe`",
-        ),
-    ] {
-        let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
-        let lines = crate::settings::ineffective_settings(&gradebook, &rules, &course).unwrap();
-        assert!(lines.len() == 1 && lines[0].contains(expected), "{lines:?}");
-    }
 }
 
 #[test]

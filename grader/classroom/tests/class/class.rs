@@ -1,89 +1,214 @@
-//! A simulated class for a copy of the tiny course.
+//! A class that takes a copy of the tiny course.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex};
 
-use classroom::simulation::{self, Expectations, Plan, Platform};
-use classroom::{Order, Part, Run, Standings};
-use gradebook::{Gradebook, Rules};
+use classroom::simulation::{self, Expectations, ExpectedHandIn, Plan, Platform};
+use classroom::{Order, Part, Run, Standings, summary, tables, write_feedback};
+use gradebook::{Correction, Gradebook, Rules};
 use grader::compile::Recipe;
 use grader::course::Course;
 use grader::grade::Options;
 use grader::sandbox::Profile;
-use test_support::files::copy_texts;
+use grader::score::Verdict;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use platforms::grades::Flavour;
+use platforms::table::Table;
+use tempfile::TempDir;
+use test_support::files::{copy_texts, write};
 
 /// The exercise of the tiny course.
-pub const EXERCISE: &str = "quorum";
+const EXERCISE: &str = "quorum";
 const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/gate/course");
-const STUDENTS: usize = 16;
+pub const GRADEBOOK: &str = "class.db";
+pub const SIMULATED_ROSTER: &str = "simulated/quorum.csv";
 
-/// A course and a class in a folder of their own.
+/// A folder with the `course`, the download `hand-ins` and the gradebook.
 pub struct Class {
-    folder: tempfile::TempDir,
-    pub expected: Expectations,
+    folder: TempDir,
+    pub rules: Rules,
+}
+
+/// The outputs of a run.
+pub struct Graded {
+    pub run: Run,
+    pub standings: Vec<Standings>,
+    pub summary: String,
+    pub table: Table,
+    /// The Markdown files by their folders.
+    pub feedback: BTreeMap<String, String>,
+}
+
+/// What a student hands in.
+#[derive(Clone, Copy)]
+pub enum Version {
+    /// 100 points.
+    Right,
+    /// Wrongly treats two of four nodes as a majority.
+    Worse,
 }
 
 impl Class {
-    /// Generates a class on Moodle from `seed`.
-    pub fn invented(seed: u64) -> Self {
-        Self::on(Platform::Moodle, seed)
+    /// Creates a class whose gradebook has the results of both [`Version`]s, so that these are
+    /// compiled only once.
+    pub fn new(rules: &str) -> Self {
+        static GRADED: LazyLock<Class> = LazyLock::new(|| {
+            let class = Class::without_results();
+            class.hand_in("right", Version::Right);
+            class.hand_in("worse", Version::Worse);
+            class.grade(&[]);
+            class
+        });
+        let mut class = Self::without_results();
+        class.rules = Rules::parse(rules, Path::new("class.toml")).unwrap();
+        let known = GRADED.gradebook();
+        class.gradebook().take_results_of(&known).unwrap();
+        class
     }
 
-    pub fn on(platform: Platform, seed: u64) -> Self {
-        println!("class of seed {seed} on {platform:?}");
-        let folder = tempfile::tempdir().expect("there is room");
+    pub fn without_results() -> Self {
+        let folder = tempfile::tempdir().unwrap();
         copy_course(folder.path());
+        std::fs::create_dir(folder.path().join("hand-ins")).unwrap();
+        let rules = Rules::default();
+        Self { folder, rules }
+    }
+
+    /// Generates a class from `seed`, and returns it with the results that it should get.
+    pub fn simulated(platform: Platform, seed: u64) -> (Self, Vec<ExpectedHandIn>) {
+        println!("class of seed {seed} on {platform:?}");
+        let class = Self::without_results();
         let plan = Plan {
-            students: STUDENTS,
+            students: 16,
             seed,
             platform,
             exercises: Vec::new(),
             zip: false,
         };
-        let to = folder.path().join("class");
-        let course = Course::find(&folder.path().join("course")).expect("it is a course");
-        simulation::write(&course, &plan, &to).expect("a class can be written");
-        let expected = Expectations::read(&to).expect("it was just written");
-        Self { folder, expected }
+        let to = class.path("simulated");
+        simulation::write(&class.course(), &plan, &to).unwrap();
+        std::fs::rename(to.join(EXERCISE), class.path("hand-ins")).unwrap();
+        let mut expected = Expectations::read(&to).unwrap();
+        (class, expected.exercises.remove(0).hand_ins)
     }
 
-    pub fn at(&self, inner: &str) -> PathBuf {
+    pub fn course(&self) -> Course {
+        Course::find(&self.path("course")).unwrap()
+    }
+
+    pub fn gradebook(&self) -> Gradebook {
+        Gradebook::open(&self.path(GRADEBOOK)).unwrap()
+    }
+
+    pub fn path(&self, inner: &str) -> PathBuf {
         self.folder.path().join(inner)
     }
 
-    /// Grades the class into the gradebook called `book`.
-    pub fn grade(&self, book: &str) -> (Run, Vec<Standings>) {
-        self.grade_by(book, &Rules::default())
+    pub fn read(&self, file: &str) -> String {
+        std::fs::read_to_string(self.path(file)).expect(file)
     }
 
-    pub fn grade_by(&self, book: &str, rules: &Rules) -> (Run, Vec<Standings>) {
-        grade(self.folder.path(), book, rules)
+    pub fn write(&self, file: &str, text: &str) {
+        write(&self.path(file), text);
+    }
+
+    pub fn replace_in(&self, file: &str, from: &str, to: &str) {
+        let text = self.read(file);
+        assert!(text.contains(from), "{file} has no `{from}`");
+        self.write(file, &text.replace(from, to));
+    }
+
+    /// Puts a solution into the folder `name` of the download.
+    pub fn hand_in(&self, name: &str, version: Version) {
+        for file in ["lib.rs", "nodes.rs", "votes.rs"] {
+            let text = self.read(&format!("course/crates/{EXERCISE}/src/{file}"));
+            let text = match version {
+                Version::Right => text,
+                Version::Worse => text.replace("nodes / 2 + 1", "nodes.div_ceil(2)"),
+            };
+            self.write(&format!("hand-ins/{name}/{EXERCISE}/src/{file}"), &text);
+        }
+    }
+
+    /// Removes the folder `name` from the download.
+    pub fn remove(&self, name: &str) {
+        std::fs::remove_dir_all(self.path("hand-ins").join(name)).unwrap();
+    }
+
+    /// Gives the student with this id points by hand.
+    pub fn correct(&self, id: &str, points: f64, reason: &str) {
+        let mut book = self.gradebook();
+        let student = book.student(id).unwrap();
+        let correction = Correction {
+            points: points.into(),
+            reason: reason.to_owned(),
+            made_at: Timestamp::UNIX_EPOCH,
+        };
+        book.correct(student.key, EXERCISE, &correction).unwrap();
+    }
+
+    /// Grades the class with rosters that have these contents.
+    pub fn grade(&self, lists: &[&str]) -> Graded {
+        let mut files = Vec::new();
+        for (number, text) in lists.iter().enumerate() {
+            let name = format!("list{number}.csv");
+            self.write(&name, text);
+            files.push(self.path(&name));
+        }
+        let (run, standings) = grade(self.folder.path(), &files, GRADEBOOK, &self.rules);
+        let feedback = tempfile::tempdir().unwrap();
+        write_feedback(&run, &standings, &files, feedback.path()).unwrap();
+        let table = tables::csv(&standings, Flavour::Plain, &TimeZone::UTC);
+        Graded {
+            summary: summary(&run, &standings, &standings, std::time::Duration::ZERO),
+            table: Table::from_bytes(&table).unwrap(),
+            feedback: read_feedback(feedback.path()),
+            run,
+            standings,
+        }
+    }
+
+    pub fn grade_simulated(&self) -> Graded {
+        self.grade(&[&self.read(SIMULATED_ROSTER)])
     }
 }
 
-/// Replaces `from` by `to` in a file.
-pub fn replace_in(path: &Path, from: &str, to: &str) {
-    let text = std::fs::read_to_string(path).expect("the course has it");
-    assert!(text.contains(from), "{} has no `{from}`", path.display());
-    std::fs::write(path, text.replace(from, to)).expect("it can be written");
+impl Graded {
+    /// The cell of a student's row; nothing if there is no such row.
+    pub fn cell(&self, name: &str, column: &str) -> Option<&str> {
+        let column = self.table.column(&[column]).expect("the table has it");
+        let row = self.table.rows().find(|row| &row[0] == name)?;
+        Some(self.table.cell(row.position(), column))
+    }
+
+    /// A student's points of 100, as the table has them.
+    pub fn points(&self, name: &str) -> Option<&str> {
+        self.cell(name, "points of 100")
+    }
+
+    /// Returns the verdicts that count, in the order of the students' names.
+    pub fn verdicts(&self) -> impl Iterator<Item = &Verdict> {
+        let entries = self.standings[0].entries.iter();
+        entries.map(|entry| &entry.standing.attempt.verdict)
+    }
 }
 
-/// Works like [`Class::grade`], but needs only the folder, so that a child process can call it.
-pub fn grade(folder: &Path, book: &str, rules: &Rules) -> (Run, Vec<Standings>) {
-    let roster = folder.join("class").join(format!("{EXERCISE}.csv"));
-    grade_with(
-        folder,
-        &folder.join("class").join(EXERCISE),
-        &[roster],
-        book,
-        rules,
-    )
+fn read_feedback(folder: &Path) -> BTreeMap<String, String> {
+    let folders = std::fs::read_dir(folder).expect("it was written").flatten();
+    let folders = folders.filter(|entry| entry.path().is_dir());
+    let files = folders.map(|folder| {
+        let text = std::fs::read_to_string(folder.path().join("feedback.md"));
+        let name = folder.file_name().to_string_lossy().into_owned();
+        (name, text.expect("each folder has one"))
+    });
+    files.collect()
 }
 
-/// Grades the submissions in `class` with the course and the gradebook in `folder`.
-pub fn grade_with(
+/// Grades the class in `folder`. It needs no [`Class`], so that a child process can call it.
+pub fn grade(
     folder: &Path,
-    class: &Path,
     rosters: &[PathBuf],
     book: &str,
     rules: &Rules,
@@ -92,7 +217,7 @@ pub fn grade_with(
     let order = Order {
         course: &course,
         exercises: &[EXERCISE.to_owned()],
-        class,
+        class: &folder.join("hand-ins"),
         rosters,
         trust_rosters: false,
         rules,
@@ -116,7 +241,7 @@ pub fn grade_with(
 }
 
 /// Copies the tiny course into `folder`. All copies share one recipe, so Cargo runs only once.
-pub fn copy_course(folder: &Path) {
+fn copy_course(folder: &Path) {
     static FIRST: LazyLock<Course> = LazyLock::new(|| {
         let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).expect("there is room");
         let course = course_in(&folder.keep());

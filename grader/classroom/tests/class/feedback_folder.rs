@@ -4,30 +4,24 @@ use std::fs;
 use std::path::Path;
 
 use classroom::write_feedback;
+use libtest_mimic::Trial;
 
-use crate::situation::{Situation, Version};
+use crate::class::{Class, Version};
+use crate::trials::trial;
 
-/// The tests of this module, with their names.
-pub const ALL: &[(&str, fn())] = &[
-    (
-        "feedback_of_earlier_releases_is_replaced_by_its_number",
-        earlier_releases,
-    ),
-    (
-        "feedback_follows_a_student_into_another_group",
-        changed_groups,
-    ),
-    ("feedback_follows_a_new_upload_to_canvas", new_upload),
-    (
-        "feedback_that_the_instructor_has_touched_is_kept_and_named",
-        touched,
-    ),
-];
+pub fn trials() -> Vec<Trial> {
+    vec![
+        trial(feedback_of_earlier_releases_is_replaced_by_its_number),
+        trial(feedback_follows_a_student_into_another_group),
+        trial(feedback_follows_a_new_upload_to_canvas),
+        trial(feedback_that_the_instructor_has_touched_is_kept_and_named),
+    ]
+}
 
 const FOLDER: &str = "feedback";
 
 /// Grades the class and writes its feedback. Returns the folder's entries and the notes.
-fn write(class: &Situation, lists: &[&str]) -> (Vec<String>, String) {
+fn write(class: &Class, lists: &[&str]) -> (Vec<String>, String) {
     let graded = class.grade(lists);
     let no_lists: [&Path; 0] = [];
     let folder = class.path(FOLDER);
@@ -41,22 +35,15 @@ fn write(class: &Situation, lists: &[&str]) -> (Vec<String>, String) {
 }
 
 /// Puts feedback on `exercise` as version 0.1.0 wrote it into the folder `name`.
-fn put_released(class: &Situation, name: &str, exercise: &str) {
-    let folder = class.path(FOLDER).join(name);
-    fs::create_dir_all(&folder).unwrap();
-    for (file, text) in [
-        ("feedback.md", include_str!("feedback-0.1.0/feedback.md")),
-        (
-            "feedback.html",
-            include_str!("feedback-0.1.0/feedback.html"),
-        ),
-    ] {
-        fs::write(folder.join(file), text.replace("quorum", exercise)).unwrap();
-    }
+fn put_released(class: &Class, name: &str, exercise: &str) {
+    let markdown = include_str!("feedback-0.1.0/feedback.md").replace("quorum", exercise);
+    let page = include_str!("feedback-0.1.0/feedback.html").replace("quorum", exercise);
+    class.write(&format!("{FOLDER}/{name}/feedback.md"), &markdown);
+    class.write(&format!("{FOLDER}/{name}/feedback.html"), &page);
 }
 
-fn earlier_releases() {
-    let class = Situation::new("");
+fn feedback_of_earlier_releases_is_replaced_by_its_number() {
+    let class = Class::new("");
     for folder in ["Ada New_11", "Bob Shown_13"] {
         class.hand_in(&format!("{folder}_assignsubmission_file"), Version::Right);
     }
@@ -82,7 +69,7 @@ fn earlier_releases() {
     assert!(notes.contains("another name: Di Elsewhere_15"), "{notes}");
 
     // The first release gave each member of a team a folder.
-    let class = Situation::new("");
+    let class = Class::new("");
     class.hand_in("Red_40_assignsubmission_file", Version::Right);
     put_released(&class, "Cy Test_14_assignsubmission_file", "quorum");
     let sheet = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,Last \
@@ -91,8 +78,8 @@ fn earlier_releases() {
     assert_eq!(folders, ["Red_40_assignsubmission_file_"]);
 }
 
-fn changed_groups() {
-    let class = Situation::new("");
+fn feedback_follows_a_student_into_another_group() {
+    let class = Class::new("");
     let list = |group: &str| {
         format!(
             "name,email,group\nAda,ada@example.org,{group}\nBob,bob@example.org,{group}\n\
@@ -116,8 +103,8 @@ fn changed_groups() {
     assert_eq!(folders, ["blue (Ada)", "blue (Bob Sample)", "grey"]);
 }
 
-fn new_upload() {
-    let class = Situation::new("");
+fn feedback_follows_a_new_upload_to_canvas() {
+    let class = Class::new("");
     for name in ["exampleada_812_99017", "exampleada_LATE_812_99500"] {
         let upload = class.path("hand-ins").join(format!("{name}_lib.rs"));
         fs::write(&upload, "pub fn unfinished( {}").unwrap();
@@ -127,31 +114,29 @@ fn new_upload() {
     }
 }
 
-fn touched() {
-    let class = Situation::new("");
+fn feedback_that_the_instructor_has_touched_is_kept_and_named() {
+    let class = Class::new("");
     let folder = |name: &str| format!("{name}_assignsubmission_file");
-    let file = |name: &str, file: &str| class.path(FOLDER).join(folder(name) + "_").join(file);
+    let file = |name: &str, file: &str| format!("{FOLDER}/{}_/{file}", folder(name));
+    let exists = |name, inner| class.path(&file(name, inner)).is_file();
     for name in ["Ada_11", "Bob_12", "Cy_13"] {
         class.hand_in(&folder(name), Version::Right);
     }
     write(&class, &[]);
-    let edited = fs::read_to_string(file("Ada_11", "feedback.md")).unwrap();
+    let edited = class.read(&file("Ada_11", "feedback.md"));
     let edited = edited.replacen("\n\n", "\n\nSee me.\n\n", 1);
-    fs::write(file("Ada_11", "feedback.md"), &edited).unwrap();
-    fs::write(file("Bob_12", "remarks.txt"), "Well done.").unwrap();
+    class.write(&file("Ada_11", "feedback.md"), &edited);
+    class.write(&file("Bob_12", "remarks.txt"), "Well done.");
     let copy = class.path(FOLDER).join("Cy, first round");
-    fs::rename(file("Cy_13", ""), &copy).unwrap();
+    fs::rename(class.path(&file("Cy_13", "")), &copy).unwrap();
     for name in ["Ada_11", "Bob_12", "Cy_13"] {
         class.remove(&folder(name));
         class.hand_in(&folder(&name.replace('_', " New_")), Version::Right);
     }
 
     let (_, notes) = write(&class, &[]);
-    assert_eq!(
-        fs::read_to_string(file("Ada_11", "feedback.md")).unwrap(),
-        edited
-    );
-    assert!(file("Bob_12", "remarks.txt").is_file() && !file("Bob_12", "feedback.md").exists());
+    assert_eq!(class.read(&file("Ada_11", "feedback.md")), edited);
+    assert!(exists("Bob_12", "remarks.txt") && !exists("Bob_12", "feedback.md"));
     assert!(copy.join("feedback.md").is_file());
     assert!(
         notes.contains("Ada_11") && notes.contains("Bob_12"),

@@ -1,47 +1,28 @@
 //! A class whose mistakes the mutants explain, or only resemble.
 
-use std::fs;
-use std::path::Path;
-
 use classroom::{Detail, Reports};
-use gradebook::{Gradebook, Rules};
+use gradebook::Rules;
 use grader::course::Course;
 use grader::report::{Format, Style, render};
 use grader::score::Verdict;
 
-use crate::class::{copy_course, grade_with, replace_in};
+use crate::class::Class;
 
 const HALF: &str = "Half of the nodes counts as a majority";
 const ALL: &str = "A decision needs the votes of all nodes";
 
-pub fn named_and_counted() {
-    let folder = tempfile::tempdir().expect("there is room");
-    let root = folder.path();
-    copy_course(root);
-    double_tests(&root.join("course"));
+pub fn known_mistakes_are_named_and_counted() {
+    let class = Class::without_results();
+    double_tests(&class);
     let hand_in = |student: &str, majority: &str, is_decided: &str| {
-        let src = root.join(format!("class/{student}/src"));
         let code = format!(
             "pub fn majority(nodes: usize) -> usize {{ {majority} }}\n\
              pub fn is_decided(votes: usize, nodes: usize) -> bool {{ {is_decided} }}\n"
         );
-        fs::create_dir_all(&src).expect("there is room");
-        fs::write(src.join("lib.rs"), code).expect("there is room");
+        class.write(&format!("hand-ins/{student}/src/lib.rs"), &code);
     };
-    let grade = || -> Vec<Verdict> {
-        let (_, standings) = grade_with(
-            root,
-            &root.join("class"),
-            &[],
-            "class.db",
-            &Rules::default(),
-        );
-        let entries = standings[0].entries.iter();
-        entries
-            .map(|entry| entry.standing.attempt.verdict.clone())
-            .collect()
-    };
-    let course = Course::find(&root.join("course")).expect("it is a course");
+    let grade = || -> Vec<Verdict> { class.grade(&[]).verdicts().cloned().collect() };
+    let course = class.course();
     hand_in("ada", "nodes / 2 + 1", "votes > nodes / 2");
     hand_in("bob", "todo!()", "votes > nodes / 2");
     grade();
@@ -59,19 +40,19 @@ pub fn named_and_counted() {
     assert!(has_run_mutants());
     in_every_format(&verdicts[2]);
 
-    let shown = page(root, &course);
+    let shown = page(&class, &course);
     let place = |text: &str| shown.find(text).expect(text);
     assert!(
         place(&format!("{HALF}</strong> (2 students)"))
             < place(&format!("{ALL}</strong> (1 student)"))
     );
     place("in 3 of 5 submissions");
-    assert!(!page(root, &course.with_diagnosis(false)).contains(HALF));
+    assert!(!page(&class, &course.with_diagnosis(false)).contains(HALF));
 
     // Stored symptoms do not outlive their mutant, and a mutant that does not compile costs no
     // point.
-    let mutant = root.join("course/crates/quorum/mutants/half-is-a-majority.patch");
-    replace_in(&mutant, "div_ceil", "missing");
+    let mutant = "course/crates/quorum/mutants/half-is-a-majority.patch";
+    class.replace_in(mutant, "div_ceil", "missing");
     hand_in("gus", "nodes - nodes / 2", "votes > nodes / 2");
     let gus = &grade()[6];
     assert_eq!(
@@ -82,18 +63,17 @@ pub fn named_and_counted() {
 
 /// Adds a second test for each mutant of the tiny course, because a diagnosis needs two failed
 /// tests.
-fn double_tests(course: &Path) {
+fn double_tests(class: &Class) {
     for (file, check) in [
         ("decisions", "is_decided(3, 5), true"),
         ("majorities", "majority(6), 4"),
     ] {
-        let tests = course.join(format!("crates/quorum/hidden/{file}.rs"));
-        let text = fs::read_to_string(&tests).expect("the course has it");
-        let text = format!("{text}#[test]\nfn larger() {{ assert_eq!({check}); }}\n");
-        fs::write(tests, text).expect("there is room");
+        let tests = format!("course/crates/quorum/hidden/{file}.rs");
+        let added = format!("#[test]\nfn larger() {{ assert_eq!({check}); }}\n");
+        class.write(&tests, &(class.read(&tests) + &added));
         let test = format!("\"{file}::");
         let larger = format!("\"{file}::larger\", ");
-        replace_in(&course.join("spec/quorum.json"), &test, &(larger + &test));
+        class.replace_in("course/spec/quorum.json", &test, &(larger + &test));
     }
 }
 
@@ -120,8 +100,8 @@ fn in_every_format(verdict: &Verdict) {
     }
 }
 
-fn page(root: &Path, course: &Course) -> String {
-    let mut book = Gradebook::open(&root.join("class.db")).expect("it was written");
+fn page(class: &Class, course: &Course) -> String {
+    let mut book = class.gradebook();
     let standings =
         classroom::all_standings_with(&mut book, &Rules::default(), course, Detail::Points);
     let reports = Reports {

@@ -10,8 +10,6 @@ mod known_mistakes;
 #[cfg(target_os = "linux")]
 mod simulated_verdicts;
 #[cfg(target_os = "linux")]
-mod situation;
-#[cfg(target_os = "linux")]
 mod situations;
 #[cfg(target_os = "linux")]
 mod student_tests;

@@ -2,19 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use classroom::simulation::{self, Answer, Expectations, Plan, Platform};
+use classroom::simulation::{Answer, Plan, Platform};
 use grader::grade::{Options, grade_all};
 use grader::sandbox;
 
 use crate::two_exercises::TwoExercises;
 
-pub fn as_expected() {
-    let wrong = wrong_expectations();
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-/// Describes each submission whose verdict differs from the expected one.
-fn wrong_expectations() -> Vec<String> {
+pub fn the_grader_says_what_is_expected_of_each_kind_of_work() {
     let course = TwoExercises::new();
     let plan = Plan {
         students: 160,
@@ -23,10 +17,7 @@ fn wrong_expectations() -> Vec<String> {
         exercises: vec!["quorum".to_owned()],
         zip: false,
     };
-    println!("seed {}", plan.seed);
-    let to = course.path("class");
-    simulation::write(&course.course(), &plan, &to).expect("the class can be written");
-    let class = Expectations::read(&to).expect("it can be read again");
+    let class = course.simulate(&plan, "class");
     let options = Options {
         profile: sandbox::probe().expect("a sandbox starts").strictest(),
         jobs: 1,
@@ -43,7 +34,7 @@ fn wrong_expectations() -> Vec<String> {
         if !seen.insert((hand_in.kind, hand_in.detail.clone())) {
             continue;
         }
-        let path = to.join("quorum").join(place);
+        let path = course.path("class/quorum").join(place);
         let verdicts = grade_all(&course.course(), &plan.exercises, Some(&path), &options);
         let error = match (&hand_in.answer, verdicts) {
             (Answer::Question { names }, Err(question)) => {
@@ -58,5 +49,5 @@ fn wrong_expectations() -> Vec<String> {
         wrong.extend(error);
     }
     assert!(seen.len() > 22, "only {} kinds of work", seen.len());
-    wrong
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

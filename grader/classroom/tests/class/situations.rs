@@ -1,57 +1,35 @@
 //! Situations that come up when grading a real class.
 
-use std::fmt::Write;
+use libtest_mimic::Trial;
 
-use crate::class::replace_in;
-use crate::situation::{Situation, Version};
+use crate::class::{Class, Version};
+use crate::trials::trial;
 
-/// The tests of this module, with their names.
-pub const ALL: &[(&str, fn())] = &[
-    (
-        "a_student_without_a_hand_in_has_a_row_and_can_be_corrected",
-        absent,
-    ),
-    (
-        "each_member_of_a_group_has_points_and_feedback_of_their_own",
-        group,
-    ),
-    (
-        "a_correction_in_team_work_reaches_no_other_team",
-        correction_in_team_work,
-    ),
-    ("an_extension_in_moodle_counts", extension_in_moodle),
-    (
-        "github_classrooms_times_decide_who_is_late",
-        github_classroom,
-    ),
-    (
-        "feedback_says_why_a_better_but_late_version_does_not_count",
-        late_version,
-    ),
-    ("points_from_earlier_tests_are_named", earlier_tests),
-    (
-        "of_200_students_ten_change_an_id_and_all_keep_their_own_points",
-        changed_ids,
-    ),
-];
+pub fn trials() -> Vec<Trial> {
+    vec![
+        trial(a_student_without_a_hand_in_has_a_row_and_can_be_corrected),
+        trial(each_member_of_a_group_has_points_and_feedback_of_their_own),
+        trial(a_correction_in_team_work_reaches_no_other_team),
+        trial(an_extension_in_moodle_counts),
+        trial(github_classrooms_times_decide_who_is_late),
+        trial(feedback_says_why_a_better_but_late_version_does_not_count),
+        trial(points_from_earlier_tests_are_named),
+        trial(of_200_students_ten_change_an_id_and_all_keep_their_own_points),
+    ]
+}
 
 /// In team work, Moodle reads the number in a folder's name as a team's.
-fn correction_in_team_work() {
-    let class = Situation::new("");
+fn a_correction_in_team_work_reaches_no_other_team() {
+    let class = Class::new("");
     class.hand_in("Red_12_assignsubmission_file", Version::Right);
-    let row = |number, name: &str, group: &str| {
-        format!("Participant {number},{name} Test,{name}@example.org,,{group},,100.00,Yes,-,-,\n")
-    };
-    let sheet =
-        "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,Grade can be changed,\
-                 Last modified (submission),Last modified (grade),Feedback comments\n"
-            .to_owned()
-            + &row(11, "Ada", "Red")
-            + &row(13, "Bob", "Red")
-            + &row(12, "Cy", "Grey");
-    class.grade(&[&sheet]);
+    let sheet = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,\
+        Grade can be changed,Last modified (submission),Last modified (grade),Feedback comments\n\
+        Participant 11,Ada Test,Ada@example.org,,Red,,100.00,Yes,-,-,\n\
+        Participant 13,Bob Test,Bob@example.org,,Red,,100.00,Yes,-,-,\n\
+        Participant 12,Cy Test,Cy@example.org,,Grey,,100.00,Yes,-,-,\n";
+    class.grade(&[sheet]);
     class.correct("cy@example.org", 50.0, "oral exam");
-    let graded = class.grade(&[&sheet]);
+    let graded = class.grade(&[sheet]);
     let folders: Vec<&String> = graded.feedback.keys().collect();
     assert_eq!(folders, ["Red_12_assignsubmission_file_"]);
     assert_eq!(graded.points("Cy Test"), Some("50"));
@@ -61,8 +39,8 @@ const LIST: &str = "name,email,username\n\
     Ada Example,ada@example.org,ada\n\
     Bob Sample,bob@example.org,bob\n";
 
-fn absent() {
-    let class = Situation::new("");
+fn a_student_without_a_hand_in_has_a_row_and_can_be_corrected() {
+    let class = Class::new("");
     class.hand_in("ada", Version::Right);
     let graded = class.grade(&[LIST]);
     assert_eq!(
@@ -90,13 +68,12 @@ fn absent() {
     );
 }
 
-fn group() {
+fn each_member_of_a_group_has_points_and_feedback_of_their_own() {
     let rules = "due = 2026-10-05\n[late]\nper-day = 10\n\
                  [[extensions]]\nstudent = \"Team1\"\ndue = 2026-10-09";
-    let class = Situation::new(rules);
-    class
-        .hand_in("team1", Version::Right)
-        .hand_in("cy", Version::Right);
+    let class = Class::new(rules);
+    class.hand_in("team1", Version::Right);
+    class.hand_in("cy", Version::Right);
     let list = "name,email,group,handed in\n\
         Ada Example,ada@example.org,team1,2026-10-07 12:00\n\
         Bob Sample,bob@example.org,team1,2026-10-07 12:00\n\
@@ -118,38 +95,27 @@ fn group() {
     );
 }
 
-fn extension_in_moodle() {
-    let class =
-        Situation::new("time-zone = \"Europe/Berlin\"\ndue = 2026-10-05\n[late]\nper-day = 10");
+fn an_extension_in_moodle_counts() {
+    let class = Class::new("time-zone = \"Europe/Berlin\"\ndue = 2026-10-05\n[late]\nper-day = 10");
     for folder in ["Ada Example_11", "Bob Sample_12"] {
         class.hand_in(&format!("{folder}_assignsubmission_file"), Version::Right);
     }
-    let row = |number, name: &str, email, more| {
-        format!(
-            "Participant {number},{name},{email},Submitted for grading{more},,100.00,Yes,\
-             \"Wednesday, 7 October 2026, 2:03 PM\",-,\n"
-        )
-    };
-    let more = " - \"\"Extension granted until: Monday, 12 October 2026, 11:59 PM";
-    let sheet =
-        "Identifier,Full name,Email address,Status,Grade,Maximum grade,Grade can be changed,\
-                 Last modified (submission),Last modified (grade),Feedback comments\n"
-            .to_owned()
-            + &row(11, "Ada Example", "ada@example.org", "").replace(
-                "Submitted for grading",
-                &format!("\"Submitted for grading{}\"", more.replace("\"\"", "")),
-            )
-            + &row(12, "Bob Sample", "bob@example.org", "");
-    let graded = class.grade(&[&sheet]);
+    let sheet = "Identifier,Full name,Email address,Status,Grade,Maximum grade,\
+        Grade can be changed,Last modified (submission),Last modified (grade),Feedback comments\n\
+        Participant 11,Ada Example,ada@example.org,\
+        \"Submitted for grading - Extension granted until: Monday, 12 October 2026, 11:59 PM\",,\
+        100.00,Yes,\"Wednesday, 7 October 2026, 2:03 PM\",-,\n\
+        Participant 12,Bob Sample,bob@example.org,Submitted for grading,,\
+        100.00,Yes,\"Wednesday, 7 October 2026, 2:03 PM\",-,\n";
+    let graded = class.grade(&[sheet]);
     assert_eq!(graded.points("Ada Example"), Some("100"));
     assert_eq!(graded.points("Bob Sample"), Some("80"));
 }
 
-fn github_classroom() {
-    let class = Situation::new("due = 2026-10-05T12:00:00Z\n[late]\nper-day = 10");
-    class
-        .hand_in("ada-e", Version::Right)
-        .hand_in("bobby", Version::Right);
+fn github_classrooms_times_decide_who_is_late() {
+    let class = Class::new("due = 2026-10-05T12:00:00Z\n[late]\nper-day = 10");
+    class.hand_in("ada-e", Version::Right);
+    class.hand_in("bobby", Version::Right);
     let roster = "identifier,github_username,github_id,name\n\
         ada@example.org,ada-e,81001,Ada Example\n\
         bob@example.org,bobby,81002,Bob Sample\n";
@@ -162,14 +128,13 @@ fn github_classroom() {
     assert_eq!(graded.points("Bob Sample"), Some("100"));
 }
 
-fn late_version() {
-    let class = Situation::new("due = 2026-10-05T12:00:00Z\n[late]\nper-day = 30");
+fn feedback_says_why_a_better_but_late_version_does_not_count() {
+    let class = Class::new("due = 2026-10-05T12:00:00Z\n[late]\nper-day = 30");
     let list = |time| {
         format!("name,email,username,handed in\nAda,ada@x.org,ada,{time}\nBob,bob@x.org,bob,\n")
     };
-    class
-        .hand_in("ada", Version::Worse)
-        .hand_in("bob", Version::Right);
+    class.hand_in("ada", Version::Worse);
+    class.hand_in("bob", Version::Right);
     let first = class.grade(&[&list("2026-10-04 12:00")]);
     class.hand_in("ada", Version::Right);
     let graded = class.grade(&[&list("2026-10-08 11:00")]);
@@ -182,15 +147,14 @@ fn late_version() {
     );
 }
 
-fn earlier_tests() {
-    let class = Situation::new("");
-    class
-        .hand_in("ada", Version::Right)
-        .hand_in("bob", Version::Right);
+fn points_from_earlier_tests_are_named() {
+    let class = Class::new("");
+    class.hand_in("ada", Version::Right);
+    class.hand_in("bob", Version::Right);
     class.grade(&[LIST]);
     // Ada's submission is not in the download any more when the tests have changed.
-    let tests = class.path("course/crates/quorum/hidden/majorities.rs");
-    replace_in(&tests, "//! ", "//! Changed. ");
+    let tests = "course/crates/quorum/hidden/majorities.rs";
+    class.replace_in(tests, "//! ", "//! Changed. ");
     class.remove("ada");
     class.hand_in("ada", Version::Worse);
     let graded = class.grade(&[LIST]);
@@ -199,20 +163,14 @@ fn earlier_tests() {
     assert!(!graded.summary.contains("Bob Sample"), "{}", graded.summary);
 }
 
-fn changed_ids() {
+fn of_200_students_ten_change_an_id_and_all_keep_their_own_points() {
     const STUDENTS: usize = 200;
-    let class = Situation::new("attempt = \"last\"");
+    let class = Class::new("attempt = \"last\"");
     let list = |login: &dyn Fn(usize) -> usize, email: &dyn Fn(usize) -> String| {
         let mut list = "name,student number,email,github,folder\n".to_owned();
         for at in 0..STUDENTS {
-            writeln!(
-                list,
-                "First{at} Last{at},{},{},login{},f{at}",
-                1000 + at,
-                email(at),
-                login(at)
-            )
-            .expect("a string takes all");
+            let ids = format!("{},{},login{},f{at}", 1000 + at, email(at), login(at));
+            list += &format!("First{at} Last{at},{ids}\n");
         }
         list
     };
@@ -234,7 +192,10 @@ fn changed_ids() {
     };
     let after = class.grade(&[&list(&login, &email)]);
     assert_eq!(after.run.questions, []);
-    assert_eq!((before.rows(), after.rows()), (STUDENTS, STUDENTS));
+    assert_eq!(
+        [&before, &after].map(|it| it.table.rows().len()),
+        [STUDENTS; 2]
+    );
     let right = before.points("First1 Last1");
     let worse = before.points("First0 Last0");
     assert_ne!(right, worse);

@@ -1,10 +1,6 @@
 //! A class whose own tests are graded too.
 
-use gradebook::Rules;
-use jiff::tz::TimeZone;
-use platforms::grades::Flavour;
-
-use crate::class::{copy_course, grade_with};
+use crate::class::Class;
 
 const SOLUTION: &str = "\
 pub fn majority(nodes: usize) -> usize { nodes / 2 + 1 }
@@ -14,68 +10,37 @@ pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= majority(nodes)
 const TESTS: &str =
     "#[test]\nfn decides() { assert!(quorum::is_decided(2, 3) && quorum::majority(4) == 3); }\n";
 
-pub fn share_or_score() {
-    let folder = tempfile::tempdir().expect("there is room");
-    let root = folder.path();
-    copy_course(root);
-    let write = |path: &str, text: &str| test_support::files::write(&root.join(path), text);
-    write("class/ada/src/lib.rs", SOLUTION);
-    write("class/ada/tests/votes.rs", TESTS);
-    write("class/bob/src/lib.rs", SOLUTION);
-    let spec =
-        std::fs::read_to_string(root.join("course/spec/quorum.json")).expect("the course has it");
+pub fn own_tests_give_a_share_of_the_points_or_a_separate_score() {
+    let class = Class::without_results();
+    class.write("hand-ins/ada/src/lib.rs", SOLUTION);
+    class.write("hand-ins/ada/tests/votes.rs", TESTS);
+    class.write("hand-ins/bob/src/lib.rs", SOLUTION);
+    let spec = class.read("course/spec/quorum.json");
     let grade = |percent: u32| {
-        let with_tests = format!("{{\"student_tests_percent\": {percent},");
-        write(
-            "course/spec/quorum.json",
-            &spec.replacen('{', &with_tests, 1),
-        );
-        let (run, standings) = grade_with(
-            root,
-            &root.join("class"),
-            &[],
-            "class.db",
-            &Rules::default(),
-        );
-        let ignored = &standings[0].entries[0].standing.attempt.verdict.ignored;
+        let field = format!("{{\"student_tests_percent\": {percent},");
+        class.write("course/spec/quorum.json", &spec.replacen('{', &field, 1));
+        let graded = class.grade(&[]);
+        let ignored = &graded.verdicts().next().unwrap().ignored;
         assert_eq!(ignored, &[""; 0], "graded tests are not told as unused");
-        let entries = standings[0].entries.iter();
-        let points: Vec<f64> = entries.map(|entry| entry.standing.points.into()).collect();
-        let table = classroom::tables::csv(&standings, Flavour::Plain, &TimeZone::UTC);
-        (
-            points,
-            run.ran,
-            String::from_utf8(table).expect("it is text"),
-        )
+        graded
     };
 
-    let (points, ran, _) = grade(20);
-    assert_eq!(
-        (points, ran),
-        (vec![100.0, 80.0], 2),
-        "the same solution with and without tests"
-    );
+    let graded = grade(20);
+    assert_eq!(graded.points("ada"), Some("100"));
+    assert_eq!(graded.points("bob"), Some("80"));
+    assert_eq!(graded.run.ran, 2, "only one of the two has tests");
 
-    let (points, ran, table) = grade(0);
-    assert_eq!(
-        (points, ran),
-        (vec![100.0, 100.0], 0),
-        "another percentage needs no new run"
-    );
-    let last_column: Vec<&str> = table
-        .lines()
-        .filter_map(|line| line.rsplit(',').next())
-        .collect();
-    assert_eq!(last_column, ["own tests of 100", "100", "0"]);
+    let graded = grade(0);
+    assert_eq!(graded.run.ran, 0, "another percentage needs no new run");
+    assert_eq!(graded.table.headers().last().unwrap(), "own tests of 100");
+    for (name, score) in [("ada", "100"), ("bob", "0")] {
+        assert_eq!(graded.points(name), Some("100"), "{name}");
+        assert_eq!(graded.cell(name, "own tests of 100"), Some(score));
+    }
 
-    write(
-        "class/bob/tests/votes.rs",
-        &TESTS.replace("fn decides", "fn late"),
-    );
-    let (points, ran, _) = grade(20);
-    assert_eq!(
-        (points, ran),
-        (vec![100.0, 100.0], 1),
-        "new tests are a new attempt"
-    );
+    let renamed = TESTS.replace("fn decides", "fn late");
+    class.write("hand-ins/bob/tests/votes.rs", &renamed);
+    let graded = grade(20);
+    assert_eq!(["ada", "bob"].map(|it| graded.points(it)), [Some("100"); 2]);
+    assert_eq!(graded.run.ran, 1, "new tests are a new attempt");
 }

@@ -6,15 +6,15 @@ use std::time::Duration;
 
 use classroom::simulation::{Answer, Platform};
 use classroom::{Detail, Reports, Standings};
-use gradebook::{Gradebook, Rules};
-use grader::course::Course;
+use gradebook::Rules;
 use libtest_mimic::{Arguments, Trial};
 use platforms::grades::Flavour;
 use platforms::person::{IdKind, Person};
 use rusqlite::Connection;
+use rusqlite::types::Value;
 
-use crate::class::{Class, EXERCISE, grade, replace_in};
-use crate::situations;
+use crate::class::{Class, GRADEBOOK, Graded, SIMULATED_ROSTER, grade};
+use crate::{feedback_folder, known_mistakes, simulated_verdicts, situations, student_tests};
 
 /// Tells a process of this program to grade the class in that folder, and nothing else.
 const GRADE: &str = "SPLITBRAIN_TEST_CLASS";
@@ -24,57 +24,49 @@ const KILLS: &str = "SPLITBRAIN_TEST_KILLS";
 pub fn run() -> ! {
     grader::become_helper_if_asked();
     if let Some(folder) = std::env::var_os(GRADE) {
-        grade(Path::new(&folder), "killed.db", &Rules::default());
+        let folder = Path::new(&folder);
+        let rosters = [folder.join(SIMULATED_ROSTER)];
+        grade(folder, &rosters, "killed.db", &Rules::default());
         std::process::exit(0);
     }
-    let trial = |name: &str, trial: fn()| {
-        Trial::test(name, move || {
-            trial();
-            Ok(())
-        })
-    };
     let mut trials = vec![
-        trial(
-            "the_grader_says_what_is_expected_of_each_kind_of_work",
-            crate::simulated_verdicts::as_expected,
-        ),
-        trial(
-            "everybody_on_moodle_gets_what_their_hand_in_is_worth",
-            || check_verdicts(&Class::on(Platform::Moodle, 1)),
-        ),
-        trial(
-            "everybody_on_canvas_gets_what_their_hand_in_is_worth",
-            || check_verdicts(&Class::on(Platform::Canvas, 4)),
-        ),
-        trial("of_several_versions_the_chosen_one_is_graded", chosen),
-        trial(
-            "own_tests_give_a_share_of_the_points_or_a_separate_score",
-            crate::student_tests::share_or_score,
-        ),
-        trial(
-            "known_mistakes_are_named_and_counted",
-            crate::known_mistakes::named_and_counted,
-        ),
-        trial("grades_need_no_reports_in_memory", without_details),
-        trial("the_same_is_never_graded_twice", twice),
-        trial(
-            "a_killed_run_is_resumed_and_leaves_the_same_gradebook",
-            killed,
-        ),
+        trial(simulated_verdicts::the_grader_says_what_is_expected_of_each_kind_of_work),
+        trial(everybody_on_moodle_gets_what_their_hand_in_is_worth),
+        trial(everybody_on_canvas_gets_what_their_hand_in_is_worth),
+        trial(of_several_versions_the_chosen_one_is_graded),
+        trial(student_tests::own_tests_give_a_share_of_the_points_or_a_separate_score),
+        trial(known_mistakes::known_mistakes_are_named_and_counted),
+        trial(grades_need_no_reports_in_memory),
+        trial(the_same_is_never_graded_twice),
+        trial(a_killed_run_is_resumed_and_leaves_the_same_gradebook),
     ];
-    trials.extend(
-        situations::ALL
-            .iter()
-            .chain(crate::feedback_folder::ALL)
-            .map(|(name, situation)| trial(name, *situation)),
-    );
+    trials.extend(situations::trials());
+    trials.extend(feedback_folder::trials());
     libtest_mimic::run(&Arguments::from_args(), trials).exit()
 }
 
-fn check_verdicts(class: &Class) {
-    let (run, standings) = class.grade("class.db");
+/// Creates a trial that is named after the function `test`.
+pub fn trial(test: impl Fn() + Send + 'static) -> Trial {
+    let path = std::any::type_name_of_val(&test);
+    Trial::test(path.rsplit("::").next().unwrap(), move || {
+        test();
+        Ok(())
+    })
+}
+
+fn everybody_on_moodle_gets_what_their_hand_in_is_worth() {
+    check_verdicts(Platform::Moodle, 1);
+}
+
+fn everybody_on_canvas_gets_what_their_hand_in_is_worth() {
+    check_verdicts(Platform::Canvas, 4);
+}
+
+fn check_verdicts(platform: Platform, seed: u64) {
+    let (class, expectations) = Class::simulated(platform, seed);
+    let Graded { run, standings, .. } = class.grade_simulated();
     let mut wrong = Vec::new();
-    for expected in &class.expected.exercises[0].hand_ins {
+    for expected in &expectations {
         let is_meant = |person: &Person| {
             let number = person.id(IdKind::StudentNumber);
             number.is_some_and(|id| id.text == expected.student)
@@ -104,52 +96,38 @@ fn check_verdicts(class: &Class) {
     assert!(run.faults.is_empty(), "{:?}", run.faults);
 }
 
-fn chosen() {
+fn of_several_versions_the_chosen_one_is_graded() {
     // Find a class in which a student submitted several versions.
-    let several = |class: &Class| {
-        let hand_ins = &class.expected.exercises[0].hand_ins;
-        let is_asked = |answer: &Answer| matches!(answer, Answer::Question { .. });
-        let found = hand_ins.iter().find(|one| is_asked(&one.answer));
-        found.map(|one| one.places[0].clone())
+    let with_several = |seed| {
+        let (class, expectations) = Class::simulated(Platform::Moodle, seed);
+        let mut hand_ins = expectations.iter();
+        let asked = hand_ins.find(|one| matches!(one.answer, Answer::Question { .. }))?;
+        Some((class, asked.places[0].clone()))
     };
-    let mut classes = (10..60).map(Class::invented);
-    let (class, label) = classes
-        .find_map(|class| several(&class).map(|label| (class, label)))
+    let (mut class, label) = (10..60)
+        .find_map(with_several)
         .expect("one in forty hands in several versions");
-    let (run, _) = class.grade("class.db");
-    let question = run
-        .questions
-        .iter()
-        .find(|question| question.label == label);
+    let questions = class.grade_simulated().run.questions;
+    let question = questions.iter().find(|question| question.label == label);
     let text = &question.expect("it is not clear which is meant").text;
     let inner = text.split('`').nth(3).expect("the folders are named");
 
     let rules = format!("[choose]\n{label:?} = {inner:?}\n");
-    let rules = Rules::parse(&rules, Path::new("class.toml")).expect("it is right");
-    let (run, standings) = class.grade_by("class.db", &rules);
-    assert!(run.questions.iter().all(|question| question.label != label));
-    let entries = &standings[0].entries;
-    let of_label = |entry: &&classroom::Entry| entry.standing.attempt.verdict.submission == label;
-    let folder = &entries
-        .iter()
-        .find(of_label)
-        .expect("it has a verdict")
-        .standing
-        .attempt;
-    assert!(
-        folder
-            .verdict
-            .folder
-            .as_ref()
-            .is_some_and(|folder| folder.ends_with(inner))
-    );
+    class.rules = Rules::parse(&rules, Path::new("class.toml")).expect("it is right");
+    let graded = class.grade_simulated();
+    assert!(graded.run.questions.iter().all(|it| it.label != label));
+    let verdict = graded.verdicts().find(|it| it.submission == label);
+    let folder = verdict.expect("it has a verdict").folder.as_ref().unwrap();
+    assert!(folder.ends_with(inner), "expected {inner}, got {folder}");
 }
 
-fn without_details() {
-    let class = Class::invented(2);
-    let (run, whole) = class.grade("class.db");
-    let course = Course::find(&class.at("course")).expect("it is a course");
-    let mut gradebook = Gradebook::open(&class.at("class.db")).expect("it was just written");
+fn grades_need_no_reports_in_memory() {
+    let (class, _) = Class::simulated(Platform::Moodle, 2);
+    let graded = class.grade_simulated();
+    let run = graded.run;
+    let whole = graded.standings;
+    let course = class.course();
+    let mut gradebook = class.gradebook();
     let rules = Rules::default();
     let brief = classroom::all_standings_with(&mut gradebook, &rules, &course, Detail::Points);
     let brief = brief.expect("the gradebook can be read");
@@ -198,8 +176,8 @@ fn without_details() {
     let page = written(&|to| reports.write_page(&overview, to));
     assert_eq!(page, classroom::page::render(&expected));
 
-    let one_by_one = class.at("one-by-one.zip");
-    let at_once = class.at("at-once.zip");
+    let one_by_one = class.path("one-by-one.zip");
+    let at_once = class.path("at-once.zip");
     let no_lists: [&Path; 0] = [];
     reports
         .write_feedback(&run, &no_lists, &one_by_one)
@@ -209,38 +187,35 @@ fn without_details() {
     assert!(found == expected, "expected the same zip of feedback");
 }
 
-fn twice() {
-    let class = Class::invented(2);
-    let (first, before) = class.grade("class.db");
-    assert!(first.ran > 0);
-    let (again, same) = class.grade("class.db");
-    assert_eq!((again.ran, again.verdicts), (0, first.verdicts));
-    assert!(same[0].changes.is_empty());
+fn the_same_is_never_graded_twice() {
+    let (class, _) = Class::simulated(Platform::Moodle, 2);
+    let first = class.grade_simulated();
+    assert!(first.run.ran > 0);
+    let again = class.grade_simulated();
+    assert_eq!((again.run.ran, again.run.verdicts), (0, first.run.verdicts));
+    assert!(again.standings[0].changes.is_empty());
 
     // New weights change the points without running any tests.
-    let spec = class.at(&format!("course/spec/{EXERCISE}.json"));
-    replace_in(&spec, "\"points\": 60", "\"points\": 30");
-    replace_in(&spec, "\"points\": 40", "\"points\": 70");
-    let (weighed, after) = class.grade("class.db");
-    assert_eq!(weighed.ran, 0);
-    let differ = before[0]
-        .entries
-        .iter()
-        .zip(&after[0].entries)
-        .filter(|(before, after)| before.grade != after.grade);
-    assert_eq!(after[0].changes.len(), differ.count());
-    assert!(!after[0].changes.is_empty());
+    let spec = "course/spec/quorum.json";
+    class.replace_in(spec, "\"points\": 60", "\"points\": 30");
+    class.replace_in(spec, "\"points\": 40", "\"points\": 70");
+    let weighed = class.grade_simulated();
+    assert_eq!(weighed.run.ran, 0);
+    let after = &weighed.standings[0];
+    let pairs = first.standings[0].entries.iter().zip(&after.entries);
+    let differ = pairs.filter(|(before, after)| before.grade != after.grade);
+    assert_eq!(after.changes.len(), differ.count());
+    assert!(!after.changes.is_empty());
 
     // Changing a hidden test invalidates all cached results.
-    let tests = class.at(&format!("course/crates/{EXERCISE}/hidden/decisions.rs"));
-    replace_in(&tests, "#[test]", "// Changed.\n#[test]");
-    let (changed, _) = class.grade("class.db");
-    assert_eq!(changed.ran, first.ran);
+    let tests = "course/crates/quorum/hidden/decisions.rs";
+    class.replace_in(tests, "#[test]", "// Changed.\n#[test]");
+    assert_eq!(class.grade_simulated().run.ran, first.run.ran);
 }
 
-fn killed() {
-    let class = Class::invented(3);
-    class.grade("whole.db");
+fn a_killed_run_is_resumed_and_leaves_the_same_gradebook() {
+    let (class, _) = Class::simulated(Platform::Moodle, 3);
+    class.grade_simulated();
     let kills: u64 = std::env::var(KILLS).map_or(4, |kills| kills.parse().expect("a number"));
     for kill in 0..kills {
         let mut process = start(&class);
@@ -251,12 +226,12 @@ fn killed() {
         process.wait().expect("it is ours");
     }
     assert!(start(&class).wait().expect("it is ours").success());
-    assert_eq!(rows(&class.at("killed.db")), rows(&class.at("whole.db")));
+    assert_eq!(rows(&class.path("killed.db")), rows(&class.path(GRADEBOOK)));
 }
 
 fn start(class: &Class) -> std::process::Child {
     Command::new(std::env::current_exe().expect("it has a path"))
-        .env(GRADE, class.at(""))
+        .env(GRADE, class.path(""))
         .stdout(Stdio::null())
         .spawn()
         .expect("this program starts")
@@ -282,17 +257,11 @@ fn rows(path: &Path) -> Vec<String> {
     for table in tables {
         let mut query = connection.prepare(table).expect("the table is there");
         let columns = query.column_count();
-        let rows = query.query_map([], |row| {
-            let cells = (0..columns).map(|at| row.get::<_, rusqlite::types::Value>(at));
-            Ok(format!(
-                "{table}: {:?}",
-                cells.collect::<Result<Vec<_>, _>>()?
-            ))
-        });
-        all.extend(
-            rows.expect("it can be read")
-                .map(|row| row.expect("it can be read")),
-        );
+        let mut rows = query.query([]).unwrap();
+        while let Some(row) = rows.next().unwrap() {
+            let cells: Vec<Value> = (0..columns).map(|at| row.get_unwrap(at)).collect();
+            all.push(format!("{table}: {cells:?}"));
+        }
     }
     all.sort();
     all

@@ -6,66 +6,66 @@ use std::process::{Command, Stdio};
 
 use classroom::Class;
 use classroom::page::{self, Overview};
-use classroom::similar::{self, OtherWork, SimilarError};
+use classroom::similar::{self, Compared, OtherWork, SimilarError};
 use grader::course::Course;
 use grader::source::Files;
 
-fn checkout() -> &'static Path {
-    Path::new(env!("CARGO_MANIFEST_DIR"))
-        .ancestors()
-        .nth(2)
-        .unwrap()
+fn course() -> Course {
+    Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
+}
+
+fn reference() -> Files {
+    let exercise = course().exercise("vector-clock").unwrap();
+    exercise.reference().unwrap().texts()
+}
+
+fn one_file(path: &str, text: &str) -> Files {
+    Files::from([(path.to_owned(), text.to_owned())])
 }
 
 fn hand_in(class: &Path, student: &str, files: &Files) {
     for (path, text) in files {
-        let path = class.join(student).join(path);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, text).unwrap();
+        test_support::files::write(&class.join(student).join(path), text);
     }
 }
 
 /// A solution of `vector-clock` that is built differently from the reference.
 fn independent() -> Files {
-    let path = checkout().join("grader/tests/submissions/correct-alternative/src/lib.rs");
-    Files::from([(
-        "src/lib.rs".to_owned(),
-        std::fs::read_to_string(path).unwrap(),
-    )])
+    let text = include_str!("../../../tests/submissions/correct-alternative/src/lib.rs");
+    one_file("src/lib.rs", text)
 }
 
-fn compare(course: &Course, class: &Path, to: &Path) -> Result<similar::Compared, SimilarError> {
-    compare_among(course, "vector-clock", class, &OtherWork::default(), to)
+fn compare(exercise: &str, class: &Path) -> Result<Compared, SimilarError> {
+    compare_among(exercise, class, &OtherWork::default())
 }
 
+/// Compares a class, and writes the result to the folder `similarity` beside it.
 fn compare_among(
-    course: &Course,
     exercise: &str,
     class: &Path,
     others: &OtherWork,
-    to: &Path,
-) -> Result<similar::Compared, SimilarError> {
+) -> Result<Compared, SimilarError> {
+    let to = class.with_file_name("similarity");
     let class = Class {
-        course,
+        course: &course(),
         exercises: &[exercise.to_owned()],
         path: class,
         rosters: &[],
         rules: &gradebook::Rules::default(),
         prefix: None,
     };
-    similar::compare_among(&class, others, to)
+    similar::compare_among(&class, others, &to)
 }
 
 #[test]
 #[ignore = "needs copydetect; CI runs it"]
 fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
-    let course = Course::find(checkout()).unwrap();
-    let exercise = course.exercise("vector-clock").unwrap();
+    let exercise = course().exercise("vector-clock").unwrap();
     let folder = tempfile::tempdir().unwrap();
     let class = folder.path().join("class");
     let to = folder.path().join("similarity");
 
-    let original = exercise.reference().unwrap().texts();
+    let original = reference();
     let disguise = |text: &String| {
         let code = text.lines().filter(|line| !line.trim().starts_with("//"));
         let comments = ["/** Step. */", "/*! Step. */", "/**/", "/* Step. */"];
@@ -91,29 +91,19 @@ fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
     ] {
         hand_in(&class, student, files);
     }
-    hand_in(
-        &class,
-        "fay",
-        &Files::from([("notes.txt".to_owned(), "sorry".to_owned())]),
-    );
+    hand_in(&class, "fay", &one_file("notes.txt", "sorry"));
 
-    let compared = compare(&course, &class, &to).unwrap();
-    let pairs = compared.exercises[0].pairs.iter();
-    let pairs: Vec<_> = pairs
-        .map(|pair| {
-            pair.0
-                .each_ref()
-                .map(|work| (work.owners.as_str(), work.share >= 90))
-        })
-        .collect();
-    assert_eq!(pairs, [[("ada", true), ("eve", true)]], "{compared:?}");
+    let compared = compare("vector-clock", &class).unwrap();
+    assert_eq!(owners_of_pairs(&compared), [["ada", "eve"]]);
+    let works = &compared.exercises[0].pairs[0].0;
+    assert!(works.iter().all(|work| work.share >= 90), "{works:?}");
     assert_eq!(
         compared.left_out,
         ["fay: has no readable sources of vector-clock"]
     );
 
     // A second run replaces the first, and the page has its result unless names are left out.
-    compare(&course, &class, &to).unwrap();
+    compare("vector-clock", &class).unwrap();
     let mut overview = Overview {
         similar: similar::read(&to).unwrap(),
         ..Overview::default()
@@ -143,7 +133,7 @@ fn formatted(text: &str, settings: &str) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-fn owners_of_pairs(compared: &similar::Compared) -> Vec<[&str; 2]> {
+fn owners_of_pairs(compared: &Compared) -> Vec<[&str; 2]> {
     let pairs = compared.exercises[0].pairs.iter();
     let mut pairs: Vec<_> = pairs
         .map(|pair| pair.0.each_ref().map(|work| work.owners.as_str()))
@@ -155,8 +145,7 @@ fn owners_of_pairs(compared: &similar::Compared) -> Vec<[&str; 2]> {
 #[test]
 #[ignore = "needs copydetect; CI runs it"]
 fn given_code_does_not_count_however_it_is_formatted() {
-    let course = Course::find(checkout()).unwrap();
-    let starter = grader::export::starter(&course.exercise("tonic-grpc").unwrap()).unwrap();
+    let starter = grader::export::starter(&course().exercise("tonic-grpc").unwrap()).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let class = folder.path().join("class");
     for (students, settings) in [
@@ -172,9 +161,7 @@ fn given_code_does_not_count_however_it_is_formatted() {
             hand_in(&class, student, &files);
         }
     }
-    let to = folder.path().join("similarity");
-    let compared =
-        compare_among(&course, "tonic-grpc", &class, &OtherWork::default(), &to).unwrap();
+    let compared = compare("tonic-grpc", &class).unwrap();
     assert_eq!(compared.exercises[0].compared, 4);
     assert_eq!(compared.exercises[0].pairs, []);
 }
@@ -182,23 +169,16 @@ fn given_code_does_not_count_however_it_is_formatted() {
 #[test]
 #[ignore = "needs copydetect; CI runs it"]
 fn a_class_is_compared_with_earlier_terms_and_the_reference_but_these_not_with_each_other() {
-    let course = Course::find(checkout()).unwrap();
-    let reference = course
-        .exercise("vector-clock")
-        .unwrap()
-        .reference()
-        .unwrap()
-        .texts();
     let folder = tempfile::tempdir().unwrap();
-    let [class, earlier, to] = ["class", "2025", "similarity"].map(|name| folder.path().join(name));
-    hand_in(&class, "ada", &reference);
+    let [class, earlier] = ["class", "2025"].map(|name| folder.path().join(name));
+    hand_in(&class, "ada", &reference());
     hand_in(&class, "bob", &independent());
     hand_in(&earlier, "yan", &independent());
     hand_in(&earlier, "zoe", &independent());
     let mut others = OtherWork::default();
     others.earlier_terms.push(earlier.clone());
     others.reference = true;
-    let compared = compare_among(&course, "vector-clock", &class, &others, &to).unwrap();
+    let compared = compare_among("vector-clock", &class, &others).unwrap();
     let [yan, zoe] = ["yan", "zoe"].map(|name| format!("{name} in {}", earlier.display()));
     assert_eq!(
         owners_of_pairs(&compared),
@@ -212,18 +192,14 @@ fn a_class_is_compared_with_earlier_terms_and_the_reference_but_these_not_with_e
 
 #[test]
 fn a_folder_with_other_files_is_not_replaced() {
-    let course = Course::find(checkout()).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let class = folder.path().join("class");
-    let to = folder.path().join("mine");
-    let files = Files::from([(
-        "src/lib.rs".to_owned(),
-        "pub struct VectorClock;".to_owned(),
-    )]);
+    let to = folder.path().join("similarity");
+    let files = one_file("src/lib.rs", "pub struct VectorClock;");
     hand_in(&class, "ada", &files);
     hand_in(&class, "bob", &files);
     hand_in(&to, "vector-clock", &files);
-    let error = compare(&course, &class, &to).unwrap_err();
+    let error = compare("vector-clock", &class).unwrap_err();
     assert!(matches!(error, SimilarError::Occupied(_)), "{error}");
     assert!(
         to.join("vector-clock/src/lib.rs").is_file(),

@@ -3,9 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use classroom::simulation::{
-    self, Answer, EXPECTED, ExerciseExpectations, Expectations, Kind, Plan, Platform,
-};
+use classroom::simulation::{self, Answer, EXPECTED, ExerciseExpectations, Kind, Plan, Platform};
 use grader::submission::HandIn;
 use platforms::download::{self, Options};
 use platforms::person::IdKind;
@@ -23,14 +21,6 @@ fn plan(seed: u64, platform: Platform, exercises: &[&str]) -> Plan {
         exercises: exercises.iter().map(ToString::to_string).collect(),
         zip: true,
     }
-}
-
-/// Writes a class of the tiny course, and reads what is expected of it.
-fn write(course: &TwoExercises, plan: &Plan, name: &str) -> Expectations {
-    println!("seed {}", plan.seed);
-    let to = course.path(name);
-    simulation::write(&course.course(), plan, &to).expect("the class can be written");
-    Expectations::read(&to).expect("it can be read again")
 }
 
 /// All files below a folder.
@@ -57,7 +47,7 @@ fn the_same_seed_writes_the_same_class_byte_for_byte() {
     for platform in [Platform::Moodle, Platform::Canvas] {
         for (name, seed) in [("first", 5), ("second", 5), ("other", 6)] {
             let folder = format!("{name} {platform:?}");
-            write(&course, &plan(seed, platform, &[]), &folder);
+            course.simulate(&plan(seed, platform, &[]), &folder);
         }
         let all = |name: &str| contents(&course.path(&format!("{name} {platform:?}")));
         assert!(all("first") == all("second"), "{platform:?} differs");
@@ -71,13 +61,9 @@ fn the_same_seed_writes_the_same_class_byte_for_byte() {
 #[test]
 fn an_exercise_looks_the_same_whichever_others_are_asked_for() {
     let course = TwoExercises::new();
-    let all = write(&course, &plan(5, Platform::Moodle, &[]), "all");
+    let all = course.simulate(&plan(5, Platform::Moodle, &[]), "all");
     // An exercise can be named by its number, and duplicates are ignored.
-    let one = write(
-        &course,
-        &plan(5, Platform::Moodle, &["EX01", "leases"]),
-        "one",
-    );
+    let one = course.simulate(&plan(5, Platform::Moodle, &["EX01", "leases"]), "one");
     assert_eq!(all.exercises.len(), 2);
     assert_eq!(one.exercises[..], all.exercises[1..]);
     let mut all = contents(&course.path("all"));
@@ -91,7 +77,7 @@ fn an_exercise_looks_the_same_whichever_others_are_asked_for() {
 fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
     let course = TwoExercises::new();
     let entries = course.course().entries().to_vec();
-    let class = write(&course, &plan(11, Platform::Moodle, &[]), "class");
+    let class = course.simulate(&plan(11, Platform::Moodle, &[]), "class");
     for exercise in &class.exercises {
         let mut owners: BTreeMap<_, Vec<&str>> = BTreeMap::new();
         for hand_in in &exercise.hand_ins {
@@ -115,11 +101,8 @@ fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
             .iter()
             .find(|hand_in| hand_in.copied_from.is_some());
         let copied = copied.expect("somebody copies");
-        let pair: BTreeSet<&str> = [
-            copied.student.as_str(),
-            copied.copied_from.as_deref().unwrap(),
-        ]
-        .into();
+        let author = copied.copied_from.as_deref().unwrap();
+        let pair = BTreeSet::from([copied.student.as_str(), author]);
         assert_eq!(shared.len(), 1, "{shared:?}");
         assert_eq!(shared[0].iter().copied().collect::<BTreeSet<_>>(), pair);
     }
@@ -127,13 +110,8 @@ fn no_two_students_hand_in_the_same_sources_but_for_one_who_copied() {
 
 /// Reads the download as class grading does, and compares who submitted, when, and whether there
 /// are sources in it.
-fn check_who_is_who(
-    course: &TwoExercises,
-    class: &str,
-    exercise: &ExerciseExpectations,
-    id: IdKind,
-) {
-    let folder = course.path(class);
+fn check_who_is_who(course: &TwoExercises, exercise: &ExerciseExpectations, id: IdKind) {
+    let folder = course.path("class");
     let entries = course.course().entries().to_vec();
     let scratch = tempfile::tempdir().expect("there is room for it");
     let roster = Roster::read(&folder.join(&exercise.roster)).expect("it is a list of names");
@@ -176,27 +154,22 @@ fn check_who_is_who(
 #[test]
 fn a_moodle_download_and_its_worksheet_tell_who_handed_in() {
     let course = TwoExercises::new();
-    let class = write(&course, &plan(21, Platform::Moodle, &[]), "class");
+    let class = course.simulate(&plan(21, Platform::Moodle, &[]), "class");
     for exercise in &class.exercises {
-        check_who_is_who(&course, "class", exercise, IdKind::MoodleParticipant);
+        check_who_is_who(&course, exercise, IdKind::MoodleParticipant);
     }
 }
 
 #[test]
 fn a_canvas_download_and_its_gradebook_tell_who_handed_in() {
     let course = TwoExercises::new();
-    let class = write(&course, &plan(22, Platform::Canvas, &[]), "class");
+    let class = course.simulate(&plan(22, Platform::Canvas, &[]), "class");
     for exercise in &class.exercises {
-        check_who_is_who(&course, "class", exercise, IdKind::CanvasUser);
+        check_who_is_who(&course, exercise, IdKind::CanvasUser);
         // Canvas packs files, never folders.
+        let download = course.path("class").join(&exercise.folder);
         for place in exercise.hand_ins.iter().flat_map(|hand_in| &hand_in.places) {
-            assert!(
-                course
-                    .path("class")
-                    .join(&exercise.folder)
-                    .join(place)
-                    .is_file()
-            );
+            assert!(download.join(place).is_file(), "{place}");
         }
     }
 }
@@ -204,7 +177,7 @@ fn a_canvas_download_and_its_gradebook_tell_who_handed_in() {
 #[test]
 fn a_class_has_some_of_everything() {
     let course = TwoExercises::new();
-    let class = write(&course, &plan(31, Platform::Moodle, &["quorum"]), "class");
+    let class = course.simulate(&plan(31, Platform::Moodle, &["quorum"]), "class");
     let hand_ins = &class.exercises[0].hand_ins;
     let kinds: BTreeSet<Kind> = hand_ins.iter().map(|hand_in| hand_in.kind).collect();
     // The tiny course has no methods, so that none can be missing.
@@ -255,19 +228,17 @@ fn an_invalid_plan_is_rejected_before_anything_is_written() {
         assert!(!to.exists());
     }
     // One student has nobody to copy from.
-    write(&course, &order(1, "quorum"), "class");
+    course.simulate(&order(1, "quorum"), "class");
 }
 
 #[test]
 fn no_table_of_an_invented_class_has_a_formula() {
     let course = TwoExercises::new();
     for (platform, name) in [(Platform::Moodle, "moodle"), (Platform::Canvas, "canvas")] {
-        write(&course, &plan(5, platform, &["quorum"]), name);
+        course.simulate(&plan(5, platform, &["quorum"]), name);
         let table = platforms::table::Table::read(&course.path(name).join("quorum.csv")).unwrap();
         let mut cells: Vec<&str> = table.headers().iter().map(String::as_str).collect();
-        for row in 0..table.rows().len() {
-            cells.extend((0..table.headers().len()).map(|column| table.cell(row, column)));
-        }
+        cells.extend(table.rows().flat_map(|row| row.iter()));
         assert!(cells.len() > STUDENTS);
         cells.retain(|cell| cell.trim().starts_with(['=', '+', '-', '@']) && *cell != "-");
         assert_eq!(cells, [""; 0]);

@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use classroom::simulation::{self, Expectations, Plan};
 use grader::course::Course;
 use test_support::files::copy_texts;
 
@@ -30,6 +31,14 @@ impl TwoExercises {
 
     pub fn path(&self, inner: &str) -> PathBuf {
         self.folder.path().join(inner)
+    }
+
+    /// Writes a simulated class into the folder `name`, and reads what is expected of it.
+    pub fn simulate(&self, plan: &Plan, name: &str) -> Expectations {
+        println!("seed {}", plan.seed);
+        let to = self.path(name);
+        simulation::write(&self.course(), plan, &to).expect("the class can be written");
+        Expectations::read(&to).expect("it can be read again")
     }
 
     pub fn course(&self) -> Course {

@@ -180,12 +180,7 @@ fn after_grading_again(
     let known_content = "UPDATE attempt SET content = 'same' WHERE student = 2;";
     let sql = format!("{GRADEBOOK}{GRADED_IN_DECEMBER}{known_content}{edit}");
     let (mut gradebook, course, folder) = open(&sql);
-    let students = gradebook.students().unwrap();
-    let key = students
-        .iter()
-        .find(|student| student.person.name == name)
-        .unwrap()
-        .key;
+    let key = gradebook.student(name).unwrap().key;
     let path = folder.path().join("roster.csv");
     std::fs::write(&path, roster).unwrap();
     let roster = Roster::read_in(&path, &TimeZone::UTC).unwrap();

@@ -8,7 +8,7 @@ use grader::course::Course;
 use grader::score::{Outcome, Times, Verdict};
 use jiff::{Timestamp, ToSpan};
 use platforms::grades::Flavour;
-use platforms::person::{Id, IdKind, Person};
+use platforms::person::{IdKind, Person};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
@@ -54,8 +54,8 @@ impl Class {
         let mut gradebook = Gradebook::open(Path::new(":memory:")).unwrap();
         for (number, submissions) in students.iter().enumerate() {
             let name = format!("s{number:03}");
-            let ids = vec![Id::new(IdKind::Username, &name)];
-            let key = gradebook.enrol(&[Person { name, ids }]).unwrap()[0];
+            let person = Person::new(&name, [(IdKind::Username, &*name)]);
+            let key = gradebook.enrol(&[person]).unwrap()[0];
             let mut submissions = submissions.clone();
             submissions.sort_by_key(|&(_, _, days)| days);
             let submissions = submissions.iter();

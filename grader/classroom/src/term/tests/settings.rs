@@ -76,3 +76,18 @@ fn last_years_date_is_reported_even_if_it_is_after_the_first_deadline() {
                        handed_in_at = '2019-10-08T12:00:00Z' WHERE student = 3;";
     check(ada_used_it, &rules("Ada"), &[]);
 }
+
+#[test]
+fn settings_that_match_nothing_in_the_gradebook_or_the_course_are_reported() {
+    for (rules, expected) in [
+        ("choose = { ada = 'v2', adda = 'v2' }", "is called `adda`"),
+        ("final.groups = [{ items = ['quorun'] }]", "names `quorun`"),
+        (
+            "final.groups = [{ items = ['quorum'] }]\n\
+             final.excused = [{ student = 'zoe', from = ['quorum'] }]",
+            "has the id `zoe`",
+        ),
+    ] {
+        check("UPDATE attempt SET label = 'ada';", rules, &[expected]);
+    }
+}
