@@ -1,7 +1,5 @@
 //! Tests that a reasonable guess at a command is answered with the command that works.
 
-use crate::check;
-use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
 #[test]
@@ -43,10 +41,10 @@ fn a_guess_is_answered_with_the_right_command() {
         ("export --output ws", "export --to ws"),
         ("export quorum a.zip", "export quorum --gradescope a.zip"),
     ] {
-        check(&school.run(Allowed, guess), 2, &format!(" {command}\n"));
+        school.check(guess, 2, &format!(" {command}\n"));
     }
     for guess in ["spec", "grade --skip votes", "grade --weights votes=26"] {
-        check(&school.run(Allowed, guess), 2, "To change the weights");
+        school.check(guess, 2, "To change the weights");
     }
-    check(&school.run(Allowed, "grade quorom"), 2, "did you mean");
+    school.check("grade quorom", 2, "did you mean");
 }

@@ -1,23 +1,16 @@
 //! Tests when a mark becomes final, and how it is uploaded.
 
 use std::fs::File;
-use std::process::Output;
 
 use jiff::{Timestamp, ToSpan};
 
-use crate::check;
-use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School};
-use crate::term::{rows, small_class};
+use crate::term::small_class;
 
 const SCHEME: &str = "[[final.groups]]\nitems = [\"quorum\"]\n";
 
-fn marks(school: &School, more: &str) -> Output {
-    school.run(Allowed, &format!("grade --final marks.csv{more}"))
-}
-
 fn column(school: &School, name: &str) -> Vec<String> {
-    rows(&school.read("marks.csv"), &[name])
+    school.rows("marks.csv", &[name])
 }
 
 fn days_ago(days: i64) -> Timestamp {
@@ -36,11 +29,7 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
          Participant 3,Cy,cy,,\"No submission - Extension granted until: Friday, 18 December \
          2099, 11:59 PM\"\n",
     );
-    check(
-        &school.run(Allowed, "grade quorum --class hw --roster worksheet.csv"),
-        0,
-        "",
-    );
+    school.succeed("grade quorum --class hw --roster worksheet.csv");
     let due = format!("due = {}", days_ago(2).strftime("%Y-%m-%d"));
     let extension =
         |name: &str| format!("{due}\nextensions = [{{ student = '{name}', due = 2099-01-10 }}]");
@@ -85,20 +74,15 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
         ),
     ] {
         school.write("class.toml", &format!("{rules}\n{SCHEME}"));
-        check(&marks(&school, ""), 1, says);
+        school.marks("", 1, says);
         assert_eq!(column(&school, "mark"), expected, "{rules}");
     }
     // Only a worksheet lists extensions, so a plain roster must not withdraw them.
     school.write("list.csv", "username\nada\nbob\ncy\n");
-    let again = school.run(Allowed, "grade quorum --class hw --roster list.csv");
-    check(&again, 0, "");
-    check(&marks(&school, ""), 1, "(cy), quorum: until 2099-12-1");
-    check(
-        &school.run(Allowed, "correct cy quorum 50 --reason oral"),
-        0,
-        "",
-    );
-    check(&marks(&school, ""), 0, "3 of 3 students");
+    school.succeed("grade quorum --class hw --roster list.csv");
+    school.marks("", 1, "(cy), quorum: until 2099-12-1");
+    school.succeed("correct cy quorum 50 --reason oral");
+    school.marks("", 0, "3 of 3 students");
 }
 
 #[test]
@@ -110,7 +94,7 @@ fn a_download_from_before_the_deadline_makes_no_mark_final() {
     school.write("class.toml", &format!("due = {due}\n{SCHEME}"));
     // A feedback zip has a folder for each student, so it can serve as a zipped download.
     let pack = "grade quorum --class hw --feedback hw.zip --gradebook other.db";
-    check(&school.run(Allowed, pack), 0, "");
+    school.succeed(pack);
     for (age, code, says) in [
         (6, 1, "download the exercise and grade it again (2)"),
         (1, 0, "2 of 2 students"),
@@ -118,12 +102,8 @@ fn a_download_from_before_the_deadline_makes_no_mark_final() {
     ] {
         let zip = File::options().append(true).open(school.path("hw.zip"));
         zip.unwrap().set_modified(days_ago(age).into()).unwrap();
-        check(
-            &school.run(Allowed, "grade quorum --class hw.zip --roster list.csv"),
-            0,
-            "",
-        );
-        check(&marks(&school, ""), code, says);
+        school.succeed("grade quorum --class hw.zip --roster list.csv");
+        school.marks("", code, says);
     }
 }
 
@@ -144,30 +124,26 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
     school.write("class.toml", SCHEME);
     export("", "");
     let grade = "grade quorum --class hw --roster canvas.csv";
-    check(&school.run(Allowed, grade), 0, "");
-    check(
-        &marks(&school, ""),
+    school.succeed(grade);
+    school.marks(
+        "",
         0,
         "or use `correct` (1)\n    Ada (ada), quorum: 100 of 100",
     );
 
-    check(
-        &school.run(Allowed, &format!("{grade} --grades canvas.csv")),
-        0,
-        "",
-    );
-    check(
-        &marks(&school, " --roster canvas.csv"),
+    school.succeed(&format!("{grade} --grades canvas.csv"));
+    school.marks(
+        "--roster canvas.csv",
         1,
         "Canvas's late policy may deduct points",
     );
     assert_eq!(column(&school, "mark"), ["", "100"]);
     for (score, code, mark) in [("20.00", 0, "100"), ("0.00", 1, ""), ("16.00", 0, "80")] {
         export(score, "20.00");
-        check(&marks(&school, " --roster canvas.csv"), code, "");
+        school.marks("--roster canvas.csv", code, "");
         assert_eq!(column(&school, "mark"), [mark, "100"]);
     }
-    check(&marks(&school, ""), 0, "Nothing needs your attention");
+    school.marks("", 0, "Nothing needs your attention");
     assert!(
         column(&school, "explanation")[0].ends_with("80 (after a late penalty of 20 in Canvas).")
     );
@@ -190,21 +166,25 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
         "other.csv",
         "login,essay,exam,talk\nada,100.00 %,149.99,N/A\nbob,10,150,4\ncy,20,330,-\neve,N/A,-,\n",
     );
-    let output = marks(&school, " --grades canvas.csv --column 56 --overwrite cy");
-    check(
-        &output,
+    let summary = school.marks(
+        "--grades canvas.csv --column 56 --overwrite cy",
         0,
         "attention\n  these students are below a group's `at-least`, so they get the lowest \
          letter (1)\n    Ada (ada): exam; the platform gets 49\n",
     );
-    check(&output, 0, "Import the column `platform mark`");
-    let table = school.read("marks.csv");
+    assert!(
+        summary.contains("Import the column `platform mark`"),
+        "{summary}"
+    );
     assert_eq!(
-        rows(&table, &["mark", "letter", "platform mark", "exam (%)"]),
+        school.rows(
+            "marks.csv",
+            &["mark", "letter", "platform mark", "exam (%)"]
+        ),
         ["74.99,fail,49,49.99", "52,pass,52,50", "100,pass,100,110"]
     );
     assert_eq!(
-        rows(&school.read("canvas-graded.csv"), &["Course mark (56)"])[1..],
+        school.rows("canvas-graded.csv", &["Course mark (56)"])[1..],
         ["49", "52", "100"]
     );
     let explanations = column(&school, "explanation");
@@ -216,8 +196,8 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
         assert!(explanation.contains(expected), "{explanation}");
     }
     school.write("other.csv", "login,essay,exam,talk\nada,20,331,\n");
-    check(
-        &marks(&school, ""),
+    school.marks(
+        "",
         2,
         "331 is more than the column's maximum, 300, and 30 bonus points",
     );
@@ -236,18 +216,14 @@ fn work_that_the_platform_hides_or_has_not_graded_is_not_missing() {
         "exam.csv",
         "login,exam\nada,30\nbob,Needs Grading\ncy,N/A\n",
     );
-    check(
-        &marks(&school, ""),
-        1,
-        "line 3 of exam.csv is not graded yet",
-    );
+    school.marks("", 1, "line 3 of exam.csv is not graded yet");
     assert_eq!(column(&school, "mark"), ["50", "", "0"]);
     school.write("exam.csv", "login,exam\nada,N/A\nbob,N/A\ncy,N/A\n");
-    check(&marks(&school, ""), 1, "exam.csv has N/A for all students");
+    school.marks("", 1, "exam.csv has N/A for all students");
 
     school.write("list.csv", "login,email\nada,ada@example.org\nbob,\n");
-    check(
-        &marks(&school, " --roster list.csv"),
+    school.marks(
+        "--roster list.csv",
         1,
         "Moodle cannot import the table by `email`; map from `username` instead: bob (bob)",
     );
@@ -256,7 +232,7 @@ fn work_that_the_platform_hides_or_has_not_graded_is_not_missing() {
 #[test]
 fn a_result_counts_in_every_spelling_that_has_one_meaning() {
     let school = small_class();
-    let mark = |maximum: u32, text: &str| {
+    let write_exam = |maximum: u32, text: &str| {
         let column = format!("columns.exam = {{ file = 'exam.csv', maximum = {maximum} }}");
         let rules = format!("[final]\ngroups = [{{ items = ['exam'] }}]\n{column}");
         school.write("class.toml", &rules);
@@ -264,7 +240,6 @@ fn a_result_counts_in_every_spelling_that_has_one_meaning() {
             "exam.csv",
             &format!("login,exam\nada,\"{text}\"\nbob,0\ncy,0\n"),
         );
-        marks(&school, "")
     };
     for (maximum, text, expected) in [
         (1200, "1,080.00", "90"),
@@ -279,7 +254,8 @@ fn a_result_counts_in_every_spelling_that_has_one_meaning() {
         (60, "4.5E+00", "7.5"),
         (60, "+1,500", "2.5"),
     ] {
-        check(&mark(maximum, text), 0, "");
+        write_exam(maximum, text);
+        school.marks("", 0, "");
         assert_eq!(column(&school, "mark")[0], expected, "{text}");
     }
     for (text, says) in [
@@ -287,6 +263,7 @@ fn a_result_counts_in_every_spelling_that_has_one_meaning() {
         ("10,80.5", "do not divide the digits into thousands"),
         ("−1", "because it is negative"),
     ] {
-        check(&mark(1200, text), 2, says);
+        write_exam(1200, text);
+        school.marks("", 2, says);
     }
 }

@@ -1,7 +1,5 @@
 //! Tests that the gradebook remembers overlays, and that the reference must pass their tests.
 
-use crate::check;
-use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
 /// Writes an overlay in which the tests of `majority` in `exercise` are worth `points`, which is
@@ -27,63 +25,31 @@ fn add_test(school: &School, body: &str) {
     );
 }
 
-/// Runs `grade` with these arguments, and checks its output and the points in all exercises.
-#[track_caller]
-fn grade(school: &School, words: &str, says: &str, points: &[&str]) {
-    check(
-        &school.run(Allowed, &format!("grade {words} --csv all.csv")),
-        0,
-        says,
-    );
-    assert_eq!(school.points("all.csv"), points);
-}
-
 #[test]
 fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it() {
     let school = School::new();
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);
     school.write("hw2/ada/leases/src/lib.rs", WRONG);
     weigh(&school, "ours", "quorum", 30);
-    grade(
-        &school,
-        "quorum --class hw1 --overlay ours",
-        "",
-        &["ada 30"],
-    );
+    school.grade("quorum --class hw1 --overlay ours", "", &["ada 30"]);
 
     // Add a spec for the next exercise to the overlay, and change the first exercise's spec.
     weigh(&school, "ours", "leases", 20);
     weigh(&school, "ours", "quorum", 35);
     let differs = "differs from what `quorum` was graded with";
-    grade(&school, "--class hw2", differs, &["ada 30", "ada 20"]);
-    grade(
-        &school,
-        "--class hw2 --overlay ours",
-        differs,
-        &["ada 30", "ada 20"],
-    );
+    school.grade("--class hw2", differs, &["ada 30", "ada 20"]);
+    school.grade("--class hw2 --overlay ours", differs, &["ada 30", "ada 20"]);
 
     std::fs::rename(school.path("ours"), school.path("moved")).unwrap();
-    check(
-        &school.run(Allowed, "correct ada leases 90 --reason oral"),
-        0,
-        "90 of 100",
-    );
-    grade(
-        &school,
-        "--class hw1",
-        "the gradebook's copy",
-        &["ada 30", "ada 90"],
-    );
-    grade(
-        &school,
+    school.check("correct ada leases 90 --reason oral", 0, "90 of 100");
+    school.grade("--class hw1", "the gradebook's copy", &["ada 30", "ada 90"]);
+    school.grade(
         "--class hw1 --overlay moved",
         "30 of 100 before, now 35",
         &["ada 35", "ada 90"],
     );
     std::fs::create_dir(school.path("none")).unwrap();
-    grade(
-        &school,
+    school.grade(
         "--class hw1 --overlay none",
         "without an overlay",
         &["ada 60", "ada 90"],
@@ -95,19 +61,25 @@ fn a_single_spec_does_not_replace_an_overlay_with_tests() {
     let school = School::new();
     school.write("hw/ada/quorum/src/lib.rs", RIGHT);
     add_test(&school, "assert_eq!(crate::majority(5), 3);");
-    grade(&school, "--class hw --overlay ours", "", &["ada 100"]);
+    school.grade("--class hw --overlay ours", "", &["ada 100"]);
     school.write("quorum.json", r#"{"passing_score": 50}"#);
-    let output = school.run(Allowed, "grade --class hw --spec quorum.json");
-    check(&output, 2, "which --spec would drop");
+    school.check(
+        "grade --class hw --spec quorum.json",
+        2,
+        "which --spec would drop",
+    );
 
     // The rules cannot drop the tests either, but they can name the overlay's own spec.
     school.write("class.toml", "exercises.quorum.spec = 'quorum.json'");
-    grade(&school, "--class hw", "beside your tests", &["ada 100"]);
-    let output = school.run(Allowed, "grade --class hw --overlay ours");
-    check(&output, 2, "does not have the same spec");
+    school.grade("--class hw", "beside your tests", &["ada 100"]);
+    school.check(
+        "grade --class hw --overlay ours",
+        2,
+        "does not have the same spec",
+    );
     school.write("class.toml", "exercises.quorum.spec = 'ours/quorum.json'");
     for words in ["--class hw --overlay ours", "--class hw"] {
-        grade(&school, words, "graded with the overlay", &["ada 100"]);
+        school.grade(words, "graded with the overlay", &["ada 100"]);
     }
 }
 
@@ -117,16 +89,19 @@ fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() 
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);
     school.write("hw2/ada/leases/notes.txt", "");
     weigh(&school, "ours", "quorum", 30);
-    grade(&school, "--class hw1 --overlay ours", "", &["ada 30"]);
+    school.grade("--class hw1 --overlay ours", "", &["ada 30"]);
     // Imitate a gradebook migrated from format 2, which has no copies of overlays.
     let mut gradebook = gradebook::Gradebook::open(&school.path("gradebook.db")).unwrap();
     let nothing = [("quorum".to_owned(), gradebook::Overlay::default())];
     gradebook.keep_overlays(&nothing.into()).unwrap();
 
-    let output = school.run(Allowed, "grade leases --class hw2");
-    check(&output, 2, "`quorum` was graded with the overlay");
+    school.check(
+        "grade leases --class hw2",
+        2,
+        "`quorum` was graded with the overlay",
+    );
     for words in ["leases --class hw2 --overlay ours", "leases --class hw2"] {
-        grade(&school, words, "", &["ada 30", "ada 0"]);
+        school.grade(words, "", &["ada 30", "ada 0"]);
     }
 }
 
@@ -143,39 +118,31 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
             "{class} --overlay ours --shard {part}/2 --gradebook {part}.db --csv {part}.csv \
              --html {part}.html"
         );
-        check(&school.run(Allowed, &words), 0, "submitted nothing (1)");
+        school.check(&words, 0, "submitted nothing (1)");
     }
     let table = school.read("1.csv");
-    assert!(
-        table.contains("\nBob,,,bob,,quorum,,100,,,in another shard,"),
-        "{table}"
-    );
-    assert!(
-        table.contains("\nCy,,,cy,,quorum,,100,,no,nothing handed in,"),
-        "{table}"
-    );
+    for row in [
+        "\nBob,,,bob,,quorum,,100,,,in another shard,",
+        "\nCy,,,cy,,quorum,,100,,no,nothing handed in,",
+    ] {
+        assert!(table.contains(row), "{table}");
+    }
     let page = school.read("1.html");
     assert!(page.contains("<td>cy</td>") && !page.contains("<td>bob</td>"));
 
     weigh(&school, "other", "quorum", 30);
-    check(
-        &school.run(
-            Allowed,
-            &format!("{class} --overlay other --shard 1/2 --gradebook 3.db"),
-        ),
-        0,
-        "",
-    );
-    let mixed = school.run(
-        Allowed,
+    school.succeed(&format!(
+        "{class} --overlay other --shard 1/2 --gradebook 3.db"
+    ));
+    school.check(
         &format!("{class} --results-of 3.db --results-of 2.db"),
+        2,
+        "different overlays for `quorum`",
     );
-    check(&mixed, 2, "different overlays for `quorum`");
 
     std::fs::remove_dir_all(school.path("ours")).unwrap();
     let merge = "--class hw --roster list.csv --results-of 1.db --results-of 2.db";
-    grade(
-        &school,
+    school.grade(
         merge,
         "2 of them from earlier runs",
         &["Ada 100", "Bob 80", "Cy "],
@@ -186,33 +153,19 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
 fn a_test_that_the_reference_fails_costs_no_student_a_point() {
     let school = School::new();
     school.write("hw/ada/quorum/src/lib.rs", RIGHT);
-    grade(&school, "--class hw", "", &["ada 100"]);
+    school.grade("--class hw", "", &["ada 100"]);
     add_test(&school, "assert_eq!(crate::majority(5), 4, \"mistyped\");");
     let fails = "the reference solution fails `house_rules::five`";
-    check(
-        &school.run(Allowed, "grade --submission hw/ada --overlay ours"),
-        3,
-        fails,
-    );
-    check(
-        &school.run(Allowed, "grade --class hw --overlay ours"),
-        3,
-        fails,
-    );
-    check(
-        &school.run(Allowed, "grade quorum --overlay ours"),
-        3,
-        "mistyped",
-    );
+    school.check("grade --submission hw/ada --overlay ours", 3, fails);
+    school.check("grade --class hw --overlay ours", 3, fails);
+    school.check("grade quorum --overlay ours", 3, "mistyped");
     // The faulty overlay is not remembered.
-    grade(
-        &school,
-        "--class hw",
-        "Nothing needs your attention",
-        &["ada 100"],
-    );
+    school.grade("--class hw", "Nothing needs your attention", &["ada 100"]);
 
     add_test(&school, "crate::minority(5);");
-    let output = school.run(Allowed, "grade --submission hw/ada --overlay ours");
-    check(&output, 3, "ours/quorum/house_rules.rs:3");
+    school.check(
+        "grade --submission hw/ada --overlay ours",
+        3,
+        "ours/quorum/house_rules.rs:3",
+    );
 }

@@ -3,7 +3,6 @@
 use std::fs::{self, File};
 
 use crate::check;
-use crate::school::Namespaces::Allowed;
 use crate::school::School;
 use crate::term::small_class;
 
@@ -18,11 +17,7 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
     school.write("exam.csv", "login,exam\nada,30\nbob,40\ncy,50\n");
     let list = "canvas id,email\n1,ada@example.org\n2,bob@example.org\n3,cy@example.org\n";
     school.write("list.csv", list);
-    check(
-        &school.run(Allowed, "grade --final marks.csv --roster list.csv"),
-        0,
-        "3 of 3",
-    );
+    school.marks("--roster list.csv", 0, "3 of 3");
     school.write(
         "swapped.csv",
         "canvas id,email\n2,ada@example.org\n1,bob@example.org\n4,di@example.org\n",
@@ -77,11 +72,11 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
             "no submission is named after an exercise",
         ),
     ] {
-        check(&school.run(Allowed, &command), 2, says);
+        school.check(&command, 2, says);
         assert!(state() == before, "`{command}` has changed a file");
     }
     let command = "grade quorum --class hw --roster class.toml --gradebook other.db";
-    check(&school.run(Allowed, command), 2, "class.toml");
+    school.check(command, 2, "class.toml");
     assert!(!school.path("other.db").exists());
 }
 
@@ -90,34 +85,22 @@ fn no_output_may_replace_an_input_or_another_output() {
     let school = School::new();
     school.write("hw/ada/notes.txt", "");
     let class = "grade quorum --class hw";
-    check(&school.run(Allowed, class), 0, "");
+    school.succeed(class);
     school.write("class.toml", SCHEME);
-    for (command, flags, expected) in [
-        (
-            "grade",
-            "--final a-graded.csv --grades a.csv",
-            "would both write",
-        ),
-        (
-            "grade",
-            "--submission a.rs --output a.rs",
-            "would replace a.rs",
-        ),
-        (class, "--csv out --html ./out", "would both write"),
-        (
-            class,
-            "--junit out.zip --feedback out.zip",
-            "would both write",
-        ),
-        (class, "--csv a.csv --roster a.csv", "would replace a.csv"),
-        (class, "--csv exam.csv", "would replace exam.csv"),
-        (class, "--html gradebook.db", "would replace gradebook.db"),
+    for (flags, expected) in [
+        ("--final a-graded.csv --grades a.csv", "would both write"),
+        ("--submission a.rs --output a.rs", "would replace a.rs"),
     ] {
-        check(
-            &school.run(Allowed, &format!("{command} {flags}")),
-            2,
-            expected,
-        );
+        school.check(&format!("grade {flags}"), 2, expected);
+    }
+    for (flags, expected) in [
+        ("--csv out --html ./out", "would both write"),
+        ("--junit out.zip --feedback out.zip", "would both write"),
+        ("--csv a.csv --roster a.csv", "would replace a.csv"),
+        ("--csv exam.csv", "would replace exam.csv"),
+        ("--html gradebook.db", "would replace gradebook.db"),
+    ] {
+        school.check(&format!("{class} {flags}"), 2, expected);
     }
 }
 
@@ -125,15 +108,18 @@ fn no_output_may_replace_an_input_or_another_output() {
 fn a_book_is_not_written_into_a_full_folder_by_way_of_a_missing_one() {
     let school = School::new();
     school.write("work/src/notes.txt", "mine");
-    let output = school.run(Allowed, "book --to missing/../work");
-    check(&output, 2, "neither an empty folder nor an earlier book");
+    school.check(
+        "book --to missing/../work",
+        2,
+        "neither an empty folder nor an earlier book",
+    );
 }
 
 #[test]
 fn a_file_above_its_limit_is_refused_by_name() {
     let school = School::new();
     school.write("hw/ada/notes.txt", "");
-    check(&school.run(Allowed, "grade quorum --class hw"), 0, "");
+    school.succeed("grade quorum --class hw");
     school.write("class.toml", SCHEME);
     let class = "grade quorum --class hw";
     for (file, megabytes, command) in [
@@ -156,25 +142,21 @@ fn a_file_above_its_limit_is_refused_by_name() {
         school.write(file, "");
         let large = File::options().write(true).open(school.path(file));
         large.unwrap().set_len((megabytes << 20) + 1).unwrap();
-        let output = school.run(Allowed, &command);
+        let output = school.run(&command);
         check(&output, 2, &format!("larger than {megabytes} MB"));
         check(&output, 2, file);
     }
     let unclosed = format!("fn a() {{ {}{}", "(".repeat(50_000), ")".repeat(50_000));
     for nested in [unclosed.clone() + "}", unclosed] {
         school.write("tests/quorum/own.rs", &nested);
-        check(
-            &school.run(Allowed, &format!("{class} --overlay tests")),
+        school.check(
+            &format!("{class} --overlay tests"),
             2,
             "nested more than 3000 levels",
         );
     }
     for nested in ["[".repeat(100_000), "{ a = ".repeat(100_000)] {
         school.write("class.toml", &format!("choose = {nested}"));
-        check(
-            &school.run(Allowed, class),
-            2,
-            "class.toml is not a valid rules file",
-        );
+        school.check(class, 2, "class.toml is not a valid rules file");
     }
 }

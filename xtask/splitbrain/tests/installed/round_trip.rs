@@ -27,30 +27,23 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
     );
     school.write("sheet.csv", WORKSHEET);
     let class = "grade quorum --class hw --roster sheet.csv --feedback back";
-    let grade = |more: &str| school.run(Allowed, &format!("{class} --grades sheet.csv{more}"));
-    let feedback = || school.read("back/Ada_1_assignsubmission_file_/feedback.md");
+    let grade = |more: &str, code, says| {
+        school.check(&format!("{class} --grades sheet.csv{more}"), code, says)
+    };
+    let check_feedback = |says: &str| {
+        let feedback = school.read("back/Ada_1_assignsubmission_file_/feedback.md");
+        assert!(feedback.contains(says), "expected `{says}` in: {feedback}");
+    };
 
-    let output = grade("");
+    let output = school.run(&format!("{class} --grades sheet.csv"));
     check(&output, 0, "Ada (0 instead of 20)");
     check(&output, 0, "median 16 of 20");
     check(&output, 0, "submitted nothing (1)\n    Ed ");
-    assert!(
-        feedback().contains("Your grade: 0 of 20 points: not passed"),
-        "{}",
-        feedback()
-    );
+    check_feedback("Your grade: 0 of 20 points: not passed");
 
-    check(
-        &school.run(Allowed, "correct Ada quorum 90 --reason oral"),
-        0,
-        "",
-    );
-    check(
-        &school.run(Allowed, "correct Bob quorum 85 --reason oral"),
-        0,
-        "",
-    );
-    check(&grade(""), 0, "Ada (0 instead of 18)");
+    school.succeed("correct Ada quorum 90 --reason oral");
+    school.succeed("correct Bob quorum 85 --reason oral");
+    grade("", 0, "Ada (0 instead of 18)");
     let sheet = school.read("sheet-graded.csv");
     assert!(
         sheet.contains("Graded,0.00,") && sheet.contains(",Plagiarism\n"),
@@ -60,25 +53,21 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
         sheet.contains("<p>85 of 100 points: passed") && !sheet.contains("not passed"),
         "{sheet}"
     );
-    check(&school.run(Allowed, class), 0, "");
-    assert!(feedback().contains("Your grade: 0 of "), "{}", feedback());
+    school.succeed(class);
+    check_feedback("Your grade: 0 of ");
 
-    check(
-        &grade(" --overwrite eve@x.org"),
+    grade(
+        " --overwrite eve@x.org",
         2,
         "no student in the gradebook has the id `eve@x.org`",
     );
-    check(&grade(" --overwrite ada@x.org"), 0, "Ada (0 becomes 18)");
+    grade(" --overwrite ada@x.org", 0, "Ada (0 becomes 18)");
     let sheet = school.read("sheet-graded.csv");
     assert!(
         sheet.contains("Graded,18,") && !sheet.contains("Plagiarism"),
         "{sheet}"
     );
-    assert!(
-        feedback().contains("Your grade: 18 of 20 points: passed"),
-        "{}",
-        feedback()
-    );
+    check_feedback("Your grade: 18 of 20 points: passed");
 }
 
 #[test]
@@ -91,25 +80,12 @@ fn every_file_has_the_permissions_that_the_umask_allows() {
             "umask {umask}; splitbrain grade quorum --class hw --gradebook {umask}.db --csv \
              {umask}.csv --feedback {umask}.zip"
         );
-        check(
-            &school
-                .command(Allowed, "sh")
-                .args(["-c", &script])
-                .output()
-                .unwrap(),
-            0,
-            "",
-        );
+        let mut shell = school.command(Allowed, "sh");
+        check(&shell.args(["-c", &script]).output().unwrap(), 0, "");
         for ending in ["db", "csv", "zip"] {
-            let file = school
-                .path(&format!("{umask}.{ending}"))
-                .metadata()
-                .unwrap();
-            assert_eq!(
-                file.permissions().mode() & 0o777,
-                expected,
-                "{umask}.{ending}"
-            );
+            let file = format!("{umask}.{ending}");
+            let permissions = school.path(&file).metadata().unwrap().permissions();
+            assert_eq!(permissions.mode() & 0o777, expected, "{file}");
         }
     }
 }
@@ -126,10 +102,8 @@ fn a_late_student_gets_the_grade_in_place_of_the_automatic_zero_of_canvas() {
     );
     school.write("times.csv", "username,handed in\nada,2026-10-06 10:00\n");
     school.write("class.toml", "due = 2026-10-05\n[late]\nper-day = 10\n");
-    let output = school.run(
-        Allowed,
-        "grade quorum --class hw --roster canvas.csv --roster times.csv --grades canvas.csv",
-    );
+    let output = school
+        .run("grade quorum --class hw --roster canvas.csv --roster times.csv --grades canvas.csv");
     check(&output, 0, "Ada (0 becomes 18)");
     check(
         &output,

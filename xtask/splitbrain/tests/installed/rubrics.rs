@@ -1,7 +1,5 @@
 //! Tests an instructor's own weights and seed, from the handout to the gradebook.
 
-use crate::check;
-use crate::school::Namespaces::Allowed;
 use crate::school::{RIGHT, School, WRONG};
 
 /// Under this spec, [`WRONG`] earns 30 points instead of 60.
@@ -20,14 +18,6 @@ fn strict_spec(fields: &str) -> String {
     format!(r#"{{{fields} "passing_score": 50, "essential_rules": [{rule}]}}"#)
 }
 
-/// Runs a command that must succeed, and returns its output.
-#[track_caller]
-fn succeed(school: &School, words: &str, says: &str) -> String {
-    let output = school.run(Allowed, words);
-    check(&output, 0, says);
-    String::from_utf8(output.stdout).unwrap()
-}
-
 fn school_with_two_weeks() -> School {
     let school = School::new();
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);
@@ -39,16 +29,14 @@ fn school_with_two_weeks() -> School {
 fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
     let school = school_with_two_weeks();
     school.write("ours.json", WEIGHTS);
-    succeed(&school, "grade quorum --class hw1 --spec ours.json", "");
-    succeed(&school, "grade --class hw2 --csv all.csv", "");
-    assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);
+    school.succeed("grade quorum --class hw1 --spec ours.json");
+    school.grade("--class hw2", "", &["ada 30", "ada 60"]);
 
     school.write("ours.json", "{}");
-    let output = succeed(&school, "grade --class hw1", "has not been applied");
+    let output = school.check("grade --class hw1", 0, "has not been applied");
     assert!(output.contains("Needs your attention"), "{output}");
     std::fs::remove_file(school.path("ours.json")).unwrap();
-    succeed(&school, "grade --class hw1 --csv all.csv", "copy");
-    assert_eq!(school.points("all.csv"), ["ada 30", "ada 60"]);
+    school.grade("--class hw1", "copy", &["ada 30", "ada 60"]);
 }
 
 #[test]
@@ -62,30 +50,37 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
     let grade = "grade quorum --class term/hw --roster term/list.csv --csv all.csv";
     let marks = "grade --final marks.csv --gradebook term/gradebook.db";
     for words in [grade, marks] {
-        succeed(&school, words, "add `spec = \"quorum.json\"` under");
+        school.check(words, 0, "add `spec = \"quorum.json\"` under");
     }
 
     let rules = format!("exercises.quorum.spec = 'quorum.json'\n{SCHEME}");
     school.write("term/class.toml", &rules);
-    succeed(&school, grade, "60 of 100 before, now 30");
-    succeed(&school, marks, "Nothing needs your attention");
+    school.check(grade, 0, "60 of 100 before, now 30");
+    school.check(marks, 0, "Nothing needs your attention");
     school.write("other.json", "{}");
-    let contradicted = school.run(Allowed, &format!("{grade} --spec other.json"));
-    check(&contradicted, 2, "other.json does not have the same spec");
+    school.check(
+        &format!("{grade} --spec other.json"),
+        2,
+        "other.json does not have the same spec",
+    );
 
     // An edit counts only once the exercise is graded again.
     school.write("term/quorum.json", &strict_spec(""));
-    assert!(succeed(&school, marks, "has not been applied").contains("median 30 of"));
-    succeed(&school, grade, "gets up to 49 points instead of 69");
+    assert!(
+        school
+            .check(marks, 0, "has not been applied")
+            .contains("median 30 of")
+    );
+    school.check(grade, 0, "gets up to 49 points instead of 69");
     assert_eq!(school.points("all.csv"), ["Ada 49"]);
 
     school.write("term/quorum.json", &strict_spec(r#""essential_cap": 25,"#));
-    let output = succeed(&school, grade, "which has been edited");
+    let output = school.check(grade, 0, "which has been edited");
     assert!(
         output.contains("earlier run") && !output.contains("moves the cap"),
         "{output}"
     );
-    succeed(&school, marks, "median 25 of");
+    school.check(marks, 0, "median 25 of");
 }
 
 #[test]
@@ -94,9 +89,8 @@ fn a_hang_in_a_criterion_without_points_takes_no_time_from_the_others() {
     school.write("ours.json", WITHOUT_DECISIONS);
     let hangs = WRONG.replace("false", "loop { std::thread::park() }");
     school.write("hw/ada/lib.rs", &hangs);
-    let command = "grade quorum --class hw --spec ours.json --limit 1 --csv all.csv";
-    succeed(&school, command, "");
-    assert_eq!(school.points("all.csv"), ["ada 100"]);
+    let words = "quorum --class hw --spec ours.json --limit 1";
+    school.grade(words, "", &["ada 100"]);
 }
 
 #[test]
@@ -105,15 +99,15 @@ fn a_criterion_without_points_affects_neither_the_grade_nor_the_reports() {
     school.write("ours.json", WITHOUT_DECISIONS);
     for format in ["terminal", "html", "markdown", "junit", "gradescope"] {
         let words = format!("grade quorum --submission hw1/ada --spec ours.json --format {format}");
-        let report = succeed(&school, &words, "majorities");
+        let report = school.check(&words, 0, "majorities");
         assert!(!report.contains("decisions"), "{report}");
     }
 
     // The findings of an earlier run must not come back from the gradebook.
     let class = "grade quorum --class hw1 --html class.html --csv all.csv";
-    succeed(&school, class, "");
+    school.succeed(class);
     assert!(school.read("class.html").contains("a majority decides"));
-    succeed(&school, &format!("{class} --spec ours.json"), "");
+    school.succeed(&format!("{class} --spec ours.json"));
     assert!(!school.read("class.html").contains("a majority decides"));
     assert_eq!(school.points("all.csv"), ["ada 100"]);
 }
@@ -137,9 +131,9 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
         "leases --overlay ours",
         "quorum",
     ] {
-        succeed(
-            &school,
+        school.check(
             &format!("export {words} --to {to}"),
+            0,
             "first.json for quorum",
         );
     }
@@ -158,14 +152,10 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
 
     // The workspace remembers the rules, and so sees a spec that is added to them later.
     school.write("term/class.toml", "");
-    succeed(
-        &school,
-        &format!("export --to {to} --rules term/class.toml"),
-        "",
-    );
+    school.succeed(&format!("export --to {to} --rules term/class.toml"));
     school.write("term/class.toml", "exercises.quorum.spec = 'a.json'");
     school.write("term/a.json", &strict_spec(r#""essential_cap": 25,"#));
-    succeed(&school, &format!("export --to {to}"), "of 50 instead of 85");
+    school.check(&format!("export --to {to}"), 0, "of 50 instead of 85");
     let handout = school.read(&format!("{to}/crates/quorum/README.md"));
     assert!(handout.contains("at most 25 of 100 points"), "{handout}");
 }
@@ -173,17 +163,17 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
 #[test]
 fn a_private_seed_applies_to_later_runs_but_not_to_earlier_exercises() {
     let school = school_with_two_weeks();
-    succeed(&school, "grade --class hw1", "");
-    succeed(&school, "grade --class hw2 --seed secret", PRIVATE_SEED);
+    school.succeed("grade --class hw1");
+    school.check("grade --class hw2 --seed secret", 0, PRIVATE_SEED);
 
-    let again = succeed(&school, "grade --class hw2", PRIVATE_SEED);
+    let again = school.check("grade --class hw2", 0, PRIVATE_SEED);
     assert!(
         again.contains("earlier run") && !again.contains("secret"),
         "{again}"
     );
-    let earlier = succeed(&school, "grade --class hw1", "earlier run");
+    let earlier = school.check("grade --class hw1", 0, "earlier run");
     assert!(!earlier.contains("seed"), "{earlier}");
-    let changed = succeed(&school, "grade --class hw2 --seed other", "has changed");
+    let changed = school.check("grade --class hw2 --seed other", 0, "has changed");
     assert!(!changed.contains("earlier run"), "{changed}");
 }
 
@@ -193,25 +183,17 @@ fn a_merge_takes_the_seed_of_its_shards_and_passes_it_on() {
     school.write("hw1/bob/quorum/src/lib.rs", RIGHT);
     for (part, seed) in [(1, "a"), (2, "a"), (2, "b")] {
         let shard = format!("--shard {part}/2 --seed {seed} --gradebook {seed}{part}.db");
-        succeed(&school, &format!("grade --class hw1 {shard}"), "");
+        school.succeed(&format!("grade --class hw1 {shard}"));
     }
 
     let merge = "grade --class hw1 --results-of a1.db --results-of";
-    check(
-        &school.run(Allowed, &format!("{merge} b2.db")),
-        2,
-        "different seeds",
-    );
-    succeed(&school, &format!("{merge} a2.db"), "earlier run");
-    succeed(&school, "grade --class hw1", PRIVATE_SEED);
-    succeed(&school, "grade --class hw2", PRIVATE_SEED);
+    school.check(&format!("{merge} b2.db"), 2, "different seeds");
+    school.check(&format!("{merge} a2.db"), 0, "earlier run");
+    school.check("grade --class hw1", 0, PRIVATE_SEED);
+    school.check("grade --class hw2", 0, PRIVATE_SEED);
 
-    succeed(
-        &school,
-        "grade --class hw1 --shard 1/2 --gradebook c.db",
-        "",
-    );
-    succeed(&school, &format!("{merge} c.db"), "--seed for every shard");
+    school.succeed("grade --class hw1 --shard 1/2 --gradebook c.db");
+    school.check(&format!("{merge} c.db"), 0, "--seed for every shard");
 }
 
 #[test]
@@ -220,10 +202,10 @@ fn a_misnamed_folder_leaves_no_student_behind_once_it_is_renamed() {
     school.write("hw/ada_hw1/src/lib.rs", RIGHT);
     school.write("list.csv", "name,username\nAda,ada\n");
     let grade = "grade quorum --class hw --roster list.csv";
-    check(&school.run(Allowed, grade), 1, "rename it to one of");
+    school.check(grade, 1, "rename it to one of");
 
     std::fs::rename(school.path("hw/ada_hw1"), school.path("hw/ada")).unwrap();
-    succeed(&school, grade, "Nothing needs your attention");
+    school.check(grade, 0, "Nothing needs your attention");
     let gradebook = gradebook::Gradebook::open(&school.path("gradebook.db")).unwrap();
     assert_eq!(gradebook.students().unwrap().len(), 1);
 }
@@ -232,7 +214,7 @@ fn a_misnamed_folder_leaves_no_student_behind_once_it_is_renamed() {
 fn no_output_replaces_a_file_inside_an_input_folder() {
     let school = school_with_two_weeks();
     school.write("ours/quorum.json", WEIGHTS);
-    succeed(&school, "grade --class hw1 --overlay ours", "");
+    school.succeed("grade --class hw1 --overlay ours");
     let source = "hw1/ada/quorum/src/lib.rs";
     for (words, file) in [
         ("grade quorum --submission hw1/ada --output", source),
@@ -247,16 +229,12 @@ fn no_output_replaces_a_file_inside_an_input_folder() {
         ),
     ] {
         let before = school.read(file);
-        check(
-            &school.run(Allowed, &format!("{words} {file}")),
-            2,
-            "would replace",
-        );
+        school.check(&format!("{words} {file}"), 2, "would replace");
         assert_eq!(school.read(file), before, "{words}");
     }
 
     // An earlier report beside the sources is not an input.
     school.write("hw1/ada/report.json", "");
     let words = "grade quorum --submission hw1/ada --output hw1/ada/report.json";
-    check(&school.run(Allowed, words), 1, "");
+    school.check(words, 1, "");
 }

@@ -1,14 +1,14 @@
 //! A small course in a temporary folder, for tests that grade a class.
 
-use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use grader::course::Course;
+use platforms::table::{Row, Table};
 use test_support::files::{copy_texts, write};
 
-use crate::checkout;
+use crate::{check, checkout};
 
 pub const RIGHT: &str = "pub fn majority(nodes: usize) -> usize { nodes / 2 + 1 }
 pub fn is_decided(votes: usize, nodes: usize) -> bool { votes >= majority(nodes) }
@@ -62,14 +62,14 @@ impl School {
     }
 
     pub fn new() -> Self {
-        let Self { folder } = Self::with_exercises(&["leases"]);
-        let course = Course::find(folder.path()).unwrap();
+        let school = Self::with_exercises(&["leases"]);
+        let course = Course::find(school.folder.path()).unwrap();
         let spec = course.exercise("leases").unwrap().spec_path();
         let sockets =
             r#"{"policy_exceptions": [{"allow": "network", "reason": "A server listens."}],"#;
         let text = fs::read_to_string(&spec).unwrap().replacen('{', sockets, 1);
         fs::write(spec, text).unwrap();
-        Self { folder }
+        school
     }
 
     pub fn path(&self, inner: &str) -> PathBuf {
@@ -92,43 +92,74 @@ impl School {
             Namespaces::Refused => {
                 let refuse = r#"echo 0 > /proc/sys/user/max_user_namespaces && exec "$@""#;
                 let mut command = Command::new("unshare");
-                command.args([
-                    "--user",
-                    "--map-root-user",
-                    "sh",
-                    "-c",
-                    refuse,
-                    "sh",
-                    program,
-                ]);
+                command.args(["--user", "--map-root-user"]);
+                command.args(["sh", "-c", refuse, "sh", program]);
                 command
             }
         };
-        let built = Path::new(env!("CARGO_BIN_EXE_splitbrain"))
-            .parent()
-            .unwrap();
-        let mut path = OsString::from(format!(
-            "{}:{}:",
-            self.path("bin").display(),
-            built.display()
-        ));
-        path.push(std::env::var_os("PATH").unwrap());
+        let built = Path::new(env!("CARGO_BIN_EXE_splitbrain")).with_file_name("");
+        let path = std::env::var_os("PATH").unwrap();
+        let folders = [self.path("bin"), built].into_iter();
+        let path = std::env::join_paths(folders.chain(std::env::split_paths(&path))).unwrap();
         command.current_dir(self.folder.path()).env("PATH", path);
         command
     }
 
     /// Runs `splitbrain` with arguments that are separated by spaces.
-    pub fn run(&self, namespaces: Namespaces, words: &str) -> Output {
-        let mut command = self.command(namespaces, "splitbrain");
+    pub fn run(&self, words: &str) -> Output {
+        let mut command = self.command(Namespaces::Allowed, "splitbrain");
         command.args(words.split(' ')).output().unwrap()
     }
 
-    /// The name and the points in each row of a table that `--csv` wrote.
-    pub fn points(&self, table: &str) -> Vec<String> {
-        let table = platforms::table::Table::read(&self.path(table)).unwrap();
-        let points = table.column(&["points of 100"]).unwrap();
-        let rows = table.rows();
-        rows.map(|row| format!("{} {}", &row[0], &row[points]))
-            .collect()
+    /// Runs `splitbrain`, checks its exit code and what it `says`, and returns its standard output.
+    #[track_caller]
+    pub fn check(&self, words: &str, code: i32, says: &str) -> String {
+        let output = self.run(words);
+        check(&output, code, says);
+        String::from_utf8(output.stdout).unwrap()
     }
+
+    #[track_caller]
+    pub fn succeed(&self, words: &str) {
+        self.check(words, 0, "");
+    }
+
+    /// Runs `grade` with these arguments, and checks its output and the points in all exercises.
+    #[track_caller]
+    pub fn grade(&self, words: &str, says: &str, points: &[&str]) {
+        self.check(&format!("grade {words} --csv all.csv"), 0, says);
+        assert_eq!(self.points("all.csv"), points);
+    }
+
+    /// Works like [`check`](Self::check) for `grade --final marks.csv` with more `flags`.
+    #[track_caller]
+    pub fn marks(&self, flags: &str, code: i32, says: &str) -> String {
+        self.check(
+            format!("grade --final marks.csv {flags}").trim_end(),
+            code,
+            says,
+        )
+    }
+
+    /// Returns the given `columns` of each row in a file, joined by commas.
+    pub fn rows(&self, file: &str, columns: &[&str]) -> Vec<String> {
+        rows(&self.read(file), columns)
+    }
+
+    /// The name and the points in each row of a table that `--csv` wrote.
+    pub fn points(&self, file: &str) -> Vec<String> {
+        let rows = self.rows(file, &["name", "points of 100"]);
+        rows.iter().map(|row| row.replace(',', " ")).collect()
+    }
+}
+
+/// Returns the given `columns` of each row, joined by commas.
+pub fn rows(table: &str, columns: &[&str]) -> Vec<String> {
+    let table = Table::from_bytes(table.as_bytes()).unwrap();
+    let column = |name: &&str| table.column(&[name]).expect(name);
+    let cells = |row: Row<'_>| {
+        let cells: Vec<&str> = columns.iter().map(|name| &row[column(name)]).collect();
+        cells.join(",")
+    };
+    table.rows().map(cells).collect()
 }

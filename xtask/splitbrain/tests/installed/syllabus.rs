@@ -35,25 +35,20 @@ fn school() -> School {
     school
 }
 
-#[track_caller]
-fn run(school: &School, words: &str, code: i32, says: &str) {
-    check(&school.run(Allowed, words), code, says);
-}
-
 #[test]
 fn a_report_names_the_version_that_a_submission_was_written_for() {
     let school = school();
     school.write("ada.rs", ONLY_MAJORITY);
     let advised = "grade quorum --syllabus --submission ada.rs";
-    run(&school, "grade quorum --submission ada.rs", 1, advised);
-    run(&school, advised, 0, "A pass does not show that votes");
-    run(&school, "grade leases --syllabus", 2, "have one: quorum");
+    school.check("grade quorum --submission ada.rs", 1, advised);
+    school.check(advised, 0, "A pass does not show that votes");
+    school.check("grade leases --syllabus", 2, "have one: quorum");
 
     // Only the workspace's file reveals that this code, which has the whole API, is for the other.
     school.write("bob/src/lib.rs", WRONG);
     school.write("bob/exercise-version.txt", "syllabus\n");
     let says = "from a workspace with the syllabus version";
-    run(&school, "grade quorum --submission bob", 1, says);
+    school.check("grade quorum --submission bob", 1, says);
 }
 
 #[test]
@@ -61,24 +56,21 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
     let school = school();
     school.write("early/ada/src/lib.rs", WRONG);
     school.write("late/bob/src/lib.rs", ONLY_MAJORITY);
-    run(&school, "grade quorum --class early", 0, "");
+    school.succeed("grade quorum --class early");
     let switch = "grade quorum --class late --syllabus --csv all.csv";
-    run(&school, switch, 0, "was used for 1 of its attempts");
-    assert!(
-        school
-            .read("all.csv")
-            .contains("graded with the other version")
-    );
+    school.check(switch, 0, "was used for 1 of its attempts");
+    let table = school.read("all.csv");
+    assert!(table.contains("graded with the other version"), "{table}");
     school.write("class.toml", SCHEME);
-    run(&school, "grade --final marks.csv", 1, "1 of 2 students");
+    school.marks("", 1, "1 of 2 students");
 
     school.write("ours.json", r#"{"criteria": {"halves": 100}}"#);
     let without_flag = "grade quorum --class early --spec ours.json --csv all.csv";
-    run(&school, without_flag, 0, "as the syllabus prints it");
+    school.check(without_flag, 0, "as the syllabus prints it");
     assert_eq!(school.points("all.csv"), ["ada 100", "bob 100"]);
 
     school.write("class.toml", "exercises.quorum.syllabus = false\n");
-    run(&school, switch, 2, "has the full version of `quorum`");
+    school.check(switch, 2, "has the full version of `quorum`");
 }
 
 #[test]
@@ -97,21 +89,16 @@ fn a_submission_for_the_other_version_keeps_its_mark_open() {
         }
     }
     let grade = "grade quorum --class hw";
-    run(&school, grade, 0, "use `correct` (3)\n    ada");
+    school.check(grade, 0, "use `correct` (3)\n    ada");
     // Bob has the right version, and Di has lost no points.
-    run(&school, "grade --final marks.csv", 1, "2 of 4 students");
+    school.marks("", 1, "2 of 4 students");
 
     // The new line applies only to an exercise that is graded again.
     school.write("class.toml", &format!("syllabus = true\n{SCHEME}"));
-    run(
-        &school,
-        "grade --final marks.csv",
-        1,
-        "grade `quorum` again",
-    );
-    run(&school, grade, 0, "use `correct` (1)\n    bob");
-    run(&school, "grade --final marks.csv", 0, "4 of 4 students");
-    run(&school, "grade leases --class hw", 0, "no syllabus version");
+    school.marks("", 1, "grade `quorum` again");
+    school.check(grade, 0, "use `correct` (1)\n    bob");
+    school.marks("", 0, "4 of 4 students");
+    school.check("grade leases --class hw", 0, "no syllabus version");
 }
 
 #[test]
@@ -120,15 +107,12 @@ fn neither_a_title_nor_a_remembered_spec_decides_the_version() {
     school.write("hw/ada/src/lib.rs", WRONG);
     let spec = r#"{"title": "Lab (syllabus version)", "criteria": {"majorities": 60}}"#;
     school.write("ours.json", spec);
-    let grade = "grade quorum --class hw --csv all.csv";
-    run(&school, &format!("{grade} --spec ours.json"), 0, "");
-    assert_eq!(school.points("all.csv"), ["ada 60"]);
+    school.grade("quorum --class hw --spec ours.json", "", &["ada 60"]);
 
     school.write("class.toml", "syllabus = true\n");
-    run(&school, "grade leases --class hw --csv all.csv", 0, "");
-    assert_eq!(school.points("all.csv"), ["ada 60", "ada 60"]);
-    run(&school, grade, 0, "made for its other version");
-    assert_eq!(school.points("all.csv"), ["ada 100", "ada 60"]);
+    school.grade("leases --class hw", "", &["ada 60", "ada 60"]);
+    let says = "made for its other version";
+    school.grade("quorum --class hw", says, &["ada 100", "ada 60"]);
 }
 
 #[test]
@@ -138,18 +122,17 @@ fn a_workspace_keeps_its_version_until_it_is_moved() {
     let export = |flags: &str, folder: &str| {
         format!("export {flags}--to {}/{folder}", outside.path().display())
     };
-    run(&school, &export("--syllabus ", "a"), 0, "wrote quorum to");
-    run(&school, &export("", "a"), 0, "");
-    let starter = std::fs::read_to_string(outside.path().join("a/crates/quorum/src/lib.rs"));
-    let starter = starter.unwrap();
+    school.check(&export("--syllabus ", "a"), 0, "wrote quorum to");
+    school.succeed(&export("", "a"));
+    let workspace = outside.path().join("a");
+    let read = |path| std::fs::read_to_string(workspace.join(path)).unwrap();
+    let starter = read("crates/quorum/src/lib.rs");
     assert!(starter.contains("todo!()") && !starter.contains("is_decided"));
 
-    let code = outside.path().join("a/crates/quorum/src/lib.rs");
-    std::fs::write(&code, ONLY_MAJORITY).unwrap();
-    let read = |path| std::fs::read_to_string(outside.path().join("a").join(path)).unwrap();
+    std::fs::write(workspace.join("crates/quorum/src/lib.rs"), ONLY_MAJORITY).unwrap();
     for (flag, version) in [("--full ", "full"), ("--syllabus ", "syllabus")] {
         let says = format!("moved quorum to its {version} version");
-        run(&school, &export(flag, "a"), 0, &says);
+        school.check(&export(flag, "a"), 0, &says);
         assert_eq!(read("crates/quorum/src/lib.rs"), ONLY_MAJORITY);
         assert_eq!(read("crates/quorum/exercise-version.txt").trim(), version);
         let contract = read("tools/contracts/quorum.rs");
@@ -169,12 +152,12 @@ fn a_released_gradebook_and_workspace_keep_their_versions() {
         let mut archive = tar::Archive::new(flate2::read::GzDecoder::new(packed));
         archive.unpack(folder).unwrap();
     }
-    run(&school, "grade --final marks.csv", 0, "");
+    school.marks("", 0, "");
     assert_eq!(school.read("marks.csv"), school.read("released-marks.csv"));
 
     let workspace = outside.path().join("workspace");
     let update = format!("export --to {}", workspace.display());
-    run(&school, &update, 0, "updated quorum, leases");
+    school.check(&update, 0, "updated quorum, leases");
     let read = |path| std::fs::read_to_string(workspace.join(path)).unwrap();
     assert!(read("crates/quorum/src/lib.rs").contains("nodes / 2 + 1"));
     assert!(!read("tools/contracts/quorum.rs").contains("is_decided"));
@@ -191,21 +174,15 @@ fn an_exercise_that_builds_on_a_full_version_joins_the_workspace_only_with_it() 
     let to = outside.path().join("course");
     let to = to.display();
     for _ in 0..2 {
-        run(
-            &school,
+        school.check(
             &format!("start {to} --syllabus"),
             0,
             "brings them back: leases",
         );
     }
     let remedy = "exercises.quorum.syllabus = false";
-    run(&school, &format!("export leases --to {to}"), 2, remedy);
-    run(
-        &school,
-        &format!("start {to} quorum --full"),
-        0,
-        "added leases",
-    );
+    school.check(&format!("export leases --to {to}"), 2, remedy);
+    school.check(&format!("start {to} quorum --full"), 0, "added leases");
 }
 
 #[test]
@@ -225,7 +202,7 @@ fn verify_rejects_a_listed_mutant_that_survives() {
     let version = VERSION.replace("half-is-a-majority", "decision-waits-for-all-nodes");
     school.write("spec/quorum/syllabus.json", &version);
     let says = "survives: test `halves::three_of_four` passes";
-    run(&school, "verify --syllabus", 1, says);
+    school.check("verify --syllabus", 1, says);
 }
 
 #[test]
@@ -233,7 +210,7 @@ fn verify_compares_the_verdicts_of_both_versions() {
     let school = school();
     let update = "verify --syllabus --update";
     let says = "half-is-a-majority.patch: passes the full exercise, but fails this version";
-    run(&school, update, 1, says);
+    school.check(update, 1, says);
 
     let mutant = "crates/quorum/mutants/half-is-a-majority.patch";
     let fatal = school
@@ -241,7 +218,7 @@ fn verify_compares_the_verdicts_of_both_versions() {
         .replacen("\n\n---", "\nCosts: fails\n\n---", 1);
     school.write(mutant, &fatal);
     let says = "half-is-a-majority.patch: fails this version, but passes `check`";
-    run(&school, "verify --syllabus", 1, says);
+    school.check("verify --syllabus", 1, says);
 
     // With another test to earn the points, the mutant passes, although it fails the full exercise.
     let version = VERSION.replace(
@@ -252,12 +229,11 @@ fn verify_compares_the_verdicts_of_both_versions() {
     let test = "#[test]\nfn two_of_three() {\n    assert_eq!(crate::majority(3), 2);\n}\n";
     let file = "crates/quorum/syllabus/hidden/halves.rs";
     school.write(file, &(school.read(file) + test));
-    run(
-        &school,
+    school.check(
         "verify --syllabus",
         1,
         "syllabus-failures.json: is outdated",
     );
     let says = "half-is-a-majority.patch: fails the full exercise, but passes this version";
-    run(&school, update, 1, says);
+    school.check(update, 1, says);
 }

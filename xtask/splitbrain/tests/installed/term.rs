@@ -6,13 +6,7 @@
 //! Students 12 and 30 spend their late day on an exercise that is dropped, so the day moves to
 //! their next late exercise.
 
-use std::process::Output;
-
-use platforms::table::Table;
-
-use crate::check;
-use crate::school::Namespaces::Allowed;
-use crate::school::{RIGHT, School, WRONG};
+use crate::school::{RIGHT, School, WRONG, rows};
 
 /// The exercises in the order of their deadlines, each with its week and the day of its deadline
 /// in 2020.
@@ -35,26 +29,9 @@ fn is_enrolled(student: u32, week: u32) -> bool {
     }
 }
 
-/// Returns the given `columns` of each row, joined by commas.
-pub fn rows(table: &str, columns: &[&str]) -> Vec<String> {
-    let table = Table::from_bytes(table.as_bytes()).unwrap();
-    let columns = columns
-        .iter()
-        .map(|name| table.column(&[name]).expect(name));
-    let columns: Vec<usize> = columns.collect();
-    let cells = |row| {
-        columns
-            .iter()
-            .map(|&at| table.cell(row, at))
-            .collect::<Vec<_>>()
-    };
-    (0..table.rows().len())
-        .map(|row| cells(row).join(","))
-        .collect()
-}
-
 /// Writes the download and the roster of one exercise, and grades it. `raft` is done in pairs.
-fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32))) -> Output {
+#[track_caller]
+fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)), says: &str) {
     let mut roster = "name,email,student number,folder,handed in\n".to_owned();
     for row in rows(include_str!("term/hand-ins.csv"), &["student", exercise]) {
         let (student, hand_in) = row.split_once(',').unwrap();
@@ -83,7 +60,7 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
     let command = format!(
         "grade {exercise} --class hw-{exercise} --roster roster.csv --html class.html --csv all.csv"
     );
-    school.run(Allowed, &command)
+    school.check(&command, 0, says);
 }
 
 #[test]
@@ -92,35 +69,24 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     school.write("spec/course.json", include_str!("term/course.json"));
     school.write("class.toml", include_str!("term/class.toml"));
     school.write("exam.csv", include_str!("term/exam.csv"));
-    let marks = || school.run(Allowed, "grade --final marks.csv");
-    for exercise in EXERCISES {
-        let output = grade(&school, exercise);
-        check(&output, 0, "");
-        if exercise.0 == "clocks" {
-            check(
-                &output,
-                0,
-                "their records are kept (2)\n    Student 13 (004713)\n    Student 15",
-            );
-            check(&marks(), 1, "0 of 28 students have a final mark");
-            check(&marks(), 1, "raft: grade it");
-            let so_far = rows(
-                &school.read("marks.csv"),
-                &["mark", "letter", "so far", "raft (of 100)"],
-            );
-            // This is the weighted mean of 100 (weight 55) and 66.67 (weight 30).
-            assert_eq!(so_far[0], ",,88.2,not graded yet");
-        }
-    }
-    check(
-        &school.run(Allowed, "correct s09@example.org leases 85 --reason oral"),
-        0,
-        "",
-    );
+    let [quorum, leases, clocks, later @ ..] = EXERCISES;
+    grade(&school, quorum, "");
+    grade(&school, leases, "");
+    let leavers = "their records are kept (2)\n    Student 13 (004713)\n    Student 15";
+    grade(&school, clocks, leavers);
+    school.marks("", 1, "0 of 28 students have a final mark");
+    school.marks("", 1, "raft: grade it");
+    let so_far = school.rows("marks.csv", &["mark", "letter", "so far", "raft (of 100)"]);
+    // This is the weighted mean of 100 (weight 55) and 66.67 (weight 30).
+    assert_eq!(so_far[0], ",,88.2,not graded yet");
 
-    let output = marks();
-    check(&output, 0, "29 of 29 students have a final mark");
-    check(&output, 0, "--roster (1)\n    Student 15 (004715)\n");
+    for exercise in later {
+        grade(&school, exercise, "");
+    }
+    school.succeed("correct s09@example.org leases 85 --reason oral");
+
+    school.marks("", 0, "29 of 29 students have a final mark");
+    school.marks("", 0, "--roster (1)\n    Student 15 (004715)\n");
     let table = school.read("marks.csv");
     let columns = ["email", "mark", "letter", "labs (%)", "electives (%)"];
     assert_eq!(
@@ -138,17 +104,13 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     );
 
     // The next run still reports the correction, although the marks have already used it.
-    check(
-        &grade(&school, EXERCISES[6]),
-        0,
-        "leases: 0 of 100 before, now 85",
-    );
+    grade(&school, EXERCISES[6], "leases: 0 of 100 before, now 85");
     let page = school.read("class.html");
     assert!(
         page.contains("Student 13") && !page.contains("Student 15") && !page.contains("004715")
     );
-    let records = rows(
-        &school.read("all.csv"),
+    let records = school.rows(
+        "all.csv",
         &["name", "exercise", "points of 100", "on the roster"],
     );
     assert!(
@@ -175,7 +137,7 @@ pub fn small_class() -> School {
     school.write("hw/ada_1_901_notes.txt", "");
     school.write("canvas.csv", CANVAS);
     let command = "grade quorum --class hw --roster canvas.csv --grades canvas.csv --column 55";
-    check(&school.run(Allowed, command), 0, "");
+    school.succeed(command);
     school
 }
 
@@ -183,27 +145,23 @@ pub fn small_class() -> School {
 fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     let school = small_class();
     school.write("class.toml", EXAM);
-    let marks = |exam: &str| {
+    let marks = |exam: &str, code, says| {
         school.write("exam.csv", exam);
-        school.run(Allowed, "grade --final marks.csv")
+        school.marks("", code, says)
     };
-    let table = || rows(&school.read("marks.csv"), &["mark", "exam (of 60)"]);
+    let table = || school.rows("marks.csv", &["mark", "exam (of 60)"]);
 
-    let output = marks("login,exam\nada,30\nADA,30.0\nbob,12\nbob,48\ncyy,60\nAverage,36\n");
-    check(
-        &output,
-        1,
+    let exam = "login,exam\nada,30\nADA,30.0\nbob,12\nbob,48\ncyy,60\nAverage,36\n";
+    for says in [
         "Bob (bob), exam: lines 4 and 5 of exam.csv have different results",
-    );
-    check(&output, 1, "Cy (cy), exam: exam.csv has no result");
-    check(
-        &output,
-        1,
+        "Cy (cy), exam: exam.csv has no result",
         "do not count, because their id matches no student (1)\n    exam.csv, line 6: cyy",
-    );
+    ] {
+        marks(exam, 1, says);
+    }
     assert_eq!(table(), ["50,30", ",not graded yet", ",not graded yet"]);
-    check(
-        &marks("login,exam\nada,0\nbob,Absent\ncy,EX\n"),
+    marks(
+        "login,exam\nada,0\nbob,Absent\ncy,EX\n",
         1,
         "Cy (cy) is excused from everything",
     );
@@ -237,73 +195,48 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
             "two students, Ada (ada) and Bob (bob)",
         ),
     ] {
-        check(&marks(exam), 2, says);
+        marks(exam, 2, says);
     }
-    check(
-        &school.run(Allowed, "grade --final exam.csv"),
-        2,
-        "would replace exam.csv",
-    );
+    school.check("grade --final exam.csv", 2, "would replace exam.csv");
 
     // Save the rules in UTF-16, which Windows calls "Unicode".
     let rules = format!("\u{feff}{EXAM}blank-is-missing = true\n").replace('\n', "\r\n");
     let rules: Vec<u8> = rules.encode_utf16().flat_map(u16::to_le_bytes).collect();
     std::fs::write(school.path("class.toml"), rules).unwrap();
-    check(&marks("login;exam\nada;45,3\nbob;\n"), 0, "counts as 0 (2)");
+    marks("login;exam\nada;45,3\nbob;\n", 0, "counts as 0 (2)");
     assert_eq!(table(), ["75.5,45.3", "0,missing", "0,missing"]);
 
     school.write("today.csv", "login\nada\ncy\n");
-    let output = school.run(
-        Allowed,
-        "grade --final marks.csv --roster today.csv --excel",
-    );
-    check(&output, 0, "2 of 2 students");
+    school.marks("--roster today.csv --excel", 0, "2 of 2 students");
     assert!(school.read("marks.csv").contains(";75,5;"));
 }
 
 #[test]
 fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
     let school = small_class();
-    let marks = |more: &str| school.run(Allowed, &format!("grade --final marks.csv{more}"));
-    check(&marks(""), 2, "there is no scheme for the final mark");
+    school.marks("", 2, "there is no scheme for the final mark");
     let scheme = "[[final.groups]]\nitems = [\"quorum\"]\n";
     school.write(
         "class.toml",
         &format!("{scheme}[[final.excused]]\nstudent = \"eve\"\nfrom = [\"quorum\"]\n"),
     );
-    check(
-        &marks(""),
-        2,
-        "no student in the gradebook has the id `eve`",
-    );
+    school.marks("", 2, "no student in the gradebook has the id `eve`");
     school.write("class.toml", scheme);
-    check(
-        &marks(""),
+    school.marks(
+        "",
         0,
         "(2)\n    Ada (ada), quorum: 75 of 100 on the platform, 0 in the gradebook\n    Bob \
          (bob), quorum: excused on the platform",
     );
-    check(
-        &school.run(Allowed, "correct ada quorum 75 --reason Canvas"),
-        0,
-        "",
-    );
-    check(
-        &marks(""),
-        0,
-        "(1)\n    Bob (bob), quorum: excused on the platform",
-    );
+    school.succeed("correct ada quorum 75 --reason Canvas");
+    school.marks("", 0, "(1)\n    Bob (bob), quorum: excused on the platform");
 
-    check(
-        &marks(" --grades canvas.csv --column 55"),
+    school.marks(
+        "--grades canvas.csv --column 55",
         2,
         "has 20 points, but the marks go up to 100",
     );
-    check(
-        &marks(" --grades canvas.csv --column 56"),
-        0,
-        "Cy (70 instead of 0)",
-    );
+    school.marks("--grades canvas.csv --column 56", 0, "Cy (70 instead of 0)");
     assert_eq!(
         school.read("canvas-graded.csv"),
         "Student,ID,SIS Login ID,Section,Course mark (56)\nPoints Possible,,,,100.00\n\
@@ -323,17 +256,9 @@ fn an_anonymous_roster_does_not_unenrol_students() {
         "Identifier,Status\nParticipant 7,Submitted for grading\n",
     );
     let command = "grade leases --class anonymous --roster hidden.csv --html class.html";
-    check(&school.run(Allowed, command), 0, "");
+    school.succeed(command);
     assert!(school.read("class.html").contains("Ada"));
     school.write("class.toml", "[[final.groups]]\nitems = [\"quorum\"]\n");
-    check(
-        &school.run(Allowed, "grade --final marks.csv"),
-        2,
-        "hides the students' names",
-    );
-    check(
-        &school.run(Allowed, "grade --final marks.csv --roster canvas.csv"),
-        0,
-        "3 of 3 students",
-    );
+    school.marks("", 2, "hides the students' names");
+    school.marks("--roster canvas.csv", 0, "3 of 3 students");
 }

@@ -1,40 +1,28 @@
 //! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
-#[path = "installed/clusters.rs"]
 mod clusters;
 #[cfg(target_os = "linux")]
-#[path = "installed/confinement.rs"]
 mod confinement;
 #[cfg(target_os = "linux")]
-#[path = "installed/guesses.rs"]
 mod guesses;
 #[cfg(target_os = "linux")]
-#[path = "installed/marks.rs"]
 mod marks;
 #[cfg(target_os = "linux")]
-#[path = "installed/overlays.rs"]
 mod overlays;
 #[cfg(target_os = "linux")]
-#[path = "installed/refusals.rs"]
 mod refusals;
 #[cfg(unix)]
-#[path = "installed/repositories.rs"]
 mod repositories;
 #[cfg(target_os = "linux")]
-#[path = "installed/round_trip.rs"]
 mod round_trip;
 #[cfg(target_os = "linux")]
-#[path = "installed/rubrics.rs"]
 mod rubrics;
 #[cfg(target_os = "linux")]
-#[path = "installed/school.rs"]
 mod school;
 #[cfg(target_os = "linux")]
-#[path = "installed/syllabus.rs"]
 mod syllabus;
 #[cfg(target_os = "linux")]
-#[path = "installed/term.rs"]
 mod term;
 
 use std::fs;
@@ -67,8 +55,9 @@ impl Machine {
         command
     }
 
-    fn run(&self, arguments: &[&str]) -> Output {
-        self.splitbrain(arguments).output().unwrap()
+    #[track_caller]
+    fn check(&self, arguments: &[&str], code: i32, says: &str) {
+        check(&self.splitbrain(arguments).output().unwrap(), code, says);
     }
 
     /// The folders of the versions that have been unpacked.
@@ -95,13 +84,8 @@ fn check(output: &Output, code: i32, says: &str) {
 #[test]
 fn concurrent_first_runs_share_one_unpacked_course() {
     let machine = Machine::fresh();
-    let start = |_| {
-        machine
-            .splitbrain(&["concepts", "vector-clock"])
-            .spawn()
-            .unwrap()
-    };
-    let started: Vec<Child> = (0..6).map(start).collect();
+    let mut command = machine.splitbrain(&["concepts", "vector-clock"]);
+    let started: Vec<Child> = (0..6).map(|_| command.spawn().unwrap()).collect();
     for child in started {
         check(&child.wait_with_output().unwrap(), 0, "vector-clock");
     }
@@ -118,7 +102,7 @@ fn concurrent_first_runs_share_one_unpacked_course() {
 #[test]
 fn a_modified_course_is_unpacked_again() {
     let machine = Machine::fresh();
-    check(&machine.run(&["concepts"]), 0, "vector-clock");
+    machine.check(&["concepts"], 0, "vector-clock");
     let course = machine.versions().remove(0).join("course");
     let spec = course.join("spec/vector-clock/spec.json");
     let tests = course.join("crates/vector-clock/hidden");
@@ -127,11 +111,7 @@ fn a_modified_course_is_unpacked_again() {
     // Keep the size, so that only the modification time reveals this change.
     fs::write(&spec, vec![b' '; original.len()]).unwrap();
     fs::remove_dir_all(&tests).unwrap();
-    check(
-        &machine.run(&["concepts", "vector-clock"]),
-        0,
-        "vector-clock",
-    );
+    machine.check(&["concepts", "vector-clock"], 0, "vector-clock");
 
     assert_eq!(fs::read(&spec).unwrap(), original);
     assert!(tests.is_dir());
@@ -158,7 +138,7 @@ fn commands_that_modify_the_course_require_a_checkout() {
         &["mutants", "vector-clock", "--write"],
         &["verify", "vector-clock", "--update"],
     ] {
-        check(&machine.run(verb), 2, "inside a checkout");
+        machine.check(verb, 2, "inside a checkout");
     }
 }
 
@@ -199,14 +179,10 @@ fn an_autograder_has_the_spec_of_the_class_and_at_most_the_longest_timeout() {
 fn the_program_prints_its_own_name_and_version() {
     let machine = Machine::fresh();
     let version = format!("splitbrain {}", env!("CARGO_PKG_VERSION"));
-    check(&machine.run(&["--version"]), 0, &version);
-    check(
-        &machine.run(&["grade", "--help"]),
-        0,
-        "  splitbrain grade vector-clock",
-    );
-    let empty = machine.run(&["grade", "--submission", "."]);
-    check(&empty, 2, "splitbrain grade <exercise> --submission .");
+    machine.check(&["--version"], 0, &version);
+    machine.check(&["grade", "--help"], 0, "  splitbrain grade vector-clock");
+    let empty = ["grade", "--submission", "."];
+    machine.check(&empty, 2, "splitbrain grade <exercise> --submission .");
 }
 
 #[cfg(target_os = "linux")]
