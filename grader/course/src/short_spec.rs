@@ -19,6 +19,9 @@ type Fields = Map<String, Value>;
 
 const EXAMPLE: &str = r#"{"passing_score": 80, "criteria": {"NAME": 20}}"#;
 
+/// The top-level fields that are left out of a spec's JSON unless they are set.
+const OPTIONAL_FIELDS: [&str; 3] = ["handout_words", "programs", "student_tests_percent"];
+
 /// Why a short spec cannot be applied. Each message follows the file's name.
 #[derive(Debug, thiserror::Error)]
 enum Problem {
@@ -58,16 +61,10 @@ pub(super) fn load(
         faults,
     };
     let refuse = |problem: Problem| invalid(vec![problem.to_string()]);
-    let mut fields = parse(&read(path)?).map_err(refuse)?;
-
-    // Only `from_json` knows the cap's field, so set it aside until then.
-    let cap = fields.remove(Spec::CAP_FIELD);
+    let fields = parse(&read(path)?).map_err(refuse)?;
     let mut complete = json!(fields);
     if serde_json::from_value::<Spec>(complete.clone()).is_err() {
         complete = merge(&of_course()?, fields).map_err(refuse)?;
-    }
-    if let Some(cap) = cap {
-        complete[Spec::CAP_FIELD] = cap;
     }
 
     // `from_json` compares the crate with the file's name, but a single spec may have any name.
@@ -200,7 +197,11 @@ fn new_criterion(name: String, fields: Fields, course: &[Criterion]) -> Result<V
 /// change tells us which field is wrong.
 fn set<T: DeserializeOwned>(object: &mut Value, field: &str, value: Value) -> Result<(), Problem> {
     let field = field.to_owned();
-    let is_points = object.get(&field).is_some() && ["points", "passing_score"].contains(&&*field);
+    let is_points = match field.as_str() {
+        "points" | "passing_score" => object.get(&field).is_some(),
+        "essential_cap" => !value.is_null(),
+        _ => false,
+    };
     if is_points && value.as_u64().is_none_or(|points| points > 100) {
         return Err(Problem::NotPoints { field, value });
     }
@@ -209,14 +210,18 @@ fn set<T: DeserializeOwned>(object: &mut Value, field: &str, value: Value) -> Re
         return Ok(());
     };
 
-    // Only serde's message lists all fields, including the optional ones, each in backticks.
+    // Below the top level, serde's message lists all fields, each in backticks.
     let message = error.to_string();
     let Some(expected) = message.strip_prefix(&format!("unknown field `{field}`")) else {
         return Err(Problem::InvalidField { field, error });
     };
-    let known = expected.split('`').skip(1).step_by(2);
+    let mut known: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
+    if known.is_empty() {
+        let present = object.as_object().into_iter().flat_map(Map::keys);
+        known.extend(present.map(String::as_str).chain(OPTIONAL_FIELDS));
+    }
     let advice = match nearest(&field, known) {
-        _ if field.contains("cap") => format!("did you mean the top-level `{}`?", Spec::CAP_FIELD),
+        _ if field.contains("cap") => "did you mean the top-level `essential_cap`?".to_owned(),
         Some(meant) => format!("did you mean `{meant}`?"),
         None => format!("a spec looks like {EXAMPLE}, and spec/schema.json lists all fields"),
     };

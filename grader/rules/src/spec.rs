@@ -41,12 +41,13 @@ impl Spec {
     ///
     /// Fails in the same cases as [`Spec::load`].
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
-        let mut spec = cap::parse_spec(text)
+        let mut spec: Self = crate::json::from_str(text)
             .map_err(|error| SpecError::new(path, vec![format!("is not a valid spec: {error}")]))?;
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
         }
         let mut problems = check::problems(&spec);
+        problems.extend(cap::problem(&spec, text));
         let named_by = match path.parent() {
             Some(folder) if path.ends_with("spec.json") => folder.file_name(),
             _ => path.file_stem(),
@@ -68,8 +69,7 @@ impl Spec {
     #[cfg(feature = "schema")]
     #[must_use]
     pub fn schema_text() -> String {
-        let mut schema = schemars::schema_for!(Self);
-        cap::add_to_schema(&mut schema);
+        let schema = schemars::schema_for!(Self);
         let mut text = serde_json::to_string_pretty(&schema).expect("a schema is JSON");
         text.push('\n');
         text

@@ -164,6 +164,10 @@ fn no_mistake_is_ignored() {
         (r#"{"essential_cap": 70}"#, "`passing_score` of 70"),
         (r#"{"essential_cap": -1}"#, "a whole number"),
         (r#"{"essential_cap": "50"}"#, "a whole number"),
+        (
+            r#"{"tags": ["essential_cap=5"]}"#,
+            "a tag cannot set the cap",
+        ),
     ] {
         let error = apply(text).unwrap_err();
         assert!(

@@ -1,28 +1,22 @@
 //! The field `essential_cap`, which limits the points of a submission that breaks an essential
 //! rule.
 //!
-//! Programs build a [`Spec`] with a struct literal, so it cannot gain a field. The value is
-//! therefore kept among the spec's tags, where every copy of the spec has it. Only this module
-//! knows that.
+//! Programs build a [`Spec`] with a struct literal, so it cannot gain a field. In memory, the cap
+//! therefore follows the spec's tags, where every copy of the spec has it. In JSON, it is a field
+//! of its own, except in the workspaces of release 0.5.0, which have it among the tags.
 
-use std::io;
-
-use serde_json::{Map, Value};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::Spec;
 
-/// The start of the tag, which the field's value follows as JSON.
+/// The start of the tag that holds the cap.
 const TAG: &str = "essential_cap=";
 
 impl Spec {
-    /// The name of the cap's field in a spec file.
-    #[doc(hidden)]
-    pub const CAP_FIELD: &str = "essential_cap";
-
     /// Returns the spec's `essential_cap`, if it sets one.
     #[must_use]
     pub fn essential_cap(&self) -> Option<u32> {
-        written_cap(self)?.parse().ok()
+        self.tags.iter().find_map(|tag| cap_in(tag))
     }
 
     /// Returns the most points that a submission can get if it breaks an essential rule. This is
@@ -35,47 +29,53 @@ impl Spec {
     }
 }
 
-fn written_cap(spec: &Spec) -> Option<&str> {
-    spec.tags.iter().find_map(|tag| tag.strip_prefix(TAG))
+fn cap_in(tag: &str) -> Option<u32> {
+    tag.strip_prefix(TAG)?.parse().ok()
 }
 
-/// Parses a spec file, which may have the field.
-pub(super) fn parse_spec(text: &str) -> io::Result<Spec> {
-    let mut fields: Map<String, Value> = crate::json::from_str(text).unwrap_or_default();
-    let Some(cap) = fields.remove(Spec::CAP_FIELD) else {
-        return crate::json::from_str(text);
+#[derive(Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+pub(super) struct Fields {
+    /// Keywords that describe the exercise. The tag `shared-nothing` also makes the policy refuse
+    /// `static`.
+    #[serde(default)]
+    tags: Vec<String>,
+    /// The most points that a submission can get if it breaks an essential rule. It must be below
+    /// `passing_score`, and is one point below it by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[cfg_attr(feature = "schema", schemars(range(max = 99)))]
+    essential_cap: Option<u32>,
+}
+
+pub(super) fn serialize<S: Serializer>(tags: &[String], to: S) -> Result<S::Ok, S::Error> {
+    let keywords = tags.iter().filter(|tag| cap_in(tag).is_none());
+    let fields = Fields {
+        tags: keywords.cloned().collect(),
+        essential_cap: tags.iter().find_map(|tag| cap_in(tag)),
     };
-    let mut spec: Spec = serde_json::from_value(fields.into())?;
-    spec.tags.retain(|tag| !tag.starts_with(TAG));
-    if !cap.is_null() {
-        spec.tags.push(format!("{TAG}{cap}"));
+    fields.serialize(to)
+}
+
+pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
+    let mut fields = Fields::deserialize(from)?;
+    let cap = fields.essential_cap.map(|cap| format!("{TAG}{cap}"));
+    fields.tags.extend(cap);
+    Ok(fields.tags)
+}
+
+/// Describes what is wrong with the cap of `spec`, which was parsed from `text`.
+pub(super) fn problem(spec: &Spec, text: &str) -> Option<String> {
+    let written: Fields = crate::json::from_str(text).ok()?;
+    if let Some(tag) = written.tags.iter().find(|tag| tag.starts_with(TAG)) {
+        return Some(format!(
+            "has the tag `{tag}`, but a tag cannot set the cap; remove it, and use the field \
+             `essential_cap`"
+        ));
     }
-    Ok(spec)
-}
-
-/// Describes what is wrong with the spec's cap, if anything.
-pub(super) fn problem(spec: &Spec) -> Option<String> {
-    let written = written_cap(spec)?;
     let passing = spec.passing_score;
-    let is_valid = spec.essential_cap().is_some_and(|cap| cap < passing);
-    (!is_valid).then(|| {
-        format!(
-            "has an `essential_cap` of {written}; it must be a whole number below the \
-             `passing_score` of {passing}, because a submission that breaks an essential rule \
-             does not pass"
-        )
-    })
-}
-
-/// Adds the field to the schema that was derived from [`Spec`].
-#[cfg(feature = "schema")]
-pub(super) fn add_to_schema(schema: &mut schemars::Schema) {
-    let properties = schema.get_mut("properties").expect("a spec has fields");
-    properties[Spec::CAP_FIELD] = serde_json::json!({
-        "description": "The most points that a submission can get if it breaks an essential rule. \
-                        It must be below `passing_score`, and is one point below it by default.",
-        "type": ["integer", "null"],
-        "minimum": 0,
-        "maximum": 99
-    });
+    let cap = written.essential_cap.filter(|cap| *cap >= passing)?;
+    Some(format!(
+        "has an `essential_cap` of {cap}; it must be below the `passing_score` of {passing}, \
+         because a submission that breaks an essential rule does not pass"
+    ))
 }

@@ -11,7 +11,6 @@ const TOTAL_POINTS: u32 = 100;
 /// file's name.
 pub(super) fn problems(spec: &Spec) -> Vec<String> {
     let mut problems = check_points(spec);
-    problems.extend(super::cap::problem(spec));
     problems.extend(check_tests(spec));
     problems.extend(check_criteria(spec));
     problems.extend(check_essential_rules(spec));

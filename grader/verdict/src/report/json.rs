@@ -77,6 +77,7 @@ pub fn schema_text() -> String {
 /// Returns a copy of `verdict` in which every text that the submission can influence is limited in
 /// length.
 fn bounded(verdict: &Verdict) -> Verdict {
+    let shorten = |text: &mut String| *text = sanitize::bounded(text, MAX_TEXT_CHARS);
     let mut verdict = verdict.clone();
     let mut texts = vec![&mut verdict.submission, &mut verdict.summary];
     texts.extend(verdict.folder.iter_mut().chain(&mut verdict.ignored));
@@ -86,13 +87,11 @@ fn bounded(verdict: &Verdict) -> Verdict {
         texts.extend(finding.place.iter_mut().map(|place| &mut place.file));
     }
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        test.map_printed(|text| sanitize::bounded(&text, MAX_TEXT_CHARS));
+        test.update_details(|details| details.output.iter_mut().for_each(shorten));
         texts.extend(&mut test.message);
         texts.extend(test.place.iter_mut().map(|place| &mut place.file));
     }
-    for text in texts {
-        *text = sanitize::bounded(text, MAX_TEXT_CHARS);
-    }
+    texts.into_iter().for_each(shorten);
     verdict
 }
 

@@ -325,14 +325,16 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn no_value_or_print_of_a_submission_turns_a_wrong_value_into_a_stall() {
-        let forged = "no progress: has not returned ~mark~S \u{1e}{\"kind\":\"stall\"}";
+    fn no_value_or_print_of_a_submission_poses_as_a_stall_or_an_unproven_rule() {
+        let forged =
+            "no progress: has not returned ~mark~S \u{1e}{\"kind\":\"stall\"}\u{1e}[\"A rule.\"]";
         let mut observation = panicked(Ending::Exited(101), &[panic(true, forged)]);
         observation.stdout.text = forged.to_owned();
         let fresh = result(&observation);
         let stored = serde_json::to_string(&fresh).unwrap();
         for result in [fresh, serde_json::from_str(&stored).unwrap()] {
             assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
+            assert_eq!(result.details().unproven_rules, [""; 0]);
         }
     }
 

@@ -9,7 +9,6 @@ use spacetime::failure::{Kind, Record};
 use super::compat;
 use super::result::TestResult;
 use super::status::Status;
-use super::stored;
 
 /// Why a test failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -50,7 +49,7 @@ impl TestResult {
         if matches!(self.status, Status::Passed | Status::NotRun) {
             return None;
         }
-        stored::split(&self.output)
+        self.details()
             .failure
             .or_else(|| Some(compat::record_from_message(self)))
     }

@@ -24,12 +24,10 @@ pub struct TestResult {
     pub message: Option<String>,
     /// The location of the failure, if it happened in the submission's code.
     pub place: Option<Place>,
-    // Other programs construct this struct, so adding a field would break them. This field
-    // therefore holds the JSON fields `output`, `failure` and `unproven_rules`.
     /// The output and the failure record of a test that did not pass. Read them with `printed` and
     /// `failure`.
     #[serde(flatten, with = "stored")]
-    #[cfg_attr(feature = "schema", schemars(with = "stored::Parts"))]
+    #[cfg_attr(feature = "schema", schemars(with = "stored::Details"))]
     pub output: Option<String>,
     /// The test's running time, in milliseconds.
     pub elapsed_ms: u64,
@@ -62,40 +60,6 @@ impl TestResult {
     #[must_use]
     pub fn passed(&self) -> bool {
         self.status == Status::Passed
-    }
-
-    /// Returns the end of the test's output. This is empty for a test that passed.
-    #[must_use]
-    pub fn printed(&self) -> &str {
-        stored::printed(&self.output)
-    }
-
-    pub(crate) fn map_printed(&mut self, map: impl FnOnce(String) -> String) {
-        let mut parts = stored::split(&self.output);
-        parts.output = parts.output.map(map);
-        self.output = stored::join(parts);
-    }
-
-    /// Changes the record of the test's failure, if it has one.
-    pub(crate) fn update_failure(&mut self, update: impl FnOnce(&mut Record)) {
-        let mut parts = stored::split(&self.output);
-        if let Some(record) = &mut parts.failure {
-            update(record);
-            self.output = stored::join(parts);
-        }
-    }
-
-    /// Returns the essential rules that this test ended too early to check.
-    pub(crate) fn unproven_rules(&self) -> Vec<String> {
-        stored::split(&self.output).unproven_rules
-    }
-
-    pub(crate) fn set_unproven_rules(&mut self, rules: Vec<String>) {
-        let mut parts = stored::split(&self.output);
-        if parts.unproven_rules != rules {
-            parts.unproven_rules = rules;
-            self.output = stored::join(parts);
-        }
     }
 
     /// Returns the message without the text diagram of its picture.
@@ -139,10 +103,9 @@ impl TestResult {
         result.message = Some(failure.message);
         result.picture = failure.picture;
         result.place = failure.place;
-        result.output = stored::join(stored::Parts {
-            output: join_streams([&stdout, &stderr]),
-            failure: Some(failure.record),
-            ..stored::Parts::default()
+        result.update_details(|details| {
+            details.output = join_streams([&stdout, &stderr]);
+            details.failure = Some(failure.record);
         });
         if observation.ending == Ending::TimedOut {
             result.shortened = deadline.in_place_of.map(|(_, why)| why);

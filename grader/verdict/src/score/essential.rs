@@ -25,7 +25,8 @@ impl Verdict {
             let rules = unmet
                 .iter()
                 .filter(|it| counts && it.tests.contains(&test.name) && !is_broken(&it.rule));
-            test.set_unproven_rules(rules.map(|it| it.rule.clone()).collect());
+            let rules = rules.map(|it| it.rule.clone()).collect();
+            test.update_details(|details| details.unproven_rules = rules);
             if !unmet.iter().any(|it| it.tests.contains(&test.name)) {
                 test.update_failure(|record| record.unwritten.clear());
             }
@@ -56,7 +57,7 @@ impl Verdict {
         });
         let mut rules: Vec<UnmetRule> = broken.collect();
         for test in self.criteria.iter().flat_map(|row| &row.tests) {
-            for rule in test.unproven_rules() {
+            for rule in test.details().unproven_rules {
                 match rules.iter_mut().find(|known| known.rule == rule) {
                     Some(known) => known.tests.push(test.name.clone()),
                     None => rules.push(UnmetRule {

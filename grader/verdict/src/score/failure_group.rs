@@ -106,7 +106,7 @@ impl Verdict {
             count: 1,
             criterion: &row.name,
             essential_rule: broken.map(|broken| broken.rule.as_str()),
-            is_unproven: !test.unproven_rules().is_empty(),
+            is_unproven: !test.details().unproven_rules.is_empty(),
             with_calls: None,
         })
     }

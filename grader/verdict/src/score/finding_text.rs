@@ -92,9 +92,11 @@ impl Finding {
         Self::new(kind.title(), message, None)
     }
 
-    /// Whether this finding shows the details of the failed test called `example`.
+    /// Whether this finding shows the details of the failed test called `example`. Only the first
+    /// line counts, because the details may quote the submission's output.
     pub(crate) fn has_example(&self, example: &str) -> bool {
-        self.message.contains(&format!("\"{example}\":\n"))
+        self.failed_tests()
+            .is_some_and(|tests| tests.ends_with(&format!("\"{example}\"")))
     }
 
     /// Returns the phrase that says which tests failed, if this finding is about failed tests.
@@ -131,7 +133,8 @@ mod tests {
             (1, "In the test \"one vote\""),
             (3, "In 3 tests, such as \"one vote\""),
         ] {
-            let finding = Finding::of_failed_tests(FindingKind::Panic, count, "one vote", "oops");
+            let printed = "In the test \"vote\":\noops";
+            let finding = Finding::of_failed_tests(FindingKind::Panic, count, "one vote", printed);
             assert_eq!(finding.failed_tests(), Some(phrase));
             assert!(finding.has_example("one vote"));
             assert!(!finding.has_example("vote"));

@@ -79,7 +79,7 @@ impl Verdict {
                         .is_some();
                 is_first_of_next_step
                     || test.status == Status::TimedOut
-                    || !test.unproven_rules().is_empty()
+                    || !test.details().unproven_rules.is_empty()
                     || !test.needed_functions().is_empty()
             });
             row.tests.shrink_to_fit();
