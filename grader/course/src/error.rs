@@ -1,6 +1,6 @@
 //! The errors from reading a course.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use rules::source::SyntaxError;
 use rules::spec::SpecError;
@@ -56,4 +56,13 @@ pub enum CourseError {
         /// The first error.
         error: SyntaxError,
     },
+}
+
+impl CourseError {
+    pub(super) fn unreadable(path: &Path, fault: impl Into<String>) -> Self {
+        Self::Unreadable {
+            path: path.to_owned(),
+            fault: fault.into(),
+        }
+    }
 }

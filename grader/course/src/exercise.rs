@@ -8,8 +8,8 @@ use rules::version::Version;
 
 use super::splits::Splits;
 use super::{
-    CourseError, Features, SyllabusVersion, overlay, read, rust_files, scenarios, spec_files,
-    syllabus,
+    CourseError, Features, SyllabusVersion, overlay, read, read_optional, rust_files, scenarios,
+    spec_files, syllabus,
 };
 
 /// An exercise whose spec has been loaded and checked.
@@ -188,7 +188,7 @@ impl Exercise {
                 spec.criteria.push(optional);
             }
         }
-        let splits = Splits::load(&self.spec_folder, &self.name)?;
+        let splits: Splits = read_optional(&self.spec_folder.join(&self.name).join("splits.json"))?;
         Ok(splits.expand(spec, &names_of_tests(hidden)))
     }
 
@@ -223,14 +223,10 @@ impl Exercise {
     /// Fails if the file exists, but is invalid or cannot be read.
     #[doc(hidden)]
     pub fn features(&self) -> Result<Features, CourseError> {
-        let path = self.features_path();
-        if !path.exists() || self.is_of_syllabus() {
+        if self.is_of_syllabus() {
             return Ok(Features::default());
         }
-        rules::json::from_str(&read(&path)?).map_err(|error| CourseError::Unreadable {
-            path,
-            fault: format!("is not valid: {error}"),
-        })
+        read_optional(&self.features_path())
     }
 
     /// Returns notes for the instructor on the effects of their spec that they may not expect.

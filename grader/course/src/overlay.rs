@@ -46,13 +46,9 @@ pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
 /// and workspaces and gradebooks remember its path.
 pub(super) fn read_spec(path: &Path) -> Result<String, CourseError> {
     if path.exists() && !path.is_file() {
-        return Err(CourseError::Unreadable {
-            path: path.to_owned(),
-            fault:
-                "is not a regular file, but a spec has to be read more than once; save the spec \
-                    in a file, and name that file"
-                    .to_owned(),
-        });
+        let fault = "is not a regular file, but a spec has to be read more than once; save the \
+                     spec in a file, and name that file";
+        return Err(CourseError::unreadable(path, fault));
     }
     read(path)
 }
@@ -68,11 +64,7 @@ pub fn spec_text(files: &Files) -> Option<&String> {
 /// Checks that everything in `overlay` belongs to an exercise, and that no file is too large or too
 /// deeply nested.
 pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseError> {
-    let unreadable = |path: &Path, message: String| CourseError::Unreadable {
-        path: path.to_owned(),
-        fault: message,
-    };
-    let not_listed = |error| unreadable(overlay, format!("cannot be listed: {error}"));
+    let not_listed = |error| CourseError::unreadable(overlay, format!("cannot be listed: {error}"));
     for entry in std::fs::read_dir(overlay).map_err(not_listed)? {
         let entry = entry.map_err(not_listed)?;
         let path = entry.path();
@@ -82,13 +74,14 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         if !is_known && !name.starts_with('.') {
             let expected = "belongs to no exercise; call it NAME.json (a spec) or NAME (a folder of \
                             tests), or pass a single spec with --spec";
-            return Err(unreadable(&path, expected.to_owned()));
+            return Err(CourseError::unreadable(&path, expected));
         }
         if is_known {
             let own = files(overlay, package)?;
             for (inner, text) in own.iter().filter(|(inner, _)| inner.ends_with(".rs")) {
-                rules::source::check_depth(inner, text)
-                    .map_err(|error| unreadable(overlay, format!("cannot be read: {error}")))?;
+                rules::source::check_depth(inner, text).map_err(|error| {
+                    CourseError::unreadable(overlay, format!("cannot be read: {error}"))
+                })?;
             }
         }
     }
@@ -126,10 +119,8 @@ pub(super) fn hidden_files(
     super::old_helpers::restore(folder, &mut files, &mut added)?;
     for (path, text) in added {
         if files.contains_key(&path) {
-            return Err(CourseError::Unreadable {
-                path: overlay_tests.join(&path),
-                fault: "has the name of a hidden test file of the course; rename it".to_owned(),
-            });
+            let fault = "has the name of a hidden test file of the course; rename it";
+            return Err(CourseError::unreadable(&overlay_tests.join(&path), fault));
         }
         // Only top-level files are declared here. They must declare the files in subfolders.
         if !path.contains('/')
@@ -170,14 +161,8 @@ mod tests {
         let files = exercise.hidden_files().unwrap();
         assert_eq!(files.len(), own.hidden_files().unwrap().len() + 1);
         assert!(files["mod.rs"].ends_with("\nmod house_rules;\n"));
-        assert!(
-            !course
-                .exercise("raft-core")
-                .unwrap()
-                .hidden_files()
-                .unwrap()
-                .contains_key("house_rules.rs")
-        );
+        let other = course.exercise("raft-core").unwrap();
+        assert!(!other.hidden_files().unwrap().contains_key("house_rules.rs"));
 
         write("vector-clock/mod.rs", "");
         let error = exercise.hidden_files().unwrap_err().to_string();

@@ -139,11 +139,7 @@ fn normalize(path: &Path) -> PathBuf {
     normalized
 }
 
-fn read_manifest(path: &Path) -> Result<DocumentMut, CourseError> {
-    read(path)?
-        .parse()
-        .map_err(|error| CourseError::Unreadable {
-            path: path.to_owned(),
-            fault: format!("is not TOML: {error}"),
-        })
+pub(super) fn read_manifest(path: &Path) -> Result<DocumentMut, CourseError> {
+    let parsed = read(path)?.parse();
+    parsed.map_err(|error| CourseError::unreadable(path, format!("is not TOML: {error}")))
 }

@@ -80,10 +80,8 @@ pub(super) struct Names {
 }
 
 pub(super) fn names(path: &Path) -> Result<Names, CourseError> {
-    let fields = parse(&read(path)?).map_err(|problem| CourseError::Unreadable {
-        path: path.to_owned(),
-        fault: problem.to_string(),
-    })?;
+    let fields = parse(&read(path)?)
+        .map_err(|problem| CourseError::unreadable(path, problem.to_string()))?;
     let name = fields.get("crate").or_else(|| fields.get("name"));
     Ok(Names {
         package: name.and_then(as_package),

@@ -32,10 +32,7 @@ impl Course {
         file: &Path,
         exercises: &[String],
     ) -> Result<Vec<String>, CourseError> {
-        let unusable = |fault| CourseError::Unreadable {
-            path: file.to_owned(),
-            fault,
-        };
+        let unusable = |fault: String| CourseError::unreadable(file, fault);
         let requested: Vec<String> = exercises
             .iter()
             .map(|name| self.package_of(name).map(str::to_owned))

@@ -2,30 +2,15 @@
 //! has been split, or one of its assertions has moved to another test.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use rules::spec::Spec;
 use serde::Deserialize;
-
-use super::{CourseError, read};
 
 /// For each released test, the other tests that now make some of its checks.
 #[derive(Default, Deserialize)]
 pub(super) struct Splits(BTreeMap<String, Vec<String>>);
 
 impl Splits {
-    /// Reads the splits of the exercise `name`, which need not have any.
-    pub(super) fn load(spec_folder: &Path, name: &str) -> Result<Self, CourseError> {
-        let path = spec_folder.join(name).join("splits.json");
-        if !path.exists() {
-            return Ok(Self::default());
-        }
-        rules::json::from_str(&read(&path)?).map_err(|error| CourseError::Unreadable {
-            path,
-            fault: format!("is not valid: {error}"),
-        })
-    }
-
     /// Works like [`Spec::with_tests`], but lets the name of a test cover its parts too.
     pub(super) fn expand(&self, mut spec: Spec, hidden: &[String]) -> Spec {
         // A test that is named apart from the rest of its file takes its parts in that file along.

@@ -13,7 +13,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
 use super::scenarios::Scenario;
-use super::{Course, CourseError, read};
+use super::{Course, CourseError, read_optional};
 
 pub(super) const FOLDER: &str = "syllabus";
 
@@ -93,14 +93,7 @@ impl Course {
     ///
     /// Fails if the file is invalid.
     pub fn syllabus_version(&self, package: &str) -> Result<Option<SyllabusVersion>, CourseError> {
-        let path = self.version_path_of(package);
-        if !path.is_file() {
-            return Ok(None);
-        }
-        rules::json::from_str(&read(&path)?).map_err(|error| CourseError::Unreadable {
-            path,
-            fault: format!("is not valid: {error}"),
-        })
+        read_optional(&self.version_path_of(package))
     }
 
     pub(super) fn version_path_of(&self, package: &str) -> PathBuf {

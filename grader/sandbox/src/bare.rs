@@ -14,9 +14,9 @@ use super::ask::{Ask, RunnerSpec};
 use super::command;
 use super::error::{During, SandboxError, Trouble};
 use super::limits::Limits;
-use super::outcome::{Observation, Output};
+use super::outcome::{Ending, Observation, Output};
 use super::proof;
-use super::supervise::{Ended, Process, Streams, open_pidfd, supervise};
+use super::supervise::{Process, Streams, open_pidfd, supervise};
 use super::watched::{Bounds, Extender, Watched};
 
 /// Runs tests as plain processes.
@@ -65,7 +65,7 @@ impl PlainRunner {
         command
             .args(arguments)
             .env_clear()
-            .envs(self.environment.iter().map(|(name, value)| (name, value)));
+            .envs(self.environment.iter().cloned());
         command.stdin(OwnedFd::from(theirs));
         let bounds = Bounds::new(&self.limits, ask.deadline);
         let watched = watch(&mut command, Some(ours.into()), bounds, extend)?;
@@ -83,9 +83,7 @@ pub(super) fn run_command(
         .args(&wanted.arguments)
         .current_dir(&wanted.folder)
         .stdin(Stdio::null());
-    command
-        .env_clear()
-        .envs(wanted.environment.iter().map(|(name, value)| (name, value)));
+    command.env_clear().envs(wanted.environment.iter().cloned());
     let bounds = Bounds::new(&wanted.limits, wanted.deadline);
     let watched = watch(&mut command, None, bounds, extend).map_err(SandboxError::Broken)?;
     Ok(watched.into_output())
@@ -119,11 +117,7 @@ fn watch(
         exit,
         grader: None,
     };
-    let mut spawned = Spawned {
-        child,
-        group,
-        ended: None,
-    };
+    let mut spawned = Spawned { child, group };
     supervise(&mut spawned, streams, bounds, || extend(Some(id))).during("watching a process")
 }
 
@@ -168,15 +162,11 @@ impl Drop for Group {
 struct Spawned {
     child: Child,
     group: Group,
-    ended: Option<Ended>,
 }
 
 impl Process for Spawned {
-    fn try_wait(&mut self) -> io::Result<Option<Ended>> {
-        if self.ended.is_none() {
-            self.ended = self.child.try_wait()?.map(ended);
-        }
-        Ok(self.ended)
+    fn try_wait(&mut self) -> io::Result<Option<Ending>> {
+        Ok(self.child.try_wait()?.map(ending))
     }
 
     fn kill_and_reap(&mut self) -> io::Result<()> {
@@ -187,9 +177,9 @@ impl Process for Spawned {
     }
 }
 
-fn ended(status: ExitStatus) -> Ended {
-    match (status.code(), status.signal()) {
-        (Some(code), _) => Ended::Exited(code),
-        (None, signal) => Ended::Signalled(signal.unwrap_or(0)),
+fn ending(status: ExitStatus) -> Ending {
+    match status.code() {
+        Some(code) => Ending::Exited(code),
+        None => Ending::Signalled(status.signal().unwrap_or(0)),
     }
 }

@@ -143,11 +143,9 @@ impl<T, E: Into<io::Error>> During<T> for Result<T, E> {
     fn during(self, step: &str) -> Result<T, Trouble> {
         self.map_err(|error| {
             let error = error.into();
-            let errno = error.raw_os_error();
             Trouble {
-                step: step.to_owned(),
-                cause: error.to_string(),
-                errno,
+                errno: error.raw_os_error(),
+                ..Trouble::new(step, error)
             }
         })
     }

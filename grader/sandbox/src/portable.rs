@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 use super::ask::{Ask, RunnerSpec};
 use super::error::{During, SandboxError};
 use super::outcome::{Captured, Ending, Observation, Output};
-use super::watched::{Bounds, Extender, FLOOD_BYTES, Watched};
+use super::watched::{Bounds, Extender, FLOOD_BYTES, MAX_CHANNEL_BYTES, Watched};
 use super::{command, proof};
 
 const TICK: Duration = Duration::from_millis(5);
@@ -49,13 +49,8 @@ impl PlainRunner {
         command.args(arguments).env_clear().envs(inherited);
         command.envs(self.0.environment.iter().cloned());
         let request = proof::request(ask.id, ask.mutant, &nonce);
-        let watched = watch(
-            command,
-            &request,
-            Bounds::new(&self.0.limits, ask.deadline),
-            extend,
-        );
-        let watched = watched
+        let bounds = Bounds::new(&self.0.limits, ask.deadline);
+        let watched = watch(command, &request, bounds, extend)
             .during("running a test")
             .map_err(SandboxError::Broken)?;
         Ok(proof::observation(watched, &nonce))
@@ -71,15 +66,11 @@ pub(super) fn run_command(
     let mut command = Command::new(&wanted.program);
     command.args(&wanted.arguments).current_dir(&wanted.folder);
     command.envs(wanted.environment.iter().cloned());
-    watch(
-        command,
-        &[],
-        Bounds::new(&wanted.limits, wanted.deadline),
-        extend,
-    )
-    .map(Watched::into_output)
-    .during(&format!("running {}", wanted.program.display()))
-    .map_err(SandboxError::Broken)
+    let bounds = Bounds::new(&wanted.limits, wanted.deadline);
+    watch(command, &[], bounds, extend)
+        .map(Watched::into_output)
+        .during(&format!("running {}", wanted.program.display()))
+        .map_err(SandboxError::Broken)
 }
 
 fn watch(
@@ -117,7 +108,7 @@ fn watch(
     };
     Ok(Watched {
         ending: ending?,
-        channel: read(&channel, request.len(), bounds.channel_bytes + 1)?,
+        channel: read(&channel, request.len(), MAX_CHANNEL_BYTES + 1)?,
         stdout: capture(&stdout)?,
         stderr: capture(&stderr)?,
         elapsed,

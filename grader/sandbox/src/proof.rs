@@ -63,67 +63,48 @@ pub(super) fn open_channel(
     Ok((ours, theirs, nonce))
 }
 
-/// Combines a test's ending and output with the frames that it sent.
+/// Combines a test's ending and output with all the frames that it sent.
 pub(super) fn observation(watched: Watched, nonce: &[u8; NONCE_BYTES]) -> Observation {
-    let statement = decode_frames(&watched.channel, nonce);
-    Observation {
+    let mut bytes = watched.channel.as_slice();
+    let mut seen = Observation {
         ending: watched.ending,
-        proof: statement.proof,
-        control_id: statement.control_id,
-        garbled: statement.garbled,
-        swallowed: statement.swallowed,
-        control_ended: statement.control_ended,
-        panics: statement.panics,
+        proof: false,
+        control_id: None,
+        garbled: bytes.len() > MAX_CHANNEL_BYTES,
+        swallowed: false,
+        control_ended: false,
+        panics: Vec::new(),
         stdout: watched.stdout,
         stderr: watched.stderr,
         elapsed: watched.elapsed,
-    }
-}
-
-/// The decoded frames that a test sent on the channel. [`Observation`] explains the fields.
-#[derive(Debug, Default, Clone, PartialEq, Eq)]
-pub(super) struct Statement {
-    pub(super) proof: bool,
-    pub(super) control_id: Option<u64>,
-    pub(super) garbled: bool,
-    pub(super) swallowed: bool,
-    pub(super) control_ended: bool,
-    pub(super) panics: Vec<PanicReport>,
-}
-
-/// Reads all that a test sent, up to the end of the stream.
-pub(super) fn decode_frames(mut bytes: &[u8], nonce: &[u8; NONCE_BYTES]) -> Statement {
-    let mut statement = Statement {
-        garbled: bytes.len() > MAX_CHANNEL_BYTES,
-        ..Statement::default()
     };
     let mut concluded = false;
-    while !bytes.is_empty() && !statement.garbled {
+    while !bytes.is_empty() && !seen.garbled {
         let Some((kind, payload, rest)) = split_frame(bytes) else {
-            statement.garbled = true;
+            seen.garbled = true;
             break;
         };
         bytes = rest;
         // The harness sends nothing after its concluding frame.
-        statement.garbled |= concluded;
+        seen.garbled |= concluded;
         concluded |= kind != b'P';
         match (kind, payload) {
-            (b'D', payload) if payload == nonce => statement.proof = true,
+            (b'D', payload) if payload == nonce => seen.proof = true,
             (b'D', payload) if payload.len() == NONCE_BYTES + 8 && payload.starts_with(nonce) => {
-                statement.proof = true;
-                statement.control_id = payload.last_chunk().copied().map(u64::from_le_bytes);
+                seen.proof = true;
+                seen.control_id = payload.last_chunk().copied().map(u64::from_le_bytes);
             }
-            (b'F', []) => statement.swallowed = true,
-            (b'T', []) => statement.control_ended = true,
+            (b'F', []) => seen.swallowed = true,
+            (b'T', []) => seen.control_ended = true,
             (b'P', payload) => match parse_panic_report(payload) {
-                Some(report) => statement.panics.push(report),
-                None => statement.garbled = true,
+                Some(report) => seen.panics.push(report),
+                None => seen.garbled = true,
             },
-            _ => statement.garbled = true,
+            _ => seen.garbled = true,
         }
     }
-    statement.proof &= !statement.garbled;
-    statement
+    seen.proof &= !seen.garbled;
+    seen
 }
 
 /// Returns the kind and payload of the first frame and the bytes after it, or `None` if the frame
@@ -162,7 +143,10 @@ fn parse_panic_report(payload: &[u8]) -> Option<PanicReport> {
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
+    use crate::{Captured, Ending};
 
     const NONCE: [u8; NONCE_BYTES] = [7; NONCE_BYTES];
 
@@ -171,16 +155,27 @@ mod tests {
         [&[kind][..], &length.to_le_bytes(), payload].concat()
     }
 
-    #[track_caller]
-    fn check(frames: &[Vec<u8>], expect: Statement) {
-        assert_eq!(decode_frames(&frames.concat(), &NONCE), expect);
+    fn observe(frames: &[Vec<u8>]) -> Observation {
+        let watched = Watched {
+            ending: Ending::Exited(0),
+            channel: frames.concat(),
+            stdout: Captured::default(),
+            stderr: Captured::default(),
+            elapsed: Duration::ZERO,
+        };
+        observation(watched, &NONCE)
     }
 
-    fn garbled() -> Statement {
-        Statement {
-            garbled: true,
-            ..Statement::default()
-        }
+    /// Checks that the `frames` differ from silence only by the `expected` change.
+    #[track_caller]
+    fn check(frames: &[Vec<u8>], expected: impl FnOnce(&mut Observation)) {
+        let mut silence = observe(&[]);
+        expected(&mut silence);
+        assert_eq!(observe(frames), silence);
+    }
+
+    fn garbled(seen: &mut Observation) {
+        seen.garbled = true;
     }
 
     fn report(hidden: bool, message: &str) -> PanicReport {
@@ -195,65 +190,48 @@ mod tests {
 
     #[test]
     fn the_right_nonce_alone_is_a_proof() {
-        check(
-            &[frame(b'D', &NONCE)],
-            Statement {
-                proof: true,
-                ..Statement::default()
-            },
-        );
+        check(&[frame(b'D', &NONCE)], |seen| seen.proof = true);
     }
 
     #[test]
     fn a_proof_may_name_the_negative_control() {
         let named = |nonce: &[u8], id: &[u8]| frame(b'D', &[nonce, id].concat());
-        let expected = Statement {
-            proof: true,
-            control_id: Some(5),
-            ..Statement::default()
+        let expected = |seen: &mut Observation| {
+            seen.proof = true;
+            seen.control_id = Some(5);
         };
         check(&[named(&NONCE, &5_u64.to_le_bytes())], expected);
-        check(&[named(&[8; NONCE_BYTES], &5_u64.to_le_bytes())], garbled());
-        check(&[named(&NONCE, &5_u32.to_le_bytes())], garbled());
+        check(&[named(&[8; NONCE_BYTES], &5_u64.to_le_bytes())], garbled);
+        check(&[named(&NONCE, &5_u32.to_le_bytes())], garbled);
     }
 
     #[test]
     fn silence_proves_nothing() {
-        check(&[], Statement::default());
+        let seen = observe(&[]);
+        assert!(!seen.proof && !seen.garbled && !seen.swallowed && !seen.control_ended);
+        assert_eq!((seen.control_id, seen.panics), (None, Vec::new()));
     }
 
     #[test]
     fn another_nonce_or_a_shorter_one_is_garbage() {
-        check(&[frame(b'D', &[8; NONCE_BYTES])], garbled());
-        check(&[frame(b'D', &NONCE[1..])], garbled());
-        check(&[frame(b'D', b"")], garbled());
+        check(&[frame(b'D', &[8; NONCE_BYTES])], garbled);
+        check(&[frame(b'D', &NONCE[1..])], garbled);
+        check(&[frame(b'D', b"")], garbled);
     }
 
     #[test]
     fn nothing_may_follow_a_conclusion() {
-        check(&[frame(b'D', &NONCE), frame(b'D', &NONCE)], garbled());
-        check(&[frame(b'D', &NONCE), b"x".to_vec()], garbled());
-        let twice = decode_frames(&[frame(b'T', b""), frame(b'D', &NONCE)].concat(), &NONCE);
+        check(&[frame(b'D', &NONCE), frame(b'D', &NONCE)], garbled);
+        check(&[frame(b'D', &NONCE), b"x".to_vec()], garbled);
+        let twice = observe(&[frame(b'T', b""), frame(b'D', &NONCE)]);
         assert!(twice.garbled && !twice.proof);
     }
 
     #[test]
     fn a_swallowed_assertion_and_a_twin_say_so() {
-        check(
-            &[frame(b'F', b"")],
-            Statement {
-                swallowed: true,
-                ..Statement::default()
-            },
-        );
-        check(
-            &[frame(b'T', b"")],
-            Statement {
-                control_ended: true,
-                ..Statement::default()
-            },
-        );
-        check(&[frame(b'T', b"x")], garbled());
+        check(&[frame(b'F', b"")], |seen| seen.swallowed = true);
+        check(&[frame(b'T', b"")], |seen| seen.control_ended = true);
+        check(&[frame(b'T', b"x")], garbled);
     }
 
     #[test]
@@ -263,28 +241,22 @@ mod tests {
             frame(b'P', b"H\nsrc/a.rs\n3\n9\n"),
         ];
         let panics = vec![report(false, "one\ntwo"), report(true, "")];
-        check(
-            &frames,
-            Statement {
-                panics,
-                ..Statement::default()
-            },
-        );
+        check(&frames, |seen| seen.panics = panics);
     }
 
     #[test]
     fn a_panic_that_is_not_of_the_harness_is_garbage() {
         for payload in [&b"X\na\n1\n1\nm"[..], b"H\na\nb\n1\nm", b"H\na\n1", b""] {
-            check(&[frame(b'P', payload)], garbled());
+            check(&[frame(b'P', payload)], garbled);
         }
     }
 
     #[test]
     fn cut_oversized_and_unknown_frames_are_garbage() {
-        check(&[frame(b'D', &NONCE)[..20].to_vec()], garbled());
-        check(&[vec![b'P', 0, 0, 0, 1]], garbled());
-        check(&[frame(b'Z', b"")], garbled());
-        check(&[vec![b'P'; MAX_CHANNEL_BYTES + 1]], garbled());
+        check(&[frame(b'D', &NONCE)[..20].to_vec()], garbled);
+        check(&[vec![b'P', 0, 0, 0, 1]], garbled);
+        check(&[frame(b'Z', b"")], garbled);
+        check(&[vec![b'P'; MAX_CHANNEL_BYTES + 1]], garbled);
     }
 
     #[test]

@@ -14,22 +14,15 @@ use nix::libc;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::outcome::{Captured, Ending};
-use super::watched::{Bounds, FLOOD_BYTES, Watched};
+use super::watched::{Bounds, FLOOD_BYTES, MAX_CHANNEL_BYTES, Watched};
 
 /// How often to check whether the process has ended, on systems that cannot notify us.
 const TICK: Duration = Duration::from_millis(5);
 
-/// How a process ended by itself.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Ended {
-    Exited(i32),
-    Signalled(i32),
-}
-
 /// A process that was started.
 pub(super) trait Process {
-    /// Returns how the process ended, or `None` if it is still running.
-    fn try_wait(&mut self) -> io::Result<Option<Ended>>;
+    /// Returns the status or the signal with which the process ended, or `None` if it is running.
+    fn try_wait(&mut self) -> io::Result<Option<Ending>>;
     /// Kills the process and any that it left behind, and reaps it.
     fn kill_and_reap(&mut self) -> io::Result<()>;
 }
@@ -67,8 +60,8 @@ pub(super) fn supervise(
     let mut sinks = [
         Sink::new(
             streams.proof,
-            bounds.channel_bytes + 1,
-            bounds.channel_bytes as u64,
+            MAX_CHANNEL_BYTES + 1,
+            MAX_CHANNEL_BYTES as u64,
         )?,
         Sink::new(Some(streams.stdout), bounds.output_bytes, FLOOD_BYTES)?,
         Sink::new(Some(streams.stderr), bounds.output_bytes, FLOOD_BYTES)?,
@@ -76,7 +69,7 @@ pub(super) fn supervise(
     for sink in &mut sinks[1..] {
         sink.keeps_the_end = is_test;
     }
-    let reason = read_until_stopped(
+    let ending = read_until_stopped(
         process,
         &mut sinks,
         &streams.exit,
@@ -87,14 +80,14 @@ pub(super) fn supervise(
     );
     let elapsed = started.elapsed();
     process.kill_and_reap()?;
-    let reason = reason?;
+    let ending = ending?;
     // All writers are gone, so read what is left in the pipes.
     for sink in &mut sinks {
         while sink.stream.is_some() && !sink.is_flooded() && sink.read_chunk()? {}
     }
     let [channel, stdout, stderr] = sinks;
     Ok(Watched {
-        ending: classify_ending(reason, &stderr.kept),
+        ending: with_cause(ending, &stderr.kept),
         channel: channel.kept,
         stdout: stdout.captured(),
         stderr: stderr.captured(),
@@ -121,13 +114,6 @@ pub(super) fn open_pidfd(_pid: i32) -> Option<OwnedFd> {
     None
 }
 
-/// The reason why the supervisor stopped watching a process.
-enum StopReason {
-    Ended(Ended),
-    TimedOut,
-    Flooded,
-}
-
 fn read_until_stopped(
     process: &mut impl Process,
     sinks: &mut [Sink; 3],
@@ -136,13 +122,13 @@ fn read_until_stopped(
     started: Instant,
     mut deadline: Duration,
     mut extend: impl FnMut() -> Duration,
-) -> io::Result<StopReason> {
+) -> io::Result<Ending> {
     loop {
-        if let Some(ended) = process.try_wait()? {
-            return Ok(StopReason::Ended(ended));
+        if let Some(ending) = process.try_wait()? {
+            return Ok(ending);
         }
         if sinks.iter().any(Sink::is_flooded) {
-            return Ok(StopReason::Flooded);
+            return Ok(Ending::Flooded);
         }
         let mut timeout = deadline.saturating_sub(started.elapsed());
         if timeout.is_zero() {
@@ -150,7 +136,7 @@ fn read_until_stopped(
             deadline = started.elapsed().saturating_add(timeout);
         }
         if timeout.is_zero() {
-            return Ok(StopReason::TimedOut);
+            return Ok(Ending::TimedOut);
         }
         if exit.is_none() {
             timeout = timeout.min(TICK);
@@ -179,11 +165,8 @@ fn poll_and_read(
             fds.push(PollFd::new(exit.as_fd(), PollFlags::POLLIN));
         }
         // Rounded up: a wait of 0 ms would spin.
-        let millis = i32::try_from(timeout.as_millis() + 1).unwrap_or(i32::MAX);
-        match poll(
-            &mut fds,
-            PollTimeout::try_from(millis).unwrap_or(PollTimeout::MAX),
-        ) {
+        let timeout = PollTimeout::try_from(timeout.as_millis() + 1).unwrap_or(PollTimeout::MAX);
+        match poll(&mut fds, timeout) {
             Ok(_) | Err(Errno::EINTR) => {}
             Err(error) => return Err(error.into()),
         }
@@ -202,19 +185,15 @@ fn poll_and_read(
     Ok(())
 }
 
-fn classify_ending(reason: StopReason, stderr: &[u8]) -> Ending {
-    match reason {
-        StopReason::TimedOut => Ending::TimedOut,
-        StopReason::Flooded => Ending::Flooded,
-        StopReason::Ended(Ended::Exited(status)) => Ending::Exited(status),
-        StopReason::Ended(Ended::Signalled(libc::SIGXCPU)) => Ending::CpuExhausted,
+/// Names the limit behind a signal, if there is one.
+fn with_cause(ending: Ending, stderr: &[u8]) -> Ending {
+    match ending {
+        Ending::Signalled(libc::SIGXCPU) => Ending::CpuExhausted,
         // Only the wording depends on this text, which the process could have written by itself.
-        StopReason::Ended(Ended::Signalled(libc::SIGABRT))
-            if contains(stderr, b"memory allocation of") =>
-        {
+        Ending::Signalled(libc::SIGABRT) if contains(stderr, b"memory allocation of") => {
             Ending::OutOfMemory
         }
-        StopReason::Ended(Ended::Signalled(signal)) => Ending::Signalled(signal),
+        other => other,
     }
 }
 

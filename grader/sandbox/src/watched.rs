@@ -20,7 +20,6 @@ pub(super) type Extender<'a> = &'a mut dyn FnMut(Option<u32>) -> Duration;
 pub(super) struct Bounds {
     pub(super) deadline: Duration,
     pub(super) output_bytes: usize,
-    pub(super) channel_bytes: usize,
 }
 
 impl Bounds {
@@ -28,7 +27,6 @@ impl Bounds {
         Self {
             deadline,
             output_bytes: usize::try_from(limits.output_kib * 1024).unwrap_or(usize::MAX),
-            channel_bytes: MAX_CHANNEL_BYTES,
         }
     }
 }

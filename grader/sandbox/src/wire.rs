@@ -56,10 +56,7 @@ pub(super) enum Reply {
 pub(super) fn send(stream: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
     let body = serde_json::to_vec(message)?;
     let length = u32::try_from(body.len()).map_err(|_| io::ErrorKind::InvalidInput)?;
-    let mut bytes = Vec::with_capacity(body.len() + 4);
-    bytes.extend_from_slice(&length.to_le_bytes());
-    bytes.extend_from_slice(&body);
-    stream.write_all(&bytes)
+    stream.write_all(&[&length.to_le_bytes()[..], &body].concat())
 }
 
 /// Receives one message.

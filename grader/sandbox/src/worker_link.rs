@@ -7,7 +7,7 @@ use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use super::error::{SandboxError, Trouble};
+use super::error::{During, SandboxError};
 use super::opt_in;
 use super::profile::Profile;
 use super::remedy::remedy;
@@ -35,13 +35,10 @@ impl Worker {
     /// Starts a worker and gives it its job.
     pub(super) fn start(profile: Profile, job: &Job) -> Result<Self, SandboxError> {
         opt_in::check()?;
-        let broken = |error: io::Error| {
-            let errno = error.raw_os_error();
-            let step = "starting a worker".to_owned();
-            let cause = error.to_string();
-            SandboxError::Broken(Trouble { step, cause, errno })
-        };
-        let (socket, theirs) = UnixStream::pair().map_err(broken)?;
+        let step = "starting a worker";
+        let (socket, theirs) = UnixStream::pair()
+            .during(step)
+            .map_err(SandboxError::Broken)?;
         let process = Command::new("/proc/self/exe")
             .arg0(MARKER)
             .env_clear()
@@ -51,7 +48,8 @@ impl Worker {
             // A Ctrl-C at the terminal is the grader's to handle.
             .process_group(0)
             .spawn()
-            .map_err(broken)?;
+            .during(step)
+            .map_err(SandboxError::Broken)?;
         let mut worker = Self {
             socket,
             process,
@@ -113,14 +111,11 @@ impl Worker {
             .and_then(|()| wire::receive(&mut self.socket))
             .map_err(|error| self.lost(&error))?;
         match reply {
-            Reply::Refused(trouble) => {
-                let remedy = remedy(&trouble);
-                Err(SandboxError::Unsupported {
-                    profile: self.profile,
-                    trouble,
-                    remedy,
-                })
-            }
+            Reply::Refused(trouble) => Err(SandboxError::Unsupported {
+                profile: self.profile,
+                remedy: remedy(&trouble),
+                trouble,
+            }),
             Reply::Failed(trouble) => Err(SandboxError::Broken(trouble)),
             reply => Ok(reply),
         }

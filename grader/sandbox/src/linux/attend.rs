@@ -31,21 +31,15 @@ pub(crate) fn c_strings(texts: impl Iterator<Item = String>) -> Result<Vec<CStri
 /// Supervises a process until it ends or the grader disconnects.
 pub(crate) fn watch(
     grader: &UnixStream,
-    child: child::Child,
+    mut child: child::Child,
     proof: Option<OwnedFd>,
     bounds: Bounds,
 ) -> Result<Watched, Trouble> {
-    let child::Child {
-        mut process,
-        stdout,
-        stderr,
-        exit,
-    } = child;
     let streams = Streams {
         proof,
-        stdout,
-        stderr,
-        exit,
+        stdout: child.stdout,
+        stderr: child.stderr,
+        exit: child.exit,
         grader: Some(grader.as_fd()),
     };
     let extend = || {
@@ -54,5 +48,5 @@ pub(crate) fn watch(
             .and_then(|()| wire::receive(&mut grader))
             .unwrap_or(Duration::ZERO)
     };
-    supervise(&mut process, streams, bounds, extend).during("watching a process")
+    supervise(&mut child.process, streams, bounds, extend).during("watching a process")
 }

@@ -14,14 +14,15 @@ use nix::fcntl::OFlag;
 use nix::libc;
 use nix::sys::resource::{Resource, setrlimit};
 use nix::sys::signal::{Signal, kill};
-use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
+use nix::sys::wait::{Id, WaitPidFlag, WaitStatus, waitid, waitpid};
 use nix::unistd::{
     ForkResult, Pid, chdir, dup2_stderr, dup2_stdin, dup2_stdout, fork, pipe2, setsid,
 };
 
 use super::super::error::{During, Trouble};
 use super::super::limits::Limits;
-use super::super::supervise::{Ended, Process, open_pidfd};
+use super::super::outcome::Ending;
+use super::super::supervise::{Process, open_pidfd};
 use super::caps;
 use super::inherited::{MIN_WORKERS, hard_limit, running_threads};
 use super::landlock_rules::Landlock;
@@ -91,7 +92,6 @@ pub(crate) fn start(
     let mut process = Forked {
         pid,
         worker_is_init,
-        ended: None,
     };
     // A successful `execve` closes this pipe, so an empty report means that the program started.
     let mut report = Vec::new();
@@ -226,18 +226,17 @@ pub(crate) fn thread_limit(limits: &Limits, counted_apart: bool) -> u64 {
 pub(crate) struct Forked {
     pid: Pid,
     worker_is_init: bool,
-    ended: Option<Ended>,
 }
 
 impl Process for Forked {
-    fn try_wait(&mut self) -> io::Result<Option<Ended>> {
+    fn try_wait(&mut self) -> io::Result<Option<Ending>> {
         // Do not reap the process yet, or its ID could be reused before we kill its group.
-        if self.ended.is_none() {
-            let flags = WaitPidFlag::WNOHANG | WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT;
-            let status = nix::sys::wait::waitid(nix::sys::wait::Id::Pid(self.pid), flags)?;
-            self.ended = ended(status);
-        }
-        Ok(self.ended)
+        let flags = WaitPidFlag::WNOHANG | WaitPidFlag::WEXITED | WaitPidFlag::WNOWAIT;
+        Ok(match waitid(Id::Pid(self.pid), flags)? {
+            WaitStatus::Exited(_, status) => Some(Ending::Exited(status)),
+            WaitStatus::Signaled(_, signal, _) => Some(Ending::Signalled(signal as i32)),
+            _ => None,
+        })
     }
 
     fn kill_and_reap(&mut self) -> io::Result<()> {
@@ -262,14 +261,6 @@ impl Process for Forked {
                 Err(error) => return Err(error.into()),
             }
         }
-    }
-}
-
-fn ended(status: WaitStatus) -> Option<Ended> {
-    match status {
-        WaitStatus::Exited(_, status) => Some(Ended::Exited(status)),
-        WaitStatus::Signaled(_, signal, _) => Some(Ended::Signalled(signal as i32)),
-        _ => None,
     }
 }
 

@@ -77,10 +77,8 @@ fn mount_tmpfs(at: &Path, options: &str) -> Result<(), Trouble> {
 }
 
 fn mount_scratch(at: &Path, scratch_mib: u64) -> Result<(), Trouble> {
-    mount_tmpfs(
-        at,
-        &format!("size={scratch_mib}m,nr_inodes=16384,mode=1777"),
-    )
+    let options = format!("size={scratch_mib}m,nr_inodes=16384,mode=1777");
+    mount_tmpfs(at, &options)
 }
 
 fn mount_proc() -> Result<(), Trouble> {
@@ -140,11 +138,8 @@ fn attach_tree(path: &Path, tree: &OwnedFd) -> Result<(), Trouble> {
     let place = relative_to_root(path);
     if !place.exists() {
         make_parent(&place).during(&step)?;
-        if fs::File::from(tree.try_clone().during(&step)?)
-            .metadata()
-            .during(&step)?
-            .is_dir()
-        {
+        let tree = fs::File::from(tree.try_clone().during(&step)?);
+        if tree.metadata().during(&step)?.is_dir() {
             fs::create_dir(&place).during(&step)?;
         } else {
             fs::write(&place, "").during(&step)?;

@@ -42,12 +42,8 @@ pub(crate) fn serve(
         .during("opening /dev/null")
         .and_then(|stdin| {
             let child = child::start(&launch, stdin.into(), full)?;
-            watch(
-                grader,
-                child,
-                None,
-                Bounds::new(&command.limits, command.deadline),
-            )
+            let bounds = Bounds::new(&command.limits, command.deadline);
+            watch(grader, child, None, bounds)
         });
     let reply = match result {
         Ok(watched) => Reply::Finished(Box::new(watched.into_output())),

@@ -39,10 +39,7 @@ impl Filters {
     /// The filters for a test's process.
     pub(crate) fn for_tests(loopback: bool) -> Result<Self, Trouble> {
         let mut allowed = allowed_to_tests(loopback).map_err(trouble)?;
-        let missing: Rules = REPORTED_AS_MISSING
-            .iter()
-            .map(|call| (*call, Vec::new()))
-            .collect();
+        let missing = unconditional(REPORTED_AS_MISSING);
         // The stricter of two filters wins, so the allowlist must pass the calls that the other
         // filter answers. It is installed last, because it forbids installing further filters.
         allowed.extend(missing.clone());
@@ -56,7 +53,7 @@ impl Filters {
 
     /// The filters for the compiler and what it starts.
     pub(crate) fn for_commands() -> Result<Self, Trouble> {
-        let denied = DENIED.iter().map(|call| (*call, Vec::new())).collect();
+        let denied = unconditional(DENIED);
         Ok(Self {
             programs: vec![compile(denied, SeccompAction::Allow, errno(libc::EPERM))?],
         })
@@ -79,6 +76,11 @@ impl Filters {
     }
 }
 
+/// Returns rules that match these `calls`, whatever their arguments.
+fn unconditional(calls: &[i64]) -> Rules {
+    calls.iter().map(|call| (*call, Vec::new())).collect()
+}
+
 fn errno(number: i32) -> SeccompAction {
     SeccompAction::Errno(number.unsigned_abs())
 }
@@ -95,44 +97,40 @@ fn compile(
 
 type BuildResult<T> = Result<T, seccompiler::BackendError>;
 
-fn rule(conditions: Vec<BuildResult<SeccompCondition>>) -> BuildResult<SeccompRule> {
-    SeccompRule::new(conditions.into_iter().collect::<BuildResult<_>>()?)
+/// The index and the width of an argument, and how it is compared with which value.
+type Condition = (u8, Len, Op, u64);
+
+/// Returns a rule that matches if all `conditions` hold.
+fn rule(conditions: &[Condition]) -> BuildResult<SeccompRule> {
+    let conditions = conditions
+        .iter()
+        .cloned()
+        .map(|(argument, width, comparison, value)| {
+            SeccompCondition::new(argument, width, comparison, value)
+        });
+    SeccompRule::new(conditions.collect::<BuildResult<_>>()?)
 }
 
 /// Returns rules that match if the argument has one of these `values`.
 fn one_of(argument: u8, values: &[u64]) -> BuildResult<Vec<SeccompRule>> {
-    values
-        .iter()
-        .map(|value| {
-            rule(vec![SeccompCondition::new(
-                argument,
-                Len::Dword,
-                Op::Eq,
-                *value,
-            )])
-        })
-        .collect()
+    let equals = |value: &u64| rule(&[(argument, Len::Dword, Op::Eq, *value)]);
+    values.iter().map(equals).collect()
 }
 
 #[allow(clippy::cast_sign_loss)]
 fn allowed_to_tests(loopback: bool) -> BuildResult<Rules> {
-    let mut rules: Rules = ALLOWED.iter().map(|call| (*call, Vec::new())).collect();
+    let mut rules = unconditional(ALLOWED);
 
     // Allow new threads, but not new processes.
     let thread = libc::CLONE_THREAD as u64;
-    let threads = rule(vec![SeccompCondition::new(
-        0,
-        Len::Dword,
-        Op::MaskedEq(thread),
-        thread,
-    )])?;
+    let threads = rule(&[(0, Len::Dword, Op::MaskedEq(thread), thread)])?;
     rules.insert(libc::SYS_clone, vec![threads]);
 
     // Allow the one `execve` that starts the test. Its path is an empty string at an address that
     // cannot be mapped again.
-    let exec = rule(vec![
-        SeccompCondition::new(1, Len::Qword, Op::Eq, PINNED_PATH as u64),
-        SeccompCondition::new(4, Len::Dword, Op::Eq, libc::AT_EMPTY_PATH as u64),
+    let exec = rule(&[
+        (1, Len::Qword, Op::Eq, PINNED_PATH as u64),
+        (4, Len::Dword, Op::Eq, libc::AT_EMPTY_PATH as u64),
     ])?;
     rules.insert(libc::SYS_execveat, vec![exec]);
 
@@ -141,25 +139,15 @@ fn allowed_to_tests(loopback: bool) -> BuildResult<Rules> {
     let above_pinned_page = (PINNED_PATH + PINNED_BYTES) as u64;
     let fixed = (libc::MAP_FIXED | libc::MAP_FIXED_NOREPLACE) as u64;
     let mappings = vec![
-        rule(vec![SeccompCondition::new(
-            0,
-            Len::Qword,
-            Op::Ge,
-            above_pinned_page,
-        )])?,
-        rule(vec![
-            SeccompCondition::new(0, Len::Qword, Op::Eq, 0),
-            SeccompCondition::new(3, Len::Dword, Op::MaskedEq(fixed), 0),
+        rule(&[(0, Len::Qword, Op::Ge, above_pinned_page)])?,
+        rule(&[
+            (0, Len::Qword, Op::Eq, 0),
+            (3, Len::Dword, Op::MaskedEq(fixed), 0),
         ])?,
     ];
     rules.insert(libc::SYS_mmap, mappings);
     let forbidden_flags = (libc::MREMAP_FIXED | libc::MREMAP_DONTUNMAP) as u64;
-    let remap = rule(vec![SeccompCondition::new(
-        3,
-        Len::Dword,
-        Op::MaskedEq(forbidden_flags),
-        0,
-    )])?;
+    let remap = rule(&[(3, Len::Dword, Op::MaskedEq(forbidden_flags), 0)])?;
     rules.insert(libc::SYS_mremap, vec![remap]);
 
     // A process may signal only itself, which it needs to abort.
@@ -199,9 +187,9 @@ fn internet_sockets() -> BuildResult<Vec<SeccompRule>> {
     let mut rules = Vec::new();
     for family in [libc::AF_INET, libc::AF_INET6] {
         for kind in [libc::SOCK_STREAM, libc::SOCK_DGRAM] {
-            rules.push(rule(vec![
-                SeccompCondition::new(0, Len::Dword, Op::Eq, family as u64),
-                SeccompCondition::new(1, Len::Dword, Op::MaskedEq(SOCK_TYPE_MASK), kind as u64),
+            rules.push(rule(&[
+                (0, Len::Dword, Op::Eq, family as u64),
+                (1, Len::Dword, Op::MaskedEq(SOCK_TYPE_MASK), kind as u64),
             ])?);
         }
     }
@@ -359,16 +347,10 @@ mod tests {
 
     #[test]
     fn sockets_need_the_loopback_permission() {
-        assert!(
-            allowed_to_tests(true)
-                .unwrap()
-                .contains_key(&libc::SYS_socket)
-        );
-        assert!(
-            !allowed_to_tests(false)
-                .unwrap()
-                .contains_key(&libc::SYS_socket)
-        );
+        for loopback in [true, false] {
+            let allowed = allowed_to_tests(loopback).unwrap();
+            assert_eq!(allowed.contains_key(&libc::SYS_socket), loopback);
+        }
     }
 
     #[test]

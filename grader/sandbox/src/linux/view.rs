@@ -84,11 +84,9 @@ impl View {
     /// Follows `path` component by component and notes each link on the way.
     fn note_links(&mut self, path: &Path) -> io::Result<()> {
         let mut resolved = PathBuf::from("/");
-        let mut remaining: Vec<PathBuf> = path
-            .components()
-            .rev()
-            .map(|part| PathBuf::from(part.as_os_str()))
-            .collect();
+        let last_first =
+            |path: &Path| -> Vec<PathBuf> { path.iter().rev().map(PathBuf::from).collect() };
+        let mut remaining = last_first(path);
         let mut followed = 0;
         while let Some(part) = remaining.pop() {
             match part.components().next() {
@@ -113,12 +111,7 @@ impl View {
                 return Err(io::Error::from_raw_os_error(nix::libc::ELOOP));
             }
             let target = here.read_link()?;
-            remaining.extend(
-                target
-                    .components()
-                    .rev()
-                    .map(|part| PathBuf::from(part.as_os_str())),
-            );
+            remaining.extend(last_first(&target));
             self.links.insert(here, target);
         }
         Ok(())
