@@ -75,8 +75,8 @@ impl Contract {
     pub fn parse(text: &str, path: &Path) -> Result<Self, ContractError> {
         parse::parse_contract(text).map_err(|error| ContractError {
             path: path.to_owned(),
-            line: error.line,
-            fault: error.message,
+            line: error.span().start().line,
+            fault: error.to_string(),
         })
     }
 }

@@ -70,19 +70,9 @@ pub struct Refusal {
 
 impl std::fmt::Display for Refusal {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Self {
-            path,
-            line,
-            column,
-            rule,
-            found,
-            reason,
-            instead,
-        } = self;
-        write!(
-            f,
-            "{path}:{line}:{column}: `{found}` is refused ({rule}): {reason}; {instead}"
-        )
+        write!(f, "{}:{}:{}: ", self.path, self.line, self.column)?;
+        write!(f, "`{}` is refused ({}): ", self.found, self.rule)?;
+        write!(f, "{}; {}", self.reason, self.instead)
     }
 }
 

@@ -10,13 +10,13 @@ mod file;
 mod imports;
 mod modules;
 mod place;
-mod test_functions;
 mod test_items;
 mod unwritten;
 
 #[doc(hidden)]
 pub use definitions::Definition;
 pub use depth::DEEPEST;
+pub(crate) use edit::blank_all;
 pub use edit::{Edit, apply, blank};
 pub use enclosing::Enclosing;
 pub use file::{SourceFile, SyntaxError, check_depth, parse_file};
@@ -32,6 +32,11 @@ pub type Files = BTreeMap<String, String>;
 
 /// The path of a library crate's root file.
 pub const ROOT_FILE: &str = "src/lib.rs";
+
+/// Returns an identifier's name without the `r#` of a raw identifier.
+pub(crate) fn name_of(ident: &syn::Ident) -> String {
+    syn::ext::IdentExt::unraw(ident).to_string()
+}
 
 /// A crate's sources, parsed.
 #[derive(Debug, Clone)]
@@ -95,15 +100,14 @@ impl SourceTree {
     /// `#[cfg(test)]`.
     #[must_use]
     pub fn without_test_functions(&self) -> Self {
-        self.map_files(test_functions::without_test_functions)
+        self.map_files(test_items::text_without_test_functions)
     }
 
     /// Returns the text of every file, by path.
     #[must_use]
     pub fn texts(&self) -> Files {
-        self.files
-            .iter()
-            .map(|(path, file)| (path.clone(), file.text.clone()))
+        self.files()
+            .map(|file| (file.path.clone(), file.text.clone()))
             .collect()
     }
 
@@ -111,16 +115,24 @@ impl SourceTree {
     /// keeps its line and column.
     #[must_use]
     pub fn without_tests(&self) -> Self {
-        self.map_files(test_items::without_tests)
+        self.map_files(test_items::text_without_tests)
     }
 
-    fn map_files(&self, rewrite: fn(&SourceFile) -> SourceFile) -> Self {
-        let files = self
-            .files
-            .iter()
-            .map(|(path, file)| (path.clone(), rewrite(file)))
-            .collect();
-        Self { files }
+    /// Returns a copy with the text that `blank` gives each file, in which only whole items are gone.
+    fn map_files(&self, blank: fn(&SourceFile) -> String) -> Self {
+        let files = self.files().map(|file| {
+            let text = blank(file);
+            let blanked = if text == file.text {
+                file.clone()
+            } else {
+                SourceFile::parse_again(&file.path, &text)
+                    .expect("a file stays Rust when whole items are blanked")
+            };
+            (file.path.clone(), blanked)
+        });
+        Self {
+            files: files.collect(),
+        }
     }
 }
 

@@ -8,6 +8,7 @@ use crate::source::SourceTree;
 
 use super::model::{Contract, Item};
 use super::resolve::exported_name;
+use super::survey::Survey;
 
 mod breach;
 mod checker;
@@ -24,7 +25,8 @@ use checker::Checker;
 /// have been removed. Aliases come first, followed by the other items in the contract's order.
 #[must_use]
 pub fn check(tree: &SourceTree, contract: &Contract) -> Vec<Breach> {
-    let mut checker = Checker::new(tree, contract);
+    let survey = Survey::new(tree);
+    let mut checker = Checker::new(&survey, contract);
     // Check aliases first, so that a wrong alias is reported once instead of at every use.
     let (aliases, others): (Vec<&Item>, Vec<&Item>) = contract
         .items
@@ -36,7 +38,7 @@ pub fn check(tree: &SourceTree, contract: &Contract) -> Vec<Breach> {
     checker.breaches
 }
 
-impl Checker {
+impl Checker<'_> {
     fn check_item(&mut self, item: &Item) {
         if let Some(name) = exported_name(item)
             && !self.check_exported(&name, item)

@@ -75,7 +75,10 @@ enum Kind {
 /// All items of `contract` by their paths.
 fn list_items(contract: &Contract) -> BTreeMap<Key, Entry> {
     let mut list = Listing::default();
-    let mut imports: Vec<String> = contract.imports.iter().flat_map(import_texts).collect();
+    let imports = contract.imports.iter().flat_map(imported_names);
+    let mut imports: Vec<String> = imports
+        .map(|(name, path)| format!("{} as {name}", path.join("::")))
+        .collect();
     imports.sort();
     if !imports.is_empty() {
         list.add("use".to_owned(), imports.join(", "), true);
@@ -198,11 +201,8 @@ impl Listing {
                     self.add(format!("{name}::{}", inner.sig.ident), text, true);
                 }
                 syn::TraitItem::Type(inner) => {
-                    self.add(
-                        format!("{name}::{}", inner.ident),
-                        text(&inner.bounds),
-                        true,
-                    );
+                    let bounds = text(&inner.bounds);
+                    self.add(format!("{name}::{}", inner.ident), bounds, true);
                 }
                 syn::TraitItem::Const(inner) => {
                     self.add(format!("{name}::{}", inner.ident), text(&inner.ty), true);
@@ -228,11 +228,8 @@ impl Listing {
         }
         for constant in &methods.consts {
             let text = format!("{} = {}", text(&constant.ty), text(&constant.expr));
-            self.add(
-                format!("{owner}::{}", constant.ident),
-                text,
-                is_public(&constant.vis),
-            );
+            let path = format!("{owner}::{}", constant.ident);
+            self.add(path, text, is_public(&constant.vis));
         }
     }
 
@@ -247,11 +244,7 @@ impl Listing {
         lines.extend(block.types.iter().map(text));
         lines.extend(block.functions.iter().map(|function| {
             // A body in the prototype is part of the contract, for example the values in `Default`.
-            format!(
-                "{} {}",
-                text(&function.sig),
-                function.body.as_ref().map(text).unwrap_or_default()
-            )
+            format!("{} {}", text(&function.sig), text(&function.body))
         }));
         self.add(block.path(), lines.join("\n"), true);
     }
@@ -269,12 +262,4 @@ fn attributes_text(attrs: &[syn::Attribute]) -> String {
 
 fn is_public(vis: &syn::Visibility) -> bool {
     matches!(vis, syn::Visibility::Public(_))
-}
-
-/// Lists each import in a `use` declaration as `path as name`.
-fn import_texts(import: &syn::ItemUse) -> Vec<String> {
-    super::resolve::imported_names(import)
-        .into_iter()
-        .map(|(name, path)| format!("{} as {name}", path.join("::")))
-        .collect()
 }

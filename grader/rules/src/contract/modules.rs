@@ -6,11 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use syn::ext::IdentExt;
 use syn::{Ident, Item, Type, Visibility};
 
 use super::aliases::MAX_ALIAS_DEPTH;
-use crate::source::{attributes_of, imports};
+use crate::source::{attributes_of, imports, name_of};
 
 /// The maximum number of imports that are followed for one path.
 const MAX_STEPS: usize = 500;
@@ -225,11 +224,6 @@ pub(super) fn declaration(item: &Item) -> Option<(&Visibility, &Ident, Namespace
         Item::Static(item) => (&item.vis, &item.ident, Namespace::Values),
         _ => return None,
     })
-}
-
-/// Returns an identifier's name without the `r#` of a raw identifier.
-pub(super) fn name_of(ident: &Ident) -> String {
-    ident.unraw().to_string()
 }
 
 /// Returns the segments of a type's path, or none if the type is not a plain path.

@@ -1,29 +1,16 @@
 //! Parses a contract file.
 
+use syn::Error;
 use syn::parse::{Parse, ParseStream};
 use syn::spanned::Spanned;
 
 use super::model::{Contract, Data, Function, Implementation, Item, Methods};
 
-/// An error in a contract, before the file's path is added to it.
-pub(super) struct ParseError {
-    pub(super) line: usize,
-    pub(super) message: String,
-}
-
-impl ParseError {
-    fn new(line: usize, message: String) -> Self {
-        Self { line, message }
-    }
-}
-
 /// Parses a contract's text.
-pub(super) fn parse_contract(text: &str) -> Result<Contract, ParseError> {
+pub(super) fn parse_contract(text: &str) -> syn::Result<Contract> {
     let file = crate::source::parse_file(text).map_err(|error| {
-        ParseError::new(
-            error.span().start().line,
-            format!("{error}; a contract must be valid Rust, except that its functions end in `;`"),
-        )
+        let advice = "a contract must be valid Rust, except that its functions end in `;`";
+        Error::new(error.span(), format!("{error}; {advice}"))
     })?;
     let mut contract = Contract {
         imports: Vec::new(),
@@ -38,8 +25,8 @@ pub(super) fn parse_contract(text: &str) -> Result<Contract, ParseError> {
     Ok(contract)
 }
 
-fn parse_item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
-    let line = item.span().start().line;
+fn parse_item(item: syn::Item, text: &str) -> syn::Result<Item> {
+    let span = item.span();
     match item {
         syn::Item::Struct(item) => {
             let open = has_private_marker(text, item.fields.span().byte_range())
@@ -67,13 +54,12 @@ fn parse_item(item: syn::Item, text: &str) -> Result<Item, ParseError> {
         })),
         syn::Item::Verbatim(tokens) => syn::parse2::<Bodiless>(tokens)
             .map(|function| Item::Function(function.0))
-            .map_err(|error| ParseError::new(line, format!("{error}; write it as ordinary Rust"))),
+            .map_err(|error| Error::new(span, format!("{error}; write it as ordinary Rust"))),
         syn::Item::Impl(item) => parse_impl(item),
-        _ => Err(ParseError::new(
-            line,
+        _ => Err(Error::new(
+            span,
             "a contract may contain only types, aliases, constants, functions, traits and impls; \
-             remove this item"
-                .to_owned(),
+             remove this item",
         )),
     }
 }
@@ -85,12 +71,12 @@ fn has_private_marker(text: &str, braces: std::ops::Range<usize>) -> bool {
         .is_some_and(|inside| inside.contains("/* private"))
 }
 
-fn parse_impl(item: syn::ItemImpl) -> Result<Item, ParseError> {
+fn parse_impl(item: syn::ItemImpl) -> syn::Result<Item> {
     let mut functions = Vec::new();
     let mut consts = Vec::new();
     let mut types = Vec::new();
     for inner in item.items {
-        let line = inner.span().start().line;
+        let span = inner.span();
         match inner {
             syn::ImplItem::Fn(inner) => functions.push(Function {
                 attrs: inner.attrs,
@@ -100,18 +86,17 @@ fn parse_impl(item: syn::ItemImpl) -> Result<Item, ParseError> {
             }),
             syn::ImplItem::Verbatim(tokens) => {
                 let function = syn::parse2::<Bodiless>(tokens).map_err(|error| {
-                    ParseError::new(line, format!("{error}; write `fn name(…) -> …;`"))
+                    Error::new(span, format!("{error}; write `fn name(…) -> …;`"))
                 })?;
                 functions.push(function.0);
             }
             syn::ImplItem::Const(inner) => consts.push(inner),
             syn::ImplItem::Type(inner) => types.push(inner),
             _ => {
-                return Err(ParseError::new(
-                    line,
+                return Err(Error::new(
+                    span,
                     "an impl in a contract may contain only functions, constants and types; \
-                     remove this item"
-                        .to_owned(),
+                     remove this item",
                 ));
             }
         }

@@ -34,7 +34,7 @@ pub fn probes(contract: &Contract) -> Probes {
     for name in contract.items.iter().filter_map(exported_name) {
         let ident = format_ident!("{name}");
         let claim = format!("`{name}` is public and reachable as `crate::{name}`");
-        out.add(name, claim, &quote!(pub use crate::#ident;));
+        out.add(name, &claim, &quote!(pub use crate::#ident;));
     }
     for item in &contract.items {
         match item {

@@ -61,7 +61,8 @@ const PRELUDE: &[(&str, &[&str])] = &[
 pub(super) struct Names {
     own: BTreeSet<String>,
     imported: BTreeMap<String, Vec<String>>,
-    dummy_traits: BTreeSet<String>,
+    /// The contract's traits that the dummy type implements.
+    pub(super) dummy_traits: BTreeSet<String>,
 }
 
 impl Names {
@@ -73,17 +74,6 @@ impl Names {
             imported,
             dummy_traits: BTreeSet::new(),
         }
-    }
-
-    /// Records which of the contract's traits the dummy type implements.
-    pub(super) fn with_dummy_traits(mut self, traits: BTreeSet<String>) -> Self {
-        self.dummy_traits = traits;
-        self
-    }
-
-    /// Whether the dummy type implements the contract's trait `name`.
-    pub(super) fn dummy_implements(&self, name: &str) -> bool {
-        self.dummy_traits.contains(name)
     }
 
     /// Whether the contract itself has an item called `name`.
@@ -109,13 +99,8 @@ impl Names {
             return Some(["core", "primitive", first].map(str::to_owned).to_vec());
         }
         let (module, _) = PRELUDE.iter().find(|(_, names)| names.contains(&first))?;
-        Some(
-            module
-                .split("::")
-                .chain([first])
-                .map(str::to_owned)
-                .collect(),
-        )
+        let segments = module.split("::").chain([first]);
+        Some(segments.map(str::to_owned).collect())
     }
 
     /// Returns the full path of a trait or type as text, such as `core::cmp::PartialEq`.

@@ -6,13 +6,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use syn::{GenericArgument, PathArguments, Type};
 
 use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
+use super::resolve::PRIMITIVES;
 
 /// The maximum number of parts that are expanded in one type. With nested aliases, a few lines can
 /// define a type with millions of parts. Anything beyond the limit is left to the compiler.
 pub(super) const MAX_PARTS: usize = 2_000;
 
 /// Type names that are assumed to have their usual meaning, wherever they are imported from.
-const STANDARD_TYPES: [&str; 45] = [
+const STANDARD_TYPES: [&str; 28] = [
     "Arc",
     "BTreeMap",
     "BTreeSet",
@@ -37,38 +38,23 @@ const STANDARD_TYPES: [&str; 45] = [
     "SystemTime",
     "Vec",
     "VecDeque",
-    "bool",
-    "char",
-    "f32",
-    "f64",
-    "i8",
-    "i16",
-    "i32",
-    "i64",
-    "i128",
-    "isize",
-    "str",
-    "u8",
-    "u16",
-    "u32",
-    "u64",
-    "u128",
-    "usize",
     "AtomicBool",
     "AtomicU64",
     "AtomicUsize",
     "PhantomData",
 ];
 
+fn is_standard_type(name: &str) -> bool {
+    STANDARD_TYPES.contains(&name) || PRIMITIVES.contains(&name)
+}
+
 /// A type without lifetimes, aliases and paths.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Shape {
-    /// A named type. `is_certain` is true if the name cannot refer to another type.
-    Named {
-        name: String,
-        is_certain: bool,
-        arguments: Vec<Shape>,
-    },
+    /// A name that cannot refer to another type, with its arguments.
+    Known(String, Vec<Shape>),
+    /// Any other name, which could be an alias for any type.
+    Uncertain(String, Vec<Shape>),
     /// A type parameter. Students may rename parameters, so only the compiler can tell two apart.
     Parameter,
     Reference {
@@ -89,8 +75,9 @@ impl Shape {
     /// Counts this shape and all shapes inside it.
     fn count_parts(&self) -> usize {
         1 + match self {
-            Self::Named { arguments, .. } => arguments.iter().map(Self::count_parts).sum(),
-            Self::Tuple(elements) => elements.iter().map(Self::count_parts).sum(),
+            Self::Known(_, parts) | Self::Uncertain(_, parts) | Self::Tuple(parts) => {
+                parts.iter().map(Self::count_parts).sum()
+            }
             Self::Reference { to, .. } => to.count_parts(),
             Self::Slice(element) | Self::Array(element) => element.count_parts(),
             Self::Parameter | Self::Dyn | Self::Opaque | Self::Unknown => 0,
@@ -216,10 +203,10 @@ impl Scope<'_> {
     }
 
     fn named_shape(&self, name: &str, arguments: Vec<Shape>) -> Shape {
-        Shape::Named {
-            name: name.to_owned(),
-            is_certain: STANDARD_TYPES.contains(&name) || self.contract_names.contains(name),
-            arguments,
+        if is_standard_type(name) || self.contract_names.contains(name) {
+            Shape::Known(name.to_owned(), arguments)
+        } else {
+            Shape::Uncertain(name.to_owned(), arguments)
         }
     }
 
@@ -228,7 +215,7 @@ impl Scope<'_> {
         // An alias such as `type Duration = u64` applies only in its own module, so we cannot tell
         // which type the name means here.
         let is_bound = self.aliases.alias(name).is_some() || self.aliases.original(name).is_some();
-        let is_shadowed = is_bound && name != "Result" && STANDARD_TYPES.contains(&name);
+        let is_shadowed = is_bound && name != "Result" && is_standard_type(name);
         if is_shadowed || self.aliases.is_ambiguous(name) {
             return Some(Shape::Unknown);
         }
@@ -281,36 +268,17 @@ impl Scope<'_> {
 
 /// Whether the two types certainly differ. Doubtful cases are left to the conformance probes.
 pub(super) fn differ(contract: &Shape, submitted: &Shape) -> bool {
-    use Shape::{Array, Dyn, Named, Opaque, Parameter, Reference, Slice, Tuple, Unknown};
+    use Shape::{
+        Array, Dyn, Known, Opaque, Parameter, Reference, Slice, Tuple, Uncertain, Unknown,
+    };
     let any_differs = |x: &[Shape], y: &[Shape]| x.iter().zip(y).any(|(x, y)| differ(x, y));
     match (contract, submitted) {
         (Unknown, _) | (_, Unknown) => false,
         (Opaque, Opaque) | (Parameter, Parameter) | (Dyn, Dyn) => false,
-        (
-            Named {
-                name: a,
-                arguments: x,
-                ..
-            },
-            Named {
-                name: b,
-                arguments: y,
-                ..
-            },
-        ) if a == b => x.len() == y.len() && any_differs(x, y),
-        // An unknown name could be an alias for any type.
-        (
-            Named {
-                is_certain: false, ..
-            },
-            _,
-        )
-        | (
-            _,
-            Named {
-                is_certain: false, ..
-            },
-        ) => false,
+        (Known(a, x) | Uncertain(a, x), Known(b, y) | Uncertain(b, y)) if a == b => {
+            x.len() == y.len() && any_differs(x, y)
+        }
+        (Uncertain(..), _) | (_, Uncertain(..)) => false,
         (Reference { mutable: a, to: x }, Reference { mutable: b, to: y }) => {
             a != b || differ(x, y)
         }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use syn::visit_mut::{self, VisitMut};
-use syn::{Type, TypeParamBound, parse_quote};
+use syn::{Type, parse_quote};
 
 use super::resolve::Names;
 
@@ -18,41 +18,13 @@ pub(super) struct Substitutions {
     pub(super) self_ty: Option<Type>,
 }
 
-/// A kind of syntax that [`spell`] can rewrite.
-pub(super) trait Spellable: Clone {
-    fn accept(&mut self, speller: &mut Speller<'_>);
-}
-
-impl Spellable for Type {
-    fn accept(&mut self, speller: &mut Speller<'_>) {
-        speller.visit_type_mut(self);
-    }
-}
-
-impl Spellable for syn::Path {
-    fn accept(&mut self, speller: &mut Speller<'_>) {
-        speller.visit_path_mut(self);
-    }
-}
-
-impl Spellable for TypeParamBound {
-    fn accept(&mut self, speller: &mut Speller<'_>) {
-        speller.visit_type_param_bound_mut(self);
-    }
-}
-
-impl Spellable for syn::Signature {
-    fn accept(&mut self, speller: &mut Speller<'_>) {
-        speller.visit_signature_mut(self);
-    }
-}
-
 /// Returns `syntax` with its parameters replaced and its names fully qualified, or `None` if that
-/// is not possible.
-pub(super) fn spell<T: Spellable>(
+/// is not possible. `visit` is the method of [`VisitMut`] for this kind of syntax.
+pub(super) fn spell<'a, T: Clone>(
     syntax: &T,
-    substitutions: &Substitutions,
-    names: &Names,
+    visit: fn(&mut Speller<'a>, &mut T),
+    substitutions: &'a Substitutions,
+    names: &'a Names,
 ) -> Option<T> {
     let mut syntax = syntax.clone();
     let mut speller = Speller {
@@ -60,7 +32,7 @@ pub(super) fn spell<T: Spellable>(
         names,
         failed: false,
     };
-    syntax.accept(&mut speller);
+    visit(&mut speller, &mut syntax);
     (!speller.failed).then_some(syntax)
 }
 

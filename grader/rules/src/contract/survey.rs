@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::source::{SourceFile, SourceTree, imports};
+use crate::source::{SourceFile, SourceTree, imports, name_of};
 
 use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
-use super::model::{is_called, type_name};
-use super::modules::{Definition, ModuleId, Modules, Namespace, ROOT, declaration, name_of};
+use super::model::{is_called, last_name, type_name};
+use super::modules::{Definition, ModuleId, Modules, Namespace, ROOT, declaration};
 use super::resolve;
 
 /// A line in one of the submission's files.
@@ -278,20 +278,13 @@ impl Survey {
             let Some((path, _)) = &found.ast.trait_ else {
                 return false;
             };
-            let Some(last) = path.segments.last() else {
-                return false;
-            };
             // A blanket implementation may apply to any type, and so may one for a type without a
             // name.
             let may_apply = type_name(&found.ast.self_ty).is_none_or(|owner| {
-                found
-                    .ast
-                    .generics
-                    .type_params()
-                    .any(|param| param.ident == owner)
-                    || may_be_the_type(&owner)
+                let mut parameters = found.ast.generics.type_params();
+                parameters.any(|param| param.ident == owner) || may_be_the_type(&owner)
             });
-            may_be_the_trait(&last.ident.to_string()) && may_apply
+            may_be_the_trait(&last_name(path)) && may_apply
         };
         self.implementations.iter().filter(fits).collect()
     }

@@ -126,11 +126,7 @@ pub(super) fn inspect(
             && let Some(close) = tokens.closing_index(index + 2)
             && mentions_test(tokens, index + 3..close)
         {
-            findings.push(Finding::new(
-                tokens.place(index),
-                rule::CFG_TEST,
-                "cfg!(test)",
-            ));
+            findings.push(tokens.finding(index, rule::CFG_TEST, "cfg!(test)"));
         }
     }
     findings
@@ -221,11 +217,7 @@ impl Attribute {
             }
             if key == "crate" {
                 let found = format!("#[{name}(crate = …)]");
-                findings.push(Finding::new(
-                    tokens.place(index),
-                    rule::ATTRIBUTE_CRATE,
-                    found,
-                ));
+                findings.push(tokens.finding(index, rule::ATTRIBUTE_CRATE, &found));
             }
             let Some(Token::Literal(literal)) = tokens.get(index + 2) else {
                 continue;
@@ -235,12 +227,8 @@ impl Attribute {
             }
             if let Ok(string) = syn::parse_str::<syn::LitStr>(literal) {
                 let code = TokenList::from_literal(&string.value(), tokens.place(index + 2));
-                findings.extend(reach::inspect(
-                    &code,
-                    &paths::parse_paths(&code),
-                    imports,
-                    rules,
-                ));
+                let paths = paths::parse_paths(&code);
+                findings.extend(reach::inspect(&code, &paths, imports, rules));
                 let mut refused = keywords::inspect(&code, rules);
                 if trusts_deserialize && keywords::binds_only_for_deserialize(&code) {
                     refused.retain(|finding| finding.rule != rule::FOR_LIFETIMES);

@@ -43,5 +43,5 @@ fn inspect_token(tokens: &TokenList, index: usize) -> Option<Finding> {
         .1;
     // A `macro_rules!` definition with this name is reported by another rule.
     let defined = index >= 2 && tokens.word(index - 2) == Some("macro_rules");
-    (!defined).then(|| Finding::new(tokens.place(index), rule, format!("{name}!")))
+    (!defined).then(|| tokens.finding(index, rule, &format!("{name}!")))
 }

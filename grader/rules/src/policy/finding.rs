@@ -1,7 +1,7 @@
 //! The result types that the policy's checks share.
 
 use super::rule::Rule;
-use super::tokens::Place;
+use super::tokens::{Place, TokenList};
 
 /// A violation in one file, before it is turned into a `Refusal` for the student.
 #[derive(Debug, Clone)]
@@ -18,6 +18,13 @@ impl Finding {
             rule,
             found: found.into(),
         }
+    }
+}
+
+impl TokenList {
+    /// Returns a finding at the token with this `index`.
+    pub(super) fn finding(&self, index: usize, rule: &'static Rule, found: &str) -> Finding {
+        Finding::new(self.place(index), rule, found)
     }
 }
 

@@ -38,15 +38,12 @@ impl Imports {
             cache: RefCell::default(),
         };
         for path in paths.filter(|path| path.imported) {
-            let Some(name) = path.bound_name() else {
-                continue;
-            };
-            if name != "_" && path.segments.len() > 1 {
-                imports
-                    .targets
-                    .entry(name.to_owned())
-                    .or_default()
-                    .insert(path.segments.clone());
+            if let Some(name) = path.bound_name()
+                && name != "_"
+                && path.segments.len() > 1
+            {
+                let targets = imports.targets.entry(name.to_owned()).or_default();
+                targets.insert(path.segments.clone());
             }
         }
         imports

@@ -1,9 +1,11 @@
 //! Removes lint attributes, so that they cannot affect a grade.
 
+use std::ops::Range;
+
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
-use crate::source::{Edit, Files, SourceTree, apply, blank};
+use crate::source::{Files, SourceTree, blank_all};
 
 /// The attributes that set a lint's level.
 pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn"];
@@ -16,27 +18,21 @@ pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn
 pub fn neutralise(tree: &SourceTree) -> Files {
     tree.files()
         .map(|file| {
-            let mut finder = LintFinder {
-                edits: Vec::new(),
-                text: &file.text,
-            };
+            let mut finder = LintFinder { ranges: Vec::new() };
             finder.visit_file(&file.ast);
-            (file.path.clone(), apply(&file.text, finder.edits))
+            (file.path.clone(), blank_all(&file.text, finder.ranges))
         })
         .collect()
 }
 
-struct LintFinder<'a> {
-    edits: Vec<Edit>,
-    text: &'a str,
+struct LintFinder {
+    ranges: Vec<Range<usize>>,
 }
 
-impl<'ast> Visit<'ast> for LintFinder<'_> {
+impl<'ast> Visit<'ast> for LintFinder {
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
         if LEVELS.iter().any(|level| attribute.path().is_ident(level)) {
-            let range = attribute.span().byte_range();
-            let blank = blank(&self.text[range.clone()]);
-            self.edits.push(Edit::replace(range, blank));
+            self.ranges.push(attribute.span().byte_range());
         }
     }
 }

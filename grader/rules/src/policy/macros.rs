@@ -2,6 +2,7 @@
 //! arguments.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 use proc_macro2::Delimiter;
 
@@ -131,11 +132,7 @@ pub(super) fn inspect(
     let mut findings: Vec<Finding> = definitions(tokens)
         .filter(|(_, name)| is_standard(name))
         .map(|(index, name)| {
-            Finding::new(
-                tokens.place(index),
-                rule::MACRO_NAME,
-                format!("macro_rules! {name}"),
-            )
+            tokens.finding(index, rule::MACRO_NAME, &format!("macro_rules! {name}"))
         })
         .collect();
     findings.extend(calls::inspect(tokens));
@@ -159,15 +156,14 @@ fn inspect_variable_call(tokens: &TokenList, index: usize) -> Option<Finding> {
     let variable =
         tokens.is_punct(index, '$') && tokens.word(index + 1).is_some_and(|name| name != "crate");
     let called = tokens.is_punct(index + 2, '!') && tokens.closing_index(index + 3).is_some();
-    (variable && called)
-        .then(|| Finding::new(tokens.place(index), rule::MACRO_INDIRECTION, "$…!(…)"))
+    (variable && called).then(|| tokens.finding(index, rule::MACRO_INDIRECTION, "$…!(…)"))
 }
 
 /// Refuses a bare crate name as an argument to one of the submission's macros, which could build a
 /// forbidden path from it.
 fn inspect_crate_arguments(
     tokens: &TokenList,
-    arguments: std::ops::Range<usize>,
+    arguments: Range<usize>,
     rules: &Rules,
 ) -> Vec<Finding> {
     arguments
@@ -178,18 +174,14 @@ fn inspect_crate_arguments(
                 && !tokens.is_punct(index + 1, '.')
                 && !matches!(tokens.before(index), Some(Token::Punct('.')))
                 && !tokens.opens(index + 1, Delimiter::Parenthesis);
-            (is_crate && is_bare)
-                .then(|| Finding::new(tokens.place(index), rule::MACRO_INDIRECTION, name))
+            (is_crate && is_bare).then(|| tokens.finding(index, rule::MACRO_INDIRECTION, name))
         })
         .collect()
 }
 
 /// Refuses the name of a forbidden attribute as an argument to one of the submission's macros,
 /// which could expand it as `#[$meta]`.
-fn inspect_attribute_arguments(
-    tokens: &TokenList,
-    arguments: std::ops::Range<usize>,
-) -> Vec<Finding> {
+fn inspect_attribute_arguments(tokens: &TokenList, arguments: Range<usize>) -> Vec<Finding> {
     arguments
         .filter_map(|index| {
             let name = tokens.word(index)?;
@@ -203,7 +195,7 @@ fn inspect_attribute_arguments(
             };
             // A complete attribute is reported by the module `attributes` instead.
             let written_out = tokens.opens(index.wrapping_sub(1), Delimiter::Bracket);
-            (!written_out).then(|| Finding::new(tokens.place(index), rule, name))
+            (!written_out).then(|| tokens.finding(index, rule, name))
         })
         .collect()
 }

@@ -2,10 +2,9 @@
 
 use syn::spanned::Spanned;
 
-use crate::source::{SourceFile, SourceTree, files_of_module};
+use crate::source::{SourceFile, SourceTree, files_of_module, name_of};
 
 use super::finding::Finding;
-use super::names::unraw;
 use super::rule;
 use super::tokens::Place;
 
@@ -26,7 +25,7 @@ fn inspect_items(
         let syn::Item::Mod(declaration) = item else {
             continue;
         };
-        let name = unraw(&declaration.ident);
+        let name = name_of(&declaration.ident);
         let path = [module, std::slice::from_ref(&name)].concat();
         if let Some((_, items)) = &declaration.content {
             inspect_items(items, &path, tree, findings);

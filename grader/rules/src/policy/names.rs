@@ -7,7 +7,7 @@
 use syn::visit::Visit;
 
 use crate::contract::{DERIVED_ONLY, PRIMITIVES};
-use crate::source::{ROOT_FILE, SourceFile};
+use crate::source::{ROOT_FILE, SourceFile, name_of};
 
 use super::finding::Finding;
 use super::paths::{Path, Rename};
@@ -70,7 +70,7 @@ impl ProtectedNameFinder<'_> {
     /// Records a finding if `ident` is protected. `keyword` is the word that declares it, which a
     /// type parameter does not have.
     fn inspect_name(&mut self, keyword: Option<&str>, ident: &syn::Ident) {
-        let name = unraw(ident);
+        let name = name_of(ident);
         if is_protected(&name, self.rules) {
             let place = Place::start_of(ident.span());
             let found = match keyword {
@@ -94,7 +94,7 @@ impl<'ast> Visit<'ast> for ProtectedNameFinder<'_> {
             syn::Item::Const(item) => self.inspect_name(Some("const"), &item.ident),
             syn::Item::Static(item) => self.inspect_name(Some("static"), &item.ident),
             syn::Item::Type(item) => self.inspect_name(Some("type"), &item.ident),
-            syn::Item::Mod(item) if !may_be_a_module(&unraw(&item.ident), self.rules) => {
+            syn::Item::Mod(item) if !may_be_a_module(&name_of(&item.ident), self.rules) => {
                 self.inspect_name(Some("mod"), &item.ident);
             }
             _ => {}
@@ -126,9 +126,8 @@ impl<'ast> Visit<'ast> for ProtectedNameFinder<'_> {
             };
             if taken {
                 let found = format!("{kind} {name}");
-                let place = tokens.place(index + 1);
                 self.findings
-                    .push(Finding::new(place, rule::PROTECTED_NAME, found));
+                    .push(tokens.finding(index + 1, rule::PROTECTED_NAME, &found));
             }
         }
     }
@@ -145,13 +144,9 @@ fn inspect_renames(tokens: &TokenList, paths: &[Path], rules: &Rules) -> Vec<Fin
         // Another derive imported as `PartialEq`, for example, could hide a hand-written comparison
         // from the contract check.
         if DERIVED_ONLY.contains(&name.as_str()) || is_protected(name, rules) {
-            findings.push(Finding::new(
-                tokens.place(*index),
-                rule::PROTECTED_NAME,
-                found,
-            ));
+            findings.push(tokens.finding(*index, rule::PROTECTED_NAME, &found));
         } else if macros::is_standard(name) && !ORDINARY.contains(&name.as_str()) {
-            findings.push(Finding::new(tokens.place(*index), rule::MACRO_NAME, found));
+            findings.push(tokens.finding(*index, rule::MACRO_NAME, &found));
         }
     }
     findings
@@ -173,10 +168,4 @@ fn inspect_main(file: &SourceFile, tokens: &TokenList, paths: &[Path]) -> Vec<Fi
         .chain(imports)
         .map(|place| Finding::new(place, rule::MAIN, "main"))
         .collect()
-}
-
-/// Returns an identifier's name without the `r#` of a raw identifier.
-pub(super) fn unraw(ident: &syn::Ident) -> String {
-    let name = ident.to_string();
-    name.strip_prefix("r#").unwrap_or(&name).to_owned()
 }

@@ -39,6 +39,16 @@ pub(super) struct Rename {
 }
 
 impl Path {
+    /// Records that the parser has reached the path's `end`.
+    fn finish(&mut self, end: End, next_index: usize) {
+        // `use std::{self}` imports `std`.
+        if self.segments.len() > 1 {
+            self.segments.pop_if(|last| last == "self");
+        }
+        self.end = end;
+        self.next_index = next_index;
+    }
+
     /// Formats the path as Rust code.
     pub(super) fn text(&self) -> String {
         let text = self.segments.join("::");
@@ -98,10 +108,13 @@ fn parse_tree(
     if index >= tokens.len() {
         return index;
     }
-    let mut partial = PartialPath {
+    let mut path = Path {
         segments: prefix.to_vec(),
         start_index: index,
+        end: End::Name,
         imported,
+        renamed: None,
+        next_index: index,
     };
     if tokens.is_path_separator(index) {
         index += 2;
@@ -114,13 +127,13 @@ fn parse_tree(
         let Some(word) = tokens.word(index) else {
             break;
         };
-        if partial.segments.len() == prefix.len() {
-            partial.start_index = index;
+        if path.segments.len() == prefix.len() {
+            path.start_index = index;
         }
-        partial.segments.push(word.to_owned());
+        path.segments.push(word.to_owned());
         index += 1;
         if !continues_at(tokens, index) {
-            let mut path = partial.finish(End::Name, index);
+            path.finish(End::Name, index);
             parse_rename(tokens, &mut path);
             let next_index = path.next_index;
             paths.push(path);
@@ -131,50 +144,21 @@ fn parse_tree(
 
     // The path ends in something other than a name.
     if tokens.is_punct(index, '*') {
-        paths.push(partial.finish(End::Glob, index + 1));
-        index + 1
+        path.finish(End::Glob, index + 1);
     } else if tokens.is_punct(index, '$') {
-        paths.push(partial.finish(End::Variable, index + 1));
-        index + 1
+        path.finish(End::Variable, index + 1);
     } else if tokens.opens(index, Delimiter::Brace) {
-        parse_group(tokens, index, &partial, paths)
+        return parse_group(tokens, index, &path, paths);
     } else {
-        index
+        return index;
     }
+    paths.push(path);
+    index + 1
 }
 
 /// Whether the path continues at `index`. A turbofish (`::<`) ends it.
 fn continues_at(tokens: &TokenList, index: usize) -> bool {
     tokens.is_path_separator(index) && !tokens.is_punct(index + 2, '<')
-}
-
-/// A [`Path`] whose end the parser has not reached yet.
-struct PartialPath {
-    segments: Vec<String>,
-    start_index: usize,
-    imported: bool,
-}
-
-impl PartialPath {
-    fn finish(self, end: End, next_index: usize) -> Path {
-        let Self {
-            mut segments,
-            start_index,
-            imported,
-        } = self;
-        // `use std::{self}` imports `std`.
-        if segments.len() > 1 && segments.last().is_some_and(|last| last == "self") {
-            segments.pop();
-        }
-        Path {
-            segments,
-            start_index,
-            end,
-            imported,
-            renamed: None,
-            next_index,
-        }
-    }
 }
 
 /// Extends an imported `path` with the `as name` that follows it, if there is one.
@@ -191,12 +175,7 @@ fn parse_rename(tokens: &TokenList, path: &mut Path) {
 
 /// Reads each tree in the braces that start at index `open` into `paths`. Returns the index of the
 /// first token after the braces.
-fn parse_group(
-    tokens: &TokenList,
-    open: usize,
-    prefix: &PartialPath,
-    paths: &mut Vec<Path>,
-) -> usize {
+fn parse_group(tokens: &TokenList, open: usize, prefix: &Path, paths: &mut Vec<Path>) -> usize {
     let close = tokens.closing_index(open).unwrap_or(open);
     let mut index = open + 1;
     while index < close {

@@ -11,12 +11,12 @@ use syn::visit::{self, Visit};
 use syn::{GenericArgument, PathArguments, Type, TypeParamBound};
 
 use crate::contract::PRIMITIVES;
-use crate::source::SourceTree;
+use crate::source::{SourceTree, name_of};
 
 use super::finding::Doubt;
 use super::forwarding;
 use super::imports::Imports;
-use super::names::{is_a_crate, unraw};
+use super::names::is_a_crate;
 use super::paths::Path;
 use super::permitted::Rules;
 use super::tokens::{Place, TokenList};
@@ -188,14 +188,14 @@ impl<'ast> PlainTypes<'ast> {
 
     fn is_plain_path(&self, path: &syn::Path, context: TypeContext<'_>) -> bool {
         if let Some(name) = path.get_ident()
-            && context.plain_names.contains(&unraw(name))
+            && context.plain_names.contains(&name_of(name))
         {
             return true;
         }
         let names: Vec<String> = path
             .segments
             .iter()
-            .map(|segment| unraw(&segment.ident))
+            .map(|segment| name_of(&segment.ident))
             .collect();
         let is_own = |name: &String| {
             matches!(name.as_str(), "crate" | "self" | "super")
@@ -223,7 +223,8 @@ impl<'ast> PlainTypes<'ast> {
     fn suspect_more_aliases(&mut self) -> Option<Doubt> {
         let hides_a_lifetime = |alias: &syn::ItemType| {
             let parameters = || alias.generics.type_params();
-            let plain_names: Vec<String> = parameters().map(|param| unraw(&param.ident)).collect();
+            let plain_names: Vec<String> =
+                parameters().map(|param| name_of(&param.ident)).collect();
             let context = TypeContext {
                 may_borrow: false,
                 plain_names: &plain_names,
@@ -236,7 +237,7 @@ impl<'ast> PlainTypes<'ast> {
         };
         let mut found = Vec::new();
         for (file, alias) in &self.aliases {
-            let name = unraw(&alias.ident);
+            let name = name_of(&alias.ident);
             if !self.suspect.contains_key(&name) && hides_a_lifetime(alias) {
                 let place = Place::start_of(alias.ident.span());
                 let doubt = Doubt::new(file, place, &name, "this alias could hide a lifetime");
@@ -252,15 +253,15 @@ impl<'ast> PlainTypes<'ast> {
     /// outlive `'static`.
     fn declare(&mut self, name: &syn::Ident, generics: &syn::Generics) {
         if generics.params.is_empty() {
-            self.own.insert(unraw(name));
+            self.own.insert(name_of(name));
         } else {
             self.suspect(name, "this generic item could hide a lifetime");
         }
     }
 
     fn suspect(&mut self, name: &syn::Ident, why: &'static str) {
-        let doubt = self.doubt(name.span(), unraw(name), why);
-        self.suspect.entry(unraw(name)).or_insert(doubt);
+        let doubt = self.doubt(name.span(), name_of(name), why);
+        self.suspect.entry(name_of(name)).or_insert(doubt);
     }
 
     fn doubt(&self, span: Span, found: impl Into<String>, why: &'static str) -> Doubt {
@@ -275,9 +276,9 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
             syn::Item::Enum(item) => self.declare(&item.ident, &item.generics),
             syn::Item::Union(item) => self.declare(&item.ident, &item.generics),
             syn::Item::Trait(item) => self.declare(&item.ident, &item.generics),
-            syn::Item::Mod(item) => drop(self.own.insert(unraw(&item.ident))),
+            syn::Item::Mod(item) => drop(self.own.insert(name_of(&item.ident))),
             syn::Item::Type(item) => {
-                self.own.insert(unraw(&item.ident));
+                self.own.insert(name_of(&item.ident));
                 self.aliases.push((self.file, item));
             }
             _ => {}
@@ -304,7 +305,7 @@ impl<'ast> Visit<'ast> for PlainTypes<'ast> {
     fn visit_trait_item_type(&mut self, item: &'ast syn::TraitItemType) {
         if !item.generics.params.is_empty() {
             let why = "a generic associated type could hide a lifetime behind any other type";
-            let doubt = self.doubt(item.ident.span(), unraw(&item.ident), why);
+            let doubt = self.doubt(item.ident.span(), name_of(&item.ident), why);
             self.about_all_types.get_or_insert(doubt);
         }
         visit::visit_trait_item_type(self, item);

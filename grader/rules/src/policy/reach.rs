@@ -115,13 +115,9 @@ pub(super) fn inspect(
             break;
         };
         let refused = expansions.iter().find_map(|segments| {
-            rule_against(
-                &Path {
-                    segments: segments.clone(),
-                    ..path.clone()
-                },
-                rules,
-            )
+            let mut expanded = path.clone();
+            expanded.segments.clone_from(segments);
+            rule_against(&expanded, rules)
         });
         if let Some(rule) = refused {
             findings.push(Finding::new(place, rule, path.text()));

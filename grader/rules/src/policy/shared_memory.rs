@@ -8,6 +8,6 @@ use super::tokens::TokenList;
 pub(super) fn inspect(tokens: &TokenList) -> Vec<Finding> {
     (0..tokens.len())
         .filter(|index| tokens.is_keyword(*index, "static"))
-        .map(|index| Finding::new(tokens.place(index), rule::SHARED_MEMORY, "static"))
+        .map(|index| tokens.finding(index, rule::SHARED_MEMORY, "static"))
         .collect()
 }

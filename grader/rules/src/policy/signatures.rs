@@ -42,14 +42,11 @@ struct ExemptionFinder<'a> {
 impl ExemptionFinder<'_> {
     fn has_plain_types(&self, pointer: &syn::TypeFnPtr) -> bool {
         let is_plain = |ty, may_borrow| {
-            let plain_names = &self.plain_names;
-            self.types.is_plain(
-                ty,
-                TypeContext {
-                    may_borrow,
-                    plain_names,
-                },
-            )
+            let context = TypeContext {
+                may_borrow,
+                plain_names: &self.plain_names,
+            };
+            self.types.is_plain(ty, context)
         };
         let has_plain_result = match &pointer.output {
             ReturnType::Default => true,

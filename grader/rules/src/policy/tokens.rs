@@ -2,6 +2,8 @@
 
 use proc_macro2::{Delimiter, Span, TokenStream, TokenTree};
 
+use crate::source::name_of;
+
 /// A line and a column, both counted from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
@@ -72,7 +74,10 @@ impl TokenList {
             let quoted = std::mem::take(&mut after_quote);
             let token = match tree {
                 TokenTree::Ident(_) if quoted => Token::Lifetime,
-                TokenTree::Ident(ident) => word_token(&ident.to_string()),
+                TokenTree::Ident(ident) => Token::Word {
+                    text: name_of(&ident),
+                    raw: ident.to_string().starts_with("r#"),
+                },
                 TokenTree::Punct(punct) if punct.as_char() == '\'' => {
                     after_quote = true;
                     continue;
@@ -147,18 +152,5 @@ impl TokenList {
 
     pub(super) fn opens(&self, index: usize, delimiter: Delimiter) -> bool {
         matches!(self.get(index), Some(Token::Open(found, _)) if *found == delimiter)
-    }
-}
-
-fn word_token(text: &str) -> Token {
-    match text.strip_prefix("r#") {
-        Some(text) => Token::Word {
-            text: text.to_owned(),
-            raw: true,
-        },
-        None => Token::Word {
-            text: text.to_owned(),
-            raw: false,
-        },
     }
 }

@@ -64,6 +64,12 @@ pub fn blank(text: &str) -> String {
         .collect()
 }
 
+/// Returns `text` with each of the `ranges` [blanked](blank). They must not overlap.
+pub(crate) fn blank_all(text: &str, ranges: Vec<Range<usize>>) -> String {
+    let blanked = |range: Range<usize>| Edit::replace(range.clone(), blank(&text[range]));
+    apply(text, ranges.into_iter().map(blanked).collect())
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Edit, apply, blank};

@@ -7,29 +7,22 @@ use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use super::Files;
-use super::edit::{Edit, apply, blank};
+use super::edit::blank_all;
 use super::file::SourceFile;
-
-/// Returns the file with its `#[cfg(test)]` items replaced with spaces.
-pub(super) fn without_tests(file: &SourceFile) -> SourceFile {
-    let text = text_without_tests(file);
-    if text == file.text {
-        return file.clone();
-    }
-    SourceFile::parse_again(&file.path, &text)
-        .expect("a file stays Rust when whole items are blanked")
-}
 
 /// Returns the file's text with its `#[cfg(test)]` items replaced with spaces.
 pub(super) fn text_without_tests(file: &SourceFile) -> String {
     let mut finder = TestItemFinder { ranges: Vec::new() };
     finder.visit_file(&file.ast);
-    let edits = finder
-        .ranges
-        .into_iter()
-        .map(|range| Edit::replace(range.clone(), blank(&file.text[range])))
-        .collect();
-    apply(&file.text, edits)
+    blank_all(&file.text, finder.ranges)
+}
+
+/// Returns the file's text with its `#[test]` functions replaced with spaces. The compiler also
+/// drops them, unless it builds a test harness.
+pub(super) fn text_without_test_functions(file: &SourceFile) -> String {
+    let mut finder = TestFunctionFinder { ranges: Vec::new() };
+    finder.visit_file(&file.ast);
+    blank_all(&file.text, finder.ranges)
 }
 
 /// Lists the test functions in a suite as `file::test`, ordered by file and line. A file with
@@ -78,9 +71,23 @@ fn path_ends_in_test(attribute: &Group) -> bool {
 }
 
 /// Whether the attribute is `#[test]`, `#[tokio::test]` or similar.
-pub(super) fn makes_a_test(attribute: &syn::Attribute) -> bool {
+fn makes_a_test(attribute: &syn::Attribute) -> bool {
     let last = attribute.path().segments.last();
     last.is_some_and(|segment| segment.ident == "test")
+}
+
+struct TestFunctionFinder {
+    ranges: Vec<Range<usize>>,
+}
+
+impl<'ast> Visit<'ast> for TestFunctionFinder {
+    fn visit_item_fn(&mut self, function: &'ast syn::ItemFn) {
+        if function.attrs.iter().any(makes_a_test) {
+            self.ranges.push(function.span().byte_range());
+        } else {
+            syn::visit::visit_item_fn(self, function);
+        }
+    }
 }
 
 struct TestItemFinder {

@@ -10,17 +10,17 @@ const TOTAL_POINTS: u32 = 100;
 /// Describes each rule that `spec` breaks. Each message completes a sentence that starts with the
 /// file's name.
 pub(super) fn problems(spec: &Spec) -> Vec<String> {
-    let mut problems = check_points(spec);
-    problems.extend(check_tests(spec));
-    problems.extend(check_criteria(spec));
-    problems.extend(check_essential_rules(spec));
-    problems.extend(check_quiz(spec));
-    problems.extend(check_settings(spec));
+    let mut problems = Vec::new();
+    check_points(spec, &mut problems);
+    check_tests(spec, &mut problems);
+    check_criteria(spec, &mut problems);
+    check_essential_rules(spec, &mut problems);
+    check_quiz(spec, &mut problems);
+    check_settings(spec, &mut problems);
     problems
 }
 
-fn check_points(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_points(spec: &Spec, problems: &mut Vec<String>) {
     let criteria = spec.criteria.iter();
     let sum: u64 = criteria.clone().map(|row| u64::from(row.points)).sum();
     if sum != u64::from(TOTAL_POINTS) {
@@ -47,11 +47,9 @@ fn check_points(spec: &Spec) -> Vec<String> {
             spec.passing_score
         ));
     }
-    problems
 }
 
-fn check_tests(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_tests(spec: &Spec, problems: &mut Vec<String>) {
     let mut owner = BTreeMap::new();
     for criterion in &spec.criteria {
         for test in &criterion.tests {
@@ -64,11 +62,9 @@ fn check_tests(spec: &Spec) -> Vec<String> {
             }
         }
     }
-    problems
 }
 
-fn check_criteria(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_criteria(spec: &Spec, problems: &mut Vec<String>) {
     let mut names = BTreeSet::new();
     for criterion in &spec.criteria {
         if !names.insert(&criterion.name) {
@@ -96,11 +92,9 @@ fn check_criteria(spec: &Spec) -> Vec<String> {
             ));
         }
     }
-    problems
 }
 
-fn check_essential_rules(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_essential_rules(spec: &Spec, problems: &mut Vec<String>) {
     for rule in &spec.essential_rules {
         if rule.rule.trim().is_empty() {
             problems.push(
@@ -115,11 +109,9 @@ fn check_essential_rules(spec: &Spec) -> Vec<String> {
             ));
         }
     }
-    problems
 }
 
-fn check_quiz(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_quiz(spec: &Spec, problems: &mut Vec<String>) {
     for question in &spec.quiz {
         if question.answer >= question.choices.len() {
             problems.push(format!(
@@ -134,11 +126,9 @@ fn check_quiz(spec: &Spec) -> Vec<String> {
     if spec.quiz.is_empty() {
         problems.push("has no `quiz`; ask at least one question".to_owned());
     }
-    problems
 }
 
-fn check_settings(spec: &Spec) -> Vec<String> {
-    let mut problems = Vec::new();
+fn check_settings(spec: &Spec, problems: &mut Vec<String>) {
     for (field, value, must) in [
         ("language", &spec.language, "rust"),
         ("type", &spec.kind, "code"),
@@ -167,5 +157,4 @@ fn check_settings(spec: &Spec) -> Vec<String> {
                 .to_owned(),
         );
     }
-    problems
 }

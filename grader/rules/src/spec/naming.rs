@@ -63,14 +63,11 @@ fn expand_files(
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
     use crate::spec::{EssentialRule, Spec};
 
     #[test]
     fn a_criterion_has_the_tests_of_its_file_but_those_that_another_names() {
-        let text = std::fs::read_to_string("../tests/gate/course/spec/quorum.json").unwrap();
-        let mut spec = Spec::from_json(&text, Path::new("quorum.json")).unwrap();
+        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
         spec.criteria[0].tests = Vec::new();
         spec.criteria[1].tests = vec!["votes".to_owned(), "majorities::b".to_owned()];
         spec.essential_rules = vec![EssentialRule {

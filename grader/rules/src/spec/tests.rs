@@ -1,10 +1,12 @@
 use std::path::Path;
 
+use serde_json::{Value, json};
+
 use super::Spec;
 
 /// A spec that breaks no rule, as JSON to be altered.
-fn sound() -> serde_json::Value {
-    serde_json::json!({
+fn sound() -> Value {
+    json!({
         "name": "a_b", "language": "rust", "type": "code", "tier": 1, "tags": [],
         "passing_score": 70, "id": "EX99", "crate": "a-b", "title": "t", "module": "m",
         "concept": "c", "difficulty": 3, "duration_minutes": 60, "xp": 10, "complexity": "O(1)",
@@ -18,66 +20,39 @@ fn sound() -> serde_json::Value {
     })
 }
 
-/// Checks that the altered spec is refused, with a message that names the file and the problem.
-fn check(alter: impl FnOnce(&mut serde_json::Value), expect: &str) {
-    let mut spec = sound();
-    alter(&mut spec);
-    let error = Spec::from_json(&spec.to_string(), Path::new("spec/a-b.json")).unwrap_err();
-    let text = error.to_string();
-    assert!(
-        text.contains("spec/a-b.json") && text.contains(expect),
-        "{text}"
-    );
-}
-
 #[test]
-fn a_sound_spec_is_accepted() {
-    Spec::from_json(&sound().to_string(), Path::new("spec/a-b.json")).unwrap();
-}
-
-#[test]
-fn points_that_do_not_sum_to_100_are_refused() {
-    check(
-        |spec| spec["criteria"][0]["points"] = 99.into(),
-        "gives 99 points in total",
-    );
-}
-
-#[test]
-fn a_mistyped_field_is_refused_with_its_name() {
-    check(|spec| spec["pasing_score"] = 70.into(), "pasing_score");
-}
-
-#[test]
-fn a_test_earns_points_only_once() {
-    check(
-        |spec| spec["criteria"][0]["tests"] = serde_json::json!(["f::t", "f::t"]),
-        "a test may belong to only one criterion",
-    );
-}
-
-#[test]
-fn an_answer_that_is_no_choice_is_refused() {
-    check(
-        |spec| spec["quiz"][0]["answer"] = 2.into(),
-        "answers the quiz question",
-    );
-}
-
-#[test]
-fn all_problems_are_reported_at_once() {
-    check(
-        |spec| {
-            spec["tier"] = 9.into();
-            spec["criteria"][0]["hints"] = serde_json::json!([]);
-        },
-        "no hint; write at least one\nspec/a-b.json has a `tier` of 9",
-    );
+fn each_problem_is_reported_with_the_file_and_all_of_them_at_once() {
+    type Alteration = fn(&mut Value);
+    let cases: [(&str, Alteration); 5] = [
+        ("gives 99 points in total", |spec| {
+            spec["criteria"][0]["points"] = json!(99)
+        }),
+        ("pasing_score", |spec| spec["pasing_score"] = json!(70)),
+        ("a test may belong to only one criterion", |spec| {
+            spec["criteria"][0]["tests"] = json!(["f::t", "f::t"])
+        }),
+        ("answers the quiz question", |spec| {
+            spec["quiz"][0]["answer"] = json!(2)
+        }),
+        ("at least one\nspec/a-b.json has a `tier` of 9", |spec| {
+            spec["tier"] = json!(9);
+            spec["criteria"][0]["hints"] = json!([]);
+        }),
+    ];
+    for (expected, alter) in cases {
+        let mut spec = sound();
+        alter(&mut spec);
+        let error = Spec::from_json(&spec.to_string(), Path::new("spec/a-b.json")).unwrap_err();
+        let text = error.to_string();
+        assert!(text.starts_with("spec/a-b.json"), "{text}");
+        assert!(text.contains(expected), "expected {expected:?} in {text}");
+    }
 }
 
 #[test]
 fn the_file_is_called_like_the_crate() {
     let read = |path: &str| Spec::from_json(&sound().to_string(), Path::new(path));
+    read("spec/a-b.json").unwrap();
     read("spec/a-b/spec.json").unwrap();
     for path in ["spec/b-a.json", "spec/b-a/spec.json"] {
         let error = read(path).unwrap_err().to_string();
@@ -98,7 +73,7 @@ fn a_comment_is_named_as_the_cause() {
 #[test]
 fn the_cap_is_written_as_a_field_even_if_a_workspace_has_it_as_a_tag() {
     let mut stored = sound();
-    stored["tags"] = serde_json::json!(["clocks", "essential_cap=25"]);
+    stored["tags"] = json!(["clocks", "essential_cap=25"]);
     let spec: Spec = serde_json::from_value(stored).unwrap();
     assert_eq!(spec.essential_cap(), Some(25));
 

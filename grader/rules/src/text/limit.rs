@@ -11,20 +11,24 @@ use std::path::Path;
 /// Fails if the file cannot be read. A larger file gives [`io::ErrorKind::FileTooLarge`], with a
 /// message that states the limit.
 pub fn read_at_most(path: &Path, megabytes: u64) -> io::Result<Vec<u8>> {
-    let limit = megabytes << 20;
+    read_within(path, megabytes << 20)?.ok_or_else(|| {
+        let message =
+            format!("it is larger than {megabytes} MB, so it is probably not the right file");
+        io::Error::new(io::ErrorKind::FileTooLarge, message)
+    })
+}
+
+/// Reads a file, or returns `None` if it has more than `limit` bytes.
+pub(crate) fn read_within(path: &Path, limit: u64) -> io::Result<Option<Vec<u8>>> {
     let file = File::open(path)?;
-    // A pipe reports no size, so the read is limited too.
     let size = file.metadata()?.len();
-    if size <= limit {
-        let mut bytes = Vec::with_capacity(size as usize);
-        if file.take(limit + 1).read_to_end(&mut bytes)? as u64 <= limit {
-            return Ok(bytes);
-        }
+    if size > limit {
+        return Ok(None);
     }
-    Err(io::Error::new(
-        io::ErrorKind::FileTooLarge,
-        format!("it is larger than {megabytes} MB, so it is probably not the right file"),
-    ))
+    // A pipe or a device reports no size, so the read is limited too.
+    let mut bytes = Vec::with_capacity(size as usize);
+    let count = file.take(limit + 1).read_to_end(&mut bytes)?;
+    Ok((count as u64 <= limit).then_some(bytes))
 }
 
 #[cfg(test)]

@@ -1,14 +1,19 @@
 //! Checks structs and enums: their kind, derives, fields and variants.
 
+use std::collections::BTreeMap;
+
 use syn::spanned::Spanned;
 use syn::{Fields, Visibility};
 
-use super::super::model::{DERIVED_ONLY, Data, derives, field_name, is_called, text};
+use super::super::model::{DERIVED_ONLY, Data, derives, field_name, is_called, last_name, text};
 use super::super::modules::{Namespace, ROOT};
 use super::super::shape::differ;
-use super::super::survey::Place;
+use super::super::survey::{Found, Place};
 use super::checker::Checker;
 use super::functions::{VisibilityProblem, visibility_problem};
+
+/// A struct or an enum of the submission.
+type Submitted = Found<syn::DeriveInput>;
 
 const AS_DECLARED: &str = "declare it as the contract does";
 
@@ -20,69 +25,54 @@ fn field_names(fields: &Fields) -> Vec<String> {
         .collect()
 }
 
-impl Checker {
+fn fields_by_name(fields: &Fields) -> BTreeMap<String, &syn::Field> {
+    field_names(fields).into_iter().zip(fields).collect()
+}
+
+impl Checker<'_> {
     pub(super) fn check_data(&mut self, item: &Data) {
         let name = item.ast.ident.to_string();
-        let Some(found) = self
-            .survey
-            .definition(&self.survey.types, &name, Namespace::Types)
-        else {
+        let survey = self.survey;
+        let Some(found) = survey.definition(&survey.types, &name, Namespace::Types) else {
             return;
         };
-        let submitted = found.ast.clone();
-        let place = found.place.clone();
-        let in_root = found.module == ROOT;
+        let (submitted, place) = (&found.ast, &found.place);
         let parameter_count = |ast: &syn::DeriveInput| ast.generics.type_params().count();
         // An alias may supply the arguments of a generic type, which only the compiler can follow.
-        if submitted.ident != name && parameter_count(&submitted) > 0 {
-            return self.check_derives(item, &submitted, &place);
+        if submitted.ident != name && parameter_count(submitted) > 0 {
+            return self.check_derives(item, found);
         }
         match (&item.ast.data, &submitted.data) {
-            (syn::Data::Struct(wanted), syn::Data::Struct(found)) => {
-                self.check_fields(
-                    item,
-                    &wanted.fields,
-                    &submitted,
-                    &found.fields,
-                    &place,
-                    in_root,
-                );
+            (syn::Data::Struct(wanted), syn::Data::Struct(body)) => {
+                self.check_fields(item, &wanted.fields, found, &body.fields)
             }
-            (syn::Data::Enum(_), syn::Data::Enum(_)) => {
-                self.check_variants(item, &submitted, &place)
-            }
+            (syn::Data::Enum(_), syn::Data::Enum(body)) => self.check_variants(item, found, body),
             (wanted, found) => {
                 let message = format!(
                     "`{name}` is {}; the contract says {}",
                     describe_kind(found),
                     describe_kind(wanted)
                 );
-                self.report(name, Some(&place), message, AS_DECLARED);
+                self.report(name, Some(place), message, AS_DECLARED);
                 return;
             }
         }
-        if parameter_count(&item.ast) != parameter_count(&submitted) {
+        if parameter_count(&item.ast) != parameter_count(submitted) {
             let message = format!(
                 "`{name}` has {} type parameters; the contract says `{name}{}`",
-                parameter_count(&submitted),
+                parameter_count(submitted),
                 text(&item.ast.generics)
             );
-            self.report(&name, Some(&place), message, AS_DECLARED);
+            self.report(&name, Some(place), message, AS_DECLARED);
         }
-        self.check_derives(item, &submitted, &place);
+        self.check_derives(item, found);
     }
 
-    fn check_derives(&mut self, item: &Data, submitted: &syn::DeriveInput, place: &Place) {
+    fn check_derives(&mut self, item: &Data, submitted: &Submitted) {
         let name = item.ast.ident.to_string();
-        let present = derives(&submitted.attrs);
+        let present = derives(&submitted.ast.attrs);
         for wanted in item.derives() {
-            let Some(last) = wanted
-                .segments
-                .last()
-                .map(|segment| segment.ident.to_string())
-            else {
-                continue;
-            };
+            let last = last_name(&wanted);
             // The derive may be renamed, as in `use serde::Serialize as S; #[derive(S)]`.
             let derived = present.iter().any(|path| {
                 is_called(path, &last)
@@ -104,7 +94,7 @@ impl Checker {
                 format!("`{name}` does not derive {last}")
             };
             let remedy = format!("add it: `#[derive({})]`", text(&wanted));
-            self.report(&name, Some(place), message, remedy);
+            self.report(&name, Some(&submitted.place), message, remedy);
         }
     }
 
@@ -112,12 +102,11 @@ impl Checker {
         &mut self,
         item: &Data,
         wanted: &Fields,
-        submitted: &syn::DeriveInput,
+        submitted: &Submitted,
         found: &Fields,
-        place: &Place,
-        in_root: bool,
     ) {
         let name = item.ast.ident.to_string();
+        let place = &submitted.place;
         if describe_struct(wanted) != describe_struct(found) && !(item.open && wanted.is_empty()) {
             let message = format!(
                 "`{name}` is {}; the contract says {}",
@@ -133,7 +122,7 @@ impl Checker {
             let path = format!("{name}::{field_name}");
             let says = format!("{} {field_name}: {}", text(&field.vis), text(&field.ty));
             let says = says.trim();
-            let Some(at) = names.iter().position(|name| *name == field_name) else {
+            let Some((_, found)) = names.iter().zip(found).find(|it| *it.0 == field_name) else {
                 let near = self.misspelling_of(&path, &names);
                 let remedy = match near {
                     Some(near) => format!("did you mean your `{near}`? The contract says `{says}`"),
@@ -141,9 +130,6 @@ impl Checker {
                 };
                 let message = format!("the field `{field_name}` of `{name}` is missing");
                 self.report(path, Some(place), message, remedy);
-                continue;
-            };
-            let Some(found) = found.iter().nth(at) else {
                 continue;
             };
             let place = place.at_line(line_of(found));
@@ -158,7 +144,7 @@ impl Checker {
                 );
                 self.report(path, Some(&place), message, format!("write `{says}`"));
             } else if let Some(VisibilityProblem { message, required }) =
-                visibility_problem(&field.vis, &found.vis, in_root)
+                visibility_problem(&field.vis, &found.vis, submitted.module == ROOT)
             {
                 let message = format!("the field `{field_name}` of `{name}` {message}");
                 let remedy = format!("write `{required} {field_name}: {}`", text(&found.ty));
@@ -174,11 +160,11 @@ impl Checker {
         &self,
         item: &Data,
         wanted: &syn::Field,
-        submitted: &syn::DeriveInput,
+        submitted: &Submitted,
         found: &syn::Field,
     ) -> bool {
-        let contract = self.contract_scope(&[&item.ast.generics], None);
-        let scope = self.submission_scope(&[&submitted.generics], None);
+        let contract = self.contract_scope(&[&item.ast.generics]);
+        let scope = self.submission_scope(&[&submitted.ast.generics]);
         differ(&contract.shape(&wanted.ty), &scope.shape(&found.ty))
     }
 
@@ -200,10 +186,8 @@ impl Checker {
         }
     }
 
-    fn check_variants(&mut self, item: &Data, submitted: &syn::DeriveInput, place: &Place) {
-        let syn::Data::Enum(found) = &submitted.data else {
-            return;
-        };
+    fn check_variants(&mut self, item: &Data, submitted: &Submitted, found: &syn::DataEnum) {
+        let place = &submitted.place;
         let name = item.ast.ident.to_string();
         let names: Vec<String> = found.variants.iter().map(|v| v.ident.to_string()).collect();
         let wanted = item.variants();
@@ -224,8 +208,7 @@ impl Checker {
                 self.report(path, Some(place), message, remedy);
                 continue;
             };
-            let place = place.at_line(found.ident.span().start().line);
-            self.check_variant(&path, item, variant, submitted, found, &place);
+            self.check_variant(item, variant, submitted, found);
         }
         if item.may_have_more_variants() {
             return;
@@ -241,29 +224,19 @@ impl Checker {
 
     fn check_variant(
         &mut self,
-        path: &str,
         item: &Data,
         wanted: &syn::Variant,
-        submitted: &syn::DeriveInput,
+        submitted: &Submitted,
         found: &syn::Variant,
-        place: &Place,
     ) {
-        let mut wanted_names = field_names(&wanted.fields);
-        let mut found_names = field_names(&found.fields);
-        wanted_names.sort();
-        found_names.sort();
+        let path = &format!("{}::{}", item.ast.ident, wanted.ident);
+        let place = &submitted.place.at_line(found.ident.span().start().line);
+        let wanted_fields = fields_by_name(&wanted.fields);
+        let found_fields = fields_by_name(&found.fields);
+        let mut pairs = wanted_fields.values().zip(found_fields.values());
         let differs = describe_struct(&wanted.fields) != describe_struct(&found.fields)
-            || wanted_names != found_names
-            || wanted.fields.iter().enumerate().any(|(index, field)| {
-                let name = field_name(field, index);
-                let found_field = found
-                    .fields
-                    .iter()
-                    .enumerate()
-                    .find(|(index, field)| field_name(field, *index) == name);
-                found_field
-                    .is_some_and(|(_, other)| self.types_differ(item, field, submitted, other))
-            });
+            || wanted_fields.keys().ne(found_fields.keys())
+            || pairs.any(|(wanted, found)| self.types_differ(item, wanted, submitted, found));
         if differs {
             let message = format!(
                 "`{path}` is `{}`; the contract says `{}`",

@@ -7,27 +7,20 @@ use super::super::modules::{Namespace, ROOT};
 use super::super::shape::{Scope, Shape, differ};
 use super::checker::Checker;
 
-impl Checker {
+impl Checker<'_> {
     pub(super) fn check_free_function(&mut self, item: &Function) {
         let name = item.sig.ident.to_string();
-        let Some(found) = self
-            .survey
-            .definition(&self.survey.functions, &name, Namespace::Values)
-        else {
+        let survey = self.survey;
+        let Some(found) = survey.definition(&survey.functions, &name, Namespace::Values) else {
             return;
         };
-        let place = found.place.clone();
-        let contract = self.contract_scope(&[&item.sig.generics], None);
-        let submitted = self.submission_scope(&[&found.ast.sig.generics], None);
+        let contract = self.contract_scope(&[&item.sig.generics]);
+        let submitted = self.submission_scope(&[&found.ast.sig.generics]);
         let difference = signature_difference(&item.sig, &contract, &found.ast.sig, &submitted);
         if let Some(difference) = difference {
             let remedy = format!("write `{}`", declaration(item));
-            self.report(
-                &name,
-                Some(&place),
-                format!("`{name}` {difference}"),
-                remedy,
-            );
+            let message = format!("`{name}` {difference}");
+            self.report(name, Some(&found.place), message, remedy);
         }
     }
 
@@ -45,11 +38,8 @@ impl Checker {
         let name = item.sig.ident.to_string();
         let path = format!("{owner}::{name}");
         let methods = self.survey.methods_of(owner);
-        let submitted: Vec<_> = methods
-            .iter()
-            .filter(|found| found.ast.function.sig.ident == name)
-            .copied()
-            .collect();
+        let mut submitted = methods.clone();
+        submitted.retain(|found| found.ast.function.sig.ident == name);
         // If several `impl` blocks define the method, syntax cannot tell which one applies.
         let [found] = submitted.as_slice() else {
             if submitted.is_empty()
@@ -65,17 +55,19 @@ impl Checker {
             }
             return;
         };
-        let place = found.place.clone();
         let too_private =
             visibility_problem(&item.vis, &found.ast.function.vis, found.module == ROOT);
-        let block_scope = self.contract_scope(&[&block.generics], None);
-        let self_ty = Some(block_scope.shape(&block.self_ty));
-        let contract = self.contract_scope(&[&block.generics, &item.sig.generics], self_ty);
-        let submitted_self = self
-            .submission_scope(&[&found.ast.generics], None)
-            .shape(&found.ast.self_ty);
-        let generics = [&found.ast.generics, &found.ast.function.sig.generics];
-        let scope = self.submission_scope(&generics, Some(submitted_self));
+        let mut contract = self.contract_scope(&[&block.generics, &item.sig.generics]);
+        contract.self_ty = Some(
+            self.contract_scope(&[&block.generics])
+                .shape(&block.self_ty),
+        );
+        let method = &found.ast;
+        let mut scope = self.submission_scope(&[&method.generics, &method.function.sig.generics]);
+        scope.self_ty = Some(
+            self.submission_scope(&[&method.generics])
+                .shape(&method.self_ty),
+        );
         let difference =
             signature_difference(&item.sig, &contract, &found.ast.function.sig, &scope);
         let (message, wanted) = match (difference, too_private) {
@@ -87,7 +79,8 @@ impl Checker {
             (None, None) => return,
         };
         let remedy = format!("write `{wanted}`");
-        self.report(&path, Some(&place), format!("`{path}` {message}"), remedy);
+        let message = format!("`{path}` {message}");
+        self.report(path, Some(&found.place), message, remedy);
     }
 
     fn report_missing_method(&mut self, path: &str, item: &Function, near: Option<&str>) {

@@ -6,7 +6,7 @@ use super::super::shape::differ;
 use super::super::survey::{Found, Place, found_at};
 use super::checker::Checker;
 
-impl Checker {
+impl Checker<'_> {
     /// Reports a difference and returns false if the root certainly does not export `name`.
     pub(super) fn check_exported(&mut self, name: &str, item: &Item) -> bool {
         let survey = &self.survey;
@@ -55,50 +55,53 @@ impl Checker {
         if exported.1 == name
             && let Some(found) = found_at(&self.survey.types, &exported)
         {
-            let place = found.place.clone();
             let message = format!("`{name}` is a new type, not an alias; {says}");
             self.reported.insert(name.clone());
             let remedy = format!("make `{name}` an alias");
-            self.report(name, Some(&place), message, remedy);
+            self.report(name, Some(&found.place), message, remedy);
             return;
         }
         let Some(found) = found_at(&self.survey.type_aliases, &exported) else {
             return;
         };
         let alias = &found.ast;
-        let place = found.place.clone();
         let submitted_text = text(&alias.ty);
-        let contract = self.contract_scope(&[&item.generics], None).shape(&item.ty);
-        let submitted = self
-            .submission_scope(&[&alias.generics], None)
-            .shape(&alias.ty);
+        let contract = self.contract_scope(&[&item.generics]).shape(&item.ty);
+        let submitted = self.submission_scope(&[&alias.generics]).shape(&alias.ty);
         if differ(&contract, &submitted) {
             let message = format!("`{name}` is an alias for `{submitted_text}`; {says}");
             self.reported.insert(name.clone());
-            self.report(name, Some(&place), message, "change the alias to match");
+            self.report(
+                name,
+                Some(&found.place),
+                message,
+                "change the alias to match",
+            );
         }
     }
 
     /// Checks a constant's type. Its value is left to the conformance probes.
     pub(super) fn check_constant(&mut self, item: &syn::ItemConst) {
         let name = item.ident.to_string();
-        let Some(found) = self
-            .survey
-            .definition(&self.survey.consts, &name, Namespace::Values)
-        else {
+        let survey = self.survey;
+        let Some(found) = survey.definition(&survey.consts, &name, Namespace::Values) else {
             return;
         };
-        let ty = found.ast.ty.clone();
-        let place = found.place.clone();
-        let contract = self.contract_scope(&[], None).shape(&item.ty);
-        let submitted = self.submission_scope(&[], None).shape(&ty);
+        let ty = &found.ast.ty;
+        let contract = self.contract_scope(&[]).shape(&item.ty);
+        let submitted = self.submission_scope(&[]).shape(ty);
         if differ(&contract, &submitted) {
             let message = format!(
                 "`{name}` is a `{}`; the contract says `{}`",
-                text(&ty),
+                text(ty),
                 text(&item.ty)
             );
-            self.report(name, Some(&place), message, "change its type to match");
+            self.report(
+                name,
+                Some(&found.place),
+                message,
+                "change its type to match",
+            );
         }
     }
 }

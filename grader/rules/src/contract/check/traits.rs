@@ -2,36 +2,32 @@
 
 use syn::TraitItem;
 
-use super::super::model::{Implementation, derives, has_default, is_called, text, type_name};
+use super::super::model::{
+    Implementation, derives, has_default, is_called, last_name, text, type_name,
+};
 use super::super::modules::Namespace;
-use super::super::survey::Place;
+use super::super::survey::{Found, Place};
 use super::checker::Checker;
 use super::functions;
 
 /// The auto traits, which need no `impl` block.
 const AUTO_TRAITS: [&str; 5] = ["RefUnwindSafe", "Send", "Sync", "Unpin", "UnwindSafe"];
 
-impl Checker {
+impl Checker<'_> {
     pub(super) fn check_trait(&mut self, item: &syn::ItemTrait) {
         let name = item.ident.to_string();
-        let Some(found) = self
-            .survey
-            .definition(&self.survey.traits, &name, Namespace::Types)
-        else {
+        let survey = self.survey;
+        let Some(found) = survey.definition(&survey.traits, &name, Namespace::Types) else {
             return;
         };
-        let submitted = found.ast.clone();
-        let place = found.place.clone();
-        if submitted
-            .items
-            .iter()
-            .any(|item| matches!(item, TraitItem::Macro(_)))
-        {
+        let (submitted, place) = (&found.ast, &found.place);
+        let is_a_macro = |item: &TraitItem| matches!(item, TraitItem::Macro(_));
+        if submitted.items.iter().any(is_a_macro) {
             return;
         }
         for inner in &item.items {
             match inner {
-                TraitItem::Fn(method) => self.check_trait_method(item, method, &submitted, &place),
+                TraitItem::Fn(method) => self.check_trait_method(item, method, submitted, place),
                 TraitItem::Type(inner) => {
                     let is_declared = submitted.items.iter().any(
                         |item| matches!(item, TraitItem::Type(item) if item.ident == inner.ident),
@@ -40,13 +36,13 @@ impl Checker {
                         let message = format!("`{name}` has no associated type `{}`", inner.ident);
                         let remedy = format!("add `{}`", text(inner));
                         let path = format!("{name}::{}", inner.ident);
-                        self.report(path, Some(&place), message, remedy);
+                        self.report(path, Some(place), message, remedy);
                     }
                 }
                 _ => {}
             }
         }
-        self.report_extra_methods(item, &submitted, &place.file);
+        self.report_extra_methods(item, found);
     }
 
     fn check_trait_method(
@@ -71,8 +67,8 @@ impl Checker {
             return;
         };
         let place = place.at_line(found.sig.ident.span().start().line);
-        let contract = self.contract_scope(&[&item.generics, &method.sig.generics], None);
-        let scope = self.submission_scope(&[&submitted.generics, &found.sig.generics], None);
+        let contract = self.contract_scope(&[&item.generics, &method.sig.generics]);
+        let scope = self.submission_scope(&[&submitted.generics, &found.sig.generics]);
         let difference =
             functions::signature_difference(&method.sig, &contract, &found.sig, &scope);
         if let Some(difference) = difference {
@@ -88,22 +84,14 @@ impl Checker {
 
     /// Reports required methods that the contract does not list. Tests implement the trait, so such
     /// methods would break them.
-    fn report_extra_methods(
-        &mut self,
-        item: &syn::ItemTrait,
-        submitted: &syn::ItemTrait,
-        file: &str,
-    ) {
-        for found in methods(submitted).filter(|found| found.default.is_none()) {
+    fn report_extra_methods(&mut self, item: &syn::ItemTrait, submitted: &Found<syn::ItemTrait>) {
+        for found in methods(&submitted.ast).filter(|found| found.default.is_none()) {
             let owner = &item.ident;
             let name = &found.sig.ident;
             if methods(item).all(|known| known.sig.ident != *name) {
                 let message =
                     format!("`{owner}` requires a method `{name}`, which is not in the contract");
-                let place = Place {
-                    file: file.to_owned(),
-                    line: name.span().start().line,
-                };
+                let place = submitted.place.at_line(name.span().start().line);
                 let remedy = "give it a default body or remove it, because the tests implement \
                               this trait";
                 self.report(format!("{owner}::{name}"), Some(&place), message, remedy);
@@ -112,14 +100,7 @@ impl Checker {
     }
 
     pub(super) fn check_implementation(&mut self, block: &Implementation) {
-        let Some(trait_name) = block
-            .trait_
-            .segments
-            .last()
-            .map(|last| last.ident.to_string())
-        else {
-            return;
-        };
+        let trait_name = last_name(&block.trait_);
         let Some(owner) = type_name(&block.self_ty) else {
             return;
         };
@@ -140,10 +121,9 @@ impl Checker {
             .definition(&self.survey.types, &owner, Namespace::Types)
             && !derives(&found.ast.attrs).iter().any(is_the_trait)
         {
-            let place = found.place.clone();
             let message = format!("`{owner}` does not implement `{}`", text(&block.trait_));
             let remedy = format!("write `{} {{ … }}`", block.path());
-            self.report(block.path(), Some(&place), message, remedy);
+            self.report(block.path(), Some(&found.place), message, remedy);
         }
     }
 }

@@ -35,20 +35,15 @@ impl Probes {
     }
 
     /// Appends a probe whose `code` checks that `claim` is true of `item`.
-    pub(super) fn add(
-        &mut self,
-        item: impl Into<String>,
-        claim: impl Into<String>,
-        code: &TokenStream,
-    ) {
+    pub(super) fn add(&mut self, item: impl ToString, claim: &str, code: &TokenStream) {
         let line = self.next_line();
         self.code.push_str(&code.to_string());
         self.code.push('\n');
         self.items.push(Probe {
             first_line: line,
             last_line: self.next_line() - 1,
-            item: item.into(),
-            claim: claim.into(),
+            item: item.to_string(),
+            claim: claim.to_owned(),
         });
     }
 

@@ -18,12 +18,7 @@ pub(super) fn probe_data(data: &Data, names: &Names, out: &mut Probes) {
     let ident = &data.ast.ident;
     let arguments = instance.arguments(generics);
     let ty = quote!(#ident #arguments);
-    let probed_type = ProbedType {
-        data,
-        instance: &instance,
-        names,
-        ty: &ty,
-    };
+    let probed_type = ProbedType { data, instance, ty };
     match &data.ast.data {
         syn::Data::Struct(body) => probed_type.probe_fields(&body.fields, out),
         syn::Data::Enum(_) => probed_type.probe_variants(out),
@@ -34,30 +29,22 @@ pub(super) fn probe_data(data: &Data, names: &Names, out: &mut Probes) {
 
 struct ProbedType<'a> {
     data: &'a Data,
-    instance: &'a Instance,
-    names: &'a Names,
+    instance: Instance<'a>,
     /// The type, with concrete arguments.
-    ty: &'a TokenStream,
+    ty: TokenStream,
 }
 
 impl ProbedType<'_> {
-    fn name(&self) -> String {
-        self.data.ast.ident.to_string()
-    }
-
     fn probe_fields(&self, fields: &Fields, out: &mut Probes) {
-        let ty = self.ty;
+        let ty = &self.ty;
         let ident = &self.data.ast.ident;
         if matches!(fields, Fields::Unit) {
             let claim = format!("`{ident}` is `struct {ident};`");
-            out.add(
-                self.name(),
-                claim,
-                &quote!(const _: fn() -> #ty = || #ident;),
-            );
+            let code = quote!(const _: fn() -> #ty = || #ident;);
+            out.add(ident, &claim, &code);
         }
         for (index, (field, member)) in fields.iter().zip(fields.members()).enumerate() {
-            let Some(field_ty) = self.instance.spell(&field.ty, self.names) else {
+            let Some(field_ty) = self.instance.spell(&field.ty) else {
                 continue;
             };
 
@@ -71,7 +58,7 @@ impl ProbedType<'_> {
             } else {
                 quote!(const _: fn(&#ty) = |s| { let _: *const #field_ty = &raw const s.#member; };)
             };
-            out.add(item, claim, &code);
+            out.add(item, &claim, &code);
         }
         if !self.data.open && !fields.is_empty() {
             self.probe_construction(fields, out);
@@ -80,11 +67,11 @@ impl ProbedType<'_> {
 
     /// Adds a probe that builds the struct from a literal, which shows that it has no other fields.
     fn probe_construction(&self, fields: &Fields, out: &mut Probes) {
-        let ty = self.ty;
+        let ty = &self.ty;
         let ident = &self.data.ast.ident;
         let types: Option<Vec<Type>> = fields
             .iter()
-            .map(|field| self.instance.spell(&field.ty, self.names))
+            .map(|field| self.instance.spell(&field.ty))
             .collect();
         let Some(types) = types else { return };
         let members = fields.members();
@@ -92,19 +79,16 @@ impl ProbedType<'_> {
             .map(|index| format_ident!("f{index}"))
             .collect();
         let claim = format!("`{ident}` has exactly the contract's fields, all of them public");
-        out.add(
-            self.name(),
-            claim,
-            &quote! {
-                const _: fn(#(#types),*) -> #ty = |#(#values),*| #ident { #(#members: #values),* };
-            },
-        );
+        let code = quote! {
+            const _: fn(#(#types),*) -> #ty = |#(#values),*| #ident { #(#members: #values),* };
+        };
+        out.add(ident, &claim, &code);
     }
 
     /// Adds a probe that matches on every variant. The match has a wildcard only if the contract
     /// allows more variants.
     fn probe_variants(&self, out: &mut Probes) {
-        let ty = self.ty;
+        let ty = &self.ty;
         let ident = &self.data.ast.ident;
         let variants = self.data.variants();
         let arms: Option<Vec<TokenStream>> = variants
@@ -131,7 +115,7 @@ impl ProbedType<'_> {
         } else {
             quote!(const _: fn(&#ty) = |x| match x { #(#arms)* #others };)
         };
-        out.add(self.name(), claim, &code);
+        out.add(ident, &claim, &code);
     }
 
     fn match_arm(&self, variant: &syn::Variant) -> Option<TokenStream> {
@@ -142,7 +126,7 @@ impl ProbedType<'_> {
             .collect();
         let mut checks = Vec::new();
         for (field, value) in variant.fields.iter().zip(&values) {
-            let ty = self.instance.spell(&field.ty, self.names)?;
+            let ty = self.instance.spell(&field.ty)?;
             checks.push(quote!(let _: *const #ty = #value;));
         }
         // Use each variant's own pattern syntax, because `Name { 0: a }` would also match a tuple
@@ -161,17 +145,17 @@ impl ProbedType<'_> {
         let paths = self.data.derives();
         let traits: Vec<TokenStream> = paths
             .iter()
-            .filter_map(|path| derived_trait(path, self.names))
+            .filter_map(|path| derived_trait(path, self.instance.names))
             .collect();
         if traits.is_empty() {
             return;
         }
-        let ty = self.ty;
+        let ty = &self.ty;
         let ident = &self.data.ast.ident;
         let list = paths.iter().map(text).collect::<Vec<_>>().join(", ");
         let claim = format!("`{ident}` derives {list}");
         let code = quote!(const _: fn() = || { fn holds<T: #(#traits)+*>() {} holds::<#ty>() };);
-        out.add(self.name(), claim, &code);
+        out.add(ident, &claim, &code);
         if let Some(value) = self.constant_value()
             && paths.iter().any(|path| is_called(path, "PartialEq"))
         {
@@ -183,7 +167,7 @@ impl ProbedType<'_> {
             let code = quote! {
                 const _: fn(#ty) = |x| { const C: #ident = #value; match x { C => {}, _ => {} } };
             };
-            out.add(self.name(), claim, &code);
+            out.add(ident, &claim, &code);
         }
     }
 
@@ -218,35 +202,30 @@ pub(super) fn probe_alias(alias: &syn::ItemType, names: &Names, out: &mut Probes
     let Some(instance) = Instance::for_item(&alias.generics, names, Round::Numbers) else {
         return;
     };
-    let Some(target) = instance.spell(&*alias.ty, names) else {
+    let Some(target) = instance.spell(&alias.ty) else {
         return;
     };
     let ident = &alias.ident;
     let arguments = instance.arguments(&alias.generics);
     let claim = format!("`{ident}` is an alias for `{}`", text(&alias.ty));
     let code = quote!(const _: fn(*const #ident #arguments) -> *const #target = |x| x;);
-    out.add(ident.to_string(), claim, &code);
+    out.add(ident, &claim, &code);
 }
 
 /// Adds probes for a constant's type, and for its value if that is an integer.
 pub(super) fn probe_constant(constant: &syn::ItemConst, names: &Names, out: &mut Probes) {
-    let Some(ty) = Instance::default().spell(&*constant.ty, names) else {
+    let Some(ty) = Instance::new(names, Round::Numbers).spell(&constant.ty) else {
         return;
     };
     let ident = &constant.ident;
     let claim = format!("`{ident}` is a `{}`", text(&constant.ty));
-    out.add(ident.to_string(), claim, &quote!(const _: #ty = #ident;));
+    out.add(ident, &claim, &quote!(const _: #ty = #ident;));
     if let syn::Expr::Lit(value) = &*constant.expr
         && is_integer(&constant.ty)
     {
         let claim = format!("`{ident}` is {}", text(value));
-        out.add(
-            ident.to_string(),
-            claim,
-            &quote!(
-                const _: () = ::core::assert!(#ident == #value);
-            ),
-        );
+        let check = quote!(::core::assert!(#ident == #value));
+        out.add(ident, &claim, &quote!(const _: () = #check;));
     }
 }
 

@@ -15,10 +15,9 @@ pub(super) fn probe_free_function(function: &Function, names: &Names, out: &mut 
     let name = &function.sig.ident;
     let claim = format!("`{name}` is `{}`", text(&function.sig));
     let callee = quote!(#name);
-    let code_of =
-        |round| signature_probe(&function.sig, &callee, &Instance::default(), names, round);
+    let code_of = |round| signature_probe(&function.sig, &callee, &Instance::new(names, round));
     for code in in_both_rounds(code_of) {
-        out.add(name.to_string(), claim.clone(), &code);
+        out.add(name, &claim, &code);
     }
 }
 
@@ -28,7 +27,7 @@ pub(super) fn probe_methods(block: &Methods, names: &Names, out: &mut Probes) {
         return;
     };
     let instance =
-        |round| Instance::for_item(&block.generics, names, round)?.with_self(&block.self_ty, names);
+        |round| Instance::for_item(&block.generics, names, round)?.with_self(&block.self_ty);
     for function in &block.functions {
         let name = &function.sig.ident;
         let item = format!("{owner}::{name}");
@@ -37,27 +36,24 @@ pub(super) fn probe_methods(block: &Methods, names: &Names, out: &mut Probes) {
             let instance = instance(round)?;
             let owner = instance.self_ty();
             let callee = quote!(<#owner>::#name);
-            signature_probe(&function.sig, &callee, &instance, names, round)
+            signature_probe(&function.sig, &callee, &instance)
         };
         for code in in_both_rounds(code_of) {
-            out.add(item.clone(), claim.clone(), &code);
+            out.add(&item, &claim, &code);
         }
     }
     let Some(instance) = instance(Round::Numbers) else {
         return;
     };
     for constant in &block.consts {
-        let Some(ty) = instance.spell(&constant.ty, names) else {
+        let Some(ty) = instance.spell(&constant.ty) else {
             continue;
         };
         let name = &constant.ident;
         let self_ty = instance.self_ty();
         let claim = format!("`{owner}::{name}` is a `{}`", text(&constant.ty));
-        out.add(
-            format!("{owner}::{name}"),
-            claim,
-            &quote!(const _: #ty = <#self_ty>::#name;),
-        );
+        let code = quote!(const _: #ty = <#self_ty>::#name;);
+        out.add(format!("{owner}::{name}"), &claim, &code);
     }
 }
 
@@ -73,15 +69,11 @@ fn in_both_rounds(code_of: impl Fn(Round) -> Option<TokenStream>) -> Vec<TokenSt
 pub(super) fn signature_probe(
     sig: &Signature,
     callee: &TokenStream,
-    instance: &Instance,
-    names: &Names,
-    round: Round,
+    instance: &Instance<'_>,
 ) -> Option<TokenStream> {
-    let instance = instance
-        .clone()
-        .with_generics(&sig.generics, names, round)?;
-    let inputs = input_types(sig, &instance, names, round)?;
-    let output = output_type(sig, &instance, names)?;
+    let instance = instance.clone().with_generics(&sig.generics)?;
+    let inputs = input_types(sig, &instance)?;
+    let output = output_type(sig, &instance)?;
     // Assigning the function to a pointer checks its whole signature. If it is generic or its
     // return type has no name, the probe calls it instead.
     let fits_fn_pointer = sig.asyncness.is_none()
@@ -129,18 +121,13 @@ pub(super) fn signature_probe(
 }
 
 /// Returns the types of the parameters, starting with the receiver.
-fn input_types(
-    sig: &Signature,
-    instance: &Instance,
-    names: &Names,
-    round: Round,
-) -> Option<Vec<Type>> {
+fn input_types(sig: &Signature, instance: &Instance<'_>) -> Option<Vec<Type>> {
     sig.inputs
         .iter()
         .map(|input| match input {
             FnArg::Typed(input) => match &*input.ty {
-                Type::ImplTrait(ty) => instance.choose(&ty.bounds, names, round),
-                ty => instance.spell(ty, names),
+                Type::ImplTrait(ty) => instance.choose(&ty.bounds),
+                ty => instance.spell(ty),
             },
             FnArg::Receiver(receiver) => {
                 let self_ty = instance.self_ty()?;
@@ -149,7 +136,7 @@ fn input_types(
                     ReceiverKind::Reference(_, lifetime, mutable) => {
                         Some(parse_quote!(& #lifetime #mutable #self_ty))
                     }
-                    ReceiverKind::Typed(_, ty) => instance.spell(&**ty, names),
+                    ReceiverKind::Typed(_, ty) => instance.spell(ty),
                     _ => None,
                 }
             }
@@ -157,10 +144,10 @@ fn input_types(
         .collect()
 }
 
-fn output_type(sig: &Signature, instance: &Instance, names: &Names) -> Option<Type> {
+fn output_type(sig: &Signature, instance: &Instance<'_>) -> Option<Type> {
     match &sig.output {
         ReturnType::Default => Some(parse_quote!(())),
-        ReturnType::Type(_, ty) => instance.spell(&**ty, names),
+        ReturnType::Type(_, ty) => instance.spell(ty),
     }
 }
 

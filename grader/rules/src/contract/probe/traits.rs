@@ -2,6 +2,7 @@
 
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
+use syn::visit_mut::VisitMut;
 use syn::{FnArg, Type, parse_quote};
 
 use super::super::instance::{DUMMY, Instance, Round};
@@ -30,18 +31,15 @@ const DUMMY_BOUNDS: [&str; 13] = [
 ];
 
 /// Records in `names` which of the contract's traits the dummy type will implement.
-pub(super) fn record_dummy_traits(contract: &Contract, names: Names) -> Names {
-    let traits = contract
-        .items
-        .iter()
-        .filter_map(|item| match item {
-            Item::Trait(item) if item.generics.params.is_empty() => {
-                dummy_impl(item, &names).map(|_| item.ident.to_string())
-            }
-            _ => None,
-        })
-        .collect();
-    names.with_dummy_traits(traits)
+pub(super) fn record_dummy_traits(contract: &Contract, mut names: Names) -> Names {
+    let can_implement = |item: &Item| match item {
+        Item::Trait(item) if item.generics.params.is_empty() => {
+            dummy_impl(item, &names).map(|_| item.ident.to_string())
+        }
+        _ => None,
+    };
+    names.dummy_traits = contract.items.iter().filter_map(can_implement).collect();
+    names
 }
 
 /// Adds probes for a trait definition. The dummy type implements it with exactly the items that the
@@ -55,7 +53,7 @@ pub(super) fn probe_definition(item: &syn::ItemTrait, names: &Names, out: &mut P
     if let Some(code) = dummy_impl(item, names) {
         let claim =
             format!("`{name}` requires exactly the contract's methods, as it declares them");
-        out.add(name.to_string(), claim, &code);
+        out.add(name, &claim, &code);
         probe_defaults(item, names, out);
     }
     probe_supertraits(item, names, out);
@@ -78,13 +76,14 @@ fn dummy_impl(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
         .iter()
         .filter_map(|attribute| async_trait_attribute(attribute, names))
         .collect();
+    let instance = Instance::new(names, Round::Numbers);
     let mut members = Vec::new();
     for inner in &item.items {
         match inner {
             syn::TraitItem::Fn(inner) if has_default(inner) => {}
-            syn::TraitItem::Fn(inner) => members.push(dummy_method(&inner.sig, names)?),
+            syn::TraitItem::Fn(inner) => members.push(dummy_method(&inner.sig, &instance)?),
             syn::TraitItem::Type(inner) if inner.default.is_none() => {
-                let ty = Instance::default().choose(&inner.bounds, names, Round::Numbers)?;
+                let ty = instance.choose(&inner.bounds)?;
                 let name = &inner.ident;
                 members.push(quote!(type #name = #ty;));
             }
@@ -99,8 +98,8 @@ fn dummy_impl(item: &syn::ItemTrait, names: &Names) -> Option<TokenStream> {
 }
 
 /// Generates an implementation of the method with an unreachable body.
-fn dummy_method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
-    let mut sig = Instance::default().spell(sig, names)?;
+fn dummy_method(sig: &syn::Signature, instance: &Instance<'_>) -> Option<TokenStream> {
+    let mut sig = instance.spell_with(VisitMut::visit_signature_mut, sig)?;
     for (index, input) in sig.inputs.iter_mut().enumerate() {
         if let FnArg::Typed(input) = input {
             let name = format_ident!("_a{index}");
@@ -117,35 +116,34 @@ fn dummy_method(sig: &syn::Signature, names: &Names) -> Option<TokenStream> {
 fn probe_defaults(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
     let trait_name = &item.ident;
     let dummy = format_ident!("{DUMMY}");
-    let Some(instance) = Instance::default().with_self(&parse_quote!(#dummy), names) else {
+    let Some(instance) = Instance::new(names, Round::Numbers).with_self(&parse_quote!(#dummy))
+    else {
         return;
     };
     for inner in &item.items {
-        let syn::TraitItem::Fn(inner) = inner else {
-            continue;
+        let inner = match inner {
+            syn::TraitItem::Fn(inner) if has_default(inner) => inner,
+            _ => continue,
         };
-        if !has_default(inner) {
-            continue;
-        }
         let name = &inner.sig.ident;
         let callee = quote!(<#dummy as #trait_name>::#name);
-        let code = function::signature_probe(&inner.sig, &callee, &instance, names, Round::Numbers);
-        if let Some(code) = code {
+        if let Some(code) = function::signature_probe(&inner.sig, &callee, &instance) {
             let claim = format!(
                 "`{trait_name}::{name}` has a default and is `{}`",
                 text(&inner.sig)
             );
-            out.add(format!("{trait_name}::{name}"), claim, &code);
+            out.add(format!("{trait_name}::{name}"), &claim, &code);
         }
     }
 }
 
 /// Adds a probe that the trait has the contract's supertraits.
 fn probe_supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
+    let instance = Instance::new(names, Round::Numbers);
     let bounds: Option<Vec<syn::TypeParamBound>> = item
         .supertraits
         .iter()
-        .map(|bound| Instance::default().spell(bound, names))
+        .map(|bound| instance.spell_with(VisitMut::visit_type_param_bound_mut, bound))
         .collect();
     let Some(bounds) = bounds.filter(|bounds| !bounds.is_empty()) else {
         return;
@@ -158,7 +156,7 @@ fn probe_supertraits(item: &syn::ItemTrait, names: &Names, out: &mut Probes) {
             fn _all<T: ?::core::marker::Sized + #name>() { _holds::<T>() }
         };
     };
-    out.add(name.to_string(), claim, &code);
+    out.add(name, &claim, &code);
 }
 
 /// Returns an `#[async_trait]` attribute with its path fully qualified, and `None` for any other
@@ -182,9 +180,9 @@ fn async_trait_attribute(attribute: &syn::Attribute, names: &Names) -> Option<To
 /// Adds a probe that a type implements a trait, with the contract's associated types.
 pub(super) fn probe_implementation(block: &Implementation, names: &Names, out: &mut Probes) {
     let instance = Instance::for_item(&block.generics, names, Round::Numbers)
-        .and_then(|instance| instance.with_self(&block.self_ty, names));
+        .and_then(|instance| instance.with_self(&block.self_ty));
     let Some(instance) = instance else { return };
-    let (Some(bound), Some(ty)) = (trait_bound(block, &instance, names), instance.self_ty()) else {
+    let (Some(bound), Some(ty)) = (trait_bound(block, &instance), instance.self_ty()) else {
         return;
     };
     // Lifetimes cannot be elided outside a signature, so use `'static`.
@@ -199,12 +197,12 @@ pub(super) fn probe_implementation(block: &Implementation, names: &Names, out: &
             holds::<#ty>()
         };
     };
-    out.add(block.path(), claim, &code);
+    out.add(block.path(), &claim, &code);
 }
 
 /// Returns the implemented trait as a bound, such as `Iterator<Item = u8>`.
-fn trait_bound(block: &Implementation, instance: &Instance, names: &Names) -> Option<syn::Path> {
-    let mut path = instance.spell(&block.trait_, names)?;
+fn trait_bound(block: &Implementation, instance: &Instance<'_>) -> Option<syn::Path> {
+    let mut path = instance.spell_with(VisitMut::visit_path_mut, &block.trait_)?;
     let last = path.segments.last_mut()?;
     if block.types.is_empty() {
         return Some(path);
@@ -215,7 +213,7 @@ fn trait_bound(block: &Implementation, instance: &Instance, names: &Names) -> Op
     };
     for associated in &block.types {
         let name = &associated.ident;
-        let ty = instance.spell(&associated.ty, names)?;
+        let ty = instance.spell(&associated.ty)?;
         arguments.args.push(parse_quote!(#name = #ty));
     }
     last.arguments = syn::PathArguments::AngleBracketed(arguments);
