@@ -191,10 +191,7 @@ mod tests {
         let path = "../tests/gate/course/spec/quorum.json";
         let mut spec = rules::spec::Spec::load(path.as_ref()).unwrap();
         let failed = "decisions::a_majority_decides".to_owned();
-        let passed = TestResult {
-            status: Status::Passed,
-            ..TestResult::not_run("majorities::a_majority_is_more_than_half")
-        };
+        let passed = TestResult::ended("majorities::a_majority_is_more_than_half", Status::Passed);
         let results = BTreeMap::from([(passed.name.clone(), passed)]);
         spec.passing_score = 50;
         assert_eq!(points_of(&spec, &results), Points::whole(60));
@@ -215,14 +212,8 @@ mod tests {
 
     #[test]
     fn only_a_pass_earns_points() {
-        let passed = TestResult {
-            status: Status::Passed,
-            ..TestResult::not_run("f::t0")
-        };
-        let late = TestResult {
-            status: Status::TimedOut,
-            ..TestResult::not_run("f::t1")
-        };
+        let passed = TestResult::ended("f::t0", Status::Passed);
+        let late = TestResult::ended("f::t1", Status::TimedOut);
         let results = BTreeMap::from([("f::t0".into(), passed), ("f::t1".into(), late)]);
         let row = row(&criterion(10, Credit::Proportional, 2), &results);
         assert_eq!(row.points.to_string(), "5");

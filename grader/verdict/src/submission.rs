@@ -23,7 +23,6 @@ mod library;
 mod listing;
 mod no_library;
 mod test_files;
-mod tests_alone;
 mod text;
 mod unused;
 
@@ -99,20 +98,13 @@ impl HandIn {
         exercise: &str,
         known: &[Entry],
     ) -> Result<Submission, SubmissionError> {
-        let chosen = choice::choose(&self.listing, exercise, known);
-        let (candidate, files) = chosen.map_err(|error| match error {
-            SubmissionError::Ambiguous {
-                exercise,
-                candidates,
-            } => SubmissionError::Ambiguous {
-                exercise,
-                candidates: candidates
-                    .iter()
-                    .map(|folder| self.full_path(folder))
-                    .collect(),
-            },
-            error => error,
-        })?;
+        let mut chosen = choice::choose(&self.listing, exercise, known);
+        if let Err(SubmissionError::Ambiguous { candidates, .. }) = &mut chosen {
+            for folder in candidates {
+                *folder = self.full_path(folder);
+            }
+        }
+        let (candidate, files) = chosen?;
         Ok(Submission {
             origin: self.path.clone(),
             folder: self.full_path(Path::new(&candidate.folder)),
@@ -153,10 +145,10 @@ impl HandIn {
         known: &[Entry],
     ) -> Result<Files, SubmissionError> {
         if candidate::find_crates(&self.listing).is_empty() {
-            return tests_alone::read(&self.listing);
+            return test_files::read_alone(&self.listing);
         }
         match self.test_files(exercise, known) {
-            Err(SubmissionError::Unusable(_)) => tests_alone::read(&self.listing),
+            Err(SubmissionError::Unusable(_)) => test_files::read_alone(&self.listing),
             files => files,
         }
     }

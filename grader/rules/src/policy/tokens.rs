@@ -2,8 +2,6 @@
 
 use proc_macro2::{Delimiter, Span, TokenStream, TokenTree};
 
-use crate::source::name_of;
-
 /// A line and a column, both counted from 1.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Place {
@@ -74,10 +72,13 @@ impl TokenList {
             let quoted = std::mem::take(&mut after_quote);
             let token = match tree {
                 TokenTree::Ident(_) if quoted => Token::Lifetime,
-                TokenTree::Ident(ident) => Token::Word {
-                    text: name_of(&ident),
-                    raw: ident.to_string().starts_with("r#"),
-                },
+                TokenTree::Ident(ident) => {
+                    let written = ident.to_string();
+                    Token::Word {
+                        text: written.trim_start_matches("r#").to_owned(),
+                        raw: written.starts_with("r#"),
+                    }
+                }
                 TokenTree::Punct(punct) if punct.as_char() == '\'' => {
                     after_quote = true;
                     continue;

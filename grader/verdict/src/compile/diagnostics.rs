@@ -283,7 +283,7 @@ impl Reader<'_> {
         let unlinked =
             code.and_then(|code| unlinked::name(code, &message.message, label.as_deref()));
         Diagnostic {
-            code: message.code.as_ref().map(|code| code.code.clone()),
+            code: code.map(str::to_owned),
             message: self.without_hidden_paths(&text),
             hidden_place: self.hidden_place(message),
             unlinked: if in_submission { unlinked } else { None },

@@ -102,22 +102,11 @@ checksum = "q"
     fn only_what_an_exercise_is_built_with_counts() {
         let about = |lock: &str, root: &str| lines_about(lock, root).join("\n");
         let before = about(LOCK, "clock");
-        assert!(
-            before.contains("\"new\"") && before.contains("\"s\""),
-            "{before}"
-        );
-        assert!(
-            !before.contains("\"old\"") && !before.contains("sqlite"),
-            "{before}"
-        );
-        assert_eq!(
-            before,
-            about(&LOCK.replace("\"q\"", "\"another\""), "clock")
-        );
-        assert_ne!(
-            before,
-            about(&LOCK.replace("\"s\"", "\"another\""), "clock")
-        );
+        let mentioned = ["\"new\"", "\"s\"", "\"old\"", "sqlite"].map(|it| before.contains(it));
+        assert_eq!(mentioned, [true, true, false, false], "{before}");
+        let with_other = |checksum| about(&LOCK.replace(checksum, "\"another\""), "clock");
+        assert_eq!(before, with_other("\"q\""));
+        assert_ne!(before, with_other("\"s\""));
     }
 
     #[test]

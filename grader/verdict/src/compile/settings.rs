@@ -311,11 +311,8 @@ mod tests {
     #[test]
     fn of_all_files_of_settings_the_origins_are_kept_and_the_nearest_counts_most() {
         let folder = tempfile::tempdir().unwrap();
-        let write = |path: &str, text: &str| {
-            let path = folder.path().join(path);
-            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-            std::fs::write(path, text).unwrap();
-        };
+        let write =
+            |path: &str, text: &str| test_support::files::write(&folder.path().join(path), text);
         write(
             "course/.cargo/config.toml",
             "source.crates-io.replace-with = 'near'\nsource.near.directory = 'vendor'\n\

@@ -51,19 +51,15 @@ pub fn warnings(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::compile::Toolchain;
 
     fn check(text: &str, allowed: &[&str], expect: &[&str]) {
-        let sysroot = std::process::Command::new("rustc")
-            .args(["--print", "sysroot"])
-            .output()
-            .unwrap();
-        let sysroot = String::from_utf8(sysroot.stdout).unwrap();
-        let sysroot = Path::new(sysroot.trim());
+        let toolchain = Toolchain::find().unwrap();
         let recipe = serde_json::json!({
             "fingerprint": "",
             "crate_name": "clock",
-            "rustc": sysroot.join("bin/rustc"),
-            "sysroot": sysroot,
+            "rustc": toolchain.rustc(),
+            "sysroot": toolchain.sysroot,
             "arguments": ["--edition=2024"],
             "environment": [],
             "dependency_folders": [],

@@ -95,13 +95,10 @@ fn grade_sample(course: &Course, name: &str, options: &Options) -> Result<(), St
     let suite = Files::from([file("mod.rs", "mod only;\n"), file("only.rs", TEST)]);
     let suite = Suite::read(&suite, Path::new("hidden")).map_err(|errors| text(&errors[0]))?;
     let submission = context.recipe.every_extern() + SUBMISSION;
-    let request = BuildRequest {
-        files: &Files::from([file(ROOT_FILE, &submission)]),
-        suites: &[("hidden", &suite)],
-        probes: None,
-        own_name: None,
-        names: &Names::fresh(),
-    };
+    let files = Files::from([file(ROOT_FILE, &submission)]);
+    let suites = [("hidden", &suite)];
+    let names = Names::fresh();
+    let request = BuildRequest::new(&files, &suites, &names);
     options.report_step(name, "trying");
     let ready = match build(&context, &request, options.profile).map_err(text)? {
         Built::Ready(ready) => ready,
@@ -109,14 +106,8 @@ fn grade_sample(course: &Course, name: &str, options: &Options) -> Result<(), St
         Built::Stopped(why) => return Err(why),
     };
     let case = context.case(&ready.tests[0], 0);
-    let ran = run(
-        &context,
-        &ready,
-        &[case],
-        NegativeControls::sampled(1),
-        options,
-    )
-    .map_err(text)?;
+    let controls = NegativeControls::sampled(1);
+    let ran = run(&context, &ready, &[case], controls, options).map_err(text)?;
     let result = &ran[0];
     match result.status {
         Status::Passed => Ok(()),

@@ -6,7 +6,6 @@ use rules::source::{Files, SourceTree};
 
 use super::stopped::Stopped;
 use super::wording;
-use crate::score::Outcome;
 
 /// Returns the sources as the compiler should see them, or the reason why they may not be compiled.
 pub(super) fn sources(
@@ -19,17 +18,11 @@ pub(super) fn sources(
     let tree = tree.without_tests();
     let refusals = policy::inspect_with_tags(&tree, rules, tags);
     if !refusals.is_empty() {
-        return Err(Stopped::new(
-            Outcome::Refused,
-            wording::refusals(&refusals, files),
-        ));
+        return Err(wording::refused(&refusals, files));
     }
     let breaches = contract::check(&tree, contract);
     if !breaches.is_empty() {
-        return Err(Stopped::new(
-            Outcome::ContractBroken,
-            wording::breaches(&breaches, files),
-        ));
+        return Err(wording::contract_broken(&breaches, files));
     }
     let admitted = policy::neutralise(&tree);
     if !contract::shadows_trait_methods(&tree, contract) {

@@ -41,14 +41,12 @@ impl BatchError {
     #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
-            Self::Course(error) => {
-                matches!(
-                    error,
-                    CourseError::UnknownExercise { .. }
-                        | CourseError::NotWritten { .. }
-                        | CourseError::NoCourse { .. }
-                )
-            }
+            Self::Course(error) => matches!(
+                error,
+                CourseError::UnknownExercise { .. }
+                    | CourseError::NotWritten { .. }
+                    | CourseError::NoCourse { .. }
+            ),
             Self::Submission(_) | Self::WhichExercise(_) => true,
             Self::Reading(_) => false,
         }

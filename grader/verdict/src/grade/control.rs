@@ -10,7 +10,7 @@ use sandbox::Profile;
 use serde::{Deserialize, Serialize};
 
 use super::admission::sources;
-use super::judge::{BuildError, BuildRequest, Built, HIDDEN, TestBinary, build};
+use super::judge::{BuildError, Built, TestBinary, build_hidden};
 use super::prepared::Prepared;
 use super::stopped::Stopped;
 use crate::cache::Cache;
@@ -66,10 +66,8 @@ pub(super) fn check_build(
         Built::Rejected(errors)
             if audience == Audience::Instructor && errors[0].hidden_place.is_some() =>
         {
-            return Err(Stopped::broken_exercise(
-                exercise,
-                &quote_errors(exercise, errors),
-            ));
+            let why = quote_errors(exercise, errors);
+            return Err(Stopped::broken_exercise(exercise, &why));
         }
         Built::Rejected(_) => cached_control(prepared, profile),
     };
@@ -159,10 +157,7 @@ fn cached_control(prepared: &Prepared, profile: Profile) -> Option<ControlError>
         return answer;
     }
     let error = build_reference(prepared, profile).err();
-    if !matches!(
-        error,
-        Some(ControlError::Machine(_) | ControlError::Build(_))
-    ) {
+    if let None | Some(ControlError::HiddenTest { .. } | ControlError::Course(_)) = error {
         // If the cache cannot be written, the next run repeats the control.
         let _ = cache.put(name, &digest, &error);
     }
@@ -188,14 +183,7 @@ pub(super) fn build_reference(
 ) -> Result<TestBinary, ControlError> {
     let context = &prepared.kit;
     let files = admit_reference(prepared).map_err(ControlError::Course)?;
-    let request = BuildRequest {
-        files: &files,
-        suites: &[(HIDDEN, &context.hidden)],
-        probes: Some(&context.probes.code),
-        own_name: None,
-        names: &crate::stage::Names::fresh(),
-    };
-    match build(context, &request, profile) {
+    match build_hidden(context, &files, Some(&context.probes.code), profile) {
         Ok(Built::Ready(binary)) => Ok(binary),
         Ok(Built::Rejected(errors)) => Err(classify(prepared, &errors[0])),
         Ok(Built::Stopped(why)) => Err(ControlError::Machine(format!(

@@ -66,16 +66,10 @@ impl DebugBuild {
         let files = submission.map_err(|_| ReplayError::NotBuilt)?.files;
         let files = admit(&prepared, &files, options).map_err(|_| ReplayError::NotBuilt)?;
         options.report_step(&exercise.name, "compiling with debug information");
-        let plan = Plan {
-            own_name: None,
-            files: &files,
-            suites: &[(HIDDEN, &context.hidden)],
-            probes: None,
-            names: &Names {
-                folder: HIDDEN.to_owned(),
-                ..Names::fresh()
-            },
-        };
+        let mut names = Names::fresh();
+        names.folder = HIDDEN.to_owned();
+        let suites = [(HIDDEN, &context.hidden)];
+        let plan = Plan::new(&files, &suites, &names);
         let path = std::path::absolute(path).map_err(internal_error)?;
         let folder = match path.parent() {
             Some(parent) if path.ends_with("src") => parent,

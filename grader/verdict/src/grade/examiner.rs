@@ -202,29 +202,23 @@ impl<'a> Examiner<'a> {
             }
             Err(error) => return stop(Stopped::grader_error(&error.to_string())),
         };
+        let files = &submission.files;
         let mut verdict = grade_within(prepared, &submission, &self.options, self.limit, audience);
         if verdict.outcome == Outcome::ContractBroken
-            && let Some(found) =
-                advice::other_exercise(self.course, &exercise.name, &submission.files)
+            && let Some(found) = advice::other_exercise(self.course, &exercise.name, files)
         {
             let exercise = exercise.name.clone();
             let why = Unusable::OtherExercise { exercise, found };
             verdict = stop(Stopped::unusable(&why.to_string()));
         }
-        let findings = match advice::starter_advice(&verdict, &submission.files) {
+        let findings = match advice::starter_advice(&verdict, files) {
             Some(where_to_start) => vec![where_to_start],
-            None => failure_findings::findings(&verdict, &submission.files),
+            None => failure_findings::findings(&verdict, files),
         };
         verdict.findings.extend(findings);
         let stories = advice::stories_of_broken_rules(&verdict, &exercise.version_folder());
         verdict.findings.extend(stories);
-        syllabus_notes::add(
-            &mut verdict,
-            self.course,
-            exercise,
-            origin,
-            &submission.files,
-        );
+        syllabus_notes::add(&mut verdict, self.course, exercise, origin, files);
         verdict.folder = Some(submission.folder.display().to_string());
         verdict
     }

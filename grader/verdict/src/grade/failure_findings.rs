@@ -89,12 +89,13 @@ fn details(group: &FailureGroup<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use rules::spec::{EssentialRule, Spec};
+    use rules::spec::EssentialRule;
     use spacetime::failure::{Kind, Record};
 
-    use super::super::{Options, advice, scored_anew, verdict::verdict};
+    use super::super::tests::{quorum, shown, shown_briefly, verdict_of};
+    use super::super::{advice, scored_anew};
     use super::{Files, Status, Verdict, findings};
-    use crate::report::{Format, Style, essential_rule_lines, render, render_brief};
+    use crate::report::{Format, essential_rule_lines};
     use crate::score::{Place, Points, TestResult};
 
     const ESSENTIAL: &str = "decisions::a_majority_decides";
@@ -102,48 +103,53 @@ mod tests {
 
     fn failed(name: &str, status: Status, message: &str, line: Option<usize>) -> TestResult {
         TestResult {
-            status,
             message: Some(message.to_owned()),
             place: line.map(|line| Place::new("src/lib.rs", line, 1)),
-            ..TestResult::not_run(name)
+            ..TestResult::ended(name, status)
         }
+    }
+
+    fn panicked(name: &str, message: &str, line: usize) -> TestResult {
+        let message = format!("your code panicked: {message}");
+        failed(name, Status::Panicked, &message, Some(line))
     }
 
     /// The verdict and its report in the tiny course, with one essential test.
     fn graded(results: Vec<TestResult>) -> (Verdict, String) {
-        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+        let mut spec = quorum();
         spec.passing_score = 50;
         spec.essential_rules = vec![EssentialRule {
             rule: "A majority decides.".to_owned(),
             tests: vec![ESSENTIAL.to_owned()],
         }];
-        let options = Options {
-            profile: sandbox::Profile::Off,
-            jobs: 1,
-            seed: String::new(),
-            shrink: true,
-            progress: None,
-        };
-        let mut verdict = verdict(&spec, "ada".as_ref(), &options, |_| Ok(results));
-        let files = Files::from([(
-            "src/lib.rs".to_owned(),
-            "fn half() {\n    a[9]\n}".to_owned(),
-        )]);
-        verdict.findings = findings(&verdict, &files);
-        let report = render(
-            std::slice::from_ref(&verdict),
-            Format::Terminal,
-            &Style::default(),
-        );
+        let files = Files::from([("src/lib.rs".into(), "fn half() {\n    a[9]\n}".into())]);
+        let verdict = verdict_of(&spec, &files, results);
+        let report = shown(&verdict, Format::Terminal);
         (verdict, report)
+    }
+
+    /// Works like [`graded`], if only the `essential` test fails.
+    fn graded_with(essential: TestResult) -> (Verdict, String) {
+        graded(vec![essential, TestResult::ended(OTHER, Status::Passed)])
+    }
+
+    /// The verdict with these failed `tests`, of which none is essential.
+    fn with_failures(tests: Vec<TestResult>) -> Verdict {
+        let (mut verdict, _) = graded(Vec::new());
+        verdict.criteria[0].tests = tests;
+        verdict.findings = findings(&verdict, &Files::new());
+        verdict
+    }
+
+    fn subjects(verdict: &Verdict) -> Vec<&str> {
+        verdict.findings.iter().map(|it| &*it.subject).collect()
     }
 
     #[test]
     fn each_todo_is_blamed_only_for_the_tests_that_reached_it() {
-        let message = "your code panicked: not yet implemented";
         let (verdict, report) = graded(vec![
-            failed(OTHER, Status::Panicked, message, Some(1)),
-            failed(ESSENTIAL, Status::Panicked, message, Some(2)),
+            panicked(OTHER, "not yet implemented", 1),
+            panicked(ESSENTIAL, "not yet implemented", 2),
         ]);
         assert_eq!(verdict.findings.len(), 2, "{report}");
         for expected in [
@@ -161,12 +167,9 @@ mod tests {
             failed(ESSENTIAL, Status::Failed, message, None),
             failed(OTHER, Status::Failed, "another value", None),
         ]);
-        verdict.add_known_mistakes(vec![super::Finding::of_known_mistake(
-            "`half` rounds",
-            "",
-            "",
-        )]);
-        let page = render(&[verdict], Format::Html, &Style::default());
+        let mistake = super::Finding::of_known_mistake("`half` rounds", "", "");
+        verdict.add_known_mistakes(vec![mistake]);
+        let page = shown(&verdict, Format::Html);
 
         let in_order = [
             "<code>half</code> rounds",
@@ -180,8 +183,7 @@ mod tests {
 
     #[test]
     fn a_panic_with_one_huge_line_gives_a_short_finding() {
-        let message = format!("your code panicked: {}", "7, ".repeat(5_000));
-        let (verdict, _) = graded(vec![failed(OTHER, Status::Panicked, &message, Some(2))]);
+        let (verdict, _) = graded(vec![panicked(OTHER, &"7, ".repeat(5_000), 2)]);
         let shown = &verdict.findings[0].message;
         assert!(shown.len() < 1_000 && shown.contains("(cut: "), "{shown}");
     }
@@ -216,11 +218,7 @@ mod tests {
             ),
             (Status::Failed, "two leaders", "A broken guarantee"),
         ] {
-            let passed = TestResult {
-                status: Status::Passed,
-                ..TestResult::not_run(OTHER)
-            };
-            let (verdict, report) = graded(vec![failed(ESSENTIAL, status, message, None), passed]);
+            let (verdict, report) = graded_with(failed(ESSENTIAL, status, message, None));
             assert_eq!(verdict.findings[0].subject, subject);
             assert_eq!(verdict.points, Some(Points::whole(49)), "{report}");
             let is_broken = subject == "A broken guarantee";
@@ -237,11 +235,7 @@ mod tests {
             (Status::Failed, "no progress: the request has no answer"),
             (Status::TimedOut, "still running after 10.0 s"),
         ] {
-            let passed = TestResult {
-                status: Status::Passed,
-                ..TestResult::not_run(OTHER)
-            };
-            let (verdict, report) = graded(vec![failed(ESSENTIAL, status, message, None), passed]);
+            let (verdict, report) = graded_with(failed(ESSENTIAL, status, message, None));
             assert_eq!(
                 verdict.summary,
                 "49 of 100 points: not passed (from 50), since the code hangs or stalls in a test \
@@ -256,7 +250,7 @@ mod tests {
 
     #[test]
     fn every_report_starts_with_the_rule_that_could_not_be_shown_to_hold() {
-        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+        let mut spec = quorum();
         spec.essential_rules.clear();
         for (kind, ending) in [
             (Kind::Stall, "stalled"),
@@ -264,19 +258,15 @@ mod tests {
             (Kind::Panic, "ended in a panic"),
             (Kind::Unreached, "never reached"),
         ] {
-            let passed = TestResult {
-                status: Status::Passed,
-                ..TestResult::not_run(OTHER)
-            };
             let essential = recorded(ESSENTIAL, kind, &["a", "b"], "once");
-            let (mut verdict, _) = graded(vec![essential, passed]);
+            let (mut verdict, _) = graded_with(essential);
             let simpler = recorded("simpler", Kind::Panic, &["a"], "");
             verdict.criteria[0].tests.push(simpler);
             verdict.findings = findings(&verdict, &Files::new());
             assert!(verdict.findings[0].has_example("a majority decides"));
 
             for format in Format::ALL.into_iter().filter(|it| *it != Format::Json) {
-                let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+                let report = shown(&verdict, format);
                 let parts = ["could not be shown to hold", "A majority decides.", ending];
                 let positions = parts.map(|part| report.find(part).expect(&report));
                 assert!(
@@ -284,11 +274,7 @@ mod tests {
                     "{report}"
                 );
             }
-            let json = render(
-                std::slice::from_ref(&verdict),
-                Format::Json,
-                &Style::default(),
-            );
+            let json = shown(&verdict, Format::Json);
             assert!(
                 json.contains("unproven_rules") && !json.contains("broken_rules"),
                 "{json}"
@@ -308,10 +294,7 @@ mod tests {
         let events: String = (1..=90).map(|at| format!("\n  event {at};")).collect();
         let advice = format!("an error. {}Discard it. (1.5)", "It is stale. ".repeat(20));
         let record = Record::mismatch(&format!("the state{events}"), "0".into(), advice, "");
-        let test = failed(OTHER, Status::Failed, &record.to_string(), None);
-        let mut json = serde_json::to_value(test).unwrap();
-        json["failure"] = serde_json::to_value(record).unwrap();
-        let (verdict, verbose) = graded(vec![serde_json::from_value(json).unwrap()]);
+        let (verdict, verbose) = graded(vec![TestResult::with_record(OTHER, record)]);
 
         let finding = &verdict.findings[0].message;
         for part in ["the state", "event 90;", "Discard it. (1.5)"] {
@@ -326,9 +309,10 @@ mod tests {
         let mut record = Record::mismatch("the time", "0".into(), "1".into(), rule);
         record.kind = kind;
         record.calls = calls.iter().map(|call| (*call).to_owned()).collect();
-        let mut json = serde_json::to_value(failed(name, Status::Failed, "…", None)).unwrap();
-        json["failure"] = serde_json::to_value(record).unwrap();
-        serde_json::from_value(json).unwrap()
+        TestResult {
+            message: Some("…".to_owned()),
+            ..TestResult::with_record(name, record)
+        }
     }
 
     #[test]
@@ -337,11 +321,9 @@ mod tests {
             message: Some(format!("{}end", format!("a step of {name}\n").repeat(20))),
             ..recorded(name, Kind::Stall, calls, "Requests finish.")
         };
-        let (mut verdict, _) = graded(Vec::new());
-        verdict.criteria[0].tests = vec![stall("long", &["a", "b"]), stall("short", &["a"])];
-        verdict.findings = findings(&verdict, &Files::new());
+        let verdict = with_failures(vec![stall("long", &["a", "b"]), stall("short", &["a"])]);
         for (format, long_steps) in [(Format::Markdown, 0), (Format::Terminal, 20)] {
-            let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+            let report = shown(&verdict, format);
             assert_eq!(report.matches("a step of short").count(), 20, "{report}");
             assert_eq!(
                 report.matches("a step of long").count(),
@@ -354,10 +336,9 @@ mod tests {
     /// The names of the tests in the findings of a verdict with these failures, of which none is
     /// essential.
     fn told(failures: &[(&str, Kind, &[&str])]) -> Vec<String> {
-        let (mut verdict, _) = graded(Vec::new());
         let tests = failures.iter();
         let tests = tests.map(|(name, kind, calls)| recorded(name, *kind, calls, name));
-        verdict.criteria[0].tests = tests.collect();
+        let verdict = with_failures(tests.collect());
         let groups = verdict.failure_groups();
         let names = groups.iter().map(|group| group.example.name.clone());
         names.collect()
@@ -397,7 +378,7 @@ mod tests {
                 "once (1.3)",
             ),
         ]);
-        let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
+        let brief = shown_briefly(&verdict);
         let expected = "
   ✗ A broken guarantee
     In the test \"a majority decides\":
@@ -418,7 +399,7 @@ mod tests {
         assert_eq!(brief.matches("✗ A ").count(), 1, "{brief}");
 
         verdict.findings[1].message += &"\none more line".repeat(38);
-        let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
+        let brief = shown_briefly(&verdict);
         let line = "\n  ✗ A wrong value. In the test \"a majority is more than half\"\n";
         assert!(brief.contains(line) && !brief.contains("half()"), "{brief}");
         assert!(full.contains(expected) && full.contains("half()"), "{full}");
@@ -430,13 +411,11 @@ mod tests {
                     one is smaller. A count that is missing from either of the two clocks is \
                     treated as zero, even after a merge. (1.5)";
         let name = "votes::a_candidate_that_hears_from_a_leader_of_the_same_term_steps_down";
-        let (mut verdict, _) = graded(Vec::new());
-        verdict.criteria[0].tests = vec![
+        let verdict = with_failures(vec![
             recorded(OTHER, Kind::WrongValue, &["half()"], rule),
             recorded(name, Kind::WrongValue, &["vote(1)", "vote(2)"], "once"),
-        ];
-        verdict.findings = super::findings(&verdict, &Default::default());
-        let brief = render_brief(&[verdict], &Style::default());
+        ]);
+        let brief = shown_briefly(&verdict);
         let wrapped_rule = "
       why:      A clock happened before another if none of its counts is greater
                 and at least one is smaller. A count that is missing from either
@@ -479,19 +458,15 @@ mod tests {
 
     #[test]
     fn json_has_the_kinds_and_the_essential_rule_that_other_reports_leave_out() {
-        let passed = TestResult {
-            status: Status::Passed,
-            ..TestResult::not_run(OTHER)
-        };
         let broken = recorded(ESSENTIAL, Kind::WrongValue, &["vote(1)"], "once");
-        let (mut verdict, _) = graded(vec![broken, passed]);
+        let (mut verdict, _) = graded_with(broken);
         let folder = tempfile::tempdir().unwrap();
         std::fs::create_dir(folder.path().join("stories")).unwrap();
         std::fs::write(folder.path().join("stories/a.story"), "title: A").unwrap();
         let stories = advice::stories_of_broken_rules(&verdict, folder.path());
         verdict.findings.extend(stories);
         for format in Format::ALL {
-            let report = render(std::slice::from_ref(&verdict), format, &Style::default());
+            let report = shown(&verdict, format);
             assert_eq!(
                 report.contains("xtask why"),
                 format == Format::Json,
@@ -509,49 +484,25 @@ mod tests {
 
     #[test]
     fn a_mistake_comes_before_what_is_not_written_yet() {
-        let todo = failed(
-            OTHER,
-            Status::Panicked,
-            "your code panicked: not yet implemented",
-            Some(2),
-        );
         let (verdict, _) = graded(vec![
-            todo,
+            panicked(OTHER, "not yet implemented", 2),
             failed(ESSENTIAL, Status::Failed, "two leaders", None),
         ]);
-        let subjects: Vec<_> = verdict
-            .findings
-            .iter()
-            .map(|it| it.subject.as_str())
-            .collect();
         let todo = "Your code reaches a `todo!()` at src/lib.rs:2, in `half`";
-        assert_eq!(subjects, ["A broken guarantee", todo]);
+        assert_eq!(subjects(&verdict), ["A broken guarantee", todo]);
     }
 
     #[test]
     fn tests_that_die_on_one_line_are_one_finding_with_the_call_and_the_last_prints() {
-        let caught = TestResult {
-            output: Some((1..=99).map(|line| format!("print {line}\n")).collect()),
-            ..failed(
-                OTHER,
-                Status::Failed,
-                "after `half()`: the submission panics: 9 of 3",
-                Some(2),
-            )
-        };
-        let bare = failed(
-            ESSENTIAL,
-            Status::Panicked,
-            "your code panicked: 9 of 4",
-            Some(2),
-        );
+        let message = "after `half()`: the submission panics: 9 of 3";
+        let mut caught = failed(OTHER, Status::Failed, message, Some(2));
+        caught.output = Some((1..=99).map(|line| format!("print {line}\n")).collect());
+        let bare = panicked(ESSENTIAL, "9 of 4", 2);
         let (verdict, report) = graded(vec![bare, caught]);
-        let subjects: Vec<_> = verdict
-            .findings
-            .iter()
-            .map(|it| it.subject.as_str())
-            .collect();
-        assert_eq!(subjects, ["Your code panics at src/lib.rs:2, in `half`"]);
+        assert_eq!(
+            subjects(&verdict),
+            ["Your code panics at src/lib.rs:2, in `half`"]
+        );
         for part in [
             "In 2 tests",
             "after `half()`",

@@ -17,7 +17,7 @@ use rules::deep_stack::on_a_deep_stack;
 use rules::source::{Files, ROOT_FILE};
 
 use super::build_context::BuildContext;
-use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build, build_with_recipe};
+use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build_hidden, build_with_recipe};
 use super::options::Options;
 use crate::compile::{self, digest::Digest};
 use crate::report::sanitize;
@@ -74,22 +74,18 @@ pub(super) fn build_submission(
     files: &Files,
     options: &Options,
 ) -> Result<Built, BuildError> {
-    let request = BuildRequest {
-        files,
-        suites: &[(HIDDEN, &context.hidden)],
-        probes: Some(&context.probes.code),
-        own_name: None,
-        names: &Names::fresh(),
-    };
+    let probes = &context.probes.code;
     let Some(library) = find_or_build(context) else {
-        return build(context, &request, options.profile);
+        return build_hidden(context, files, Some(probes), options.profile);
     };
     // Like the reference, the library gets a name that no submission can guess.
     let name = Names::fresh().reference;
-    let probes = format!("{}\nextern crate {name} as _;\n", context.probes.code);
     let with_library = BuildRequest {
-        probes: Some(&probes),
-        ..request
+        own_name: None,
+        files,
+        suites: &[(HIDDEN, &context.hidden)],
+        probes: Some(&format!("{probes}\nextern crate {name} as _;\n")),
+        names: &Names::fresh(),
     };
     let mut recipe = context.recipe.with_library(&name, &library);
     if options.jobs == 1 {
@@ -109,14 +105,10 @@ pub(super) fn build_submission(
         Err(error) => error.to_string(),
     };
     // Compile again without the library, because a student's error messages must not mention it.
-    let built = build(context, &request, options.profile)?;
+    let built = build_hidden(context, files, Some(probes), options.profile)?;
     if matches!(built, Built::Ready(_)) {
-        record_failure(
-            context,
-            &library,
-            "failed on a submission that compiles without it",
-            &cause,
-        );
+        let what = "failed on a submission that compiles without it";
+        record_failure(context, &library, what, &cause);
     } else if !is_about_the_sources {
         record_failure(context, &library, "failed", &cause);
     }
@@ -167,13 +159,8 @@ fn build_library(
         .entry(ROOT_FILE.to_owned())
         .or_default()
         .push_str(&entry);
-    let plan = Plan {
-        own_name: None,
-        files: &files,
-        suites: &[(HIDDEN, &context.hidden)],
-        probes: None,
-        names: &names,
-    };
+    let suites = [(HIDDEN, &context.hidden)];
+    let plan = Plan::new(&files, &suites, &names);
     let staged = stage(&context.workplace.folder().join("stage"), &plan)?;
     let built = staged.folder().join("libinstances.rlib");
     compile::library(&context.recipe, &staged, &built)?;

@@ -3,6 +3,7 @@
 
 use std::path::Path;
 
+use rules::source::Files;
 use rules::spec::Permission;
 use sandbox::{Limits, Profile, RunnerSpec, SandboxError};
 
@@ -11,7 +12,7 @@ use super::options::Options;
 use crate::compile::{self, Binary, CompileError, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
-use crate::stage::{self, StageError, StagedTest};
+use crate::stage::{self, Names, StageError, StagedTest};
 
 /// The environment variable that seeds the tests' random choices.
 pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
@@ -72,6 +73,23 @@ pub fn build(
     build_with_recipe(&context.recipe, context, request, profile)
 }
 
+/// Builds `files` with the exercise's hidden tests, and with `probes` if there are any.
+pub(super) fn build_hidden(
+    context: &BuildContext,
+    files: &Files,
+    probes: Option<&str>,
+    profile: Profile,
+) -> Result<Built, BuildError> {
+    let request = BuildRequest {
+        own_name: None,
+        files,
+        suites: &[(HIDDEN, &context.hidden)],
+        probes,
+        names: &Names::fresh(),
+    };
+    build(context, &request, profile)
+}
+
 /// Works like [`build`], but uses `recipe` instead of the exercise's own.
 pub(super) fn build_with_recipe(
     recipe: &Recipe,
@@ -105,14 +123,8 @@ pub fn run(
     controls: NegativeControls,
     options: &Options,
 ) -> Result<Vec<TestResult>, SandboxError> {
-    run_within(
-        context,
-        ready,
-        cases,
-        controls,
-        options,
-        &TestDeadlines::endless(),
-    )
+    let deadlines = TestDeadlines::endless();
+    run_within(context, ready, cases, controls, options, &deadlines)
 }
 
 /// Works like [`run()`], but lets `deadlines` shorten the tests' time limits, for example after

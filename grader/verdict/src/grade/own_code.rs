@@ -67,10 +67,8 @@ pub fn add_backtraces_and_commands(
             {
                 text.extend(quote_loop(text_of(&files, frame), frame, room));
             }
-            details.insert(
-                name.clone(),
-                text + &details_of(&group, &rerun, &frames, &files),
-            );
+            text += &details_of(&group, &rerun, &frames, &files);
+            details.insert(name.clone(), text);
             // Set the place only for this test. The others in its group may fail at different
             // lines.
             if let Some(place) = frames.first() {
@@ -110,10 +108,7 @@ fn frames(group: &FailureGroup<'_>, rerun: &Rerun, files: &Files) -> Vec<Place> 
         let panic = panics
             .find(|panic| panic.is_students() && blamed.starts_with(&panic.message))
             .or(rerun.transcript.students_panic());
-        (
-            panic.map(|panic| panic.frames.clone()).unwrap_or_default(),
-            false,
-        )
+        (panic.map_or(Vec::new(), |it| it.frames.clone()), false)
     } else {
         let stack = rerun.needs_a_debugger().then(|| rerun.stack());
         let stack = stack.flatten().unwrap_or_default();

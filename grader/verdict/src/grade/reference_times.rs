@@ -1,19 +1,17 @@
 //! Measures how long the reference takes for each hidden test on this machine. The times are needed
 //! only when a submission hangs repeatedly, so they are measured on demand and then cached.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use rules::deep_stack::on_a_deep_stack;
 use rules::source::Files;
 
 use super::build_context::BuildContext;
-use super::judge::{BuildRequest, Built, HIDDEN, build, run_within};
+use super::judge::{Built, build_hidden, run_within};
 use super::options::Options;
 use crate::cache::Cache;
 use crate::compile::digest::Digest;
 use crate::run::{Case, NegativeControls, ReferenceTimes, TestDeadlines};
-use crate::stage::Names;
 
 /// Returns the reference's running time for each hidden test that it passes. If the reference
 /// cannot be built, the result is empty and grading continues.
@@ -28,18 +26,13 @@ pub(super) fn load_or_measure(context: &BuildContext, options: &Options) -> Refe
     let name = &context.exercise.name;
     let fingerprint = fingerprint(context, &reference, options);
     let cache = Cache::new(&context.work_folder, "reference-times");
-    let known: Option<BTreeMap<String, u64>> = cache.get(name, &fingerprint);
-    let milliseconds = known.or_else(|| {
-        let milliseconds = measure(context, &reference, options)?;
+    let times = cache.get(name, &fingerprint).or_else(|| {
+        let times = measure(context, &reference, options)?;
         // If the cache cannot be written, the next run measures again.
-        let _ = cache.put(name, &fingerprint, &milliseconds);
-        Some(milliseconds)
+        let _ = cache.put(name, &fingerprint, &times);
+        Some(times)
     });
-    milliseconds
-        .unwrap_or_default()
-        .into_iter()
-        .map(|(test, milliseconds)| (test, Duration::from_millis(milliseconds)))
-        .collect()
+    times.unwrap_or_default()
 }
 
 /// Hashes everything that the times depend on: the sources, the tests, the recipe and the sandbox
@@ -54,20 +47,9 @@ fn fingerprint(context: &BuildContext, reference: &Files, options: &Options) -> 
 }
 
 /// Builds the reference and runs its hidden tests once.
-fn measure(
-    context: &BuildContext,
-    reference: &Files,
-    options: &Options,
-) -> Option<BTreeMap<String, u64>> {
+fn measure(context: &BuildContext, reference: &Files, options: &Options) -> Option<ReferenceTimes> {
     options.report_step(&context.exercise.name, "measuring the reference");
-    let request = BuildRequest {
-        files: reference,
-        suites: &[(HIDDEN, &context.hidden)],
-        probes: None,
-        own_name: None,
-        names: &Names::fresh(),
-    };
-    let Ok(Built::Ready(ready)) = build(context, &request, options.profile) else {
+    let Ok(Built::Ready(ready)) = build_hidden(context, reference, None, options.profile) else {
         return None;
     };
     let cases: Vec<Case> = ready
@@ -82,5 +64,6 @@ fn measure(
     let controls = NegativeControls::None;
     let ran = run_within(context, &ready, &cases, controls, options, &deadlines).ok()?;
     let passed = ran.into_iter().filter(|result| result.passed());
-    Some(passed.map(|test| (test.name, test.elapsed_ms)).collect())
+    let times = passed.map(|test| (test.name, Duration::from_millis(test.elapsed_ms)));
+    Some(times.collect())
 }

@@ -25,10 +25,8 @@ impl Stopped {
 
     /// Stops because the submission could not be read.
     pub(super) fn unusable(why: &str) -> Self {
-        Self::new(
-            Outcome::Unusable,
-            vec![Finding::new("submission", why, None)],
-        )
+        let finding = Finding::new("submission", why, None);
+        Self::new(Outcome::Unusable, vec![finding])
     }
 
     /// Stops because the machine or the grader failed.
@@ -37,7 +35,7 @@ impl Stopped {
             "run `{} doctor`, and run the command again when `doctor` reports no problem",
             command()
         );
-        Self::machine_error(why, &remedy)
+        Self::ungraded("grader", why, &remedy)
     }
 
     /// Stops because a process could not be run, or its result cannot be trusted.
@@ -49,7 +47,7 @@ impl Stopped {
         } else {
             return Self::unexplained_error(error);
         };
-        Self::machine_error(&error.to_string(), remedy)
+        Self::ungraded("grader", &error.to_string(), remedy)
     }
 
     /// Stops because the compiler failed for a reason other than the sources.
@@ -91,7 +89,7 @@ impl Stopped {
                 "fix it (`cargo xtask verify {name}` checks the whole exercise), then grade again"
             ),
         };
-        Self::course_error(why, &remedy)
+        Self::ungraded("course", why, &remedy)
     }
 
     /// Stops because the reference does not pass the tests of the exercise's overlay.
@@ -104,21 +102,13 @@ impl Stopped {
         );
         // Without the flag, a gradebook would keep using its copy of the broken files.
         let remedy = "no points are lost; grade again with `--overlay` once it is corrected";
-        Self::course_error(&message, remedy)
+        Self::ungraded("course", &message, remedy)
     }
 
-    fn machine_error(why: &str, remedy: &str) -> Self {
-        Self::new(
-            Outcome::GraderFault,
-            vec![Finding::new("grader", why, Some(remedy))],
-        )
-    }
-
-    fn course_error(why: &str, remedy: &str) -> Self {
-        Self::new(
-            Outcome::GraderFault,
-            vec![Finding::new("course", why, Some(remedy))],
-        )
+    /// Stops without a grade. `culprit` is the subject of the finding.
+    fn ungraded(culprit: &str, why: &str, remedy: &str) -> Self {
+        let finding = Finding::new(culprit, why, Some(remedy));
+        Self::new(Outcome::GraderFault, vec![finding])
     }
 }
 

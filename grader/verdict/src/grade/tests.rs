@@ -4,10 +4,40 @@ use rules::contract::Contract;
 use rules::deep_stack::on_a_deep_stack;
 use rules::policy::Rules;
 use rules::source::{Files, ROOT_FILE};
+use rules::spec::Spec;
 
 use super::admission::sources;
 use super::stopped::Stopped;
-use crate::score::Outcome;
+use super::{Options, failure_findings, verdict::verdict};
+use crate::report::{Format, Style, render, render_brief};
+use crate::score::{Outcome, TestResult, Verdict};
+
+/// Returns the spec of the tiny course's exercise.
+pub(super) fn quorum() -> Spec {
+    Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap()
+}
+
+/// Returns the verdict, with its findings, on a submission with these `files` and `results`.
+pub(super) fn verdict_of(spec: &Spec, files: &Files, results: Vec<TestResult>) -> Verdict {
+    let options = Options {
+        profile: sandbox::Profile::Off,
+        jobs: 1,
+        seed: String::new(),
+        shrink: true,
+        progress: None,
+    };
+    let mut verdict = verdict(spec, "ada".as_ref(), &options, |_| Ok(results));
+    verdict.findings = failure_findings::findings(&verdict, files);
+    verdict
+}
+
+pub(super) fn shown(verdict: &Verdict, format: Format) -> String {
+    render(std::slice::from_ref(verdict), format, &Style::default())
+}
+
+pub(super) fn shown_briefly(verdict: &Verdict) -> String {
+    render_brief(std::slice::from_ref(verdict), &Style::default())
+}
 
 /// Runs the admission checks on a submission whose contract requires `A` and `f`.
 fn checked(text: String) -> Result<Files, Stopped> {

@@ -1,6 +1,5 @@
 //! Builds a verdict from the results of the pipeline.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Instant;
 
@@ -71,12 +70,12 @@ pub fn with_student_tests(
 /// Fills in the parts of `verdict` that follow from the spec and the test results.
 fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let outcome = verdict.outcome;
-    let results = by_name(results);
+    let results = results
+        .into_iter()
+        .map(|it| (it.name.clone(), it))
+        .collect();
     let rows = score::rows(spec, &results);
-    let unproven = match outcome {
-        Outcome::Graded => score::broken_rules(spec, &results),
-        _ => Vec::new(),
-    };
+    let unmet = score::broken_rules(spec, &results);
     // Keep the score even if the spec does not ask for it now, since the spec may change back.
     let student_tests = verdict.student_tests.map(|tests| StudentTests {
         percent: spec.student_tests_percent.unwrap_or_default(),
@@ -85,18 +84,20 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let sum = score::total_with(&rows, student_tests);
     // A submission that forges results gets no points, even for tests that it really passed.
     let points = match outcome {
-        Outcome::Graded => Some(score::capped(spec, sum, &unproven)),
+        Outcome::Graded => Some(score::capped(spec, sum, &unmet)),
         Outcome::GraderFault => None,
         _ => Some(Points::ZERO),
     };
     let mut summary = wording::summary(outcome, points, spec.passing_score);
-    let is_capped = points.is_some_and(|points| points < sum) && !unproven.is_empty();
-    let hangs_or_stalls = score::has_hang_or_stall(&unproven, &results);
-    let broken_rules = score::confirmed_broken(unproven, &results);
+    let is_capped = outcome == Outcome::Graded && points < Some(sum);
+    let broken_rules = match outcome {
+        Outcome::Graded => score::confirmed_broken(unmet.clone(), &results),
+        _ => Vec::new(),
+    };
     if is_capped {
         summary.push_str(if !broken_rules.is_empty() {
             ", since an essential rule is broken"
-        } else if hangs_or_stalls {
+        } else if score::has_hang_or_stall(&unmet, &results) {
             ", since the code hangs or stalls in a test of an essential rule"
         } else {
             ", since an essential rule could not be checked"
@@ -118,7 +119,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
         student_tests,
         ..verdict
     }
-    .with_unproven_rules(&score::broken_rules(spec, &results), is_capped)
+    .with_unproven_rules(&unmet, is_capped)
 }
 
 /// Returns a verdict that has an outcome, but no exercise, points or findings yet.
@@ -178,13 +179,6 @@ fn outcome(results: &[TestResult]) -> Outcome {
     } else {
         Outcome::Graded
     }
-}
-
-fn by_name(results: Vec<TestResult>) -> BTreeMap<String, TestResult> {
-    results
-        .into_iter()
-        .map(|result| (result.name.clone(), result))
-        .collect()
 }
 
 pub(super) fn milliseconds(since: Instant) -> f64 {

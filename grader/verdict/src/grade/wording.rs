@@ -74,16 +74,16 @@ fn syntax_finding(error: &SyntaxError, files: &Files) -> Finding {
     located(finding, files, &error.path, hint.line, hint.column)
 }
 
-pub(super) fn refusals(refusals: &[Refusal], files: &Files) -> Vec<Finding> {
+pub(super) fn refused(refusals: &[Refusal], files: &Files) -> Stopped {
     let finding = |refusal: &Refusal| {
         let message = format!("`{}`: {}", refusal.found, refusal.reason);
         let finding = Finding::new(refusal.rule, message, Some(&refusal.instead));
         located(finding, files, &refusal.path, refusal.line, refusal.column)
     };
-    refusals.iter().map(finding).collect()
+    Stopped::new(Outcome::Refused, refusals.iter().map(finding).collect())
 }
 
-pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
+pub(super) fn contract_broken(breaches: &[Breach], files: &Files) -> Stopped {
     let finding = |breach: &Breach| {
         let finding = Finding::new(&breach.item, &breach.message, Some(&breach.remedy));
         match &breach.place {
@@ -91,7 +91,8 @@ pub(super) fn breaches(breaches: &[Breach], files: &Files) -> Vec<Finding> {
             None => finding,
         }
     };
-    breaches.iter().map(finding).collect()
+    let findings = breaches.iter().map(finding).collect();
+    Stopped::new(Outcome::ContractBroken, findings)
 }
 
 /// Reports the compiler's errors. If all of them are in the contract's probes, the outcome is a
@@ -167,9 +168,10 @@ fn foreign_crate_remedy(found: &Diagnostic, context: &BuildContext) -> String {
     }
 }
 
-pub(super) fn compiler_stopped(why: &str) -> Finding {
+pub(super) fn compiler_stopped(why: &str) -> Stopped {
     let remedy = "look for macros or types that expand endlessly, and for deeply nested code";
-    Finding::new("compiler", why, Some(remedy))
+    let finding = Finding::new("compiler", why, Some(remedy));
+    Stopped::new(Outcome::DoesNotCompile, vec![finding])
 }
 
 /// Adds a location to `finding`, together with the submission's line of code at that location.

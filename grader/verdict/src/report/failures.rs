@@ -17,7 +17,6 @@ const WITHHELD: &str = "The tests of this criterion passed, but its points are w
 ///
 /// The groups are in the spec's order, except that the group with the shortest picture comes first,
 /// because only the first picture is shown.
-#[must_use]
 pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
     for test in row
@@ -211,7 +210,6 @@ fn observed(test: &TestResult) -> Option<Record> {
 }
 
 /// Returns a sentence about the tests of `row` that did not run, if there are any.
-#[must_use]
 pub fn not_run(row: &Row) -> Option<String> {
     let idle = row
         .tests

@@ -43,9 +43,8 @@ fn blank(outcome: Outcome, submission: &str, summary: &str) -> Verdict {
         profile: "full".into(),
         times: Times {
             check_ms: 11.2,
-            compile_ms: 0.0,
-            run_ms: 0.0,
             total_ms: 12.0,
+            ..Times::default()
         },
     }
 }
@@ -69,9 +68,8 @@ fn rows(status: Status) -> Vec<Row> {
                 tests: tests
                     .iter()
                     .map(|test| TestResult {
-                        status,
                         elapsed_ms: 1,
-                        ..TestResult::not_run(test)
+                        ..TestResult::ended(test, status)
                     })
                     .collect(),
             }
@@ -199,7 +197,9 @@ fn run_of(steps: u64) -> Run {
 
 pub(super) fn half() -> Verdict {
     let mut verdict = Verdict {
-        points: Some(Points::share(100, 375, 1000)),
+        passed: false,
+        submission: "submissions/grace.zip".into(),
+        folder: Some("submissions/grace.zip/vector-clock".into()),
         ignored: vec![
             "Cargo.toml".into(),
             "build.rs".into(),
@@ -207,9 +207,6 @@ pub(super) fn half() -> Verdict {
         ],
         ..passed()
     };
-    verdict.passed = false;
-    verdict.submission = "submissions/grace.zip".into();
-    verdict.folder = Some("submissions/grace.zip/vector-clock".into());
     verdict.provenance = Some(Provenance {
         graded_at: "2026-01-31T23:59:59Z".into(),
         course: "Splitbrain 0.1.0 (1a2b3c4)".into(),
@@ -238,7 +235,7 @@ pub(super) fn half() -> Verdict {
         &mut order.tests[0],
         Status::Panicked,
         "your code panicked: index out of bounds: the len is 1 but the index is 1",
-        Some(("src/order.rs", 41, 17)),
+        Some(Place::new("src/order.rs", 41, 17)),
     );
 
     verdict.criteria[3].points = Points::ZERO;
@@ -247,7 +244,7 @@ pub(super) fn half() -> Verdict {
             test,
             Status::Panicked,
             "your code panicked: not yet implemented",
-            Some(("src/lib.rs", 118, 9)),
+            Some(Place::new("src/lib.rs", 118, 9)),
         );
     }
     verdict.points = Some(verdict.criteria.iter().map(|row| row.points).sum());
@@ -255,14 +252,10 @@ pub(super) fn half() -> Verdict {
     verdict
 }
 
-fn fail(test: &mut TestResult, status: Status, message: &str, place: Option<(&str, u32, u32)>) {
+fn fail(test: &mut TestResult, status: Status, message: &str, place: Option<Place>) {
     test.status = status;
     test.message = Some(message.into());
-    test.place = place.map(|(file, line, column)| Place {
-        file: file.into(),
-        line,
-        column,
-    });
+    test.place = place;
 }
 
 pub(super) fn refused() -> Verdict {
@@ -355,13 +348,11 @@ pub(super) fn forged() -> Verdict {
 pub(super) fn our_fault() -> Verdict {
     Verdict {
         points: None,
-        findings: vec![Finding {
-            subject: "sandbox".into(),
-            place: None,
-            message: "This machine refuses user namespaces (EPERM from unshare).".into(),
-            remedy: Some("Run `cargo xtask doctor`, or grade inside a container.".into()),
-            source_line: None,
-        }],
+        findings: vec![Finding::new(
+            "sandbox",
+            "This machine refuses user namespaces (EPERM from unshare).",
+            Some("Run `cargo xtask doctor`, or grade inside a container."),
+        )],
         ..blank(
             Outcome::GraderFault,
             "submissions/barbara",

@@ -96,7 +96,7 @@ fn add_all_failures(page: &mut Page, verdict: &Verdict) {
 /// Returns whether the findings cover every kind of failure. A test whose process ended in an
 /// unusual way has no finding, and appears only in the full table.
 pub(super) fn findings_cover_all_failures(verdict: &Verdict) -> bool {
-    let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
+    let mut tests = verdict.graded_tests();
     verdict
         .findings
         .first()

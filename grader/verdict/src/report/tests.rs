@@ -10,7 +10,7 @@ use spacetime::failure::Record;
 use hostile::nasty;
 
 use super::{Format, Style, exit_code, json, render, samples};
-use crate::score::{Status, StudentTests, Verdict};
+use crate::score::{Status, StudentTests, TestResult, Verdict};
 
 fn shown(verdict: &Verdict) -> String {
     shown_as(Format::Terminal, verdict)
@@ -259,7 +259,7 @@ fn colour_adds_nothing_but_colour() {
 
 #[test]
 fn markdown_has_the_table_and_the_reasons() {
-    let report = render(&[samples::half()], Format::Markdown, &Style::default());
+    let report = shown_as(Format::Markdown, &samples::half());
     for text in [
         "**NOT PASSED**: 27.5 of 100 points, 70 to pass.",
         "| ◐ | merging | Core | 12.5 / 25 |",
@@ -344,9 +344,9 @@ fn a_junit_message_has_both_values_and_the_rule_but_not_the_calls() {
         let rule = "No clock happened before itself. (1.5)";
         let mut record = Record::mismatch(what, found.to_owned(), "false".to_owned(), rule);
         record.calls.push("clock1 = VectorClock::new()".to_owned());
-        let mut verdict = serde_json::to_value(samples::half()).unwrap();
-        verdict["criteria"][1]["tests"][0]["failure"] = serde_json::to_value(record).unwrap();
-        let xml = shown_as(Format::Junit, &serde_json::from_value(verdict).unwrap());
+        let mut verdict = samples::half();
+        verdict.criteria[1].tests[0] = TestResult::with_record("merging::a", record);
+        let xml = shown_as(Format::Junit, &verdict);
         let rest = xml.split("<failure message=\"").nth(2).unwrap();
         rest.split('"').next().unwrap().to_owned()
     };

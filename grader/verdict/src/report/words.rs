@@ -9,7 +9,6 @@ pub use crate::score::finding_text::sentence;
 
 /// Returns a failed test's [`sentence`], followed by "(failed)". The name states a rule, so without
 /// that word only a symbol would show that the rule does not hold.
-#[must_use]
 pub fn failed(test: &TestResult) -> String {
     format!("{} (failed)", sentence(&test.name))
 }
@@ -26,7 +25,6 @@ pub(super) fn measurements(verdict: &Verdict) -> Option<String> {
 }
 
 /// Describes how a test ended, if it has no message that does so.
-#[must_use]
 pub fn remark(test: &TestResult) -> Option<&'static str> {
     let message = test.message.as_deref().unwrap_or_default();
     if !message.trim().is_empty() {
@@ -49,7 +47,6 @@ pub fn remark(test: &TestResult) -> Option<&'static str> {
 }
 
 /// Returns the headline for a verdict, such as "PASSED".
-#[must_use]
 pub fn verdict(verdict: &Verdict) -> &'static str {
     match verdict.outcome {
         Outcome::Graded if verdict.passed => "PASSED",
@@ -64,13 +61,11 @@ pub fn verdict(verdict: &Verdict) -> &'static str {
 }
 
 /// Returns the folder that was graded, or the submission's path if no folder was found.
-#[must_use]
 pub fn origin(verdict: &Verdict) -> &str {
     verdict.folder.as_deref().unwrap_or(&verdict.submission)
 }
 
 /// Returns the path of the file in `place`, relative to the grader's working directory.
-#[must_use]
 pub fn path(verdict: &Verdict, place: &Place) -> String {
     let folder = verdict.folder.as_deref().unwrap_or_default();
     let folder = folder.strip_prefix("./").unwrap_or(folder);
@@ -81,7 +76,6 @@ pub fn path(verdict: &Verdict, place: &Place) -> String {
 }
 
 /// Describes when the submission was graded, and with which versions.
-#[must_use]
 pub fn provenance(verdict: &Verdict) -> Option<String> {
     let provenance = verdict.provenance.as_ref()?;
     // Leave out the compiler's commit.
@@ -96,7 +90,6 @@ pub fn provenance(verdict: &Verdict) -> Option<String> {
 }
 
 /// Returns the points as text, or a dash if the submission could not be graded.
-#[must_use]
 pub fn points(verdict: &Verdict) -> String {
     verdict
         .points
@@ -104,7 +97,6 @@ pub fn points(verdict: &Verdict) -> String {
 }
 
 /// Returns the points together with the maximum and the passing score.
-#[must_use]
 pub fn score(verdict: &Verdict) -> String {
     match verdict.points {
         Some(points) => format!("{points} of 100 points, {} to pass", verdict.passing_score),
@@ -113,7 +105,6 @@ pub fn score(verdict: &Verdict) -> String {
 }
 
 /// Explains why the points are lower than the sum of the criteria, if they are.
-#[must_use]
 pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let is_capped =
@@ -128,7 +119,6 @@ pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
 
 /// Explains the outcome. If the tests ran, this adds only what the points and the criteria do not
 /// already show.
-#[must_use]
 pub fn summary(verdict: &Verdict) -> String {
     let mut letters = verdict.summary.chars();
     match (verdict.outcome, letters.next()) {
@@ -162,7 +152,6 @@ fn student_tests(verdict: &Verdict) -> Option<String> {
 }
 
 /// Lists the submitted files that do not affect the grade.
-#[must_use]
 pub fn ignored(paths: &[String]) -> String {
     const MAX_LISTED: usize = 5;
     let shown: Vec<String> = paths
@@ -189,7 +178,6 @@ pub enum Mark {
 }
 
 impl Mark {
-    #[must_use]
     pub fn of(row: &Row) -> Self {
         if row.points.reaches(row.max) {
             Self::Full
@@ -201,7 +189,6 @@ impl Mark {
     }
 
     /// Returns the symbol for this mark. The symbols differ in shape, so they work without colour.
-    #[must_use]
     pub fn sign(self) -> &'static str {
         match self {
             Self::Full => "✓",
@@ -212,7 +199,6 @@ impl Mark {
 }
 
 /// Says how many tests of `row` passed, and whether the criterion is all or nothing.
-#[must_use]
 pub fn passed_tests(row: &Row) -> String {
     let passed = row
         .tests
@@ -235,7 +221,6 @@ pub(super) fn passage(row: &Row) -> String {
 }
 
 /// Returns the note about findings that are not shown.
-#[must_use]
 pub fn more_findings(more: usize) -> String {
     format!("… and {more} more; fixing the first ones often fixes these too")
 }
@@ -243,7 +228,6 @@ pub fn more_findings(more: usize) -> String {
 /// Returns the criteria that a report should list. If the tests determined the points, these are
 /// all criteria. If the grader failed, there are none. Otherwise, they are the criteria with a
 /// failed test.
-#[must_use]
 pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
     let rows = verdict.graded_criteria();
     let is_explained = verdict
@@ -262,7 +246,6 @@ pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
 }
 
 /// Describes how long grading took, and which sandbox profile was used.
-#[must_use]
 pub fn times(verdict: &Verdict) -> String {
     let times = verdict.times;
     let mut parts = Vec::new();

@@ -187,13 +187,6 @@ mod tests {
         }
     }
 
-    fn hang(deadlines: &TestDeadlines<'_>, ending: Ending) {
-        deadlines.record(&Observation {
-            elapsed: Duration::from_secs(10),
-            ..observation(ending)
-        });
-    }
-
     fn seconds(deadlines: &TestDeadlines<'_>, name: &str) -> u64 {
         deadlines.deadline(&case(name)).after.as_secs()
     }
@@ -210,12 +203,12 @@ mod tests {
         };
         let deadlines = TestDeadlines::by_the_pace_of(&reference);
         for ending in [Ending::TimedOut, Ending::Exited(1), Ending::CpuExhausted] {
-            hang(&deadlines, ending);
+            deadlines.record(&observation(ending));
         }
         assert_eq!(seconds(&deadlines, "quick"), 10);
         assert_eq!(asked.load(Ordering::Relaxed), 0);
 
-        hang(&deadlines, Ending::TimedOut);
+        deadlines.record(&observation(Ending::TimedOut));
         assert_eq!(seconds(&deadlines, "quick"), 1);
         assert_eq!(seconds(&deadlines, "slow"), 4);
         // Never more than its own deadline, and its own deadline for a test without a measured
@@ -231,7 +224,7 @@ mod tests {
         let deadlines = TestDeadlines::by_the_pace_of(&reference);
         assert_eq!(deadlines.deadline(&case("quick")).reason(), None);
         for _ in 0..MAX_HUNG_TESTS {
-            hang(&deadlines, Ending::TimedOut);
+            deadlines.record(&observation(Ending::TimedOut));
         }
         let reason = deadlines.deadline(&case("quick")).reason().unwrap();
         assert!(reason.contains("1.0 s instead of 10.0 s"), "{reason}");
@@ -258,7 +251,7 @@ mod tests {
     fn endless_deadlines_never_changes_a_deadline() {
         let deadlines = TestDeadlines::endless();
         for _ in 0..9 {
-            hang(&deadlines, Ending::TimedOut);
+            deadlines.record(&observation(Ending::TimedOut));
         }
         assert_eq!(seconds(&deadlines, "quick"), 10);
     }

@@ -182,7 +182,7 @@ pub(super) mod tests {
     #[track_caller]
     fn check(observation: &Observation, status: Status, explained: &str) {
         let found = result(observation);
-        assert_eq!(found.status, status);
+        assert_eq!(found.status, status, "{observation:?}");
         let sentence = found.message.unwrap_or_default();
         assert!(sentence.contains(explained), "{sentence}");
     }
@@ -240,16 +240,14 @@ pub(super) mod tests {
             result(&observation).failure_kind()
         };
         let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
-        assert_eq!(
-            kind(Ending::Exited(101), &in_a_task),
-            Some(FailureKind::Panic)
-        );
-        assert_eq!(kind(Ending::TimedOut, &in_a_task), Some(FailureKind::Panic));
-        assert_eq!(
-            kind(Ending::Exited(101), "no leader"),
-            Some(FailureKind::Stall)
-        );
-        assert_eq!(kind(Ending::TimedOut, "no leader"), Some(FailureKind::Hang));
+        for (ending, message, expected) in [
+            (Ending::Exited(101), &*in_a_task, FailureKind::Panic),
+            (Ending::TimedOut, &in_a_task, FailureKind::Panic),
+            (Ending::Exited(101), "no leader", FailureKind::Stall),
+            (Ending::TimedOut, "no leader", FailureKind::Hang),
+        ] {
+            assert_eq!(kind(ending, message), Some(expected), "{ending:?}");
+        }
     }
 
     #[test]
@@ -395,31 +393,16 @@ pub(super) mod tests {
 
     #[test]
     fn each_violent_end_has_its_words() {
-        let returns = "must return to its caller";
-        check(&observation(Ending::Exited(0)), Status::LeftEarly, returns);
-        check(
-            &observation(Ending::CpuExhausted),
-            Status::TimedOut,
-            "0.7 s",
-        );
-        let grows = "without bound";
-        check(
-            &observation(Ending::OutOfMemory),
-            Status::OutOfMemory,
-            grows,
-        );
-        check(
-            &observation(Ending::Flooded),
-            Status::Flooded,
-            "printed too much",
-        );
-        let overflow = "stack overflowed";
-        check(
-            &observation(Ending::Signalled(11)),
-            Status::Crashed,
-            overflow,
-        );
-        check(&observation(Ending::Signalled(6)), Status::Crashed, "abort");
+        for (ending, status, words) in [
+            (Ending::Exited(0), Status::LeftEarly, "return to its caller"),
+            (Ending::CpuExhausted, Status::TimedOut, "0.7 s"),
+            (Ending::OutOfMemory, Status::OutOfMemory, "without bound"),
+            (Ending::Flooded, Status::Flooded, "printed too much"),
+            (Ending::Signalled(11), Status::Crashed, "stack overflowed"),
+            (Ending::Signalled(6), Status::Crashed, "abort"),
+        ] {
+            check(&observation(ending), status, words);
+        }
         let garbled = Observation {
             garbled: true,
             ..observation(Ending::Flooded)

@@ -123,6 +123,25 @@ impl TestResult {
     }
 }
 
+#[cfg(test)]
+impl TestResult {
+    /// Creates a result that has nothing but its `status`.
+    pub(crate) fn ended(name: &str, status: Status) -> Self {
+        Self {
+            status,
+            ..Self::not_run(name)
+        }
+    }
+
+    /// Creates the result of a test that failed with the `record` that `testbed` would send.
+    pub(crate) fn with_record(name: &str, record: Record) -> Self {
+        let mut result = Self::ended(name, Status::Failed);
+        result.message = Some(record.to_string());
+        result.update_details(|details| details.failure = Some(record));
+        result
+    }
+}
+
 fn join_streams(streams: [&str; 2]) -> Option<String> {
     let parts: Vec<&str> = streams
         .map(str::trim_end)

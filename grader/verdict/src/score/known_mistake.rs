@@ -23,8 +23,7 @@ impl Verdict {
     /// panic or a timeout leaves no value to compare.
     #[must_use]
     pub fn is_diagnosable(&self) -> bool {
-        let tests = self.graded_criteria().flat_map(|row| &row.tests);
-        let mut failed = tests.filter(|test| !test.passed());
+        let mut failed = self.graded_tests().filter(|test| !test.passed());
         self.outcome == Outcome::Graded
             && self.points > Some(Points::ZERO)
             && failed.clone().count() > 1

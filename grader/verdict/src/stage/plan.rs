@@ -21,6 +21,23 @@ pub struct Plan<'a> {
     pub names: &'a Names,
 }
 
+impl<'a> Plan<'a> {
+    /// Returns the plan for `files` with these `suites`, and nothing else.
+    pub(crate) fn new(
+        files: &'a Files,
+        suites: &'a [(&'a str, &'a Suite)],
+        names: &'a Names,
+    ) -> Self {
+        Self {
+            own_name: None,
+            files,
+            suites,
+            probes: None,
+            names,
+        }
+    }
+}
+
 /// One test of a staged binary.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct StagedTest {

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use proc_macro2::Span;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
@@ -210,27 +211,12 @@ impl Reader<'_> {
             Ok(file) => file,
             Err(error) => {
                 return self.report(
-                    error.span().start().line,
+                    error.span(),
                     format!("this file is not valid Rust: {error}"),
                 );
             }
         };
-        let mut checker = Checker {
-            author: self.author,
-            errors: Vec::new(),
-            included: Vec::new(),
-        };
-        checker.visit_file(&file);
-        for (line, message) in checker.errors {
-            self.report(line, message);
-        }
-        // An included file counts as declared. It is compiled where it is included, once for each
-        // side of a comparison.
-        for included in &checker.included {
-            if let Some(path) = resolve_path(self.folder, included) {
-                self.children.push(module_of(&path));
-            }
-        }
+        self.visit_file(&file);
         for item in &file.items {
             match item {
                 syn::Item::Fn(function) => self.read_function(function),
@@ -262,20 +248,20 @@ impl Reader<'_> {
                     runtime = Some(found);
                     self.edits.push(blank_out(attribute, self.text));
                 }
-                Some(Err(why)) => self.report(attribute.span().start().line, why),
+                Some(Err(why)) => self.report(attribute.span(), why),
                 None => {}
             }
         }
         let Some(runtime) = runtime else { return };
-        let line = function.sig.ident.span().start().line;
+        let span = function.sig.ident.span();
         if self.module.is_empty() {
             let message =
                 "tests are not allowed in mod.rs; move this one to a file named after its subject";
-            self.report(line, message);
+            self.report(span, message);
         }
         if (function.sig.asyncness.is_some()) != matches!(runtime, Runtime::Tokio { .. }) {
             let message = "an async test needs #[tokio::test], and any other test needs #[test]";
-            self.report(line, message);
+            self.report(span, message);
         }
         if matches!(function.vis, syn::Visibility::Inherited) {
             self.edits.push(make_visible(function));
@@ -294,60 +280,50 @@ impl Reader<'_> {
             syn::Item::Fn(function) => function.attrs.iter().any(is_test_attribute),
             _ => false,
         };
-        if module
-            .content
-            .iter()
-            .flat_map(|(_, items)| items)
-            .any(is_a_test)
-        {
-            let line = module.span().start().line;
-            self.report(
-                line,
-                "tests are not allowed in an inline module; move the module to its own file",
-            );
+        let mut items = module.content.iter().flat_map(|(_, items)| items);
+        if items.any(is_a_test) {
+            let message =
+                "tests are not allowed in an inline module; move the module to its own file";
+            self.report(module.span(), message);
         }
     }
 
-    fn report(&mut self, line: usize, message: impl Into<String>) {
+    /// Counts a file that `include!` or `testbed::sides!` names as declared. It is compiled where it
+    /// is included, once for each side of a comparison.
+    fn include(&mut self, file: &syn::LitStr) {
+        let path = resolve_path(self.folder, &file.value());
+        self.children.extend(path.as_deref().map(module_of));
+    }
+
+    fn report(&mut self, span: Span, message: impl Into<String>) {
         self.errors.push(SuiteError {
             file: self.file.clone(),
-            line,
+            line: span.start().line,
             fault: message.into(),
         });
     }
 }
 
-/// Finds constructs that are forbidden anywhere in a suite.
-struct Checker {
-    author: Author,
-    errors: Vec<(usize, String)>,
-    /// The files that `include!` and `testbed::sides!` name.
-    included: Vec<String>,
-}
-
-impl<'ast> Visit<'ast> for Checker {
+/// Finds the included files, and the constructs that are forbidden anywhere in a suite.
+impl<'ast> Visit<'ast> for Reader<'_> {
     fn visit_use_glob(&mut self, glob: &'ast syn::UseGlob) {
-        if self.author == Author::Student {
-            return;
+        let message =
+            "a glob import could bring in one of the student's items; import each item by name";
+        if self.author == Author::Ours {
+            self.report(glob.span(), message);
         }
-        self.errors.push((
-            glob.span().start().line,
-            "a glob import could bring in one of the student's items; import each item by name"
-                .to_owned(),
-        ));
     }
 
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
-        let line = attribute.span().start().line;
         if attribute.path().is_ident("should_panic") {
             let message =
                 "#[should_panic] passes for any panic; assert the expected result instead";
-            self.errors.push((line, message.to_owned()));
+            self.report(attribute.span(), message);
         }
         if attribute.path().is_ident("ignore") {
             let message = "a test with #[ignore] never runs, so it earns no points; remove the \
                  attribute or the test";
-            self.errors.push((line, message.to_owned()));
+            self.report(attribute.span(), message);
         }
     }
 
@@ -355,18 +331,14 @@ impl<'ast> Visit<'ast> for Checker {
         if call.path.is_ident("include")
             && let Ok(file) = call.parse_body::<syn::LitStr>()
         {
-            self.included.push(file.value());
+            self.include(&file);
         }
-        let is_named = |name| {
-            call.path
-                .segments
-                .last()
-                .is_some_and(|segment| segment.ident == name)
-        };
+        let last = call.path.segments.last();
+        let is_named = |name| last.is_some_and(|segment| segment.ident == name);
         if is_named("sides") {
             let files = call.tokens.clone().into_iter();
             let files = files.filter_map(|token| syn::parse2::<syn::LitStr>(token.into()).ok());
-            self.included.extend(files.map(|file| file.value()));
+            files.for_each(|file| self.include(&file));
         }
         if is_named("proptest") {
             let remedy = match self.author {
@@ -374,7 +346,7 @@ impl<'ast> Visit<'ast> for Checker {
                 Author::Student => "write a plain #[test] with a loop over its values",
             };
             let message = format!("`proptest!` hides the test from the grader; {remedy}");
-            self.errors.push((call.span().start().line, message));
+            self.report(call.span(), message);
         }
     }
 }

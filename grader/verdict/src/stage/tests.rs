@@ -25,14 +25,9 @@ fn error_of(text: &str) -> String {
 fn staged(root: &str) -> Staged {
     let parent = std::env::temp_dir().join("splitbrain-stage-tests");
     let suite = suite("#[test]\nfn a_test() {}\n");
-    let plan = Plan {
-        own_name: None,
-        files: &files(&[("src/lib.rs", root)]),
-        suites: &[("hidden", &suite)],
-        probes: None,
-        names: &Names::fresh(),
-    };
-    stage(&parent, &plan).unwrap()
+    let files = files(&[("src/lib.rs", root)]);
+    let suites = [("hidden", &suite)];
+    stage(&parent, &Plan::new(&files, &suites, &Names::fresh())).unwrap()
 }
 
 #[test]

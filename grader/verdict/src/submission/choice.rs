@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use rules::source::Files;
 
 use super::candidate::{Candidate, Identity, find_crates, identity};
-use super::error::SubmissionError;
+use super::error::{SubmissionError, Unusable};
 use super::library;
 use super::listing::Listing;
 use super::no_library;
@@ -33,31 +33,28 @@ pub(super) fn choose(
         .collect();
     let is_meant = |identity: &Identity| *identity == Identity::Exercise(exercise.to_owned());
     let some_is_meant = crates.iter().any(|(_, identity)| is_meant(identity));
-    let mut eligible: Vec<Candidate> = crates
-        .iter()
-        .filter(|(_, identity)| match identity {
-            Identity::Exercise(_) => is_meant(identity),
+    let mut eligible = Vec::new();
+    let mut other_exercise = None;
+    for (candidate, identity) in crates {
+        match identity {
+            Identity::Exercise(other) if other != exercise => {
+                _ = other_exercise.get_or_insert(other)
+            }
             // This may be an unrelated project, so use it only if no crate is named after the
             // exercise.
-            Identity::Named => !some_is_meant,
-            // This may be a copy or an earlier version, so it has to be compared.
-            Identity::Nameless => true,
-        })
-        .map(|(candidate, _)| candidate.clone())
-        .collect();
-    if eligible.is_empty() {
-        let others = crates
-            .into_iter()
-            .filter_map(|(_, identity)| match identity {
-                Identity::Exercise(other) => Some(other),
-                _ => None,
-            });
-        eligible.push(no_library::fall_back_to_single_file(
-            listing,
-            exercise,
-            others.collect(),
-        )?);
+            Identity::Named if some_is_meant => {}
+            // A nameless crate may be a copy or an earlier version, so it has to be compared.
+            _ => eligible.push(candidate),
+        }
     }
+    if eligible.is_empty() {
+        if let Some(found) = other_exercise {
+            let exercise = exercise.to_owned();
+            return Err(Unusable::OtherExercise { exercise, found }.into());
+        }
+        eligible.push(no_library::fall_back_to_single_file(listing, exercise)?);
+    }
+
     let first = eligible[0].clone();
     if eligible.len() <= MAX_COMPARED {
         let read =

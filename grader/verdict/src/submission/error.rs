@@ -29,8 +29,8 @@ pub enum SubmissionError {
         fault: String,
     },
     /// The submitted content cannot be graded, and the student must fix it.
-    #[error("{0}")]
-    Unusable(Unusable),
+    #[error(transparent)]
+    Unusable(#[from] Unusable),
 }
 
 impl SubmissionError {
@@ -223,12 +223,6 @@ pub enum Unusable {
         /// The path of the submitted file.
         path: PathBuf,
     },
-}
-
-impl From<Unusable> for SubmissionError {
-    fn from(unusable: Unusable) -> Self {
-        Self::Unusable(unusable)
-    }
 }
 
 /// The maximum number of candidates that an error message lists.

@@ -12,16 +12,12 @@ const MAX_NAMED_FILES: usize = 5;
 const MANGLED_NAMES: [&str; 3] = ["lib.rs.txt", "lib.txt", "librs.sec"];
 
 /// Returns the only file that could be the library for `exercise`, or an error that explains why
-/// there is none. `others` are the exercises whose crates were found instead.
+/// there is none.
 pub(super) fn fall_back_to_single_file(
     listing: &Listing,
     exercise: &str,
-    others: Vec<String>,
 ) -> Result<Candidate, SubmissionError> {
     let exercise = exercise.to_owned();
-    if let Some(found) = others.into_iter().next() {
-        return Err(Unusable::OtherExercise { exercise, found }.into());
-    }
     let sources: Vec<&str> = listing
         .entries
         .keys()

@@ -23,7 +23,7 @@ pub(super) fn read(
 
 /// Adds the Rust files in `folders` to `library`. Each pair holds a folder of the listing and its
 /// name in the crate.
-pub(super) fn read_folders(
+fn read_folders(
     listing: &Listing,
     folders: &[(&str, &str)],
     mut library: Files,
@@ -53,4 +53,30 @@ pub(super) fn read_folders(
         }
     }
     Ok(library)
+}
+
+/// Reads tests that were submitted without a library. These are the Rust files in the outermost
+/// `tests/` and `src/`. If neither folder exists, all files are treated as part of `tests/`.
+pub(super) fn read_alone(listing: &Listing) -> Result<Files, SubmissionError> {
+    let paths = || listing.entries.keys().filter(|path| path.ends_with(".rs"));
+    let folders = paths().flat_map(|path| {
+        let starts = path.match_indices('/').map(|(at, _)| at + 1).chain([0]);
+        starts.map(|at| path.split_at(at))
+    });
+    let crates = folders.filter(|(_, rest)| rest.starts_with("tests/") || rest.starts_with("src/"));
+    let outermost = crates
+        .map(|(folder, _)| folder)
+        .min_by_key(|folder| folder.len());
+    if let Some(folder) = outermost {
+        let tests = format!("{folder}tests/");
+        let sources = format!("{folder}src/");
+        return read_folders(
+            listing,
+            &[(&tests, "tests"), (&sources, "src")],
+            Files::new(),
+        );
+    }
+    let outermost = paths().min_by_key(|path| path.matches('/').count());
+    let folder = outermost.and_then(|path| Some(&path[..=path.rfind('/')?]));
+    read_folders(listing, &[(folder.unwrap_or(""), "tests")], Files::new())
 }

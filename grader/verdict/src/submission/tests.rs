@@ -24,9 +24,7 @@ fn folder(name: &str, files: Found<'_>) -> (tempfile::TempDir, PathBuf) {
     let scratch = tempfile::tempdir().unwrap();
     let base = scratch.path().join(name);
     for (path, bytes) in files {
-        let path = base.join(path);
-        std::fs::create_dir_all(path.parent().unwrap()).unwrap();
-        std::fs::write(path, bytes).unwrap();
+        test_support::files::write(&base.join(path), bytes);
     }
     std::fs::create_dir_all(&base).unwrap();
     (scratch, base)

@@ -10,18 +10,8 @@ const OPTION: &str = "expected enum `Option<u64>`\n   found type `u64`";
 
 fn staged() -> Staged {
     let files = Files::from([(ROOT_FILE.to_owned(), "pub fn f() {}\n".to_owned())]);
-    let plan = Plan {
-        own_name: None,
-        files: &files,
-        suites: &[],
-        probes: None,
-        names: &Names::fresh(),
-    };
-    stage(
-        &std::env::temp_dir().join("splitbrain-diagnostics-tests"),
-        &plan,
-    )
-    .unwrap()
+    let parent = std::env::temp_dir().join("splitbrain-diagnostics-tests");
+    stage(&parent, &Plan::new(&files, &[], &Names::fresh())).unwrap()
 }
 
 /// The error "mismatched types" in `file`, with its notes and helps, as it is reported.
@@ -61,25 +51,12 @@ fn check(children: &[(&str, &str)], message: &str, help: Option<&str>) {
 
 #[test]
 fn only_a_help_is_a_remedy() {
+    let wrap = "try wrapping the expression in `Some`";
+    let note = ("note", "if `C` implemented `Clone`, you could clone it");
     check(&[], "mismatched types", None);
-    check(
-        &[("help", "try wrapping the expression in `Some`")],
-        "mismatched types",
-        Some("try wrapping the expression in `Some`"),
-    );
-    check(
-        &[("note", "if `C` implemented `Clone`, you could clone it")],
-        "mismatched types",
-        None,
-    );
-    check(
-        &[
-            ("note", "the lint level is defined here"),
-            ("help", "remove it"),
-        ],
-        "mismatched types",
-        Some("remove it"),
-    );
+    check(&[("help", wrap)], "mismatched types", Some(wrap));
+    check(&[note], "mismatched types", None);
+    check(&[note, ("help", wrap)], "mismatched types", Some(wrap));
 }
 
 #[test]

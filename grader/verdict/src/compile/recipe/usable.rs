@@ -13,14 +13,8 @@ use crate::stage::{Names, Plan, stage};
 /// Compiles and links an otherwise empty crate that uses every dependency.
 pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileError> {
     let files = Files::from([(ROOT_FILE.to_owned(), recipe.every_extern())]);
-    let plan = Plan {
-        own_name: None,
-        files: &files,
-        suites: &[],
-        probes: None,
-        names: &Names::fresh(),
-    };
-    let staged = stage(&work_folder.join("stage"), &plan)?;
+    let names = Names::fresh();
+    let staged = stage(&work_folder.join("stage"), &Plan::new(&files, &[], &names))?;
     // This is only the course's code and its dependencies, so it needs no sandbox.
     match compile(recipe, &staged, Profile::Off, work_folder)? {
         Compiled::Binary(_) => Ok(()),

@@ -65,6 +65,8 @@ mod tests {
     use std::fs;
     use std::time::SystemTime;
 
+    use test_support::files::write;
+
     #[test]
     fn the_downloads_of_the_locked_packages_are_copied_and_kept_up_to_date() {
         const INDEX_ENTRY: &str = "registry/index/site/.cache/in/fl/inflector";
@@ -72,11 +74,10 @@ mod tests {
         let real = folder.path().join("real");
         let home = folder.path().join("home");
         let lock_file = folder.path().join("Cargo.lock");
-        fs::write(
+        write(
             &lock_file,
             "[[package]]\nname = 'Inflector'\nversion = '1.2.0'",
-        )
-        .unwrap();
+        );
         let files = [
             ("registry/index/site/config.json", true),
             (INDEX_ENTRY, true),
@@ -86,8 +87,7 @@ mod tests {
             ("config.toml", false),
         ];
         for (path, _) in files {
-            fs::create_dir_all(real.join(path).parent().unwrap()).unwrap();
-            fs::write(real.join(path), "first").unwrap();
+            write(&real.join(path), "first");
         }
 
         super::copy(&real, &home, &lock_file).unwrap();

@@ -5,9 +5,10 @@ use rules::spec::{Criterion, EssentialRule, Spec};
 use serde_json::json;
 use spacetime::failure::{Kind, Record};
 
-use super::super::{Options, failure_findings, scored_anew, verdict::verdict};
+use super::super::scored_anew;
+use super::super::tests::{quorum, shown, shown_briefly, verdict_of};
 use super::{Plan, add_notes_by};
-use crate::report::{Format, Style, next_step_lines, render, render_brief};
+use crate::report::{Format, next_step_lines};
 use crate::score::{Status, TestResult, Verdict};
 
 /// The tests of each criterion. Those of `safety` are essential.
@@ -27,7 +28,7 @@ const DECIDE: usize = 3;
 const REPORT: usize = 5;
 
 fn spec() -> Spec {
-    let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+    let mut spec = quorum();
     let names = |tests: &[&str]| tests.iter().map(|test| (*test).to_owned()).collect();
     let criteria = TESTS.map(|(name, points, tests)| Criterion {
         name: name.to_owned(),
@@ -63,28 +64,15 @@ fn plan() -> Plan {
     }
 }
 
-fn failed(name: &str, record: &Record, line: Option<usize>) -> TestResult {
-    let test = TestResult {
-        status: Status::Failed,
-        message: Some(record.to_string()),
-        place: line.map(|line| Place::new(ROOT_FILE, line, 1)),
-        ..TestResult::not_run(name)
-    };
-    let mut json = serde_json::to_value(test).unwrap();
-    json["failure"] = serde_json::to_value(record).unwrap();
-    serde_json::from_value(json).unwrap()
-}
-
 fn todo(name: &str, line: usize) -> TestResult {
-    failed(
-        name,
-        &Record::new(Kind::Panic, "not yet implemented"),
-        Some(line),
-    )
+    TestResult {
+        place: Some(Place::new(ROOT_FILE, line, 1)),
+        ..TestResult::with_record(name, Record::new(Kind::Panic, "not yet implemented"))
+    }
 }
 
 fn wrong(name: &str) -> TestResult {
-    failed(name, &Record::new(Kind::WrongValue, name), None)
+    TestResult::with_record(name, Record::new(Kind::WrongValue, name))
 }
 
 /// The failures of a correct solution after the first step.
@@ -100,28 +88,13 @@ fn expected_failures() -> Vec<TestResult> {
 fn graded(plan: &Plan, spec: &Spec, source: &str, mut results: Vec<TestResult>) -> Verdict {
     for name in spec.tests() {
         if results.iter().all(|test| test.name != name) {
-            results.push(TestResult {
-                status: Status::Passed,
-                ..TestResult::not_run(name)
-            });
+            results.push(TestResult::ended(name, Status::Passed));
         }
     }
     let files = Files::from([(ROOT_FILE.to_owned(), source.to_owned())]);
     add_notes_by(plan, spec, &files, &mut results);
-    let options = Options {
-        profile: sandbox::Profile::Off,
-        jobs: 1,
-        seed: String::new(),
-        shrink: true,
-        progress: None,
-    };
-    let mut verdict = verdict(spec, "ada".as_ref(), &options, |_| Ok(results));
-    verdict.findings = failure_findings::findings(&verdict, &files);
+    let verdict = verdict_of(spec, &files, results);
     serde_json::from_value(serde_json::to_value(verdict).unwrap()).unwrap()
-}
-
-fn shown(verdict: &Verdict, format: Format) -> String {
-    render(std::slice::from_ref(verdict), format, &Style::default())
 }
 
 const STEP_2: &str = "Continue with step 2 of the lesson: Deciding";
@@ -146,7 +119,7 @@ fn every_report_begins_with_what_works_and_what_is_next_and_explains_the_cap() {
         );
     }
 
-    let brief = render_brief(std::slice::from_ref(&verdict), &Style::default());
+    let brief = shown_briefly(&verdict);
     assert!(
         brief.contains("A wrong value, as expected before step 2"),
         "{brief}"

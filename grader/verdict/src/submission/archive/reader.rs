@@ -23,7 +23,10 @@ pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionErro
         listing.name.truncate(stem);
     }
     let file = File::open(path).map_err(|error| SubmissionError::unreadable(path, &error))?;
-    let mut collector = Collector::new(listing);
+    let mut collector = Collector {
+        listing,
+        ..Collector::default()
+    };
     collector.add_archive(path, BufReader::new(file), 0)?;
     Ok(collector.listing)
 }
@@ -78,6 +81,7 @@ impl Format {
     }
 }
 
+#[derive(Default)]
 struct Collector {
     listing: Listing,
     /// The number of bytes of source code read so far.
@@ -89,15 +93,6 @@ struct Collector {
 }
 
 impl Collector {
-    fn new(listing: Listing) -> Self {
-        Self {
-            listing,
-            source_bytes: 0,
-            files_seen: 0,
-            archives_opened: 0,
-        }
-    }
-
     fn add_archive(
         &mut self,
         path: &Path,
@@ -120,19 +115,17 @@ impl Collector {
     fn add_zip(&mut self, reader: impl Read + Seek, depth: usize) -> Result<(), Unusable> {
         let mut archive = zip::ZipArchive::new(reader).map_err(broken)?;
         for index in 0..archive.len() {
-            let (path, kind, method) = {
-                let file = archive.by_index_raw(index).map_err(broken)?;
-                let kind = match (file.is_dir(), file.is_symlink()) {
-                    (true, _) => continue,
-                    (_, true) => EntryKind::Link,
-                    _ => EntryKind::File,
-                };
-                let name = file.name().map_err(broken)?.into_owned();
-                (name, kind, file.compression())
-            };
+            let file = archive.by_index_raw(index).map_err(broken)?;
+            if file.is_dir() {
+                continue;
+            }
+            let path = file.name().map_err(broken)?.into_owned();
+            let is_link = file.is_symlink();
+            let method = file.compression();
+            drop(file);
             // Unpack only the files that we may need. The others may use any compression method or
             // password.
-            self.add_entry(&path, kind, depth, || match unknown_method(method) {
+            self.add_entry(&path, is_link, depth, || match unknown_method(method) {
                 Some(method) => Err(Unusable::UnknownMethod {
                     path: path.clone(),
                     method,
@@ -155,12 +148,8 @@ impl Collector {
                 continue;
             }
             let path = entry.path().map_err(broken)?.to_string_lossy().into_owned();
-            let found = if kind.is_file() {
-                EntryKind::File
-            } else {
-                EntryKind::Link
-            };
-            self.add_entry(&path, found, depth, || {
+            let is_link = !kind.is_file();
+            self.add_entry(&path, is_link, depth, || {
                 Ok(Box::new(&mut entry) as Box<dyn Read + '_>)
             })?;
         }
@@ -173,7 +162,7 @@ impl Collector {
     fn add_entry<'a>(
         &mut self,
         path: &str,
-        found: EntryKind,
+        is_link: bool,
         depth: usize,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
     ) -> Result<(), Unusable> {
@@ -190,19 +179,19 @@ impl Collector {
         if self.files_seen > MAX_ENTRIES {
             return Err(Unusable::TooMuchBeside);
         }
-        let entry = match found {
-            EntryKind::Link => Entry::Link,
-            EntryKind::File if is_text(&path) => Entry::Text(self.read_text(open)?),
-            EntryKind::File => {
-                if has_archive_extension(&path)
-                    && depth < MAX_ARCHIVE_DEPTH
-                    && self.archives_opened < MAX_ARCHIVES
-                {
-                    self.archives_opened += 1;
-                    self.add_nested_archive(&path, depth, open);
-                }
-                Entry::Other
+        let entry = if is_link {
+            Entry::Link
+        } else if is_text(&path) {
+            Entry::Text(self.read_text(open)?)
+        } else {
+            if has_archive_extension(&path)
+                && depth < MAX_ARCHIVE_DEPTH
+                && self.archives_opened < MAX_ARCHIVES
+            {
+                self.archives_opened += 1;
+                self.add_nested_archive(&path, depth, open);
             }
+            Entry::Other
         };
         self.listing.entries.insert(path, entry);
         Ok(())
@@ -216,24 +205,18 @@ impl Collector {
         depth: usize,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
     ) {
-        let bytes = open().and_then(|content| {
+        let result = open().and_then(|content| {
             let mut bytes = Vec::new();
             let mut content = content.take(MAX_INNER_ARCHIVE_BYTES + 1);
             content.read_to_end(&mut bytes).map_err(broken)?;
-            Ok(bytes)
+            if bytes.len() as u64 > MAX_INNER_ARCHIVE_BYTES {
+                return Err(Unusable::TooMuchBeside);
+            }
+            let outer = std::mem::take(&mut self.listing);
+            let result = self.add_archive(Path::new(path), Cursor::new(bytes), depth + 1);
+            let inner = std::mem::replace(&mut self.listing, outer);
+            result.map(|()| self.listing.mount(path, inner))
         });
-        let result = match bytes {
-            Ok(bytes) if bytes.len() as u64 > MAX_INNER_ARCHIVE_BYTES => {
-                Err(Unusable::TooMuchBeside)
-            }
-            Ok(bytes) => {
-                let outer = std::mem::take(&mut self.listing);
-                let result = self.add_archive(Path::new(path), Cursor::new(bytes), depth + 1);
-                let inner = std::mem::replace(&mut self.listing, outer);
-                result.map(|()| self.listing.mount(path, inner))
-            }
-            Err(error) => Err(error),
-        };
         if let Err(error) = result {
             self.listing
                 .unreadable_paths
@@ -264,13 +247,6 @@ impl Collector {
         }
         Ok(Content::Memory(bytes))
     }
-}
-
-/// The type of an archive entry.
-#[derive(Debug, Clone, Copy)]
-enum EntryKind {
-    File,
-    Link,
 }
 
 /// Returns the name of the compression method if it is not supported.
