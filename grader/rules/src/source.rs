@@ -19,6 +19,7 @@ pub use depth::DEEPEST;
 pub(crate) use edit::blank_all;
 pub use edit::{Edit, apply, blank};
 pub use enclosing::Enclosing;
+pub(crate) use file::module_of;
 pub use file::{SourceFile, SyntaxError, check_depth, parse_file};
 pub use imports::{Import, imports};
 pub use modules::{DeclaredModule, declared_modules, files_of_module, read_modules, resolve_path};

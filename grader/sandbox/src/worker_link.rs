@@ -5,23 +5,35 @@ use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixStream;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use super::error::{During, SandboxError};
-use super::opt_in;
 use super::profile::Profile;
 use super::remedy::remedy;
 use super::watched::Extender;
 use super::wire::{self, Job, Reply};
 
 /// The name under which the grader starts itself to become a worker.
-pub(super) const MARKER: &str = "splitbrain-sandbox-worker";
+const MARKER: &str = "splitbrain-sandbox-worker";
 
 /// How long setting a sandbox up may take on the busiest machine.
 const SETUP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// How much longer than a process's deadline the worker's reply may take.
 const GRACE: Duration = Duration::from_secs(60);
+
+/// Whether `main` called `become_worker_if_asked`. If it did not, a copy of this program started as
+/// a worker would do the program's own work again.
+static OPTED_IN: AtomicBool = AtomicBool::new(false);
+
+/// Allows this program to be started again as a worker, and returns whether this process is one.
+pub(super) fn opt_in() -> bool {
+    OPTED_IN.store(true, Ordering::Relaxed);
+    std::env::args_os()
+        .next()
+        .is_some_and(|name| name == MARKER)
+}
 
 /// A running worker. Dropping it ends the worker and all that runs in it.
 #[derive(Debug)]
@@ -34,7 +46,9 @@ pub(super) struct Worker {
 impl Worker {
     /// Starts a worker and gives it its job.
     pub(super) fn start(profile: Profile, job: &Job) -> Result<Self, SandboxError> {
-        opt_in::check()?;
+        if !OPTED_IN.load(Ordering::Relaxed) {
+            return Err(SandboxError::NotPrepared);
+        }
         let step = "starting a worker";
         let (socket, theirs) = UnixStream::pair()
             .during(step)

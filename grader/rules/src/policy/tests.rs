@@ -40,6 +40,13 @@ fn check(text: &str, expect: &[&str]) {
     );
 }
 
+/// Checks that each of `texts` is refused by exactly the `expected` rules.
+fn check_each(expected: &[&str], texts: &[&str]) {
+    for text in texts {
+        check(text, expected);
+    }
+}
+
 #[test]
 fn a_refusal_names_place_rule_reason_and_what_to_use_instead() {
     let found = refusals(

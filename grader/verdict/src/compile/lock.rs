@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// A package of the lock file.
 #[derive(Debug, Default)]
-struct Package<'a> {
-    name: &'a str,
-    version: &'a str,
+pub(super) struct Package<'a> {
+    pub(super) name: &'a str,
+    pub(super) version: &'a str,
     /// The package's lines in the file: its name, version, source, checksum and dependencies.
     lines: Vec<&'a str>,
     /// The names of the dependencies, with a version if the name is ambiguous.
@@ -16,12 +16,9 @@ struct Package<'a> {
 
 /// Returns the lines of `lock` that describe `root` and all of its transitive dependencies. Returns
 /// every line if `root` is not in the file.
-///
-/// Cargo always writes the file in the same format, so it can be read line by line without a TOML
-/// parser.
 pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
     let mut by_name: BTreeMap<&str, Vec<Package<'_>>> = BTreeMap::new();
-    for package in lock.split("[[package]]").skip(1).map(parse_package) {
+    for package in packages(lock) {
         by_name.entry(package.name).or_default().push(package);
     }
     if !by_name.contains_key(root) {
@@ -44,6 +41,12 @@ pub(super) fn lines_about<'a>(lock: &'a str, root: &str) -> Vec<&'a str> {
         }
     }
     lines
+}
+
+/// Lists the packages. Cargo always writes the file in the same format, so it can be read line by
+/// line without a TOML parser.
+pub(super) fn packages(lock: &str) -> impl Iterator<Item = Package<'_>> {
+    lock.split("[[package]]").skip(1).map(parse_package)
 }
 
 fn parse_package(text: &str) -> Package<'_> {

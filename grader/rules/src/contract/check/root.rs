@@ -1,5 +1,7 @@
 //! Checks the items that the crate's root must export.
 
+use crate::source::module_of;
+
 use super::super::model::{Item, text};
 use super::super::modules::Namespace;
 use super::super::shape::differ;
@@ -120,12 +122,8 @@ fn describe_kind(item: &Item) -> &'static str {
 
 /// Returns a file's module path as an import prefix, such as `wire::` for `src/wire.rs`.
 fn import_prefix(path: &str) -> String {
-    let inner = path.strip_prefix("src/").unwrap_or(path);
-    let inner = inner.strip_suffix(".rs").unwrap_or(inner);
-    let inner = inner.strip_suffix("/mod").unwrap_or(inner);
-    if inner == "lib" {
-        "<module>::".to_owned()
-    } else {
-        format!("{}::", inner.replace('/', "::"))
+    match module_of(path).as_slice() {
+        [] => "<module>::".to_owned(),
+        names => format!("{}::", names.join("::")),
     }
 }

@@ -1,6 +1,6 @@
 //! Tests which breaches the syntax check reports, and which it leaves to the compiler.
 
-use super::{CONTRACT, HONEST, altered, contract, tree};
+use super::{CONTRACT, altered, contract, tree};
 use crate::contract::check;
 
 /// The items that break the contract in `text`, and all that is said of them.
@@ -306,29 +306,20 @@ fn a_trait_asks_what_the_contract_says_and_no_more() {
     );
     let required =
         "-> Option<NodeId>;\n}\nimpl Clock {\n    fn o(&self, from: &[NodeId]) -> Option<NodeId> {";
-    let text = HONEST
-        .replacen(
-            "fn one(&self, from: &[NodeId]) -> Option<NodeId> {",
-            &format!("fn one(&self, from: &[NodeId]) {required}"),
-            1,
-        )
-        .replacen("self.select(from, 1).pop()", "None", 1);
+    let text = altered(
+        "fn one(&self, from: &[NodeId]) -> Option<NodeId> {",
+        &format!("fn one(&self, from: &[NodeId]) {required}"),
+    );
+    let text = text.replacen("self.select(from, 1).pop()", "None", 1);
     let (items, said) = breaches(&[("src/lib.rs", &text)]);
     assert_eq!(items, ["Select::one"], "{said}");
 }
 
 #[test]
 fn the_text_of_an_error_is_part_of_the_contract() {
-    let text = altered(
-        "    Lost(NodeId)",
-        "    #[error(\"gone: {0}\")]\n    Lost(NodeId)",
-    );
-    let (items, said) = breaches(&[("src/lib.rs", &text)]);
-    assert_eq!(items, ["Failure::Lost"]);
-    assert!(
-        said.contains("\"gone: {0}\"") && said.contains("\"lost: {0}\""),
-        "{said}"
-    );
+    let to = "    #[error(\"gone: {0}\")]\n    Lost(NodeId)";
+    let texts = ["\"gone: {0}\"", "\"lost: {0}\""];
+    says("    Lost(NodeId)", to, "Failure::Lost", &texts);
 }
 
 #[test]

@@ -31,18 +31,12 @@ fn compile_as(kind: &str, submission: &str) -> (Vec<String>, String) {
         .output()
         .expect("rustc is there where cargo is");
     let text = String::from_utf8_lossy(&output.stderr).into_owned();
-    let mut items: Vec<String> = text
-        .lines()
-        .filter_map(|line| {
-            line.split_once("probes.rs:")?
-                .1
-                .split(':')
-                .next()?
-                .parse()
-                .ok()
-        })
-        .filter_map(|line| probes.explain(line).map(|probe| probe.item.clone()))
-        .collect();
+    let item_of = |error: &str| {
+        let (_, place) = error.split_once("probes.rs:")?;
+        let line = place.split(':').next()?.parse().ok()?;
+        Some(probes.explain(line)?.item.clone())
+    };
+    let mut items: Vec<String> = text.lines().filter_map(item_of).collect();
     items.dedup();
     assert_eq!(output.status.success(), text.is_empty(), "{text}");
     (items, text)
@@ -63,16 +57,12 @@ fn refuted(from: &str, to: &str, item: &str) {
 
 #[test]
 fn an_honest_submission_compiles_without_a_warning() {
-    let (_, text) = compile(HONEST);
-    assert!(text.is_empty(), "{text}");
-}
-
-#[test]
-fn the_same_as_the_binary_of_a_grade_compiles_without_a_warning() {
-    // There, what no test uses is unused.
-    let text = format!("#![allow(dead_code)]\n{HONEST}\nfn main() {{}}\n");
-    let (_, text) = compile_as("bin", &text);
-    assert!(text.is_empty(), "{text}");
+    // In the binary of a grade, what no test uses is unused.
+    let program = format!("#![allow(dead_code)]\n{HONEST}\nfn main() {{}}\n");
+    for (kind, submission) in [("lib", HONEST), ("bin", &program)] {
+        let (_, text) = compile_as(kind, submission);
+        assert!(text.is_empty(), "{kind}: {text}");
+    }
 }
 
 #[test]

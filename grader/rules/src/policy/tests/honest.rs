@@ -1,11 +1,9 @@
 //! What people write and must be free to write.
 
-use super::check;
+use super::check_each;
 
 fn passes(texts: &[&str]) {
-    for text in texts {
-        check(text, &[]);
-    }
+    check_each(&[], texts);
 }
 
 #[test]

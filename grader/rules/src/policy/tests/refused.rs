@@ -1,18 +1,11 @@
 //! Tests that the policy refuses forbidden code, and names the right rules when it does.
 
-use super::check;
-
-/// Asserts that each of `texts` is refused by `rule`, and by no other.
-fn assert_refused_by(rule: &str, texts: &[&str]) {
-    for text in texts {
-        check(text, &[rule]);
-    }
-}
+use super::{check, check_each};
 
 #[test]
 fn unsafe_and_foreign_code_is_refused_in_every_form() {
-    assert_refused_by(
-        "unsafe",
+    check_each(
+        &["unsafe"],
         &[
             "fn f() { unsafe { } }",
             "unsafe fn f() {}",
@@ -21,16 +14,16 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
         ],
     );
     check("#[unsafe(no_mangle)] pub fn f() {}", &["symbols", "unsafe"]);
-    assert_refused_by(
-        "extern",
+    check_each(
+        &["extern"],
         &[
             "extern crate self as me;",
             "extern \"C\" { fn f(); }",
             "pub extern \"C\" fn f() {}",
         ],
     );
-    assert_refused_by(
-        "symbols",
+    check_each(
+        &["symbols"],
         &[
             "#[no_mangle] pub fn memcmp() {}",
             "#[link_section = \".init_array\"] static X: u8 = 0;",
@@ -39,8 +32,8 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
             "#[global_allocator] static A: u8 = 0;",
         ],
     );
-    assert_refused_by(
-        "assembly",
+    check_each(
+        &["assembly"],
         &[
             "fn f() { core::arch::asm!(\"nop\") }",
             "use std::arch::asm;",
@@ -52,8 +45,8 @@ fn unsafe_and_foreign_code_is_refused_in_every_form() {
 
 #[test]
 fn the_system_is_out_of_reach() {
-    assert_refused_by(
-        "files",
+    check_each(
+        &["files"],
         &[
             "use std::fs;",
             "use std::fs::File; fn f() { File::open(\"x\"); }",
@@ -64,8 +57,8 @@ fn the_system_is_out_of_reach() {
             "fn f() { r#std::r#fs::read(\"x\"); }",
         ],
     );
-    assert_refused_by(
-        "process",
+    check_each(
+        &["process"],
         &[
             "use std::process; fn f() { process::exit(0) }",
             "use std::{process as p}; fn f() { p::abort() }",
@@ -74,16 +67,16 @@ fn the_system_is_out_of_reach() {
             "use tokio::signal;",
         ],
     );
-    assert_refused_by(
-        "environment",
+    check_each(
+        &["environment"],
         &[
             "fn f() { std::env::var(\"X\"); }",
             "fn f() -> &'static str { env!(\"PATH\") }",
             "fn f() { core::option_env!(\"PATH\"); }",
         ],
     );
-    assert_refused_by(
-        "network",
+    check_each(
+        &["network"],
         &[
             "use std::net::TcpStream;",
             "use std::net::{SocketAddr, UdpSocket};",
@@ -92,15 +85,15 @@ fn the_system_is_out_of_reach() {
             "use tokio::net::UdpSocket;",
         ],
     );
-    assert_refused_by(
-        "os",
+    check_each(
+        &["os"],
         &[
             "use std::os::unix::net::UnixStream;",
             "use std::os::fd::AsRawFd;",
         ],
     );
-    assert_refused_by(
-        "stdin",
+    check_each(
+        &["stdin"],
         &[
             "fn f() { std::io::stdin(); }",
             "use std::io::{self, Read}; fn f() { io::stdin(); }",
@@ -112,8 +105,8 @@ fn the_system_is_out_of_reach() {
 
 #[test]
 fn names_that_would_hide_a_way_out_are_refused() {
-    assert_refused_by(
-        "crate-rename",
+    check_each(
+        &["crate-rename"],
         &[
             "use std as s; fn f() { s::fs::read(\"x\"); }",
             "use std::{self as s};",
@@ -122,12 +115,12 @@ fn names_that_would_hide_a_way_out_are_refused() {
             "mod m { pub use std; }",
         ],
     );
-    assert_refused_by(
-        "glob",
+    check_each(
+        &["glob"],
         &["use std::*;", "use std::net::*;", "use tokio::*;"],
     );
-    assert_refused_by(
-        "stdin",
+    check_each(
+        &["stdin"],
         &[
             "use std::io::*; fn f() { stdin(); }",
             "mod m { pub use tokio::io::*; } use m::stdin as input;",
@@ -147,8 +140,8 @@ fn names_that_would_hide_a_way_out_are_refused() {
         "use std::panic::*; fn f() { take_hook(); }",
         &["panic-hook"],
     );
-    assert_refused_by(
-        "macro-indirection",
+    check_each(
+        &["macro-indirection"],
         &[
             "macro_rules! m { ($a:ident) => { std::$a::read(\"x\") } }",
             "macro_rules! m { ($a:ident) => { use std::{$a}; } }",
@@ -190,8 +183,8 @@ fn names_that_would_hide_a_way_out_are_refused() {
 
 #[test]
 fn files_are_not_drawn_in() {
-    assert_refused_by(
-        "include",
+    check_each(
+        &["include"],
         &[
             "const T: &str = include_str!(\"x\");",
             "include!(\"x.rs\");",
@@ -208,50 +201,50 @@ fn files_are_not_drawn_in() {
 
 #[test]
 fn the_tests_machinery_is_out_of_reach() {
-    assert_refused_by(
-        "panic-hook",
+    check_each(
+        &["panic-hook"],
         &[
             "fn f() { std::panic::set_hook(Box::new(|_| {})); }",
             "use std::panic; fn f() { panic::take_hook(); }",
             "use std::panic::{self as p, update_hook};",
         ],
     );
-    assert_refused_by(
-        "caller-location",
+    check_each(
+        &["caller-location"],
         &[
             "#[track_caller] fn f() {}",
             "use std::panic::Location; fn f() { Location::caller(); }",
         ],
     );
-    assert_refused_by(
-        "type-name",
+    check_each(
+        &["type-name"],
         &[
             "fn f<T>() { core::any::type_name::<T>(); }",
             "use std::any::type_name_of_val;",
         ],
     );
     check("use std::backtrace::Backtrace;", &["backtrace"]);
-    assert_refused_by(
-        "thread-name",
+    check_each(
+        &["thread-name"],
         &[
             "use std::thread; fn f() { thread::current().name(); }",
             "fn f() { std::thread::current().name(); }",
         ],
     );
-    assert_refused_by(
-        "main",
+    check_each(
+        &["main"],
         &["fn main() {}", "mod m { pub fn main() {} } use m::main;"],
     );
-    assert_refused_by(
-        "cfg-test",
+    check_each(
+        &["cfg-test"],
         &[
             "fn f() -> bool { cfg!(test) }",
             "#[cfg(not(test))] fn f() {}",
             "#[cfg(any(unix, not(test)))] fn f() {}",
         ],
     );
-    assert_refused_by(
-        "foreign-crate",
+    check_each(
+        &["foreign-crate"],
         &[
             "use testbed::seed_for;",
             "testbed::sides!(\"side.rs\");",
@@ -268,8 +261,8 @@ fn the_tests_machinery_is_out_of_reach() {
 
 #[test]
 fn attributes_are_code() {
-    assert_refused_by(
-        "crate-attribute",
+    check_each(
+        &["crate-attribute"],
         &[
             "#![no_std]",
             "#![no_main]",
@@ -279,8 +272,8 @@ fn attributes_are_code() {
             "mod m { #![no_implicit_prelude] }",
         ],
     );
-    assert_refused_by(
-        "cfg-attr",
+    check_each(
+        &["cfg-attr"],
         &[
             "#[cfg_attr(test, derive(Debug), path = \"x.rs\")] mod m {}",
             "#[cfg_attr(unix, cfg_attr(unix, no_mangle))] fn f() {}",
@@ -289,8 +282,8 @@ fn attributes_are_code() {
             "#![cfg_attr(docsrs, feature(doc_cfg))]",
         ],
     );
-    assert_refused_by(
-        "process",
+    check_each(
+        &["process"],
         &[
             "#[cfg_attr(unix, serde(default = \"std::process::abort\"))] struct S;",
             "#[derive(serde::Deserialize)] struct S { #[serde(default = \"std::process::abort\")] \
@@ -319,8 +312,8 @@ fn attributes_are_code() {
 
 #[test]
 fn names_that_are_taken_are_refused() {
-    assert_refused_by(
-        "protected-name",
+    check_each(
+        &["protected-name"],
         &[
             "struct u64;",
             "type u64 = u32;",
@@ -338,8 +331,8 @@ fn names_that_are_taken_are_refused() {
             "macro_rules! m { () => { struct u64; } }",
         ],
     );
-    assert_refused_by(
-        "macro-name",
+    check_each(
+        &["macro-name"],
         &[
             "macro_rules! assert_eq { ($($t:tt)*) => {} }",
             "macro_rules! panic { ($($t:tt)*) => {} }",

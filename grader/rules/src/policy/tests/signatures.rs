@@ -1,12 +1,6 @@
 //! Function pointer types and `for<…>`: the ordinary forms, and those that can extend a lifetime.
 
-use super::{check, refusals, rules};
-
-fn check_each(texts: &[&str], expected_rules: &[&str]) {
-    for text in texts {
-        check(text, expected_rules);
-    }
-}
+use super::{check, check_each, refusals, rules};
 
 #[test]
 fn pointers_that_hide_no_lifetime_are_accepted() {
@@ -25,7 +19,7 @@ fn pointers_that_hide_no_lifetime_are_accepted() {
          fn f(e: E) { m!(\"{}\", e.r#type as u8) }",
         "use std::collections::*; type F = fn(u8); fn f() { vec![Vec::<u8>::new()]; }",
     ];
-    check_each(&texts, &[]);
+    check_each(&[], &texts);
 }
 
 #[test]
@@ -38,7 +32,7 @@ fn pointers_that_show_a_lifetime_are_refused() {
         "fn f() { let f: fn(_, &str) = g; }",
         "type F = fn() -> fn(&'static &'static (), &str);",
     ];
-    check_each(&texts, &["fn-pointer"]);
+    check_each(&["fn-pointer"], &texts);
     check(
         "fn f<'b, T>() { let f: for<'x> fn(_, &'x T) -> &'b T = g; }",
         &["for-lifetimes", "fn-pointer"],
@@ -81,7 +75,7 @@ fn pointers_whose_names_may_hide_a_lifetime_are_refused() {
         "struct Vec<T: 'static>(T); type F = fn(Vec<&()>, &str);",
         "macro_rules! m { ($x:ty) => { fn($x) } }",
     ];
-    check_each(&texts, &["fn-pointer"]);
+    check_each(&["fn-pointer"], &texts);
 }
 
 #[test]
@@ -110,7 +104,7 @@ fn a_binder_is_accepted_only_if_the_bound_can_be_written_without_it() {
         "use serde::*; m!(struct S;); fn f<T>() where for<'de> T: Clone + Deserialize<'de> {}",
         "#[serde(bound = \"T: for<'a> serde::Deserialize<'a>\")] struct S<T>(T);",
     ];
-    check_each(&accepted, &[]);
+    check_each(&[], &accepted);
     let refused = [
         "fn f(g: &dyn for<'a, 'b> Fn(&'a &'b (), &'b u8) -> &'a u8) {}",
         "fn f(g: &dyn for<'b> Fn(&'static &'b (), &'b u8)) {}",
@@ -124,5 +118,5 @@ fn a_binder_is_accepted_only_if_the_bound_can_be_written_without_it() {
         "fn f<G>(g: G) where for<'a> &'a G: Fn(&'a u8) {}",
         "fn f<T>() where for<'a> T: Deserialize<'a> + Subtrait<'a, 'static> {}",
     ];
-    check_each(&refused, &["for-lifetimes"]);
+    check_each(&["for-lifetimes"], &refused);
 }

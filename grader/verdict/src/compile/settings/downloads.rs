@@ -6,6 +6,8 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::Path;
 
+use crate::compile::lock::{self, Package};
+
 /// Copies the archives and the index entries of the packages in the `lock_file` from the `real`
 /// home into `home`.
 pub(super) fn copy(real: &Path, home: &Path, lock_file: &Path) -> io::Result<()> {
@@ -27,16 +29,9 @@ pub(super) fn copy(real: &Path, home: &Path, lock_file: &Path) -> io::Result<()>
 fn registry_files(lock_file: &Path) -> BTreeSet<String> {
     // Ignore an invalid lock file, since cargo will report it.
     let text = std::fs::read_to_string(lock_file).unwrap_or_default();
-    let lock: toml_edit::DocumentMut = text.parse().unwrap_or_default();
-    let packages = lock
-        .get("package")
-        .and_then(|item| item.as_array_of_tables());
     let mut names = BTreeSet::from(["config.json".to_owned()]);
-    for package in packages.into_iter().flatten() {
-        let field = |key| package.get(key).and_then(toml_edit::Item::as_str);
-        if let (Some(name), Some(version)) = (field("name"), field("version")) {
-            names.extend([name.to_lowercase(), format!("{name}-{version}.crate")]);
-        }
+    for Package { name, version, .. } in lock::packages(&text) {
+        names.extend([name.to_lowercase(), format!("{name}-{version}.crate")]);
     }
     names
 }
@@ -74,10 +69,8 @@ mod tests {
         let real = folder.path().join("real");
         let home = folder.path().join("home");
         let lock_file = folder.path().join("Cargo.lock");
-        write(
-            &lock_file,
-            "[[package]]\nname = 'Inflector'\nversion = '1.2.0'",
-        );
+        let package = "[[package]]\nname = \"Inflector\"\nversion = \"1.2.0\"";
+        write(&lock_file, package);
         let files = [
             ("registry/index/site/config.json", true),
             (INDEX_ENTRY, true),

@@ -122,36 +122,14 @@ print(results['score'], sum(test['score'] for test in tests))
 fn a_browser_finds_no_markup_in_what_a_student_wrote() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("report.html");
-    let profile = format!(
-        "--user-data-dir={}",
-        folder.path().join("profile").display()
-    );
-    let mut arguments = vec![
-        "--headless",
-        "--disable-gpu",
-        "--disable-quic",
-        "--no-first-run",
-        "--disable-background-networking",
-        "--disable-component-update",
-        "--disable-sync",
-        "--dump-dom",
-        &profile,
-    ];
-    if nix::unistd::geteuid().is_root() {
-        // Otherwise it does not start.
-        arguments.push("--no-sandbox");
-    }
-    // Elements, in their order, and nothing of their text.
+    let mut browser = test_support::browser::Browser::start();
     let [honest, hostile] = classes().map(|verdicts| {
         fs::write(&file, render(&verdicts, Format::Html, &Style::default())).unwrap();
-        let page = reads(test_support::browser::program(), &arguments, &file);
-        let tags = page.split('<').skip(1).map(|rest| {
-            let end = rest.find([' ', '>', '\n']).unwrap_or(rest.len());
-            rest[..end].to_owned()
-        });
-        tags.collect::<Vec<String>>()
+        browser.open(&file);
+        let tags = browser.eval("[...document.querySelectorAll('*')].map((it) => it.localName)");
+        serde_json::from_value::<Vec<String>>(tags).unwrap()
     });
-    assert!(honest.len() > 300, "{honest:?}");
+    assert!(honest.len() > 150, "{honest:?}");
     for tag in &hostile {
         assert!(honest.contains(tag), "<{tag}> is no element of ours");
     }
