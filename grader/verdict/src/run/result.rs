@@ -7,9 +7,10 @@ use spacetime::Run;
 use spacetime::failure::Record;
 
 use super::deadlines::{Deadline, ShortenedBecause};
+use super::explain;
 use super::messages::Failure;
 use super::status::{self, Status};
-use super::{explain, stored};
+use super::stored::{self, Details};
 
 /// The result of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,7 +28,7 @@ pub struct TestResult {
     /// The output and the failure record of a test that did not pass. Read them with `printed` and
     /// `failure`.
     #[serde(flatten, with = "stored")]
-    #[cfg_attr(feature = "schema", schemars(with = "stored::Details"))]
+    #[cfg_attr(feature = "schema", schemars(with = "Details"))]
     pub output: Option<String>,
     /// The test's running time, in milliseconds.
     pub elapsed_ms: u64,
@@ -60,6 +61,32 @@ impl TestResult {
     #[must_use]
     pub fn passed(&self) -> bool {
         self.status == Status::Passed
+    }
+
+    /// Returns the end of the test's output. This is empty for a test that passed.
+    #[must_use]
+    pub fn printed(&self) -> &str {
+        let joined = self.output.as_deref().unwrap_or_default();
+        joined.split(stored::SEPARATOR).next().unwrap_or_default()
+    }
+
+    pub(crate) fn details(&self) -> Details {
+        stored::split(&self.output)
+    }
+
+    pub(crate) fn update_details(&mut self, update: impl FnOnce(&mut Details)) {
+        let mut details = self.details();
+        update(&mut details);
+        self.output = stored::join(details);
+    }
+
+    /// Changes the record of the test's failure, if it has one.
+    pub(crate) fn update_failure(&mut self, update: impl FnOnce(&mut Record)) {
+        self.update_details(|details| {
+            if let Some(record) = &mut details.failure {
+                update(record);
+            }
+        });
     }
 
     /// Returns the message without the text diagram of its picture.

@@ -1,14 +1,12 @@
 //! The [`Details`] of a test's result. In JSON, they are separate fields. But other programs
-//! construct a [`TestResult`], so it cannot gain fields, and has them all packed into `output`.
-//! Nothing outside this module reads or writes that field.
+//! construct a `TestResult`, so it cannot gain fields, and has them all packed into `output`.
+//! The grader reads and writes that field only through the methods of `TestResult`.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use spacetime::failure::Record;
 
-use super::result::TestResult;
-
 /// Separates the parts. It is escaped wherever it occurs in the output.
-const SEPARATOR: char = '\u{1e}';
+pub(super) const SEPARATOR: char = '\u{1e}';
 
 #[derive(Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -26,35 +24,7 @@ pub(crate) struct Details {
     pub(crate) unproven_rules: Vec<String>,
 }
 
-impl TestResult {
-    /// Returns the end of the test's output. This is empty for a test that passed.
-    #[must_use]
-    pub fn printed(&self) -> &str {
-        let joined = self.output.as_deref().unwrap_or_default();
-        joined.split(SEPARATOR).next().unwrap_or_default()
-    }
-
-    pub(crate) fn details(&self) -> Details {
-        split(&self.output)
-    }
-
-    pub(crate) fn update_details(&mut self, update: impl FnOnce(&mut Details)) {
-        let mut details = self.details();
-        update(&mut details);
-        self.output = join(details);
-    }
-
-    /// Changes the record of the test's failure, if it has one.
-    pub(crate) fn update_failure(&mut self, update: impl FnOnce(&mut Record)) {
-        self.update_details(|details| {
-            if let Some(record) = &mut details.failure {
-                update(record);
-            }
-        });
-    }
-}
-
-fn join(parts: Details) -> Option<String> {
+pub(super) fn join(parts: Details) -> Option<String> {
     let mut joined = parts.output.map(|text| text.replace(SEPARATOR, "\\u{1e}"));
     if parts.failure.is_some() || !parts.unproven_rules.is_empty() {
         let json = serde_json::to_string(&parts.failure).expect("a record is JSON");
@@ -67,7 +37,7 @@ fn join(parts: Details) -> Option<String> {
     joined
 }
 
-fn split(joined: &Option<String>) -> Details {
+pub(super) fn split(joined: &Option<String>) -> Details {
     let Some((printed, json)) = joined.as_ref().and_then(|text| text.split_once(SEPARATOR)) else {
         return Details {
             output: joined.clone(),
