@@ -47,7 +47,7 @@ impl Spec {
             spec.name = spec.package.replace('-', "_");
         }
         let mut problems = check::problems(&spec);
-        problems.extend(cap::problem(&spec, text));
+        problems.extend(cap::problem(&spec));
         let named_by = match path.parent() {
             Some(folder) if path.ends_with("spec.json") => folder.file_name(),
             _ => path.file_stem(),

@@ -86,6 +86,7 @@ fn a_short_or_a_complete_spec_can_set_the_cap() {
         (complete, 0),
         (json!({"passing_score": 90, "essential_cap": 55}), 55),
         (json!({"passing_score": 90, "essential_cap": null}), 89),
+        (json!({"passing_score": 90, "tags": ["essential_cap=5"]}), 5),
     ] {
         let spec = apply(spec.to_string()).unwrap();
         assert_eq!(spec.max_points_with_broken_rule(), expected);
@@ -164,10 +165,6 @@ fn no_mistake_is_ignored() {
         (r#"{"essential_cap": 70}"#, "`passing_score` of 70"),
         (r#"{"essential_cap": -1}"#, "a whole number"),
         (r#"{"essential_cap": "50"}"#, "a whole number"),
-        (
-            r#"{"tags": ["essential_cap=5"]}"#,
-            "a tag cannot set the cap",
-        ),
     ] {
         let error = apply(text).unwrap_err();
         assert!(

@@ -3,7 +3,7 @@
 //!
 //! Programs build a [`Spec`] with a struct literal, so it cannot gain a field. In memory, the cap
 //! therefore follows the spec's tags, where every copy of the spec has it. In JSON, it is a field
-//! of its own, except in the workspaces of release 0.5.0, which have it among the tags.
+//! of its own. Release 0.5.0 wrote it among the tags, so that form is still read.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -58,22 +58,17 @@ pub(super) fn serialize<S: Serializer>(tags: &[String], to: S) -> Result<S::Ok, 
 
 pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Vec<String>, D::Error> {
     let mut fields = Fields::deserialize(from)?;
-    let cap = fields.essential_cap.map(|cap| format!("{TAG}{cap}"));
-    fields.tags.extend(cap);
+    if let Some(cap) = fields.essential_cap {
+        fields.tags.retain(|tag| cap_in(tag).is_none());
+        fields.tags.push(format!("{TAG}{cap}"));
+    }
     Ok(fields.tags)
 }
 
-/// Describes what is wrong with the cap of `spec`, which was parsed from `text`.
-pub(super) fn problem(spec: &Spec, text: &str) -> Option<String> {
-    let written: Fields = crate::json::from_str(text).ok()?;
-    if let Some(tag) = written.tags.iter().find(|tag| tag.starts_with(TAG)) {
-        return Some(format!(
-            "has the tag `{tag}`, but a tag cannot set the cap; remove it, and use the field \
-             `essential_cap`"
-        ));
-    }
+/// Describes what is wrong with the spec's cap, if anything.
+pub(super) fn problem(spec: &Spec) -> Option<String> {
     let passing = spec.passing_score;
-    let cap = written.essential_cap.filter(|cap| *cap >= passing)?;
+    let cap = spec.essential_cap().filter(|cap| *cap >= passing)?;
     Some(format!(
         "has an `essential_cap` of {cap}; it must be below the `passing_score` of {passing}, \
          because a submission that breaks an essential rule does not pass"
