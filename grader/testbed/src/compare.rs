@@ -377,15 +377,15 @@ fn compare_boxed<C: Clone + Debug + Send + 'static>(
 
 #[cfg(test)]
 mod tests {
-    use std::panic::catch_unwind;
 
     use proptest::collection::vec;
     use proptest::prelude::{Just, any};
 
     use super::{
         Difference, Side, Step, View, any_reading, compare, lockstep, lockstep_bounds,
-        lockstep_with, panic_message,
+        lockstep_with,
     };
+    use crate::panics::outcome_of;
 
     /// A counter that saturates at `limit`, and hangs when asked to add `hangs_at`.
     struct Counter {
@@ -416,15 +416,9 @@ mod tests {
     }
 
     fn compared(submission: fn() -> Counter) -> Result<(), String> {
-        let result = catch_unwind(|| {
-            compare(
-                "counters",
-                200,
-                || vec(any::<u8>(), 1..20),
-                move |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut submission()),
-            );
-        });
-        result.map_err(|panic| panic_message(&*panic).to_owned())
+        let differs =
+            move |calls: &[u8]| lockstep(calls, &mut Counter::new(u32::MAX), &mut submission());
+        outcome_of(|| compare("counters", 200, || vec(any::<u8>(), 1..20), differs))
     }
 
     #[test]
@@ -442,15 +436,10 @@ mod tests {
 
     #[test]
     fn calls_after_the_first_difference_are_not_shown() {
-        let failure = catch_unwind(|| {
-            compare(
-                "counters",
-                1,
-                || Just(vec![100, 100, 100, 7, 8]),
-                |calls| lockstep(calls, &mut Counter::new(u32::MAX), &mut Counter::new(249)),
-            );
-        });
-        let message = panic_message(&*failure.unwrap_err()).to_owned();
+        let calls = || Just(vec![100, 100, 100, 7, 8]);
+        let differs =
+            |calls: &[u8]| lockstep(calls, &mut Counter::new(u32::MAX), &mut Counter::new(249));
+        let message = outcome_of(|| compare("counters", 1, calls, differs)).unwrap_err();
         let expected = "after these calls:\n  100\n  100\n  100\nvalue\n";
         assert!(message.starts_with(expected), "{message}");
     }
@@ -524,8 +513,7 @@ mod tests {
             let mut reference = Fragile { panics_from: 100 };
             lockstep_bounds(calls, &mut reference, &mut Fragile { panics_from })
         };
-        let result = catch_unwind(|| compare("fragile", 200, || vec(0..100_u8, 1..20), differs));
-        result.map_err(|panic| panic_message(&*panic).to_owned())
+        outcome_of(|| compare("fragile", 200, || vec(0..100_u8, 1..20), differs))
     }
 
     #[test]

@@ -9,6 +9,12 @@ pub(crate) fn panic_message(panic: &(dyn Any + Send)) -> &str {
         .unwrap_or("without a message")
 }
 
+/// Runs `test`, and returns the message of its panic as an error.
+#[cfg(test)]
+pub(crate) fn outcome_of(test: impl FnOnce() + std::panic::UnwindSafe) -> Result<(), String> {
+    std::panic::catch_unwind(test).map_err(|panic| panic_message(&*panic).to_owned())
+}
+
 /// Locks `mutex` even if it is poisoned, so that a second panic does not hide the submission's.
 pub fn lock<T: ?Sized>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)

@@ -81,17 +81,16 @@ pub fn unless_it_panics<C>(
 
 #[cfg(test)]
 mod tests {
-    use std::panic::catch_unwind;
 
     use super::{BrokenRule, unless_it_panics, until_broken};
     use crate::compare::compare;
-    use crate::panics::panic_message;
+    use crate::panics::outcome_of;
     use crate::strategy::vec;
 
     #[test]
     fn a_hang_is_reported_with_the_calls_up_to_the_one_that_hangs() {
         let calls = || proptest::strategy::Just(vec!["grant", "revoke", "compact"]);
-        let failure = catch_unwind(|| {
+        let outcome = outcome_of(|| {
             compare("hangs", 1, calls, |calls| {
                 unless_it_panics(calls, |begin_call| {
                     begin_call(1);
@@ -102,8 +101,7 @@ mod tests {
                 })
             });
         });
-        let failure = failure.unwrap_err();
-        let message = panic_message(&*failure);
+        let message = outcome.unwrap_err();
         let listed = ["grant", "revoke", "compact"].map(|call| message.contains(call));
         assert_eq!(listed, [true, true, false], "{message}");
     }
@@ -112,7 +110,7 @@ mod tests {
     fn a_check_fails_only_if_panics_leave_next_to_nothing_of_it() {
         let panicking_below = |limit: u32| {
             let calls = || vec(0..1_000_u32, 1..=1);
-            catch_unwind(|| {
+            outcome_of(|| {
                 compare("panics", 200, calls, move |calls| {
                     unless_it_panics(calls, |_| {
                         assert!(calls[0] >= limit, "another mistake");
@@ -122,8 +120,7 @@ mod tests {
             })
         };
         assert!(panicking_below(300).is_ok());
-        let failure = panicking_below(1_000).unwrap_err();
-        let message = panic_message(&*failure);
+        let message = panicking_below(1_000).unwrap_err();
         assert!(message.contains("another mistake"), "{message}");
     }
 

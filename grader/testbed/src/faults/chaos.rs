@@ -213,6 +213,7 @@ impl FaultDraws<'_> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
     use std::time::Duration;
 
     use super::Chaos;
@@ -247,33 +248,27 @@ mod tests {
 
     #[test]
     fn every_node_is_struck_and_no_side_is_empty() {
-        let mut crashed = vec![];
-        let mut cut = vec![];
-        let mut sides = vec![];
+        let mut crashed = BTreeSet::new();
+        let mut cut = BTreeSet::new();
+        let mut sides = BTreeSet::new();
         for fault in plan(&all_kinds(300), 2) {
             match fault.kind {
-                FaultKind::Crash(node) => crashed.push(node),
-                FaultKind::Cut(from, to) => cut.push((from, to)),
-                FaultKind::Partition(side) => sides.push(side),
+                FaultKind::Crash(node) => _ = crashed.insert(node),
+                FaultKind::Cut(from, to) => _ = cut.insert((from, to)),
+                FaultKind::Partition(side) => _ = sides.insert(side),
                 FaultKind::Skew(_, by) => assert!((-1_000..=1_000).contains(&by)),
                 FaultKind::Drift(_, by) => assert!((-100_000..=100_000).contains(&by)),
                 FaultKind::Pause(node) => assert!((1..=5).contains(&node)),
                 other => panic!("`Chaos` has no method for {other:?}"),
             }
         }
-        crashed.sort_unstable();
-        crashed.dedup();
-        assert_eq!(crashed, [1, 2, 3, 4, 5]);
-        cut.sort_unstable();
-        cut.dedup();
+        assert_eq!(crashed, [1, 2, 3, 4, 5].into());
         assert_eq!(cut.len(), 20, "every ordered pair of two nodes: {cut:?}");
         assert!(
             cut.iter()
                 .all(|(from, to)| from != to && (1..=5).contains(to))
         );
         assert!(sides.iter().all(|side| (1..=4).contains(&side.len())));
-        sides.sort();
-        sides.dedup();
         assert_eq!(sides.len(), 30, "every subset but nobody and everybody");
     }
 

@@ -244,25 +244,17 @@ mod tests {
 
     #[test]
     fn fates_survive_a_round_trip_through_a_list() {
-        let fates = [
-            Fate {
-                lost: true,
-                ..Fate::default()
-            },
-            Fate {
-                late_us: 7,
-                ..Fate::default()
-            },
-            Fate {
-                late_us: 8,
-                copy_late_us: Some(9),
-                ..Fate::default()
-            },
-            Fate {
-                copy_late_us: Some(0),
-                ..Fate::default()
-            },
-        ];
+        let fate = |lost, late_us, copy_late_us| Fate {
+            lost,
+            late_us,
+            copy_late_us,
+            ..Fate::default()
+        };
+        let lost = fate(true, 0, None);
+        let late = fate(false, 7, None);
+        let late_and_copied = fate(false, 8, Some(9));
+        let copied = fate(false, 0, Some(0));
+        let fates = [lost, late, late_and_copied, copied];
         let say = |nth| Occurrence { text: "hello", nth };
         let faults: Vec<Fault> = (1..)
             .zip(fates)
@@ -278,21 +270,14 @@ mod tests {
         }
         let fault_free = Fate::default();
         assert_eq!(fate_of((4, 3, 1), Some(say(1))), fault_free);
-        assert_eq!(
-            fate_of(
-                (3, 4, 1),
-                Some(Occurrence {
-                    text: "hallo",
-                    nth: 1
-                })
-            ),
-            fault_free
-        );
+        let other_text = Occurrence {
+            text: "hallo",
+            nth: 1,
+        };
+        assert_eq!(fate_of((3, 4, 1), Some(other_text)), fault_free);
         assert_eq!(fate_of((3, 4, 1), None), fault_free);
-        assert!(
-            listed.needs_message_text()
-                && !FaultSource::Listed(FaultList::new(&[])).needs_message_text()
-        );
+        assert!(listed.needs_message_text());
+        assert!(!FaultSource::Listed(FaultList::new(&[])).needs_message_text());
         assert!(!FaultSource::Drawn.needs_message_text());
     }
 

@@ -127,39 +127,17 @@ mod tests {
             .duplication(0.2)
             .stragglers(0.05, ms(100));
         let fates = drawn(lossy, 20_000);
-        let lost = fates.iter().filter(|fate| fate.lost).count();
-        let twice = fates
-            .iter()
-            .filter(|fate| fate.copy_late_us.is_some())
-            .count();
-        let late: Vec<u64> = fates
-            .iter()
-            .map(|f| f.late_us)
-            .filter(|us| *us > 1_000)
-            .collect();
+        let count = |has: fn(&Fate) -> bool| fates.iter().filter(|fate| has(fate)).count();
+        let lost = count(|fate| fate.lost);
+        let twice = count(|fate| fate.copy_late_us.is_some());
+        let late = count(|fate| fate.late_us > 1_000);
         assert!((1_850..2_150).contains(&lost), "{lost} lost");
         assert!((3_450..3_750).contains(&twice), "{twice} duplicated");
-        assert!(
-            (900..1_100).contains(&late.len()),
-            "{} straggled",
-            late.len()
-        );
-        assert!(
-            late.iter()
-                .max()
-                .is_some_and(|us| (99_000..=101_000).contains(us))
-        );
-        assert!(
-            fates
-                .iter()
-                .all(|fate| !fate.lost || fate.copy_late_us.is_none())
-        );
-        assert!(
-            fates
-                .iter()
-                .filter_map(|f| f.copy_late_us)
-                .all(|us| us <= 1_000)
-        );
+        assert!((900..1_100).contains(&late), "{late} straggled");
+        let latest = fates.iter().map(|fate| fate.late_us).max().unwrap();
+        assert!((99_000..=101_000).contains(&latest));
+        assert_eq!(count(|fate| fate.lost && fate.copy_late_us.is_some()), 0);
+        assert_eq!(count(|fate| fate.copy_late_us > Some(1_000)), 0);
     }
 
     #[test]

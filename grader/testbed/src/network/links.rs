@@ -131,13 +131,6 @@ mod tests {
     }
 
     #[test]
-    fn a_one_way_cut_leaves_the_way_back() {
-        let mut links = Links::default();
-        links.cut(&[1], &[2], false, None);
-        assert!(links.is_cut(1, 2) && !links.is_cut(2, 1));
-    }
-
-    #[test]
     fn mending_a_link_leaves_other_cuts_and_partitions() {
         let mut links = Links::default();
         links.cut(&[1], &[2], false, None);

@@ -62,11 +62,6 @@ mod tests {
     use super::derive;
 
     #[test]
-    fn the_same_base_and_name_give_the_same_seed() {
-        assert_eq!(derive("base", "name"), derive("base", "name"));
-    }
-
-    #[test]
     fn another_name_or_another_base_gives_another_seed() {
         assert_ne!(derive("base", "name"), derive("base", "eman"));
         assert_ne!(derive("base", "name"), derive("esab", "name"));

@@ -284,37 +284,28 @@ mod tests {
 
     #[test]
     fn faults_read_as_sentences() {
-        let lost = |cause| {
-            line(
-                1,
-                What::Lost {
-                    to: 3,
-                    sent_at: ms(2),
-                    cause,
-                    message: "Ack".to_string(),
-                },
-            )
+        let lost = |cause| What::Lost {
+            to: 3,
+            sent_at: ms(2),
+            cause,
+            message: "Ack".to_string(),
         };
-        let text = lost(Cause::Network);
-        assert!(
-            text.ends_with("node 1: loses Ack to 3: by the network (sent at 2.000 ms)"),
-            "{text}"
-        );
-        assert!(lost(Cause::Down).contains("the receiver is down"));
-        let cut = |both_ways| {
-            line(
-                0,
-                What::Cut {
-                    from: vec![1, 2],
-                    to: vec![3],
-                    both_ways,
-                },
-            )
+        let cut = |both_ways| What::Cut {
+            from: vec![1, 2],
+            to: vec![3],
+            both_ways,
         };
-        assert!(cut(true).ends_with("[1, 2] are cut off from [3]"));
-        assert!(cut(false).ends_with("[1, 2] cannot reach [3]"));
-        assert!(line(2, What::Started { restarts: 0 }).ends_with("node 2: starts"));
-        assert!(line(2, What::Started { restarts: 2 }).ends_with("node 2: restarts (no. 2)"));
-        assert!(line(2, What::Skewed { by_ms: 5 }).ends_with("jumps by +5 ms"));
+        let assert_ends = |node, what, expected| {
+            let text = line(node, what);
+            assert!(text.ends_with(expected), "expected `{expected}`: {text}");
+        };
+        let by_the_network = "node 1: loses Ack to 3: by the network (sent at 2.000 ms)";
+        assert_ends(1, lost(Cause::Network), by_the_network);
+        assert!(line(1, lost(Cause::Down)).contains("the receiver is down"));
+        assert_ends(0, cut(true), "[1, 2] are cut off from [3]");
+        assert_ends(0, cut(false), "[1, 2] cannot reach [3]");
+        assert_ends(2, What::Started { restarts: 0 }, "node 2: starts");
+        assert_ends(2, What::Started { restarts: 2 }, "node 2: restarts (no. 2)");
+        assert_ends(2, What::Skewed { by_ms: 5 }, "jumps by +5 ms");
     }
 }

@@ -70,13 +70,8 @@ mod tests {
                 caused_by: None,
             });
         }
-        let Trace {
-            events, forgotten, ..
-        } = trace;
-        assert_eq!(
-            (events.len(), events[0].step, forgotten),
-            (MAX_EVENTS, 5, 5)
-        );
+        assert_eq!(trace.events.len(), MAX_EVENTS);
+        assert_eq!((trace.events[0].step, trace.forgotten), (5, 5));
     }
 
     #[test]

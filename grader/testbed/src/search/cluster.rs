@@ -196,7 +196,7 @@ impl<P: Process> Cluster<P> {
                 fault_source: FaultSource::Listed(Default::default()),
                 recorded,
             };
-            World::new(self.nodes, self.factory.clone(), settings)
+            self.world(settings)
         };
         exhaust::run(bounds, &make_world, &prepare)
     }
@@ -225,11 +225,11 @@ impl<P: Process> Cluster<P> {
     /// [`World::timers`].
     #[must_use]
     pub fn steer(&self, seed: u64) -> World<P> {
-        World::new(
-            self.nodes,
-            self.factory.clone(),
-            Settings::drawn(seed, false),
-        )
+        self.world(Settings::drawn(seed, false))
+    }
+
+    pub(crate) fn world(&self, settings: Settings) -> World<P> {
+        World::new(self.nodes, self.factory.clone(), settings)
     }
 
     /// Runs `scenario` from `seed` up to the step that breaks a rule. Returns `None` if the run
@@ -298,32 +298,20 @@ impl<P: Process> Cluster<P> {
             scenario(world)
         };
         let mut rerun = |fault_source, recorded| {
-            self.run(
-                Settings {
-                    seed,
-                    fault_source,
-                    recorded,
-                },
-                &limited,
-            )
+            let settings = Settings {
+                seed,
+                fault_source,
+                recorded,
+            };
+            self.run(settings, &limited)
         };
         Err(Box::new(diagnose(seed, broken, outcome.steps, &mut rerun)))
-    }
-
-    /// Makes one run without shrinking, and returns the rule that it broke.
-    #[cfg(test)]
-    pub(crate) fn run_unshrunk(
-        &self,
-        seed: u64,
-        scenario: impl Fn(&mut World<P>) -> Check,
-    ) -> Option<Broken> {
-        self.run(Settings::drawn(seed, false), &scenario).broken
     }
 
     fn run(&self, settings: Settings, scenario: &dyn Fn(&mut World<P>) -> Check) -> RunOutcome {
         rerun::start_run(&|| encode_run(&settings));
         let guard = PrintSeedOnPanic(settings.seed);
-        let mut world = World::new(self.nodes, self.factory.clone(), settings);
+        let mut world = self.world(settings);
         let result = catch_unwind(AssertUnwindSafe(|| scenario(&mut world)))
             .unwrap_or_else(|panic| world.fail_by_panic(panic));
         let broken = match result {

@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::toys::{Diary, Do, diaries};
+use super::toys::{Diary, Do, diaries, ensure};
 use crate::campaign::{Campaign, Fault, FaultLimits, Injector};
 use crate::{Check, Network, World, ms};
 
@@ -24,10 +24,7 @@ fn release_without_token(faults: &Injector) -> Result<(), String> {
         let is_copied = fault.is_some_and(|it| it.fault == Fault::Duplication);
         copies += u32::from(is_copied && step == "ada releases");
     }
-    match copies {
-        0 => Ok(()),
-        _ => Err("bob has lost his lock".to_owned()),
-    }
+    ensure(copies == 0, "bob has lost his lock")
 }
 
 #[test]
@@ -133,10 +130,7 @@ fn a_long_campaign_goes_beyond_the_short_one() {
     let script = |faults: &Injector| {
         *runs.borrow_mut() += 1;
         faults.at("a step", &[Fault::Loss]);
-        match *runs.borrow() {
-            0..50 => Ok(()),
-            _ => Err("found late".to_owned()),
-        }
+        ensure(*runs.borrow() < 50, "found late")
     };
     let handout = handout("*Loss*");
     let campaign = Campaign::new(&handout).scenario("rare", 10, script);

@@ -123,15 +123,9 @@ fn each_call_of_chaos_draws_different_faults() {
         let chaos = Chaos::new(ms(1_000)).crashes(4);
         w.chaos(&chaos);
         w.chaos(&chaos);
-        let plan: Vec<_> = w
-            .engine
-            .plan
-            .iter()
-            .map(|entry| entry.fault.clone())
-            .collect();
-        let begins = |index: usize| plan[index].begins;
-        assert!((0..4).all(|index| begins(index) != begins(index + 4)));
-        assert!((0..8).all(|index| plan[index].index == index as u32));
+        let fault = |index: usize| &w.engine.plan[index].fault;
+        assert!((0..4).all(|index| fault(index).begins != fault(index + 4).begins));
+        assert!((0..8).all(|index| fault(index).index == index as u32));
         Ok(())
     });
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::{Boot, Cluster, Effects, NodeId, Process, World, ms};
+use crate::{Boot, Check, Cluster, Effects, NodeId, Process, World, ms};
 
 /// What is wrong with a voter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub(super) enum Bug {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Role {
+enum Role {
     Follower,
     Candidate,
     Leader,
@@ -40,18 +40,14 @@ pub(super) struct Disk {
 
 pub(super) struct Voter {
     bug: Bug,
-    pub(super) disk: Disk,
-    pub(super) role: Role,
+    disk: Disk,
+    role: Role,
     votes: BTreeSet<NodeId>,
     copies: usize,
     timers: bool,
 }
 
 impl Voter {
-    pub(super) fn term(&self) -> u64 {
-        self.disk.term
-    }
-
     fn adopt(&mut self, term: u64) {
         if term > self.disk.term {
             self.disk = Disk {
@@ -64,16 +60,13 @@ impl Voter {
 
     /// Stands for election in the next term.
     pub(super) fn stand(&mut self, fx: &mut Effects<Self>) {
-        self.disk = Disk {
-            term: self.disk.term + 1,
-            voted_for: Some(fx.id()),
-        };
+        let term = self.disk.term + 1;
+        self.adopt(term);
+        self.disk.voted_for = Some(fx.id());
         self.role = Role::Candidate;
         self.votes = BTreeSet::from([fx.id()]);
         self.copies = 1;
-        fx.broadcast(Ballot::Ask {
-            term: self.disk.term,
-        });
+        fx.broadcast(Ballot::Ask { term });
     }
 
     fn wait(&mut self, fx: &mut Effects<Self>) {
@@ -179,21 +172,33 @@ fn cluster(nodes: u64, bug: Bug, timers: bool) -> Cluster<Voter> {
     })
 }
 
-/// Checks that no term ever has two leaders, even at different times.
+/// Checks that no term ever has two leaders, even at different times. If one has, it marks the
+/// election of both.
 pub(super) fn one_leader_a_term() -> impl FnMut(&World<Voter>) -> Result<(), String> {
     let mut leaders = BTreeMap::new();
     move |world| {
         for (id, node) in world.nodes().filter(|(_, node)| node.role == Role::Leader) {
-            let first = *leaders.entry(node.term()).or_insert(id);
+            let term = node.disk.term;
+            let (first, elected) = *leaders.entry(term).or_insert((id, world.steps()));
             if first != id {
-                return Err(format!(
-                    "nodes {first} and {id} both led term {}",
-                    node.term()
-                ));
+                world.mark(elected);
+                world.mark(world.steps());
+                return Err(format!("nodes {first} and {id} both led term {term}"));
             }
         }
         Ok(())
     }
+}
+
+/// Prepares an exhaustive search. The leaders' announcements would only make it longer.
+pub(super) fn elections_only(world: &mut World<Voter>) -> Check {
+    world.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
+    world.invariant(RULE, one_leader_a_term());
+    Ok(())
+}
+
+pub(super) fn has_leader(world: &World<Voter>) -> bool {
+    world.nodes().any(|(_, node)| node.role == Role::Leader)
 }
 
 pub(super) const RULE: &str = "at most one leader a term";

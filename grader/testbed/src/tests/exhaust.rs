@@ -4,7 +4,7 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use super::toys::{Diary, Do, diaries, steps};
+use super::toys::{Diary, Do, diaries, ensure, fixed_delay, steps};
 use crate::{Bounds, Check, Coverage, World, ms};
 
 type Scenario = fn(&mut World<Diary>) -> Check;
@@ -12,34 +12,44 @@ type Scenario = fn(&mut World<Diary>) -> Check;
 /// A set of cluster states, each with one string per node.
 type States = BTreeSet<Vec<String>>;
 
-fn state(w: &World<Diary>) -> Vec<String> {
-    w.ids()
-        .map(|id| {
-            w.get(id)
-                .map_or("down".to_string(), |n| format!("{:?}", n.words()))
-        })
-        .collect()
-}
-
-/// Explores a cluster of diaries. Returns the coverage, all visited states and the final states.
-fn states(bounds: Bounds, nodes: u64, prepare: Scenario) -> (Coverage, States, States) {
-    let visited = Rc::new(RefCell::new(States::new()));
-    let end = Rc::new(RefCell::new(States::new()));
+/// Explores a cluster of diaries. Returns the coverage, and what `look` has seen in all visited
+/// states and in the final states.
+fn observe<T: Ord + 'static>(
+    bounds: Bounds,
+    nodes: u64,
+    look: fn(&World<Diary>) -> T,
+    prepare: Scenario,
+) -> (Coverage, BTreeSet<T>, BTreeSet<T>) {
+    let collect = |seen: Rc<RefCell<BTreeSet<T>>>| {
+        move |w: &World<Diary>| {
+            seen.borrow_mut().insert(look(w));
+            Ok(())
+        }
+    };
+    let visited = Rc::default();
+    let end = Rc::default();
     let coverage = diaries(nodes).exhaust(&bounds, |w| {
         prepare(w)?;
-        let visited = visited.clone();
-        let end = end.clone();
-        w.invariant("collect", move |w| {
-            visited.borrow_mut().insert(state(w));
-            Ok(())
-        });
-        w.finally("collect", move |w| {
-            end.borrow_mut().insert(state(w));
-            Ok(())
-        });
+        w.invariant("collect", collect(Rc::clone(&visited)));
+        w.finally("collect", collect(Rc::clone(&end)));
         Ok(())
     });
     (coverage, visited.take(), end.take())
+}
+
+fn states(bounds: Bounds, nodes: u64, prepare: Scenario) -> (Coverage, States, States) {
+    let state = |w: &World<Diary>| {
+        let words = w
+            .ids()
+            .map(|id| w.get(id).map_or(vec!["down"], Diary::words));
+        words.map(|words| words.join(", ")).collect()
+    };
+    observe(bounds, nodes, state, prepare)
+}
+
+/// What the node `id` has written in each of the states.
+fn of_node(id: usize, states: States) -> Vec<String> {
+    states.iter().map(|state| state[id - 1].clone()).collect()
 }
 
 fn two_by_two(w: &mut World<Diary>) -> Check {
@@ -129,48 +139,26 @@ fn timers_of_one_node_keep_their_order_and_their_number_is_bounded() {
     };
     let (coverage, _, end) = states(Bounds::new(), 1, prepare);
     assert_eq!(coverage.schedules, 1);
-    assert_eq!(
-        end,
-        States::from([vec![r#"["start", "early"]"#.to_string()]])
-    );
+    assert_eq!(of_node(1, end), ["start, early"]);
     let (_, _, end) = states(Bounds::new().timers_per_node(2), 1, prepare);
-    assert_eq!(
-        end,
-        States::from([vec![r#"["start", "early", "late"]"#.to_string()]])
-    );
-    assert_eq!(
-        states(Bounds::new().timers_per_node(0), 1, prepare)
-            .0
-            .deepest,
-        0
-    );
+    assert_eq!(of_node(1, end), ["start, early, late"]);
+    let (coverage, _, _) = states(Bounds::new().timers_per_node(0), 1, prepare);
+    assert_eq!(coverage.deepest, 0);
 }
 
 #[test]
 fn drops_copies_and_crashes_are_tried_as_often_as_allowed() {
     let one = |w: &mut World<Diary>| w.input(1, Do::Send(2, "a"));
-    let seconds = |bounds: Bounds| -> Vec<String> {
-        states(bounds, 2, one)
-            .2
-            .into_iter()
-            .map(|state| state[1].clone())
-            .collect()
-    };
-    let start = r#"["start"]"#;
-    let got = r#"["start", "1: a"]"#;
-    let twice = r#"["start", "1: a", "1: a"]"#;
+    let seconds = |bounds| of_node(2, states(bounds, 2, one).2);
+    let start = "start";
+    let got = "start, 1: a";
+    let twice = "start, 1: a, 1: a";
     assert_eq!(seconds(Bounds::new()), [got]);
-    assert_eq!(seconds(Bounds::new().drops(1)), [got, start]);
-    assert_eq!(seconds(Bounds::new().duplicates(1)), [twice, got]);
-    assert_eq!(
-        seconds(Bounds::new().duplicates(2)),
-        [twice, got],
-        "a copy is not copied"
-    );
-    assert_eq!(
-        seconds(Bounds::new().crashes(1)),
-        [got, start, got, start][..2].to_vec()
-    );
+    assert_eq!(seconds(Bounds::new().drops(1)), [start, got]);
+    assert_eq!(seconds(Bounds::new().duplicates(1)), [got, twice]);
+    // A copy is not copied.
+    assert_eq!(seconds(Bounds::new().duplicates(2)), [got, twice]);
+    assert_eq!(seconds(Bounds::new().crashes(1)), [start, got]);
     let (_, visited, _) = states(Bounds::new().crashes(1), 2, one);
     assert!(visited.contains(&vec![start.to_string(), "down".to_string()]));
     assert!(!visited.contains(&vec!["down".to_string(), "down".to_string()]));
@@ -197,7 +185,7 @@ fn cut_held_and_paused_things_do_not_happen() {
         w.cut(1, 2);
         Ok(())
     });
-    assert!(end.iter().all(|state| state[1] == r#"["start"]"#));
+    assert_eq!(of_node(2, end), ["start"]);
 }
 
 #[test]
@@ -221,10 +209,7 @@ fn a_run_before_the_exploration_has_no_faults() {
         w.input(1, Do::Send(2, "after"))
     });
     assert_eq!(coverage.schedules, 1);
-    assert!(
-        end.iter()
-            .all(|state| state[1] == r#"["start", "1: before", "1: after"]"#)
-    );
+    assert_eq!(of_node(2, end), ["start, 1: before, 1: after"]);
 }
 
 #[test]
@@ -249,31 +234,18 @@ fn coverage_that_is_cut_short_is_not_complete() {
 
 #[test]
 fn a_clock_does_not_betray_the_order_of_steps_elsewhere() {
-    let seen = Rc::new(RefCell::new(BTreeSet::new()));
-    let shared = seen.clone();
-    diaries(3).exhaust(&Bounds::new().reduce(false), move |w| {
-        w.network(super::toys::fixed_delay());
+    let lines = |w: &World<Diary>| [1, 2, 3].map(|id| w.node(id).lines.clone());
+    let (_, _, end) = observe(Bounds::new().reduce(false), 3, lines, |w| {
+        w.network(fixed_delay());
         w.input(1, Do::Set("bell", ms(30)))?;
         w.input(1, Do::Send(2, "a"))?;
         w.input_after(ms(7), 3, Do::Send(2, "b"));
-        let shared = shared.clone();
-        w.finally("collect", move |w| {
-            for (id, node) in w.nodes() {
-                shared.borrow_mut().insert((id, node.lines.clone()));
-            }
-            Ok(())
-        });
         Ok(())
     });
-    let seen = seen.borrow();
-    let of = |id: u64| seen.iter().filter(|(node, _)| *node == id).count();
+    let of = |id: usize| BTreeSet::from_iter(end.iter().map(|lines| &lines[id - 1])).len();
     // Node 2 can hear a and b in two orders; 1 and 3 cannot tell any difference.
     assert_eq!((of(1), of(2), of(3)), (1, 2, 1));
-    let bell = seen
-        .iter()
-        .find(|(id, _)| *id == 1)
-        .map(|(_, lines)| lines[1].0);
-    assert_eq!(bell, Some(ms(30)));
+    assert!(end.iter().all(|[first, ..]| first[1].0 == ms(30)));
 }
 
 #[test]
@@ -290,45 +262,25 @@ fn a_rule_for_the_end_is_checked_at_the_end_of_each_schedule() {
         .try_exhaust(&Bounds::new().drops(1), |w| {
             w.input(1, Do::Broadcast("a"))?;
             w.finally("all heard", |w| {
-                match (2..=3).find(|id| !w.node(*id).has("1: a")) {
-                    None => Ok(()),
-                    Some(id) => Err(format!("node {id} heard nothing")),
-                }
+                let have_heard = (2..=3).all(|id| w.node(id).has("1: a"));
+                ensure(have_heard, "a node heard nothing")
             });
             Ok(())
         })
         .expect_err("one loss is enough");
     assert!(failure.message.ends_with("heard nothing"));
-    assert_eq!(
-        steps(&failure).len(),
-        2,
-        "the other message arrives: {failure}"
-    );
+    assert_eq!(steps(&failure), 2, "the other message arrives: {failure}");
 }
 
 #[test]
 fn a_node_never_goes_back_in_time() {
-    let late = Rc::new(RefCell::new(0));
-    let shared = late.clone();
-    diaries(2).exhaust(&Bounds::new(), move |w| {
-        w.network(super::toys::fixed_delay());
+    let times = |w: &World<Diary>| w.node(1).times();
+    let (coverage, _, end) = observe(Bounds::new(), 2, times, |w| {
+        w.network(fixed_delay());
         w.input(1, Do::Set("bell", ms(30)))?;
-        w.input(2, Do::Send(1, "a"))?;
-        let shared = shared.clone();
-        w.finally("time goes on", move |w| {
-            let lines = &w.node(1).lines;
-            *shared.borrow_mut() += usize::from(lines[2] == (ms(30), "2: a".to_string()));
-            if lines.is_sorted_by_key(|(at, _)| *at) {
-                Ok(())
-            } else {
-                Err(format!("{lines:?}"))
-            }
-        });
-        Ok(())
+        w.input(2, Do::Send(1, "a"))
     });
-    assert_eq!(
-        *late.borrow(),
-        1,
-        "a message that comes after the bell comes no earlier"
-    );
+    // The message takes 2 ms, but if it comes after the bell, it comes no earlier.
+    let expected = [[0, 2, 30], [0, 30, 30]].map(|times| times.map(ms).to_vec());
+    assert_eq!((coverage.schedules, end), (2, expected.into()));
 }

@@ -1,7 +1,9 @@
 //! Planted bugs under random faults: found, and shrunk to what they need.
 
-use super::election::{Bug, RULE, Role, Voter, one_leader_a_term, voters, voters_without_timers};
-use super::toys::{Do, diaries};
+use super::election::{
+    Bug, RULE, Voter, has_leader, one_leader_a_term, voters, voters_without_timers,
+};
+use super::toys::{Do, assert_has, count_events, diaries};
 use crate::faults::instance::FaultKind;
 use crate::{
     Boot, Chaos, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What,
@@ -30,9 +32,7 @@ fn a_correct_election_survives_random_faults() {
     let explored = voters(3, Bug::None).explore("planted", 60, |w| {
         run_with_chaos(w)?;
         w.calm()?;
-        w.run_until("a leader at last", ms(20_000), |w| {
-            w.nodes().any(|(_, node)| node.role == Role::Leader)
-        })
+        w.run_until("a leader at last", ms(20_000), has_leader)
     });
     assert_eq!(explored.runs, 60);
     assert!(
@@ -85,23 +85,11 @@ fn found(nodes: u64, bug: Bug) -> Box<Failure> {
     failure
 }
 
-/// Counts the faults of a failure that match a condition, and those that are delays.
-fn count(failure: &Failure, is_expected: fn(&Fault) -> bool) -> (usize, usize) {
-    let expected = failure
-        .faults
-        .iter()
-        .filter(|fault| is_expected(fault))
-        .count();
-    let delays = failure
-        .faults
-        .iter()
-        .filter(|fault| matches!(fault, Fault::Delayed { .. }));
-    assert_eq!(
-        expected + delays.clone().count(),
-        failure.faults.len(),
-        "nothing else: {failure}"
-    );
-    (expected, delays.count())
+/// Counts the delays that a failure needs, and returns its other faults.
+fn delays_and_others(failure: &Failure) -> (usize, Vec<&Fault>) {
+    let is_delay = |fault: &&Fault| matches!(fault, Fault::Delayed { .. });
+    let (delays, others): (Vec<_>, _) = failure.faults.iter().partition(is_delay);
+    (delays.len(), others)
 }
 
 #[test]
@@ -118,43 +106,28 @@ fn a_bug_that_needs_no_fault_is_shrunk_to_none() {
 #[test]
 fn a_bug_that_needs_one_copy_is_shrunk_to_it() {
     let failure = found(5, Bug::CountsCopies);
-    let (copies, delays) = count(&failure, |fault| matches!(fault, Fault::Duplicated { .. }));
-    assert!(copies == 1 && delays <= 3, "{failure}");
-    assert!(
-        failure
-            .schedule
-            .iter()
-            .any(|event| matches!(event.what, What::Duplicated { .. }))
-    );
+    let (delays, others) = delays_and_others(&failure);
+    let is_one_copy = matches!(others[..], [Fault::Duplicated { .. }]);
+    assert!(is_one_copy && delays <= 3, "{failure}");
+    assert!(count_events(&failure, |what| matches!(what, What::Duplicated { .. })) > 0);
 }
 
 #[test]
 fn a_bug_that_needs_one_late_vote_is_shrunk_to_it() {
     let failure = found(3, Bug::CountsOldVotes);
-    let (none, delays) = count(&failure, |_| false);
-    assert!(none == 0 && delays <= 3, "{failure}");
-    let late = |fault: &Fault| matches!(fault, Fault::Delayed { by, .. } if *by > ms(60));
-    assert_eq!(
-        failure.faults.iter().filter(|fault| late(fault)).count(),
-        1,
-        "{failure}"
-    );
+    let (delays, others) = delays_and_others(&failure);
+    assert!(others.is_empty() && delays <= 3, "{failure}");
+    let late = |fault: &&Fault| matches!(fault, Fault::Delayed { by, .. } if *by > ms(60));
+    assert_eq!(failure.faults.iter().filter(late).count(), 1, "{failure}");
 }
 
 #[test]
 fn a_bug_that_needs_one_crash_is_shrunk_to_it() {
     let failure = found(3, Bug::ForgetsItsVote);
-    let (crashes, delays) = count(
-        &failure,
-        |fault| matches!(fault, Fault::Planned(planned) if planned.kind == FaultKind::Crash(3)),
-    );
-    assert!(crashes == 1 && delays <= 2, "{failure}");
-    assert!(
-        failure
-            .schedule
-            .iter()
-            .any(|event| event.what == What::Crashed)
-    );
+    let (delays, others) = delays_and_others(&failure);
+    let is_one_crash = matches!(others[..], [Fault::Planned(it)] if it.kind == FaultKind::Crash(3));
+    assert!(is_one_crash && delays <= 2, "{failure}");
+    assert!(count_events(&failure, |what| *what == What::Crashed) > 0);
 }
 
 /// Sends each number to node 2, which adds it up, and retries until it is acknowledged.
@@ -215,32 +188,12 @@ fn a_bug_that_needs_one_loss_is_shrunk_to_that_very_loss() {
             Ok(())
         })
         .expect_err("an acknowledgement is lost sooner or later");
-    let [
-        Fault::Lost {
-            from: 2,
-            to: 1,
-            message,
-            ..
-        },
-    ] = &failure.faults[..]
-    else {
-        panic!("{failure}")
-    };
-    assert_eq!(message, "Added");
+    assert_eq!(failure.faults.len(), 1, "{failure}");
     let report = format!("{failure:#}");
-    assert!(
-        report.contains("  - Added from 2 to 1 is lost (such message no. "),
-        "{report}"
-    );
-    assert!(
-        report.contains("node 2: loses Added to 1: by the network"),
-        "{report}"
-    );
-    assert!(report.contains("broken: added once each\n"), "{report}");
-    assert!(
-        report.contains("faults that this failure needs (1 of "),
-        "{report}"
-    );
+    assert_has(&report, "  - Added from 2 to 1 is lost (such message no. ");
+    assert_has(&report, "node 2: loses Added to 1: by the network");
+    assert_has(&report, "broken: added once each\n");
+    assert_has(&report, "faults that this failure needs (1 of ");
     assert!(failure.size_before > 1 && failure.reruns > 1);
 }
 
@@ -260,19 +213,10 @@ fn a_bug_that_needs_one_order_is_shrunk_to_one_delay() {
             Ok(())
         })
         .expect_err("some first message is late");
-    let [
-        Fault::Delayed {
-            from: 1,
-            to: 2,
-            message,
-            by,
-            ..
-        },
-    ] = &failure.faults[..]
-    else {
+    let [fault @ Fault::Delayed { by, .. }] = &failure.faults[..] else {
         panic!("{failure}")
     };
-    assert_eq!(message, "\"first\"");
+    assert_has(&fault.to_string(), "\"first\" from 1 to 2 is late by ");
     assert!(*by >= ms(8), "by more than the time between them");
 }
 
@@ -287,11 +231,8 @@ fn a_bug_that_needs_no_fault_at_all_says_so() {
         })
         .expect_err("they do not");
     assert!(failure.faults.is_empty());
-    assert!(
-        failure
-            .to_string()
-            .contains("no fault is needed to cause this failure\n")
-    );
+    let report = failure.to_string();
+    assert_has(&report, "no fault is needed to cause this failure\n");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Tests of the faults that a scenario starts and ends itself.
 
-use super::toys::{Diary, Do, fixed_delay, script};
-use crate::{Check, Network, World, ms};
+use super::toys::{Diary, Do, diaries, fixed_delay, script};
+use crate::{Check, Delivery, Network, World, ms};
 
 /// Has `from` send `message` to `to`, and waits until it must have arrived.
 pub(super) fn send(w: &mut World<Diary>, from: u64, to: u64, message: &'static str) -> Check<bool> {
@@ -180,10 +180,7 @@ fn a_wiped_disk_is_empty() {
 #[test]
 #[should_panic(expected = "node 1 is up")]
 fn a_running_node_cannot_be_wiped() {
-    script(1, |w| {
-        w.wipe(1);
-        Ok(())
-    });
+    diaries(1).steer(1).wipe(1);
 }
 
 #[test]
@@ -235,24 +232,39 @@ fn a_link_has_conditions_of_its_own() {
 
 #[test]
 fn an_ordered_link_never_lets_a_message_overtake() {
-    let order = |in_order: bool| {
-        let sorted = std::rc::Rc::new(std::cell::Cell::new(true));
-        let shared = sorted.clone();
-        script(2, move |w| {
+    // With the seed of `script`, some message overtakes another if it may.
+    for in_order in [true, false] {
+        script(2, |w| {
             w.network(Network::new().delay(ms(1), ms(90)).in_order(in_order));
             for message in ["a", "b", "c", "d", "e", "f", "g", "h"] {
                 w.input(1, Do::Send(2, message))?;
                 w.run_for(ms(1))?;
             }
             w.run_for(ms(100))?;
-            w.expect("all arrived", |w| w.node(2).lines.len() == 9)?;
-            shared.set(w.node(2).words()[1..].is_sorted());
-            Ok(())
+            assert_eq!(w.node(2).words()[1..].is_sorted(), in_order);
+            w.expect("all arrived", |w| w.node(2).lines.len() == 9)
         });
-        sorted.get()
-    };
-    assert!(order(true));
-    assert!(!order(false), "with seed 1 some message overtakes");
+    }
+}
+
+#[test]
+fn a_router_loses_delays_and_repeats_messages_of_a_node_to_itself() {
+    script(1, |w| {
+        w.route(|_, _, message| match *message {
+            "lost" => Delivery::Lost,
+            "late" => Delivery::After(ms(30)),
+            _ => Delivery::Twice(ms(10), ms(50)),
+        });
+        for message in ["lost", "late", "twice"] {
+            w.input(1, Do::Send(1, message))?;
+        }
+        while w.step_until(ms(40))? {}
+        assert_eq!((w.now(), w.node(1).lines.len()), (ms(40), 3));
+        w.run_for(ms(100))?;
+        assert_eq!(w.node(1).words()[1..], ["1: twice", "1: late", "1: twice"]);
+        assert_eq!(w.node(1).times()[1..], [10, 30, 50].map(ms));
+        Ok(())
+    });
 }
 
 #[test]
@@ -312,8 +324,5 @@ fn messages_to_oneself_are_reliable() {
 #[test]
 #[should_panic(expected = "there is no node 4: they are 1..=3")]
 fn a_partition_of_nodes_that_do_not_exist_panics() {
-    script(3, |w| {
-        w.partition(&[1, 2], &[3, 4]);
-        Ok(())
-    });
+    diaries(3).steer(1).partition(&[1, 2], &[3, 4]);
 }

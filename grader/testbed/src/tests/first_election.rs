@@ -1,18 +1,11 @@
 //! Explores every order of the first election, with correct and with faulty voters.
 
-use std::cell::RefCell;
-use std::rc::Rc;
-
-use super::election::{Ballot, Bug, RULE, Role, Voter, one_leader_a_term, voters};
-use super::toys::steps;
-use crate::{Bounds, Cluster, Coverage, Failure, Origin, What};
+use super::election::{Bug, RULE, elections_only, has_leader, one_leader_a_term, voters};
+use super::toys::{assert_has, count_events, ensure, steps};
+use crate::{Bounds, Coverage, Failure, Origin, What};
 
 fn first_election(bug: Bug, bounds: Bounds) -> Result<Coverage, Box<Failure>> {
-    voters(3, bug).try_exhaust(&bounds, |w| {
-        w.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
-        w.invariant(RULE, one_leader_a_term());
-        Ok(())
-    })
+    voters(3, bug).try_exhaust(&bounds, elections_only)
 }
 
 #[test]
@@ -30,9 +23,8 @@ fn voting_twice_is_found_and_shrunk_to_the_shortest_schedule() {
     assert!(failure.message.contains("both led term 1"), "{failure}");
     assert!(failure.size_before >= 6 && failure.reruns > 3, "{failure}");
     // Two timers, two requests to the same voter, two grants.
-    assert_eq!(steps(&failure).len(), 6, "{failure}");
-    let text = failure.to_string();
-    assert!(text.contains("\nshrunk from "), "{text}");
+    assert_eq!(steps(&failure), 6, "{failure}");
+    assert_has(&failure.to_string(), "\nshrunk from ");
 }
 
 #[test]
@@ -47,37 +39,25 @@ fn a_copy_that_is_counted_is_found_only_with_copies() {
         w.partition(&[1], &[2, 4, 5]);
         w.partition(&[2], &[3]);
         w.partition(&[3, 4, 5], &[3, 4, 5]);
-        w.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
         for id in 3..=5 {
             w.call(id, |_, fx| fx.cancel_timer(&()))?;
         }
-        w.invariant(RULE, one_leader_a_term());
-        Ok(())
+        elections_only(w)
     });
     let failure = failure.expect_err("two votes, one of them twice, are not three");
-    let copies = failure
-        .schedule
-        .iter()
-        .filter(|e| matches!(e.what, What::Duplicated { .. }));
-    assert_eq!(copies.count(), 1, "{failure}");
+    let copies = count_events(&failure, |what| matches!(what, What::Duplicated { .. }));
+    assert_eq!(copies, 1, "{failure}");
 }
 
 #[test]
 fn a_forgotten_vote_is_found_only_with_a_crash() {
-    assert!(
-        first_election(Bug::ForgetsItsVote, Bounds::new())
-            .unwrap()
-            .complete
-    );
+    let without = first_election(Bug::ForgetsItsVote, Bounds::new()).unwrap();
+    assert!(without.complete);
     let failure = first_election(Bug::ForgetsItsVote, Bounds::new().crashes(1))
         .expect_err("a crash between two requests");
-    let crashes = failure
-        .schedule
-        .iter()
-        .filter(|event| event.what == What::Crashed)
-        .count();
+    let crashes = count_events(&failure, |what| *what == What::Crashed);
     assert_eq!(crashes, 1, "{failure}");
-    assert_eq!(steps(&failure).len(), 8, "{failure}");
+    assert_eq!(steps(&failure), 8, "{failure}");
 }
 
 #[test]
@@ -88,9 +68,7 @@ fn an_old_vote_that_counts_is_found() {
         // To keep the search short, 1 and 2 only compete for the vote of 3.
         w.partition(&[1], &[2]);
         w.call(3, |_, fx| fx.cancel_timer(&()))?;
-        w.lose_if(|_, _, ballot| matches!(ballot, Ballot::Lead { .. }));
-        w.invariant(RULE, one_leader_a_term());
-        Ok(())
+        elections_only(w)
     });
     let failure = found.expect_err("a vote of term 1 counts in term 2");
     assert!(failure.message.contains("both led term 2"), "{failure}");
@@ -99,8 +77,7 @@ fn an_old_vote_that_counts_is_found() {
 #[test]
 #[should_panic(expected = "broken: at most one leader a term")]
 fn exhaust_panics_with_the_report() {
-    let cluster: Cluster<Voter> = voters(3, Bug::VotesTwice);
-    cluster.exhaust(&Bounds::new(), |w| {
+    voters(3, Bug::VotesTwice).exhaust(&Bounds::new(), |w| {
         w.invariant(RULE, one_leader_a_term());
         Ok(())
     });
@@ -108,18 +85,10 @@ fn exhaust_panics_with_the_report() {
 
 #[test]
 fn leaders_are_elected_in_some_schedules() {
-    let led = Rc::new(RefCell::new(0));
-    let count = led.clone();
-    voters(3, Bug::None).exhaust(&Bounds::new().schedules(300), move |w| {
-        let count = count.clone();
-        w.invariant("count", move |w| {
-            *count.borrow_mut() += w
-                .nodes()
-                .filter(|(_, node)| node.role == Role::Leader)
-                .count();
-            Ok(())
-        });
+    let found = voters(3, Bug::None).try_exhaust(&Bounds::new().schedules(300), |w| {
+        w.invariant("nobody leads", |w| ensure(!has_leader(w), "a node does"));
         Ok(())
     });
-    assert!(*led.borrow() > 0, "or the rule above would be empty");
+    let failure = found.expect_err("or the rule above would be empty");
+    assert_eq!(failure.rule, "nobody leads");
 }

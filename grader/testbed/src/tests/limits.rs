@@ -1,6 +1,6 @@
 //! Runs that would never end.
 
-use super::toys::{Do, script};
+use super::toys::{Do, assert_has, script};
 use crate::{Boot, Cluster, Effects, NodeId, Process, ms};
 
 /// Sets a timer that runs out at once, again and again.
@@ -44,33 +44,19 @@ impl Process for Breeder {
 #[test]
 fn a_process_that_spins_is_stopped() {
     let cluster = Cluster::new(2, |_: Boot<()>| Spinner);
-    let outcome = cluster.run_unshrunk(1, |w| w.run_for(ms(10)));
-    let broken = outcome.expect("it spins");
+    let broken = cluster.steer(1).run_for(ms(10)).expect_err("it spins");
     assert_eq!(broken.rule(), "simulated time must keep advancing");
-    assert!(
-        broken
-            .message()
-            .starts_with("200008 steps ran without any time passing, the last at node ")
-    );
+    let expected = "200008 steps ran without any time passing, the last at node ";
+    assert!(broken.message().starts_with(expected), "{broken}");
 }
 
 #[test]
-fn messages_that_multiply_are_stopped() {
-    let cluster = Cluster::new(2, |_: Boot<()>| Breeder);
-    let outcome = cluster.run_unshrunk(1, |w| w.run_for(ms(10_000)));
-    assert_eq!(
-        outcome.expect("they breed").rule(),
-        "messages must not multiply without bound"
-    );
-}
-
-#[test]
-fn the_report_of_multiplying_messages_shows_their_exchange() {
+fn messages_that_multiply_are_stopped_and_the_report_shows_their_exchange() {
     let cluster = Cluster::new(2, |_: Boot<()>| Breeder);
     let failure = cluster.replay(1, |w| w.run_for(ms(10_000))).unwrap_err();
-    let report = failure.to_string();
+    assert_eq!(failure.rule, "messages must not multiply without bound");
     let expected = "\n    node 1 to node 2: ()\n    node 2 to node 1: ()\n";
-    assert!(report.contains(expected), "{report}");
+    assert_has(&failure.to_string(), expected);
 }
 
 #[derive(Debug, Clone)]
@@ -141,11 +127,8 @@ fn timers_that_are_set_again_and_again_leave_nothing_behind() {
         for _ in 0..50_000 {
             w.input(1, Do::Set("bell", ms(10_000)))?;
         }
-        assert!(
-            w.engine.queue.len() < 6_000,
-            "{} tickets",
-            w.engine.queue.len()
-        );
+        let tickets = w.engine.queue.len();
+        assert!(tickets < 6_000, "{tickets} tickets");
         w.run_for(ms(10_000))?;
         w.expect("both rang once", |w| {
             w.nodes().all(|(_, node)| node.lines.len() == 2)

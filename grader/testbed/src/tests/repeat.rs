@@ -1,11 +1,11 @@
 //! Tests that a run depends only on its seed.
 
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
+use std::collections::BTreeSet;
 
-use super::toys::{Diary, Do, diaries};
+use super::toys::{Diary, Do, all_but_crashes, assert_has, diaries, script};
 use crate::engine::Settings;
-
-use crate::{Boot, Chaos, Check, Cluster, Effects, Event, Network, NodeId, Process, World, ms};
+use crate::{Boot, Check, Cluster, Effects, Network, NodeId, Process, World, ms};
 
 fn lossy(w: &mut World<Diary>) -> Check {
     w.network(
@@ -14,15 +14,7 @@ fn lossy(w: &mut World<Diary>) -> Check {
             .duplication(0.2)
             .stragglers(0.1, ms(90)),
     );
-    w.chaos(
-        &Chaos::new(ms(400))
-            .crashes(2)
-            .partitions(2)
-            .cuts(2)
-            .pauses(2)
-            .skews(2)
-            .drifts(2),
-    );
+    w.chaos(&all_but_crashes(ms(400), 2).crashes(2));
     for _ in 0..40 {
         for id in w.ids() {
             w.input(id, Do::Broadcast("gossip"))?;
@@ -33,32 +25,25 @@ fn lossy(w: &mut World<Diary>) -> Check {
     Ok(())
 }
 
-/// Records a run, and returns all its events.
-fn events(seed: u64, scenario: impl Fn(&mut World<Diary>) -> Check) -> Vec<Event> {
-    let settings = Settings::drawn(seed, true);
-    let factory = |boot: Boot<Vec<String>>| Diary {
-        seed: boot.seed,
-        ..Diary::default()
-    };
-    let mut world = World::new(5, std::rc::Rc::new(factory), settings);
-    scenario(&mut world).unwrap();
-    world.engine.trace.take().unwrap_or_default().events.into()
+fn lossy_run(seed: u64, recorded: bool) -> World<Diary> {
+    let mut world = diaries(5).world(Settings::drawn(seed, recorded));
+    lossy(&mut world).unwrap();
+    world
 }
 
 #[test]
 fn equal_seeds_give_equal_runs_and_others_do_not() {
-    let first = events(5, lossy);
+    let events = |seed| lossy_run(seed, true).engine.trace.unwrap().events;
+    let first = events(5);
     assert!(first.len() > 1_000);
-    assert_eq!(first, events(5, lossy));
-    assert_ne!(first, events(6, lossy));
+    assert_eq!(first, events(5));
+    assert_ne!(first, events(6));
 }
 
 #[test]
 fn recording_changes_nothing() {
     let lines = |recorded| {
-        let settings = Settings::drawn(9, recorded);
-        let mut world = World::new(5, std::rc::Rc::new(|_| Diary::default()), settings);
-        lossy(&mut world).unwrap();
+        let world = lossy_run(9, recorded);
         let lines: Vec<_> = world.nodes().map(|(_, node)| node.lines.clone()).collect();
         (lines, world.steps(), world.total_traffic())
     };
@@ -67,28 +52,21 @@ fn recording_changes_nothing() {
 
 #[test]
 fn every_node_and_boot_has_a_stream_of_its_own() {
-    let seen = RefCell::new(Vec::new());
-    diaries(3)
-        .replay(1, |w| {
-            for id in w.ids() {
-                w.input(id, Do::Draw)?;
-                w.input(id, Do::Draw)?;
-                w.crash(id);
-                seen.borrow_mut()
-                    .extend(w.durable(id).unwrap()[1..].to_vec());
-                w.restart(id)?;
-                w.input(id, Do::Draw)?;
-                seen.borrow_mut().push(w.node(id).words()[1].to_string());
-                seen.borrow_mut().push(w.node(id).seed.to_string());
-            }
-            Ok(())
-        })
-        .unwrap();
-    let mut all = seen.take();
-    assert_eq!(all.len(), 12);
-    all.sort();
-    all.dedup();
-    assert_eq!(all.len(), 12, "no number twice: {all:?}");
+    script(3, |w| {
+        let mut seen = BTreeSet::new();
+        for id in w.ids() {
+            w.input(id, Do::Draw)?;
+            w.input(id, Do::Draw)?;
+            w.crash(id);
+            seen.extend(w.durable(id).unwrap()[1..].to_vec());
+            w.restart(id)?;
+            w.input(id, Do::Draw)?;
+            seen.insert(w.node(id).words()[1].to_string());
+            seen.insert(w.node(id).seed.to_string());
+        }
+        assert_eq!(seen.len(), 12, "no number twice: {seen:?}");
+        Ok(())
+    });
 }
 
 #[test]
@@ -119,21 +97,14 @@ fn the_order_of_sends_to_different_peers_changes_nothing() {
         }
     }
     let run = |backwards| {
-        let heard = RefCell::new(Vec::new());
-        Cluster::new(4, move |_: Boot<()>| Peer {
+        let cluster = Cluster::new(4, move |_: Boot<()>| Peer {
             backwards,
             heard: Vec::new(),
-        })
-        .replay(3, |w| {
-            w.network(Network::new().loss(0.4).delay(ms(1), ms(1)));
-            w.run_for(ms(6))?;
-            heard
-                .borrow_mut()
-                .extend(w.nodes().map(|(_, node)| node.heard.clone()));
-            Ok(())
-        })
-        .unwrap();
-        heard.take()
+        });
+        let mut world = cluster.steer(3);
+        world.network(Network::new().loss(0.4).delay(ms(1), ms(1)));
+        world.run_for(ms(6)).unwrap();
+        [1, 2, 3, 4].map(|id| world.node(id).heard.clone())
     };
     assert!(run(true).iter().all(|heard| heard.len() > 10));
     assert_eq!(run(true), run(false));
@@ -151,12 +122,8 @@ fn a_nondeterministic_process_is_reported() {
         })
         .expect_err("the first run fails");
     assert!(!failure.repeatable);
-    assert!(
-        failure
-            .to_string()
-            .contains("depends on a clock, on global randomness"),
-        "{failure}"
-    );
+    let report = failure.to_string();
+    assert_has(&report, "depends on a clock, on global randomness");
     assert!(failure.schedule.is_empty());
 }
 

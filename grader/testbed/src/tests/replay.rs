@@ -15,12 +15,8 @@ fn answer(arguments: &[&str]) -> (u8, String) {
     replay.add("no coin", voters(3, Bug::None), |_| Ok(()));
     replay.add("a coin", voters(3, Bug::None), unlucky);
     replay.add("the same coin", voters(3, Bug::None), unlucky);
-    replay.answer(
-        &arguments
-            .iter()
-            .map(|it| (*it).to_owned())
-            .collect::<Vec<_>>(),
-    )
+    let arguments: Vec<_> = arguments.iter().map(ToString::to_string).collect();
+    replay.answer(&arguments)
 }
 
 #[test]

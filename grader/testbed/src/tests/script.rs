@@ -1,10 +1,9 @@
 //! Tests of advancing time, submitting inputs and checking expectations.
 
-use std::cell::Cell;
 use std::time::Duration;
 
-use super::toys::{Do, diaries, failing, script};
-use crate::{Check, ms};
+use super::toys::{Diary, Do, diaries, ensure, failing, script};
+use crate::{Check, World, ms};
 
 #[test]
 fn nodes_boot_once_when_the_run_first_advances() {
@@ -74,14 +73,9 @@ fn run_until_stops_at_the_very_step_and_hands_back_what_it_found() {
     script(2, |w| {
         w.input_after(ms(3), 1, Do::Send(2, "a"));
         w.input_after(ms(4), 1, Do::Send(2, "b"));
-        let heard = |line: &'static str| {
-            move |w: &crate::World<_>| {
-                w.nodes()
-                    .find(|(_, node): &(u64, &super::toys::Diary)| node.has(line))
-                    .map(|n| n.0)
-            }
-        };
-        let found = w.run_until("somebody hears a", ms(10), heard("1: a"))?;
+        let found = w.run_until("somebody hears a", ms(10), |w| {
+            w.ids().find(|id| w.node(*id).has("1: a"))
+        })?;
         assert_eq!((found, w.now()), (2, ms(5)));
         w.run_until("at once", ms(0), |_| true)?;
         assert_eq!(w.now(), ms(5));
@@ -145,11 +139,7 @@ fn an_invariant_is_checked_after_every_step_and_keeps_history() {
         w.invariant("at most three steps", move |w| {
             assert!(w.steps() <= seen + 1, "every step is seen");
             seen = w.steps();
-            if seen <= 3 {
-                Ok(())
-            } else {
-                Err(format!("{seen} steps"))
-            }
+            ensure(seen <= 3, format!("{seen} steps"))
         });
         w.input_after(ms(5), 1, Do::Draw);
         w.run_for(ms(10))
@@ -162,32 +152,18 @@ fn an_invariant_is_checked_after_every_step_and_keeps_history() {
 
 #[test]
 fn a_rule_for_the_end_is_checked_at_the_end() {
-    let failure = failing(|w| {
+    let wait_for_the_bell = |w: &mut World<Diary>, time| -> Check {
         w.finally("the bell has rung", |w| {
-            if w.node(1).has("bell") {
-                Ok(())
-            } else {
-                Err(format!("silence until {:?}", w.now()))
-            }
+            let complaint = format!("silence until {:?}", w.now());
+            ensure(w.node(1).has("bell"), complaint)
         });
         w.input(1, Do::Set("bell", ms(50)))?;
-        w.run_for(ms(40))
-    });
-    assert_eq!(
-        (&*failure.rule, &*failure.message),
-        ("the bell has rung", "silence until 40ms")
-    );
-    script(1, |w| {
-        w.finally("the bell has rung", |w| {
-            if w.node(1).has("bell") {
-                Ok(())
-            } else {
-                Err("silence".to_string())
-            }
-        });
-        w.input(1, Do::Set("bell", ms(50)))?;
-        w.run_for(ms(60))
-    });
+        w.run_for(time)
+    };
+    let failure = failing(|w| wait_for_the_bell(w, ms(40)));
+    assert_eq!(failure.rule, "the bell has rung");
+    assert_eq!(failure.message, "silence until 40ms");
+    script(1, |w| wait_for_the_bell(w, ms(60)));
 }
 
 #[test]
@@ -272,23 +248,15 @@ fn step_runs_one_event_and_says_when_nothing_is_left() {
 
 #[test]
 fn the_script_draws_from_a_stream_of_its_own() {
-    let drawn = Cell::new(0);
-    let scenario = |w: &mut crate::World<_>| -> Check {
-        let numbers: Vec<u64> = (0..50).map(|_| w.random_below(10)).collect();
-        assert!(numbers.iter().all(|number| *number < 10));
-        assert!((0..10).all(|number| numbers.contains(&number)));
-        drawn.set(
-            numbers
-                .iter()
-                .fold(0u64, |all, number| all.wrapping_mul(10) + number),
-        );
-        assert_eq!(w.seed(), 77);
-        Ok(())
+    let draw = || {
+        let mut world = diaries(1).steer(77);
+        assert_eq!(world.seed(), 77);
+        [(); 50].map(|()| world.random_below(10))
     };
-    diaries(1).replay(77, scenario).unwrap();
-    let first = drawn.get();
-    diaries(1).replay(77, scenario).unwrap();
-    assert_eq!(first, drawn.get());
+    let numbers = draw();
+    assert!(numbers.iter().all(|number| *number < 10));
+    assert!((0..10).all(|number| numbers.contains(&number)));
+    assert_eq!(numbers, draw());
 }
 
 #[test]
@@ -308,18 +276,13 @@ fn what_a_script_may_look_at() {
 #[test]
 #[should_panic(expected = "node 2 is down")]
 fn looking_into_a_node_that_is_down_panics() {
-    script(2, |w| {
-        w.crash(2);
-        w.node(2).words();
-        Ok(())
-    });
+    let mut world = diaries(2).steer(1);
+    world.crash(2);
+    world.node(2).words();
 }
 
 #[test]
 #[should_panic(expected = "there is no node 4: they are 1..=3")]
 fn naming_a_node_that_does_not_exist_panics() {
-    script(3, |w| {
-        w.crash(4);
-        Ok(())
-    });
+    diaries(3).steer(1).crash(4);
 }

@@ -1,8 +1,8 @@
 //! The report of a failure.
 
-use super::toys::{Do, diaries, failing, script};
+use super::toys::{Do, all_but_crashes, assert_has, count_events, diaries, failing, script};
 use crate::engine::Phase;
-use crate::{Cause, Chaos, Fault, FaultKind, Network, What, ms};
+use crate::{Cause, Fault, FaultKind, Network, PlannedFault, What, ms};
 
 #[test]
 fn the_schedule_lists_events_in_order() {
@@ -13,43 +13,20 @@ fn the_schedule_lists_events_in_order() {
         w.expect("nodes are up", |w| w.is_up(2))?;
         w.expect("pigs fly", |_| false)
     });
-    let recorded: Vec<(u64, u64)> = failure
-        .schedule
-        .iter()
-        .map(|event| (event.step, event.node))
-        .collect();
-    assert_eq!(
-        recorded,
-        [
-            (1, 1),
-            (2, 2),
-            (3, 3),
-            (4, 1),
-            (5, 1),
-            (5, 1),
-            (6, 2),
-            (6, 0),
-            (6, 0)
-        ]
-    );
+    let events = failure.schedule.iter();
+    let (steps, nodes): (Vec<_>, Vec<_>) = events.map(|event| (event.step, event.node)).unzip();
+    assert_eq!(steps, [1, 2, 3, 4, 5, 5, 6, 6, 6]);
+    assert_eq!(nodes, [1, 2, 3, 1, 1, 1, 2, 0, 0]);
     let received = What::Received {
         from: 1,
         sent_at: ms(0),
         message: "\"hello\"".to_string(),
     };
     assert_eq!(failure.schedule[6].what, received);
-    assert_eq!(
-        failure.schedule[5].what,
-        What::Noted {
-            text: "a note".to_string()
-        }
-    );
-    assert_eq!(
-        failure.schedule[7].what,
-        What::Reached {
-            rule: "nodes are up".to_string()
-        }
-    );
+    let text = "a note".to_string();
+    assert_eq!(failure.schedule[5].what, What::Noted { text });
+    let rule = "nodes are up".to_string();
+    assert_eq!(failure.schedule[7].what, What::Reached { rule });
     let text = format!("{failure:#}");
     assert!(
         text.contains("     6.       2.000 ms  node 2: gets \"hello\" from 1 (sent at 0.000 ms)")
@@ -109,10 +86,8 @@ fn every_scripted_fault_is_reported() {
         Err("the end".into())
     });
     let has = |what: What| {
-        assert!(
-            failure.schedule.iter().any(|event| event.what == what),
-            "{what:?}\n{failure}"
-        );
+        let count = count_events(&failure, |event| *event == what);
+        assert!(count > 0, "{what:?}\n{failure}");
     };
     let cut = |from: &[u64], to: &[u64], both_ways| What::Cut {
         from: from.to_vec(),
@@ -145,32 +120,15 @@ fn every_scripted_fault_is_reported() {
     lost(2, Cause::Cut, "x");
     lost(2, Cause::Filter, "y");
     lost(2, Cause::Down, "z");
-    let nowhere = failure.schedule.iter().find(|event| {
-        matches!(
-            event.what,
-            What::Lost {
-                to: 44,
-                cause: Cause::NoSuchNode,
-                ..
-            }
-        )
-    });
-    assert_eq!(nowhere.map(|event| event.node), Some(2));
+    let report = format!("{failure:#}");
+    assert_has(&report, "node 2: loses \"v\" to 44: there is no such node");
 }
 
 #[test]
 fn planned_faults_are_shrunk_and_reported() {
     let failure = diaries(4)
         .try_explore("planned", 20, |w| {
-            w.chaos(
-                &Chaos::new(ms(100))
-                    .crashes(2)
-                    .partitions(2)
-                    .pauses(2)
-                    .cuts(2)
-                    .skews(2)
-                    .drifts(2),
-            );
+            w.chaos(&all_but_crashes(ms(100), 2).crashes(2));
             w.invariant("nobody falls", |w| match w.ids().find(|id| !w.is_up(*id)) {
                 None => Ok(()),
                 Some(id) => Err(format!("node {id} is down")),
@@ -187,64 +145,36 @@ fn planned_faults_are_shrunk_and_reported() {
     assert!(failure.message.contains(&format!("node {node} is down")));
     assert_eq!(failure.size_before, 12);
     let text = failure.to_string();
-    assert!(
-        text.contains(&format!("  - node {node} is down from ")),
-        "{text}"
-    );
+    assert_has(&text, &format!("  - node {node} is down from "));
 }
 
 #[test]
 fn every_kind_of_fault_has_a_description() {
+    use FaultKind::{Cut, Drift, Partition, Pause, Skew};
     script(3, |w| {
-        w.chaos(
-            &Chaos::new(ms(9))
-                .partitions(1)
-                .pauses(1)
-                .cuts(1)
-                .skews(1)
-                .drifts(1),
-        );
+        w.chaos(&all_but_crashes(ms(9), 1));
         w.run_for(ms(9))?;
-        let active = w
-            .engine
-            .plan
-            .iter()
-            .filter(|entry| entry.phase == Phase::Active);
-        assert_eq!(active.count(), 5);
+        let phases: Vec<_> = w.engine.plan.iter().map(|entry| entry.phase).collect();
+        assert_eq!(phases, [Phase::Active; 5]);
         Ok(())
     });
-    let words = |kind| {
-        let begins = ms(1);
-        let ends = ms(2);
-        Fault::Planned(crate::PlannedFault {
+    let assert_reads = |kind, words: &str, suffix: &str| {
+        let fault = Fault::Planned(PlannedFault {
             index: 3,
-            begins,
-            ends,
+            begins: ms(1),
+            ends: ms(2),
             kind,
-        })
-        .to_string()
+        });
+        let expected = format!("{words} from 1.000 ms to 2.000 ms{suffix}");
+        assert_eq!(fault.to_string(), expected);
     };
-    let when = " from 1.000 ms to 2.000 ms";
-    assert_eq!(
-        words(FaultKind::Pause(2)),
-        format!("node 2 is paused{when}")
-    );
-    assert_eq!(
-        words(FaultKind::Cut(1, 2)),
-        format!("1 cannot reach 2{when} (cut 3)")
-    );
-    assert_eq!(
-        words(FaultKind::Skew(1, 5)),
-        format!("the clock of node 1 is off by +5 ms{when}")
-    );
-    assert_eq!(
-        words(FaultKind::Drift(1, -5)),
-        format!("the clock of node 1 drifts by -5 ppm{when}")
-    );
-    assert_eq!(
-        words(FaultKind::Partition(vec![2])),
-        format!("[2] is cut off from the others{when} (cut 3)")
-    );
+    assert_reads(Pause(2), "node 2 is paused", "");
+    assert_reads(Cut(1, 2), "1 cannot reach 2", " (cut 3)");
+    assert_reads(Skew(1, 5), "the clock of node 1 is off by +5 ms", "");
+    assert_reads(Drift(1, -5), "the clock of node 1 drifts by -5 ppm", "");
+    let partition = Partition(vec![2]);
+    assert_reads(partition, "[2] is cut off from the others", " (cut 3)");
+
     let from = 1;
     let to = 2;
     let message = "Ack".to_string();

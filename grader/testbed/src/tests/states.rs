@@ -2,7 +2,8 @@
 
 use std::cell::Cell;
 
-use crate::{Interner, Steps, every_state, try_every_state};
+use super::toys::ensure;
+use crate::{Steps, every_state, try_every_state};
 
 /// The eight-puzzle: 181,440 positions, the two farthest of which take 31 moves.
 #[test]
@@ -133,10 +134,7 @@ fn the_reported_steps_lead_to_the_failing_state() {
     let next = |n: &u64, steps: &mut Steps<u64>| {
         steps.add(n + 1, || "add 1".to_owned());
         steps.add(n * 2, || "double".to_owned());
-        match n {
-            1_000 => Err("found".to_owned()),
-            _ => Ok(()),
-        }
+        ensure(*n != 1_000, "found")
     };
     let counterexample = try_every_state(1, 10_000, next).expect_err("any number can be reached");
     let follow = |n: u64, step: &String| if step == "double" { n * 2 } else { n + 1 };
@@ -168,18 +166,12 @@ fn it_stops_at_its_limit_and_says_so() {
 fn all_states_up_to_the_limit_are_checked() {
     let never = |n: u32| {
         move |at: &u32, steps: &mut Steps<u32>| {
-            if *at == n {
-                Err("there".to_owned())
-            } else {
-                count(at, steps)
-            }
+            ensure(*at != n, "there")?;
+            count(at, steps)
         }
     };
     let counterexample = try_every_state(0, 10, never(9)).expect_err("the tenth state");
-    assert_eq!(
-        counterexample.steps.last().map(String::as_str),
-        Some("to 9")
-    );
+    assert_eq!(counterexample.steps.last().unwrap(), "to 9");
     assert!(try_every_state(0, 10, never(10)).is_ok());
     let counterexample = try_every_state(0, 10, never(0)).expect_err("the start is a state too");
     assert!(counterexample.steps.is_empty());
@@ -201,12 +193,4 @@ fn a_nondeterministic_system_is_detected() {
         counterexample.steps,
         ["(from here on, a second run behaved differently)"]
     );
-}
-
-#[test]
-fn equal_values_get_the_same_id() {
-    let mut sets = Interner::default();
-    let ids = [vec![1], vec![], vec![1], vec![1, 2]].map(|set| sets.id(set));
-    assert_eq!(ids, [0, 1, 0, 2]);
-    assert_eq!(sets.get(2), &[1, 2]);
 }

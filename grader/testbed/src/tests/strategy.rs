@@ -1,11 +1,9 @@
 //! Tests that our strategies draw the same values as proptest's, and shrink them at least as far.
 
-use std::panic::catch_unwind;
-
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use crate::panics::panic_message;
+use crate::panics::outcome_of;
 use crate::strategy::{self, BoxedStrategy, edge};
 use crate::{Difference, compare};
 
@@ -102,8 +100,7 @@ fn failure_of(calls: fn() -> BoxedStrategy<Vec<u64>>, fails: fn(&[u64]) -> bool)
             message: "wrong".to_owned(),
         })
     };
-    let failure = catch_unwind(|| compare("shrinking", 200, calls, differs));
-    panic_message(&*failure.unwrap_err()).to_owned()
+    outcome_of(|| compare("shrinking", 200, calls, differs)).unwrap_err()
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::{
-    Boot, Cause, Check, Cluster, Effects, Failure, Network, NodeId, Process, What, World, ms,
+    Boot, Cause, Chaos, Check, Cluster, Effects, Failure, Network, NodeId, Process, What, World, ms,
 };
 
 /// Logs every event with its local time, and performs the actions that it gets as inputs.
@@ -36,6 +36,10 @@ impl Diary {
     /// The lines without their times.
     pub(super) fn words(&self) -> Vec<&str> {
         self.lines.iter().map(|(_, line)| line.as_str()).collect()
+    }
+
+    pub(super) fn times(&self) -> Vec<Duration> {
+        self.lines.iter().map(|(time, _)| *time).collect()
     }
 
     pub(super) fn has(&self, line: &str) -> bool {
@@ -95,42 +99,51 @@ pub(super) fn fixed_delay() -> Network {
     Network::new().delay(ms(2), ms(2))
 }
 
-/// Runs a scenario on diaries whose messages take 2 ms; it has to succeed.
-pub(super) fn script(nodes: u64, scenario: impl Fn(&mut World<Diary>) -> Check) {
-    let outcome = diaries(nodes).replay(1, |world| {
+/// Plans `count` faults of each kind but crashes.
+pub(super) fn all_but_crashes(within: Duration, count: u32) -> Chaos {
+    let links = Chaos::new(within).partitions(count).cuts(count);
+    links.pauses(count).skews(count).drifts(count)
+}
+
+/// Runs a scenario on diaries whose messages take 2 ms.
+fn run(nodes: u64, scenario: impl Fn(&mut World<Diary>) -> Check) -> Result<(), Box<Failure>> {
+    diaries(nodes).replay(1, |world| {
         world.network(fixed_delay());
         scenario(world)
-    });
-    outcome.unwrap_or_else(|failure| panic!("{failure}"));
+    })
+}
+
+/// Runs a scenario that has to succeed.
+pub(super) fn script(nodes: u64, scenario: impl Fn(&mut World<Diary>) -> Check) {
+    run(nodes, scenario).unwrap();
 }
 
 /// Runs a scenario that has to fail.
 pub(super) fn failing(scenario: impl Fn(&mut World<Diary>) -> Check) -> Box<Failure> {
-    let outcome = diaries(3).replay(1, |world| {
-        world.network(fixed_delay());
-        scenario(world)
-    });
-    outcome.expect_err("the scenario should have failed")
+    run(3, scenario).expect_err("the scenario should have failed")
 }
 
-/// What happened after the nodes had started.
-pub(super) fn steps(failure: &Failure) -> Vec<&What> {
-    let happened = failure
-        .schedule
-        .iter()
-        .map(|event| &event.what)
-        .filter(|what| {
-            matches!(
-                what,
-                What::Received { .. } | What::TimerFired { .. } | What::Crashed
-            ) || matches!(what, What::Started { restarts } if *restarts > 0)
-                || matches!(
-                    what,
-                    What::Lost {
-                        cause: Cause::Network,
-                        ..
-                    }
-                )
-        });
-    happened.collect()
+pub(super) fn count_events(failure: &Failure, matches: impl Fn(&What) -> bool) -> usize {
+    let events = failure.schedule.iter();
+    events.filter(|event| matches(&event.what)).count()
+}
+
+/// Counts what happened after the nodes had started.
+pub(super) fn steps(failure: &Failure) -> usize {
+    count_events(failure, |what| match what {
+        What::Received { .. } | What::TimerFired { .. } | What::Crashed => true,
+        What::Started { restarts } => *restarts > 0,
+        What::Lost { cause, .. } => *cause == Cause::Network,
+        _ => false,
+    })
+}
+
+/// Turns a condition into the result of a rule.
+pub(super) fn ensure(holds: bool, complaint: impl Into<String>) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(complaint.into()) }
+}
+
+#[track_caller]
+pub(super) fn assert_has(text: &str, part: &str) {
+    assert!(text.contains(part), "expected `{part}` in:\n{text}");
 }

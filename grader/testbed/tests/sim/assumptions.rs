@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use testbed::sim::{Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
 
-use crate::register::{Mistake, failure, register};
+use crate::assertions::{failure, passes};
+use crate::register::{Mistake, register};
 use crate::scripted::{answer, sim};
 
 const RUNS: Search = Search::Runs(200);
@@ -73,10 +74,7 @@ fn drifting_by_at_most(ppm: u32) -> Sim<Clock> {
 
 #[test]
 fn skew_reaches_its_bound_and_a_report_names_the_clock() {
-    ahead_by_at_most(ms(7))
-        .clock_skew(ms(7))
-        .search_quietly(RUNS)
-        .unwrap();
+    passes(&ahead_by_at_most(ms(7)).clock_skew(ms(7)), RUNS);
 
     let too_strict = ahead_by_at_most(Duration::from_micros(6_999)).clock_skew(ms(7));
     let faults = failure(&too_strict, RUNS).faults;
@@ -86,25 +84,19 @@ fn skew_reaches_its_bound_and_a_report_names_the_clock() {
 
 #[test]
 fn skew_does_not_change_intervals() {
-    drifting_by_at_most(0)
-        .clock_skew(ms(500))
-        .search_quietly(RUNS)
-        .unwrap();
+    passes(&drifting_by_at_most(0).clock_skew(ms(500)), RUNS);
 }
 
 #[test]
 fn drift_stays_within_its_bound() {
-    drifting_by_at_most(1_000)
-        .clock_drift(1_000)
-        .search_quietly(RUNS)
-        .unwrap();
+    passes(&drifting_by_at_most(1_000).clock_drift(1_000), RUNS);
     failure(&drifting_by_at_most(500).clock_drift(1_000), RUNS);
 }
 
 #[test]
 fn the_summary_says_if_the_nodes_read_clocks_that_agreed() {
     fn clocks_line<S: Service>(sim: Sim<S>) -> Option<String> {
-        let summary = sim.search_quietly(RUNS).unwrap().to_string();
+        let summary = passes(&sim, RUNS).to_string();
         let (_, rest) = summary.split_once("clocks:")?;
         Some(rest.lines().next()?.trim().to_owned())
     }
@@ -135,7 +127,7 @@ fn only_the_spared_node_never_crashes() {
     };
     for search in [RUNS, Search::EveryStep] {
         for sim in [restarting(), restarting().crash_stop(1)] {
-            sim.never_crash(1).search_quietly(search).unwrap();
+            passes(&sim.never_crash(1), search);
         }
         assert_eq!(
             failure(&restarting().never_crash(2), search).rule,
@@ -146,17 +138,15 @@ fn only_the_spared_node_never_crashes() {
 
 #[test]
 fn the_nodes_that_are_not_spared_can_crash_all_at_once() {
-    Sim::new(30, |_| crate::scripted::Node::new(answer))
+    let sim = Sim::new(30, |_| crate::scripted::Node::new(answer))
         .request(|_, _| "get")
         .faults([Fault::Crash])
         .never_crash(1)
         .never_crash(2)
         .sometimes("only the spared nodes are up", |view| {
             view.nodes().map(|(id, _)| id).eq([1, 2])
-        })
-        .seed(1)
-        .search_quietly(Search::Runs(20))
-        .unwrap();
+        });
+    passes(&sim.seed(1), Search::Runs(20));
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use testbed::sim::{Io, NodeId, RequestId, Search, Service, Sim};
 
+use crate::assertions::{assert_has, ensure, passes};
 use crate::scripted::{answer, sim};
 
 /// Sends a request to itself, and then on one round trip for a `get`, or two for a `put`.
@@ -28,15 +29,8 @@ impl Service for Relay {
 
 #[track_caller]
 fn assert_summary_has<S: Service>(sim: Sim<S>, expected: &str) {
-    let summary = sim
-        .seed(1)
-        .search_quietly(Search::Runs(20))
-        .unwrap()
-        .to_string();
-    assert!(
-        summary.contains(expected),
-        "expected `{expected}` in\n{summary}"
-    );
+    let summary = passes(&sim.seed(1), Search::Runs(20));
+    assert_has(&summary.to_string(), &[expected]);
 }
 
 #[test]
@@ -65,16 +59,10 @@ fn a_failure_of_an_extra_run_is_a_warning_whose_seed_replays_it() {
         .faults([])
         .max_requests(40)
         .invariant("no rush", |view| {
-            if view.history().len() == 40 && view.now().as_millis() < 1_300 {
-                return Err("all requests have arrived already".to_owned());
-            }
-            Ok(())
+            let is_rushed = view.history().len() == 40 && view.now().as_millis() < 1_300;
+            ensure(!is_rushed, "all requests have arrived already")
         });
-    let warnings = sim
-        .search_quietly(Search::Runs(1))
-        .unwrap()
-        .warnings()
-        .concat();
+    let warnings = passes(&sim, Search::Runs(1)).warnings().concat();
     let (_, seed) = warnings
         .split_once("(seed 0x")
         .expect("a warning has a seed");

@@ -4,7 +4,9 @@ use std::collections::BTreeSet;
 
 use testbed::sim::{Fault, Io, NodeId, RequestId, Search, Service, Sim, ms, search_in_parallel};
 
-use crate::register::{Mistake, failure, register};
+use crate::assertions::{assert_has, ensure, failure, passes};
+use crate::register::{Mistake, register};
+use crate::scripted::Node;
 
 #[test]
 fn a_correct_register_passes_with_and_without_retries() {
@@ -12,7 +14,7 @@ fn a_correct_register_passes_with_and_without_retries() {
         register(Mistake::None),
         register(Mistake::None).retry_after(ms(100)),
     ] {
-        let explored = sim.search_quietly(Search::Runs(300)).unwrap().explored;
+        let explored = passes(&sim, Search::Runs(300)).explored;
         assert_eq!((explored.runs, explored.undecided), (300, 0));
     }
     register(Mistake::None)
@@ -68,26 +70,13 @@ fn a_retry_without_a_response_is_a_stall() {
 #[test]
 fn a_goal_that_never_comes_true_is_reported_with_its_reason() {
     let sim = register(Mistake::None).eventually("every write is stored", |view| {
-        let stored = view
-            .nodes()
-            .map(|(_, node)| node.writes.len())
-            .sum::<usize>();
-        let missing = view
-            .history()
-            .iter()
-            .filter(|it| it.request.is_some())
-            .count()
-            - stored;
-        (missing == 0)
-            .then_some(())
-            .ok_or(format!("{missing} missing"))
+        let stored: usize = view.nodes().map(|(_, node)| node.writes.len()).sum();
+        let writes = view.history().iter().filter(|it| it.request.is_some());
+        let missing = writes.count() - stored;
+        ensure(missing == 0, format!("{missing} missing"))
     });
     let failure = failure(&sim, Search::Runs(1_000));
-    assert!(
-        failure.message.ends_with("1 missing"),
-        "{}",
-        failure.message
-    );
+    assert!(failure.message.ends_with("1 missing"), "{failure}");
     assert!(!failure.to_string().contains("gets no response"));
 }
 
@@ -97,7 +86,7 @@ fn a_panic_is_reported_as_the_nodes_and_needs_a_restart() {
     let failure = failure(&sim, Search::Runs(1_000));
     assert_eq!(failure.message, "the node panics: restarted");
     assert!(format!("{failure}").contains("node 1 before this step: writes "));
-    sim.crash_stop(3).search_quietly(Search::Runs(200)).unwrap();
+    passes(&sim.crash_stop(3), Search::Runs(200));
 }
 
 #[test]
@@ -107,9 +96,7 @@ fn the_faults_stay_within_the_chosen_model() {
     let sim = sim
         .invariant("one node stops at most", move |view| {
             down.extend((1..=3).filter(|id| view.nodes().all(|(up, _)| up != *id)));
-            (down.len() <= 1)
-                .then_some(())
-                .ok_or(format!("{down:?} have crashed"))
+            ensure(down.len() <= 1, format!("{down:?} have crashed"))
         })
         .invariant("the writes of a node keep their order", |view| {
             let Some((1, server)) = view.last_stepped() else {
@@ -118,41 +105,29 @@ fn the_faults_stay_within_the_chosen_model() {
             let through_2 = view.history().iter().filter(|it| it.node == 2);
             let places =
                 through_2.filter_map(|it| server.writes.iter().position(|value| *value == it.id));
-            places
-                .is_sorted()
-                .then_some(())
-                .ok_or(format!("the order is {:?}", server.writes))
+            let complaint = format!("the order is {:?}", server.writes);
+            ensure(places.is_sorted(), complaint)
         });
-    sim.search_quietly(Search::Runs(300)).unwrap();
-}
-
-/// Answers only every tenth request, and wrongly.
-struct Taciturn;
-
-impl Service for Taciturn {
-    type Message = ();
-    type Timer = ();
-    type Request = u64;
-    type Response = bool;
-    type Record = ();
-
-    fn on_request(&mut self, id: RequestId, _: u64, io: &mut Io<'_, Self>) {
-        if id.is_multiple_of(10) {
-            io.respond(id, false);
-        }
-    }
-
-    fn on_message(&mut self, _: NodeId, (): (), _: &mut Io<'_, Self>) {}
+    passes(&sim, Search::Runs(300));
 }
 
 #[test]
 #[should_panic(expected = "too hard to check for linearizability; lower `max_requests`")]
 fn histories_that_cannot_be_checked_do_not_pass() {
+    // The node answers only every tenth request, and wrongly.
+    let taciturn = |_| {
+        Node::new(|id, _, io| {
+            if id.is_multiple_of(10) {
+                io.respond(id, 0);
+            }
+        })
+    };
     // Each order of the nine unanswered requests leads to a different log.
-    let sim = Sim::new(1, |_| Taciturn).faults([]).request(|_, id| id);
+    let sim = Sim::new(1, taciturn).faults([]);
+    let sim = sim.request(|_, id| id.to_string().leak());
     let sim = sim.linearizable(Vec::new(), |log, request| {
         log.push(*request);
-        true
+        1
     });
     let _ = sim.search(Search::Runs(3));
 }
@@ -196,12 +171,9 @@ fn liveness_allows_for_slow_retries_and_for_a_goal_that_holds_only_between_timer
     let sim = sim
         .retry_after(ms(5_000))
         .eventually("all nodes are idle", |view| {
-            match view.nodes().find(|(_, node)| node.is_busy) {
-                Some((id, _)) => Err(format!("node {id} is busy")),
-                None => Ok(()),
-            }
+            ensure(view.nodes().all(|(_, node)| !node.is_busy), "one is busy")
         });
-    sim.search_quietly(Search::Runs(5)).unwrap();
+    passes(&sim, Search::Runs(5));
 }
 
 #[test]
@@ -212,7 +184,7 @@ fn the_diagram_skips_idle_ticks_even_if_they_fill_a_very_long_run() {
     let mut ticks = 0;
     let sim = sim.invariant("a request is recent", move |view| {
         ticks += view.history().len().min(1);
-        (ticks < 25_000).then_some(()).ok_or(String::new())
+        ensure(ticks < 25_000, "")
     });
     let report = failure(&sim, Search::Runs(50)).to_string();
     assert!(report.contains("at 1: a client: #") && report.contains("\n2 of "));
@@ -225,14 +197,8 @@ fn a_timeline_shows_the_retry_that_was_applied_twice_and_the_legal_response() {
         .faults([Fault::Loss])
         .retry_after(ms(100));
     let report = failure(&sim, Search::Runs(3_000)).to_string();
-    for part in [
-        "  ✗ #",
-        "─┼─",
-        "was retried (┼) at node",
-        "could have returned",
-    ] {
-        assert!(report.contains(part), "expected `{part}` in the report");
-    }
+    assert_has(&report, &["  ✗ #", "─┼─", "was retried (┼) at node"]);
+    assert_has(&report, &["could have returned"]);
 }
 
 #[test]
@@ -250,15 +216,12 @@ fn all_cores_give_the_same_result_as_one() {
 fn a_goal_that_must_stay_true_fails_if_it_flickers() {
     let sim = |is_allowed: fn(&Periodic) -> bool| {
         Sim::new(1, |_| Periodic { is_busy: false }).eventually_always("idle", move |view| {
-            view.nodes()
-                .all(|(_, node)| is_allowed(node))
-                .then_some(())
-                .ok_or("busy".to_owned())
+            ensure(view.nodes().all(|(_, node)| is_allowed(node)), "busy")
         })
     };
     assert_eq!(
         failure(&sim(|node| !node.is_busy), Search::Runs(1)).rule,
         "idle"
     );
-    sim(|_| true).search_quietly(Search::Runs(100)).unwrap();
+    passes(&sim(|_| true), Search::Runs(100));
 }

@@ -1,5 +1,6 @@
 //! Tests `Sim`, and the replay of every kind of search, through their public interfaces.
 
+mod assertions;
 mod assumptions;
 mod cost;
 mod failures;

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use testbed::sim::{Io, NodeId, RequestId, Search, Service, Sim};
 
-use crate::register::{Mistake, failure, register};
+use crate::assertions::{failure, passes};
+use crate::register::{Mistake, register};
 use crate::scripted::{Handler, sim};
 
 const RUNS: Search = Search::Runs(100);
@@ -57,7 +58,7 @@ fn an_abort_is_legal_only_if_it_has_no_effect() {
             response.is_none_or(|response| *response == Ok(*count))
         })
     };
-    counter(false).search_quietly(RUNS).unwrap();
+    passes(&counter(false), RUNS);
 
     let failure = failure(&counter(true), RUNS);
     assert_eq!(failure.requests.len(), 2);
@@ -72,9 +73,8 @@ fn a_server_may_choose_any_id_that_is_unused() {
             id.is_none_or(|id| used.insert(*id))
         })
     };
-    unique_ids(|id, _, io| io.respond(id, 100 * id + io.id()))
-        .search_quietly(RUNS)
-        .unwrap();
+    let unique = unique_ids(|id, _, io| io.respond(id, 100 * id + io.id()));
+    passes(&unique, RUNS);
     let repeating = unique_ids(|id, _, io| io.respond(id, io.id()));
     assert_eq!(failure(&repeating, RUNS).requests.len(), 2);
 }

@@ -4,7 +4,7 @@ use std::process::Command;
 
 use testbed::sim::{Fault, Search, Sim};
 
-use crate::register::failure;
+use crate::assertions::{assert_has, failure};
 use crate::scripted::{Node, answer, sim};
 
 #[test]
@@ -23,36 +23,22 @@ fn a_panic_in_boot_is_shrunk_to_one_crash_in_both_searches() {
 
 #[test]
 fn a_panic_outside_a_step_names_the_code_that_panicked() {
-    let cases = [
-        (Sim::new(1, |_| panic!("oops")), "`boot` of node 1"),
-        (
-            sim(answer).invariant("a", |_| panic!("oops")),
-            "the check of \"a\"",
-        ),
-        (
-            sim(answer).eventually("b", |_| panic!("oops")),
-            "the check of \"b\"",
-        ),
-        (
-            sim(answer).sometimes("c", |_| panic!("oops")),
-            "the check of \"c\"",
-        ),
-        (
-            sim(answer).request(|_, _| panic!("oops")),
-            "the function that makes a request",
-        ),
-        (
-            sim(answer).linearizable(0, |_, _| panic!("oops")),
-            "the model for linearizability",
-        ),
-    ];
-    for (sim, code) in cases {
+    let assert_blames = |sim: Sim<Node>, code: &str| {
         let report = failure(&sim, Search::Runs(100)).to_string();
-        assert_eq!(
-            report.lines().next().unwrap(),
-            format!("{code} panics: oops")
-        );
-    }
+        let expected = format!("{code} panics: oops");
+        assert_eq!(report.lines().next().unwrap(), expected);
+    };
+    assert_blames(Sim::new(1, |_| panic!("oops")), "`boot` of node 1");
+    let invariant = sim(answer).invariant("a", |_| panic!("oops"));
+    assert_blames(invariant, "the check of \"a\"");
+    let goal = sim(answer).eventually("b", |_| panic!("oops"));
+    assert_blames(goal, "the check of \"b\"");
+    let situation = sim(answer).sometimes("c", |_| panic!("oops"));
+    assert_blames(situation, "the check of \"c\"");
+    let request = sim(answer).request(|_, _| panic!("oops"));
+    assert_blames(request, "the function that makes a request");
+    let model = sim(answer).linearizable(0, |_, _| panic!("oops"));
+    assert_blames(model, "the model for linearizability");
 }
 
 /// The watchdog ends its process, so this test starts itself again.
@@ -78,10 +64,6 @@ fn an_endless_loop_names_its_node_and_seed() {
         .unwrap();
     let text = String::from_utf8_lossy(&output.stderr);
     assert_eq!(output.status.code(), Some(1), "{text}");
-    for part in [
-        "`on_request` of node 2 has not returned",
-        "seed 0x123456789a800000",
-    ] {
-        assert!(text.contains(part), "expected `{part}` in {text}");
-    }
+    assert_has(&text, &["`on_request` of node 2 has not returned"]);
+    assert_has(&text, &["seed 0x123456789a800000"]);
 }

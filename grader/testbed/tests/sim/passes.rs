@@ -5,6 +5,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use testbed::Origin;
 use testbed::sim::{Fault, Search, Sim, ms};
 
+use crate::assertions::{assert_has, ensure, passes};
 use crate::register::{Mistake, register};
 use crate::scripted::{Node, answer, sim};
 
@@ -12,21 +13,14 @@ const RUNS: Search = Search::Runs(200);
 
 #[track_caller]
 fn assert_warns(sim: Sim<Node>, expected: &str) {
-    let warnings = sim.search_quietly(RUNS).unwrap().warnings();
-    assert!(
-        warnings.iter().any(|warning| warning.contains(expected)),
-        "expected `{expected}` in {warnings:?}"
-    );
+    assert_has(&passes(&sim, RUNS).warnings().join("\n"), &[expected]);
 }
 
 #[track_caller]
 fn assert_is_empty(sim: Sim<Node>, search: Search, expected: &str) {
     let failure = sim.search(search).unwrap_err();
     assert_eq!(failure.origin, Origin::Search);
-    assert!(
-        failure.to_string().contains(expected),
-        "expected `{expected}` in {failure}"
-    );
+    assert_has(&failure.to_string(), &[expected]);
 }
 
 #[test]
@@ -37,7 +31,7 @@ fn a_summary_counts_requests_faults_histories_and_situations() {
         .faults([])
         .linearizable(0, |_, _| 0)
         .sometimes("a request", |view| !view.history().is_empty());
-    let summary = sim.search_quietly(RUNS).unwrap().to_string();
+    let summary = passes(&sim, RUNS).to_string();
     let expected = [
         "  runs:      200, with 400 steps and 0 delivered messages",
         "  answered:  200 of 200 `get`",
@@ -63,11 +57,7 @@ fn only_the_chosen_kind_of_fault_strikes() {
         ClockJump,
         ClockDrift,
     ] {
-        let summary = sim(answer)
-            .faults([kind])
-            .search_quietly(RUNS)
-            .unwrap()
-            .to_string();
+        let summary = passes(&sim(answer).faults([kind]), RUNS).to_string();
         let line = summary
             .lines()
             .find(|line| line.contains("faults:"))
@@ -86,7 +76,7 @@ fn clusters_of_any_size_and_duration_get_faults() {
             .request(|_, _| "get")
             .duration(duration);
         let sim = sim.sometimes("a crash", move |view| view.nodes().count() < nodes as usize);
-        sim.search_quietly(RUNS).unwrap();
+        passes(&sim, RUNS);
     }
 }
 
@@ -96,10 +86,7 @@ fn a_correct_register_gets_no_warning_even_with_hundreds_of_requests() {
         .retry_after(ms(100))
         .max_requests(300)
         .duration(ms(20_000));
-    assert_eq!(
-        sim.search_quietly(Search::Runs(25)).unwrap().warnings(),
-        [""; 0]
-    );
+    assert_eq!(passes(&sim, Search::Runs(25)).warnings(), [""; 0]);
 }
 
 #[test]
@@ -111,10 +98,7 @@ fn each_key_has_its_own_state() {
         })
     };
     assert_eq!(both_kinds().search(RUNS).unwrap_err().rule, "linearizable");
-    both_kinds()
-        .keyed_by(|request| *request)
-        .search_quietly(RUNS)
-        .unwrap();
+    passes(&both_kinds().keyed_by(|request| *request), RUNS);
 }
 
 #[test]
@@ -177,7 +161,7 @@ fn settings_without_an_effect_get_a_warning() {
 fn some_runs_last_long_enough_for_a_slow_timer_to_undo_a_goal() {
     let sim = sim(|_, _, io| io.set_timer("expiry", ms(8_000))).eventually("fresh", |view| {
         let is_fresh = view.nodes().all(|(_, node)| node.fired.is_empty());
-        is_fresh.then_some(()).ok_or_else(String::new)
+        ensure(is_fresh, "")
     });
     assert_warns(sim, "\"fresh\" came true, but then became false");
 }
@@ -194,7 +178,7 @@ fn late_timers_keep_their_order() {
                 None => Ok(()),
             }
         });
-    sim.search_quietly(Search::Runs(1_000)).unwrap();
+    passes(&sim, Search::Runs(1_000));
 }
 
 #[test]
@@ -206,5 +190,5 @@ fn two_syncs_finish_in_order_and_in_separate_steps() {
     let sim = sim.sometimes("between", |view| {
         view.nodes().any(|(_, node)| node.fired == ["first"])
     });
-    sim.search_quietly(RUNS).unwrap();
+    passes(&sim, RUNS);
 }

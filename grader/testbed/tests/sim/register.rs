@@ -1,7 +1,6 @@
 //! A register that has one server and two proxies, with one mistake at a time.
 
-use testbed::Origin;
-use testbed::sim::{Boot, Failure, Io, NodeId, RequestId, Search, Service, Sim};
+use testbed::sim::{Boot, Io, NodeId, RequestId, Service, Sim};
 
 #[derive(Clone, Copy, PartialEq)]
 pub enum Mistake {
@@ -75,21 +74,4 @@ pub fn register(mistake: Mistake) -> Sim<Node> {
             *value = request.unwrap_or(*value);
             *value
         })
-}
-
-/// Returns the failure that the search finds, after checking that its seed repeats it.
-pub fn failure<S: Service>(sim: &Sim<S>, search: Search) -> Failure {
-    let mut failure = *sim
-        .search(search)
-        .expect_err("the search must find the mistake");
-    println!("{failure}");
-    let Origin::Seed(seed) = failure.origin else {
-        panic!("expected a seed")
-    };
-    let again = *sim
-        .search(Search::Seed(seed))
-        .expect_err("the seed must repeat the failure");
-    failure.runs = Some(1);
-    assert_eq!(again, failure);
-    failure
 }

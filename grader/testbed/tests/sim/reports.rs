@@ -3,7 +3,8 @@
 use testbed::sim::{Boot, Failure, Fault, Io, NodeId, RequestId, Search, Service, Sim, ms};
 use testbed::{FaultKind, What};
 
-use crate::register::{Mistake, failure, register};
+use crate::assertions::{assert_has, ensure, failure};
+use crate::register::{Mistake, register};
 use crate::scripted;
 
 #[derive(Clone, Debug)]
@@ -77,13 +78,6 @@ fn diagram(failure: &Failure) -> String {
     report.split_once("steps are shown").unwrap().0.to_owned()
 }
 
-#[track_caller]
-fn assert_has(text: &str, parts: &[&str]) {
-    for part in parts {
-        assert!(text.contains(part), "expected `{part}` in:\n{text}");
-    }
-}
-
 #[test]
 fn a_delay_of_all_messages_shrinks_to_one_and_its_silent_steps_are_drawn() {
     let failure = late_failure(Fault::Delay, |node| node.has_gone_back);
@@ -148,10 +142,7 @@ fn an_early_crash_is_shortened_and_drawn_with_its_restart() {
 #[test]
 fn a_guarantee_that_breaks_in_a_restart_gets_a_diagram() {
     let sim = register(Mistake::None).invariant("no node restarts", |view| {
-        match view.nodes().find(|(_, node)| node.restarts > 0) {
-            Some((id, _)) => Err(format!("node {id} has")),
-            None => Ok(()),
-        }
+        ensure(view.nodes().all(|(_, node)| node.restarts == 0), "one has")
     });
     let failure = failure(&sim, Search::Runs(100));
     assert_has(
@@ -166,7 +157,7 @@ fn a_clock_that_is_ahead_from_the_start_is_drawn() {
     let sim = sim.faults([]).clock_skew(ms(60_000));
     let sim = sim.invariant("time never goes back", |view| {
         let times = view.history().iter().filter_map(|call| call.response);
-        times.is_sorted().then_some(()).ok_or_else(String::new)
+        ensure(times.is_sorted(), "")
     });
     assert_has(
         &diagram(&failure(&sim, Search::Runs(100))),
@@ -180,7 +171,7 @@ fn a_full_diagram_says_so_and_the_schedule_has_the_rest() {
     let mut heard = std::collections::BTreeSet::new();
     let sim = sim.invariant("few heartbeats arrive", move |view| {
         heard.extend(view.nodes().map(|(_, node)| node.heard));
-        (heard.len() < 50).then_some(()).ok_or_else(String::new)
+        ensure(heard.len() < 50, "")
     });
     let failure = failure(&sim, Search::Runs(1));
     assert_has(&diagram(&failure), &["the diagram is full", "\n80 of "]);
@@ -227,8 +218,7 @@ fn a_report_of_many_long_steps_is_folded_to_a_hundred_lines() {
     };
     // Both guarantees break at the 50th request, so the failure needs all before it.
     let with_long_message = sim().invariant("there are few requests", |view| {
-        let is_few = view.history().len() < 50;
-        is_few.then_some(()).ok_or_else(|| "too many\n".repeat(200))
+        ensure(view.history().len() < 50, "too many\n".repeat(200))
     });
     let with_long_timeline = sim().linearizable(0, |count, _| {
         *count += 1;

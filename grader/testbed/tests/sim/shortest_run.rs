@@ -10,6 +10,8 @@ use testbed::sim::{Io, RequestId, Search, Service, Sim};
 use testbed::strategy::{any, vec};
 use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Step, Steps, ms};
 
+use crate::assertions::assert_has;
+
 const INNER: &str = "IS_THE_FAILING_TEST";
 
 /// Returns the program that runs `test`. In the inner process it runs that, and does not return.
@@ -96,14 +98,8 @@ fn a_comparison_that_hangs_ends_with_the_call_that_does_not_return() {
         "{rerun:#?}"
     );
     let prints = prints(&rerun);
-    let number: u8 = prints
-        .last()
-        .unwrap()
-        .rsplit(' ')
-        .next()
-        .unwrap()
-        .parse()
-        .unwrap();
+    let (_, number) = prints.last().unwrap().rsplit_once(' ').unwrap();
+    let number: u8 = number.parse().unwrap();
     assert!(
         number >= 200 && prints.len() < 9,
         "expected one list of calls: {prints:?}"
@@ -175,11 +171,7 @@ fn a_cluster_makes_only_the_shrunk_run_in_which_a_node_panics() {
         "1 from 1 to 2 is lost",
         "brings this run back",
     ];
-    assert!(
-        parts.iter().all(|part| rerun.result.contains(part)),
-        "{}",
-        rerun.result
-    );
+    assert_has(&rerun.result, &parts);
 }
 
 #[test]
