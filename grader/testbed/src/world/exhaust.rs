@@ -1,7 +1,7 @@
 //! The methods with which an exhaustive exploration controls a world.
 
-use super::World;
 use super::host::Pending;
+use super::{Envelope, World};
 use crate::engine::queue::Ticket;
 use crate::network::cause::Cause;
 use crate::process::{NodeId, Process};
@@ -23,29 +23,18 @@ impl<P: Process> World<P> {
 
     /// Duplicates the message of `ticket`, and returns the copy's ticket without queueing it.
     pub(crate) fn duplicate_message(&mut self, ticket: &Ticket) -> Option<Ticket> {
-        let Pending::Message {
-            message,
-            sent_at,
-            sent_in,
-        } = self.slab.get(ticket.slot, ticket.tag)?
-        else {
+        let Pending::Message(original) = self.slab.get(ticket.slot, ticket.tag)? else {
             return None;
         };
-        let message = message.clone();
-        let sent_at = *sent_at;
-        let sent_in = *sent_in;
-        let from = ticket.tag.from();
-        self.engine.ledger.traffic_mut(from).duplicated += 1;
-        self.record_duplicate(from, ticket.tag.node(), &message);
         let tag = ticket.tag.copy();
-        let slot = self.slab.put(
+        let copy = Envelope {
             tag,
-            Pending::Message {
-                message,
-                sent_at,
-                sent_in,
-            },
-        );
+            ..original.clone()
+        };
+        let (from, to) = copy.link();
+        self.engine.ledger.traffic_mut(from).duplicated += 1;
+        self.record_duplicate(from, to, &copy.message);
+        let slot = self.slab.put(tag, Pending::Message(copy));
         Some(Ticket {
             tag,
             slot,
@@ -55,17 +44,11 @@ impl<P: Process> World<P> {
 
     /// Makes a step that loses the message of `ticket`.
     pub(crate) fn drop_message(&mut self, ticket: Ticket) -> Check {
-        let Some(Pending::Message {
-            message, sent_at, ..
-        }) = self.slab.take(ticket.slot, ticket.tag)
-        else {
+        let Some(Pending::Message(envelope)) = self.slab.take(ticket.slot, ticket.tag) else {
             return Ok(());
         };
-        let from = ticket.tag.from();
-        let to = ticket.tag.node();
-        self.begin_step(Some(to), ticket.at)?;
-        self.engine.lose(from, Cause::Network);
-        self.record_loss(from, to, &message, sent_at, Cause::Network);
+        self.begin_step(Some(ticket.tag.node()), ticket.at)?;
+        self.lose_in_flight(&envelope, Cause::Network);
         self.check_rules()
     }
 

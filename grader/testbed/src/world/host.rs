@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::{Factory, World};
+use super::{Envelope, Factory, World};
 use crate::engine::queue::Tag;
 use crate::process::{Boot, NodeId, Process};
 use crate::random::draws::{Draws, Purpose};
@@ -11,12 +11,7 @@ use crate::time::{Time, micros};
 
 /// The payload of a pending event.
 pub(super) enum Pending<P: Process> {
-    Message {
-        message: P::Message,
-        sent_at: Time,
-        /// The step that sent the message.
-        sent_in: u64,
-    },
+    Message(Envelope<P::Message>),
     Timer {
         timer: P::Timer,
         /// The step that set the timer.
@@ -103,16 +98,13 @@ impl<P: Process> World<P> {
 
     pub(super) fn schedule_timer(&mut self, id: NodeId, timer: P::Timer, set_at: Time, due: Time) {
         let tag = self.engine.next_local_tag(id);
-        let slot = self.schedule(
-            tag,
+        let pending = Pending::Timer {
+            timer: timer.clone(),
+            set_in: self.engine.steps,
+            set_at,
             due,
-            Pending::Timer {
-                timer: timer.clone(),
-                set_in: self.engine.steps,
-                set_at,
-                due,
-            },
-        );
+        };
+        let slot = self.schedule(tag, due, pending);
         if let Some((tag, slot)) = self.host_mut(id).timers.insert(timer, (tag, slot)) {
             self.slab.take(slot, tag);
         }

@@ -166,7 +166,7 @@ impl<P: Process> World<P> {
         let node = ticket.tag.node();
 
         // If a fault held the message back, the report says so before it arrives.
-        if let Pending::Message { message, .. } = &pending
+        if let Pending::Message(Envelope { message, .. }) = &pending
             && self.engine.is_recorded()
             && self.engine.past_cuts.contains(&ticket.tag)
         {
@@ -180,11 +180,7 @@ impl<P: Process> World<P> {
 
         self.begin_step((node != NO_NODE).then_some(node), ticket.at)?;
         match pending {
-            Pending::Message {
-                message,
-                sent_at,
-                sent_in,
-            } => self.arrive(ticket.tag, message, sent_at, sent_in),
+            Pending::Message(envelope) => self.arrive(envelope),
             Pending::Timer { timer, set_in, .. } => self.fire(node, timer, set_in),
             Pending::Input(input) => self.deliver_input(node, input),
             Pending::FaultBegins(index) => self.begin_planned(index),
@@ -202,37 +198,33 @@ impl<P: Process> World<P> {
             .or_else(|broken| self.fail(broken))
     }
 
-    fn arrive(&mut self, tag: Tag, message: P::Message, sent_at: Time, sent_in: u64) {
-        let from = tag.from();
-        let to = tag.node();
-        let is_cut = from != to
-            && self.engine.links.is_cut(from, to)
-            && !self.engine.past_cuts.contains(&tag);
-        let cause = if !self.is_up(to) {
-            Some(Cause::Down)
-        } else if is_cut {
-            Some(Cause::Cut)
-        } else {
-            None
-        };
-        if let Some(cause) = cause {
-            self.engine.lose(from, cause);
-            self.record_loss(from, to, &message, sent_at, cause);
-            return;
+    fn arrive(&mut self, envelope: Envelope<P::Message>) {
+        let (from, to) = envelope.link();
+        if !self.is_up(to) {
+            return self.lose_in_flight(&envelope, Cause::Down);
+        }
+        let is_cut = from != to && self.engine.links.is_cut(from, to);
+        if is_cut && !self.engine.past_cuts.contains(&envelope.tag) {
+            return self.lose_in_flight(&envelope, Cause::Cut);
         }
 
         self.engine.ledger.traffic_mut(to).delivered += 1;
         if self.engine.is_recorded() {
-            let sent_at = sent_at.since_start();
-            let message = format!("{message:?}");
             let what = What::Received {
                 from,
-                sent_at,
-                message,
+                sent_at: envelope.sent_at.since_start(),
+                message: format!("{:?}", envelope.message),
             };
-            self.engine.record_with_cause(to, what, Some(sent_in));
+            self.engine
+                .record_with_cause(to, what, Some(envelope.sent_in));
         }
-        self.receive(from, to, message);
+        self.receive(from, to, envelope.message);
+    }
+
+    fn lose_in_flight(&mut self, envelope: &Envelope<P::Message>, cause: Cause) {
+        let (from, to) = envelope.link();
+        self.engine.lose(from, cause);
+        self.record_loss(from, to, &envelope.message, envelope.sent_at, cause);
     }
 
     fn fire(&mut self, node: NodeId, timer: P::Timer, set_in: u64) {
@@ -252,12 +244,8 @@ impl<P: Process> World<P> {
             return;
         }
         if self.engine.is_recorded() {
-            self.engine.record(
-                node,
-                What::Input {
-                    input: format!("{input:?}"),
-                },
-            );
+            let input = format!("{input:?}");
+            self.engine.record(node, What::Input { input });
         }
         self.act(node, |process, fx| process.on_input(input, fx));
     }
@@ -341,12 +329,13 @@ impl<P: Process> World<P> {
     }
 
     fn schedule_message(&mut self, tag: Tag, at: Time, message: P::Message) {
-        let pending = Pending::Message {
+        let envelope = Envelope {
             message,
+            tag,
             sent_at: self.engine.now,
             sent_in: self.engine.steps,
         };
-        self.schedule(tag, at, pending);
+        self.schedule(tag, at, Pending::Message(envelope));
     }
 
     fn schedule(&mut self, tag: Tag, at: Time, pending: Pending<P>) -> u32 {
@@ -371,29 +360,20 @@ impl<P: Process> World<P> {
         cause: Cause,
     ) {
         if self.engine.is_recorded() {
-            let sent_at = sent_at.since_start();
-            let message = format!("{message:?}");
-            self.engine.record(
-                from,
-                What::Lost {
-                    to,
-                    sent_at,
-                    cause,
-                    message,
-                },
-            );
+            let what = What::Lost {
+                to,
+                sent_at: sent_at.since_start(),
+                cause,
+                message: format!("{message:?}"),
+            };
+            self.engine.record(from, what);
         }
     }
 
     fn record_duplicate(&mut self, from: NodeId, to: NodeId, message: &P::Message) {
         if self.engine.is_recorded() {
-            self.engine.record(
-                from,
-                What::Duplicated {
-                    to,
-                    message: format!("{message:?}"),
-                },
-            );
+            let message = format!("{message:?}");
+            self.engine.record(from, What::Duplicated { to, message });
         }
     }
 }

@@ -7,8 +7,8 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use spacetime::failure::{Kind, Record};
 
-use super::World;
 use super::host::Pending;
+use super::{Envelope, World};
 use crate::process::{Effect, NodeId, Process};
 use crate::report::exchange::{Exchange, Sample, Shape};
 use crate::report::failure::{Broken, Check};
@@ -138,7 +138,7 @@ impl<P: Process> World<P> {
         let latest = self.sampler.sample.as_ref().and_then(Sample::exchange);
         let exchange = latest.or_else(|| self.sampler.exchange.clone())?;
         let is_in_flight = self.slab.iter().any(|(_, tag, pending)| match pending {
-            Pending::Message { message, .. } => {
+            Pending::Message(Envelope { message, .. }) => {
                 exchange.contains(&Shape::new(tag.from(), tag.node(), &format!("{message:?}")))
             }
             _ => false,

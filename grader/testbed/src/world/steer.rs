@@ -17,9 +17,10 @@ use crate::time::{Time, micros};
 pub struct Envelope<M> {
     /// What the sender passed to [`Effects::send`](crate::Effects::send).
     pub message: M,
-    tag: Tag,
-    sent_at: Time,
-    sent_in: u64,
+    pub(super) tag: Tag,
+    pub(super) sent_at: Time,
+    /// The step that sent the message.
+    pub(super) sent_in: u64,
 }
 
 impl<M> Envelope<M> {
@@ -42,22 +43,12 @@ impl<P: Process> World<P> {
         let messages = self
             .slab
             .iter()
-            .filter(|(.., pending)| matches!(pending, Pending::Message { .. }));
+            .filter(|(.., pending)| matches!(pending, Pending::Message(_)));
         let places: Vec<(u32, Tag)> = messages.map(|(slot, tag, _)| (slot, tag)).collect();
         let mut taken = Vec::new();
         for (slot, tag) in places {
-            if let Some(Pending::Message {
-                message,
-                sent_at,
-                sent_in,
-            }) = self.slab.take(slot, tag)
-            {
-                taken.push(Envelope {
-                    message,
-                    tag,
-                    sent_at,
-                    sent_in,
-                });
+            if let Some(Pending::Message(envelope)) = self.slab.take(slot, tag) {
+                taken.push(envelope);
             }
         }
         taken.sort_by_key(|envelope| (envelope.sent_in, envelope.tag));
@@ -70,12 +61,7 @@ impl<P: Process> World<P> {
         self.sampler.is_steered = true;
         self.advance_sampler()?;
         self.begin_step(Some(envelope.tag.node()), self.engine.now)?;
-        self.arrive(
-            envelope.tag,
-            envelope.message.clone(),
-            envelope.sent_at,
-            envelope.sent_in,
-        );
+        self.arrive(envelope.clone());
         self.check_rules()
     }
 
