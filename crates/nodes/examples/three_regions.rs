@@ -83,14 +83,9 @@ pub(crate) mod demo {
             let mut homes = Vec::new();
             for &id in &orders {
                 let order = regions.look(0, id).await.unwrap_or_default();
-                homes.extend(
-                    order["homes"]
-                        .as_array()
-                        .cloned()
-                        .unwrap_or_default()
-                        .into_iter()
-                        .map(|home| (id, home.as_u64())),
-                );
+                for home in order["homes"].as_array().into_iter().flatten() {
+                    homes.push((id, home.as_u64()));
+                }
             }
             homes
         };

@@ -21,7 +21,7 @@ use tokio::time::{Duration, sleep};
 struct Arguments {
     /// What goes wrong every 10 s.
     #[arg(long, value_enum, default_value = "leader_crash")]
-    scenario: Choice,
+    scenario: Scenario,
     /// For how long, such as 20s or 5m. A run of less than 10s has no fault, and cannot pass.
     #[arg(long, default_value = "300s", value_parser = duration)]
     duration: Duration,
@@ -46,34 +46,6 @@ struct Arguments {
 /// With this first argument, the program runs as a node, so that no other binary has to be built.
 #[cfg(unix)]
 const NODE: &str = "raft_node";
-
-#[cfg(unix)]
-#[derive(Clone, Copy, clap::ValueEnum)]
-#[value(rename_all = "snake_case")]
-enum Choice {
-    LeaderCrash,
-    FollowerCrash,
-    StartCrash,
-    NetworkPartition,
-    MajorityLoss,
-    LeaderPause,
-    DiskFull,
-}
-
-#[cfg(unix)]
-impl From<Choice> for Scenario {
-    fn from(choice: Choice) -> Self {
-        match choice {
-            Choice::LeaderCrash => Self::LeaderCrash,
-            Choice::FollowerCrash => Self::FollowerCrash,
-            Choice::StartCrash => Self::StartCrash,
-            Choice::NetworkPartition => Self::NetworkPartition,
-            Choice::MajorityLoss => Self::MajorityLoss,
-            Choice::LeaderPause => Self::LeaderPause,
-            Choice::DiskFull => Self::DiskFull,
-        }
-    }
-}
 
 #[cfg(unix)]
 fn duration(text: &str) -> Result<Duration, String> {
@@ -129,7 +101,8 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
         .iter()
         .map(|it| port(it))
         .collect::<Result<_, _>>()?;
-    let executable = std::env::current_exe().map_err(|error| error.to_string())?;
+    let describe = |error: std::io::Error| error.to_string();
+    let executable = std::env::current_exe().map_err(describe)?;
     let executable = executable.display().to_string();
     let launch = match arguments.program {
         Some(program) if program.exists() => Launch::raft_node(&[&program.display().to_string()]),
@@ -137,8 +110,7 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
         None => Launch::raft_node(&[&executable, NODE]),
     };
 
-    let folder = tempfile::tempdir().map_err(|error| error.to_string())?;
-    let describe = |error: std::io::Error| error.to_string();
+    let folder = tempfile::tempdir().map_err(describe)?;
     let mut cluster = Cluster::start(launch, folder.path(), &ports, Limits::default())
         .await
         .map_err(describe)?;
@@ -156,15 +128,7 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
     load.expect_no_other_products();
     // Wait for the first election, so that it does not count as an interruption.
     for _ in 0..100 {
-        let (status, _) = load
-            .ask(
-                0,
-                http::Method::GET,
-                "/api/products?consistency=strong",
-                None,
-                &serde_json::Value::Null,
-            )
-            .await;
+        let (status, _) = load.get(0, "/api/products?consistency=strong").await;
         if status == 200 {
             break;
         }
@@ -172,13 +136,8 @@ async fn run(arguments: Arguments) -> Result<ExitCode, String> {
     }
 
     let clients = Clients::start(&load, arguments.load_test_concurrent, arguments.seed);
-    let outages = nodes::chaos::run(
-        arguments.scenario.into(),
-        &mut cluster,
-        &load,
-        arguments.duration,
-    )
-    .await;
+    let scenario = arguments.scenario;
+    let outages = nodes::chaos::run(scenario, &mut cluster, &load, arguments.duration).await;
     clients.stop().await;
 
     let judgement = Judgement::of(&load, &outages.map_err(describe)?).await;

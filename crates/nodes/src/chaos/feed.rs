@@ -58,18 +58,12 @@ impl Feed {
     /// Whether a node has an order.
     pub async fn has(&self, node: usize, id: u64) -> bool {
         let path = format!("/collections/orders/{id}");
-        let asked = self
-            .client
-            .ask(node, Method::GET, &path, None, &Value::Null);
-        asked.await.0 == 200
+        self.client.get(node, &path).await.0 == 200
     }
 
     /// Returns a node's response to `/health`.
     pub async fn health(&self, node: usize) -> Value {
-        let asked = self
-            .client
-            .ask(node, Method::GET, "/health", None, &Value::Null);
-        asked.await.1
+        self.client.get(node, "/health").await.1
     }
 
     /// Returns a node's metrics in the Prometheus text format.

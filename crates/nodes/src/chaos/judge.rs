@@ -7,9 +7,7 @@ use std::fmt;
 
 use chaos_framework::{LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
 use futures_util::future::join_all;
-use http::Method;
 use serde::Deserialize;
-use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep};
 use uuid::Uuid;
 
@@ -252,7 +250,7 @@ async fn compare_lists(load: &Load) -> Result<usize, ListError> {
     ] {
         for node in 0..load.nodes() {
             let asked = Instant::now();
-            let (status, list) = load.ask(node, Method::GET, path, None, &Value::Null).await;
+            let (status, list) = load.get(node, path).await;
             let read = format!("GET {path} at node {}", node + 1);
             products = match (status, Vec::<Product>::deserialize(&list)) {
                 (200, Ok(products)) => products,

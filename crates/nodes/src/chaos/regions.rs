@@ -33,13 +33,8 @@ impl Regions {
     /// Fails if a process cannot be started.
     pub async fn start(command: &[&str], folder: &Path) -> io::Result<Self> {
         let launch = Launch::order_node(command, &REGIONS);
-        let cluster = Cluster::start(
-            launch,
-            folder,
-            &free_ports(REGIONS.len())?,
-            Limits::default(),
-        )
-        .await?;
+        let ports = free_ports(REGIONS.len())?;
+        let cluster = Cluster::start(launch, folder, &ports, Limits::default()).await?;
         for (one, region) in REGIONS.iter().enumerate() {
             for (other, another) in REGIONS.iter().enumerate().skip(one) {
                 let millis = match (*region, *another) {
@@ -84,8 +79,7 @@ impl Regions {
 
     /// Reads an order at a node. Returns `None` if the read fails.
     pub async fn look(&self, node: usize, id: u64) -> Option<Value> {
-        let path = format!("/orders/{id}");
-        let (status, order) = self.ask(node, Method::GET, &path, &Value::Null).await;
+        let (status, order) = self.client.get(node, &format!("/orders/{id}")).await;
         (status == 200).then_some(order)
     }
 
@@ -106,11 +100,8 @@ impl Regions {
         loop {
             // On a busy machine some reads of every large batch time out, so repeat only those.
             let read = |id| async move { self.look(node, id).await.is_none().then_some(id) };
-            missing = join_all(missing.into_iter().map(read))
-                .await
-                .into_iter()
-                .flatten()
-                .collect();
+            let reads = join_all(missing.into_iter().map(read)).await;
+            missing = reads.into_iter().flatten().collect();
             let found = orders.len() - missing.len();
             if missing.is_empty() {
                 return Ok(start.elapsed());

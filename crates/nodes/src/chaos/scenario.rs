@@ -3,8 +3,6 @@
 use std::io;
 use std::sync::Arc;
 
-use http::Method;
-use serde_json::Value;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
 use super::client::Load;
@@ -19,7 +17,8 @@ const STARTS: u32 = 10;
 const START_STEP: Duration = Duration::from_millis(3);
 
 /// The fault that is injected every 10 s.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+#[value(rename_all = "snake_case")]
 pub enum Scenario {
     /// The leader is killed, and comes back after 3 s.
     LeaderCrash,
@@ -97,9 +96,7 @@ impl Runner<'_> {
     async fn leader(&self) -> Option<(u64, usize)> {
         let mut latest = None;
         for node in (0..self.cluster.size()).filter(|&node| self.cluster.runs(node)) {
-            let asked = self
-                .load
-                .ask(node, Method::GET, "/raft/metrics", None, &Value::Null);
+            let asked = self.load.get(node, "/raft/metrics");
             let Ok((200, metrics)) = timeout(POLL_INTERVAL, asked).await else {
                 continue;
             };

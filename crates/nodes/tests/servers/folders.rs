@@ -77,13 +77,7 @@ async fn another_number_of_nodes_is_refused() {
         // Without a recorded owner, a running peer gives the mistake away.
         trio.ports = ports[..3].to_vec();
         trio.start(1).await;
-        trio.insist(
-            1,
-            http::Method::GET,
-            "/splitbrain/identity",
-            &serde_json::Value::Null,
-        )
-        .await;
+        trio.expect_read(1, "/splitbrain/identity").await;
         fs::remove_file(trio.data_file(0).with_extension("owner")).unwrap();
         trio.ports = ports;
         trio.expect_refusal(0, "original --peers").await;

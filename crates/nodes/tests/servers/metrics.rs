@@ -6,10 +6,9 @@ use std::process::{Command, Stdio};
 
 use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, free_ports};
 use serde_json::Value;
-use tokio::time::{Duration, Instant, sleep};
 
-use crate::support::{FEED_NODE, Process, RAFT_NODE, configure_prometheus};
-use crate::wait::eventually;
+use crate::support::{FEED_NODE, Process, RAFT_NODE, configure_prometheus, three_nodes};
+use crate::wait::{eventually, retry};
 
 const DASHBOARDS: [&str; 2] = [
     include_str!("../../prometheus/raft-dashboard.json"),
@@ -39,17 +38,9 @@ fn promtool(arguments: &[&str], text: &str) -> String {
 /// Fetches a node's metrics, waiting for it to start if necessary.
 async fn metrics(cluster: &Cluster, node: usize) -> String {
     let load = Load::new(vec![cluster.address(node)]);
-    let start = Instant::now();
-    loop {
-        match load.text(0, "/metrics").await {
-            Ok(text) => return text,
-            Err(why) => assert!(
-                start.elapsed() < Duration::from_secs(30),
-                "node {node}: {why}"
-            ),
-        }
-        sleep(Duration::from_millis(50)).await;
-    }
+    retry(async || load.text(0, "/metrics").await)
+        .await
+        .unwrap()
 }
 
 #[tokio::test]
@@ -72,9 +63,7 @@ async fn promtool_accepts_the_metrics_of_a_feed() {
 async fn promtool_accepts_the_metrics_of_a_raft_node() {
     let folder = tempfile::tempdir().expect("a folder");
     let launch = Launch::raft_node(&[RAFT_NODE]);
-    let ports = free_ports(3).expect("loopback has ports");
-    let cluster = Cluster::start(launch, folder.path(), &ports, Limits::default()).await;
-    let cluster = cluster.expect("the nodes start");
+    let (cluster, _) = three_nodes(launch, folder.path(), Limits::default()).await;
     let text = metrics(&cluster, 0).await;
     assert!(text.contains("raft_current_term"), "{text}");
     // The names are the fields of `RaftMetrics`, and some of them break Prometheus's conventions.

@@ -3,13 +3,13 @@
 use std::fs;
 
 use http::Method;
-use nodes::chaos::{Cluster, Launch, Limits, Load, Regions, free_ports};
-use serde_json::{Value, json};
+use nodes::chaos::{Launch, Limits, Load, Regions};
+use serde_json::json;
 use tokio::time::{Duration, sleep};
 
-use crate::support::{ORDER_NODE, damage};
+use crate::support::{ORDER_NODE, damage, three_nodes};
 use crate::trio::{Kind, Trio};
-use crate::wait::eventually;
+use crate::wait::{eventually, response_with};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 8)]
 async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
@@ -59,11 +59,7 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
 async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
     let folder = tempfile::tempdir().unwrap();
     let launch = Launch::order_node(&[ORDER_NODE], &["eu", "us", "asia"]);
-    let ports = free_ports(3).unwrap();
-    let mut cluster = Cluster::start(launch, folder.path(), &ports, Limits::default())
-        .await
-        .unwrap();
-    let client = Load::new(vec![cluster.address(0)]);
+    let (mut cluster, client) = three_nodes(launch, folder.path(), Limits::default()).await;
     let orders = [place_order(&client).await, place_order(&client).await];
     damage(&mut cluster, 0, "orders.wal", "an empty folder").await;
     assert!(cluster.log(0).contains("damaged at byte"));
@@ -77,21 +73,16 @@ async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
     cluster.kill(2).await.unwrap();
     for id in orders {
         let path = format!("/orders/{id}");
-        let read = || client.ask(0, Method::GET, &path, None, &Value::Null);
-        assert!(eventually(async || read().await.0 == 200).await, "{path}");
+        let response = response_with(&[200], async || client.get(0, &path).await);
+        response.await.expect(&path);
     }
 }
 
 async fn place_order(client: &Load) -> u64 {
     let order = json!({ "symbol": "BTC/USD", "price": 42000, "quantity": 1 });
-    let mut response = (0, Value::Null);
-    let accepted = eventually(async || {
-        response = client.ask(0, Method::POST, "/orders", None, &order).await;
-        response.0 == 201
-    })
-    .await;
-    assert!(accepted, "{response:?}");
-    response.1["id"].as_u64().unwrap()
+    let request = async || client.ask(0, Method::POST, "/orders", None, &order).await;
+    let (_, placed) = response_with(&[201], request).await.unwrap();
+    placed["id"].as_u64().unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -8,67 +8,50 @@ use std::sync::Arc;
 use http::Method;
 use nodes::chaos::{Clients, Cluster, Judgement, Launch, Limits, Load, Scenario, free_ports};
 use serde_json::{Value, json};
-use tokio::time::{Duration, Instant, sleep};
+use tokio::time::{Duration, Instant};
 
-use crate::support::{RAFT_NODE, damage, silent_peers};
-use crate::wait::eventually;
+use crate::support::{RAFT_NODE, damage, silent_peers, three_nodes};
+use crate::trio::others;
+use crate::wait::{eventually, response_with, retry};
 
-/// Starts `N` nodes with their data below `folder`, and waits until they accept a write.
-async fn cluster<const N: usize>(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
-    let ports = free_ports(N).expect("loopback has ports");
-    let cluster = Cluster::start(Launch::raft_node(&[RAFT_NODE]), folder, &ports, limits).await;
-    let cluster = cluster.expect("the nodes start");
-    let load = Load::new((0..N).map(|node| cluster.address(node)).collect());
+pub const STRONG_READ: &str = "/api/products?consistency=strong";
+
+/// Starts three nodes with their data below `folder`, and waits until they accept a write.
+async fn cluster(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
+    let (cluster, load) = three_nodes(Launch::raft_node(&[RAFT_NODE]), folder, limits).await;
     create(&cluster, &load, "the first").await;
     (cluster, load)
 }
 
+async fn post(load: &Load, node: usize, name: &str) -> (u16, Value) {
+    let body = json!({ "name": name, "price": 1 });
+    load.ask(node, Method::POST, "/api/products", None, &body)
+        .await
+}
+
 /// Creates a product, however long it takes to find a leader, and returns its id.
 async fn create(cluster: &Cluster, load: &Load, name: &str) -> String {
-    let start = Instant::now();
-    let body = json!({ "name": name, "price": 1 });
-    loop {
+    let at_any_node = async || {
         for node in (0..cluster.size()).filter(|&node| cluster.runs(node)) {
-            let asked = load
-                .ask(node, Method::POST, "/api/products", None, &body)
-                .await;
-            if asked.0 == 201 {
-                return asked.1["id"]
-                    .as_str()
-                    .expect("a product has an id")
-                    .to_owned();
+            if let (201, product) = post(load, node, name).await {
+                return Ok(product["id"].as_str().expect("it has an id").to_owned());
             }
         }
-        let log = cluster.log(0);
-        assert!(
-            start.elapsed() < Duration::from_secs(30),
-            "no node creates a product; node 1 says: {log}"
-        );
-        sleep(Duration::from_millis(50)).await;
-    }
+        Err(format!("node 1 says: {}", cluster.log(0)))
+    };
+    retry(at_any_node).await.expect("a node creates a product")
 }
 
 /// Lists the products with a strong read at the first node, retrying until it knows a leader.
 async fn products(load: &Load) -> Value {
-    let path = "/api/products?consistency=strong";
-    let start = Instant::now();
-    loop {
-        let (status, list) = load.ask(0, Method::GET, path, None, &Value::Null).await;
-        if status == 200 {
-            return list;
-        }
-        assert!(
-            start.elapsed() < Duration::from_secs(30),
-            "expected 200, got {status} {list}"
-        );
-        sleep(Duration::from_millis(50)).await;
-    }
+    let response = response_with(&[200], async || load.get(0, STRONG_READ).await);
+    response.await.unwrap().1
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn acknowledged_writes_survive_kill_9_of_all_nodes() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (mut cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
+    let (mut cluster, load) = cluster(folder.path(), Limits::default()).await;
     let mut confirmed = Vec::new();
     for round in 0..3 {
         for n in 0..10 {
@@ -104,7 +87,7 @@ async fn play(scenario: Scenario) {
         snapshot_threshold: Some(100),
         ..Limits::default()
     };
-    let (mut cluster, load) = cluster::<3>(folder.path(), limits).await;
+    let (mut cluster, load) = cluster(folder.path(), limits).await;
     let clients = Clients::start(&load, 4, 1);
     // A full disk takes two faults, since they differ.
     let seconds = if scenario == Scenario::DiskFull {
@@ -177,45 +160,22 @@ async fn a_lost_majority_loses_no_write() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn a_leader_that_receives_nothing_is_replaced() {
     let folder = tempfile::tempdir().expect("a folder");
-    let (cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
+    let (cluster, load) = cluster(folder.path(), Limits::default()).await;
     let leader = async |node: usize| {
-        let path = "/raft/metrics";
-        let (_, metrics) = load.ask(node, Method::GET, path, None, &Value::Null).await;
-        metrics["current_leader"].as_u64()
+        let (_, metrics) = load.get(node, "/raft/metrics").await;
+        let id = metrics["current_leader"].as_u64();
+        id.map(|id| id as usize - 1).ok_or("no node leads")
     };
-    let start = Instant::now();
-    let old = loop {
-        assert!(start.elapsed() < Duration::from_secs(30), "no node leads");
-        if let Some(id) = leader(0).await {
-            break usize::try_from(id).expect("one of three") - 1;
-        }
-        sleep(Duration::from_millis(50)).await;
-    };
-    let others = [(old + 1) % 3, (old + 2) % 3];
-    for other in others {
+    let old = retry(async || leader(0).await).await.unwrap();
+    for other in others(old) {
         cluster.cut(other, old, true);
     }
-    let body = json!({ "name": "after the failure", "price": 1 });
-    let start = Instant::now();
-    loop {
-        let path = "/api/products";
-        let asked = load.ask(others[0], Method::POST, path, None, &body).await;
-        if asked.0 == 201 {
-            break;
-        }
-        assert!(
-            start.elapsed() < Duration::from_secs(30),
-            "node {} still leads for node {}: {asked:?}",
-            old + 1,
-            others[0] + 1
-        );
-    }
-    let new = leader(others[0]).await;
-    assert_ne!(
-        new,
-        Some(old as u64 + 1),
-        "the leader that receives nothing"
-    );
+    let [other, _] = others(old);
+    let write = async || post(&load, other, "after the failure").await;
+    let response = response_with(&[201], write).await;
+    response.expect("the others elect a new leader");
+    let new = leader(other).await;
+    assert_ne!(new, Ok(old), "the leader that receives nothing");
 }
 
 /// Starts node 1 of three, with its files limited to this many blocks of 512 bytes.
@@ -225,16 +185,8 @@ fn first_start(folder: &Path, port: u16, blocks: &str) -> Child {
     let port = format!("--port={port}");
     let data = format!("--data-dir={}", folder.display());
     Command::new("sh")
-        .args([
-            "-c",
-            &script,
-            "sh",
-            RAFT_NODE,
-            "--node-id=1",
-            &peers,
-            &port,
-            &data,
-        ])
+        .args(["-c", &script, "sh", RAFT_NODE])
+        .args(["--node-id=1", &peers, &port, &data])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -310,7 +262,7 @@ fn a_node_that_finds_a_full_disk_at_its_first_start_starts_once_there_is_room() 
 #[ignore = "runs a real cluster for several seconds"]
 async fn the_advice_for_a_damaged_store_keeps_a_write_that_only_one_other_node_has() {
     let folder = tempfile::tempdir().unwrap();
-    let (mut cluster, load) = cluster::<3>(folder.path(), Limits::default()).await;
+    let (mut cluster, load) = cluster(folder.path(), Limits::default()).await;
     let [behind, intact, damaged] = [0, 1, 2];
     cluster.kill(behind).await.unwrap();
     let id = create(&cluster, &load, "on two disks").await;
@@ -321,10 +273,7 @@ async fn the_advice_for_a_damaged_store_keeps_a_write_that_only_one_other_node_h
     cluster.kill(intact).await.unwrap();
     cluster.revive(behind).unwrap();
     assert!(eventually(async || load.text(behind, "/metrics").await.is_ok()).await);
-    let path = "/api/products?consistency=strong";
-    let (status, _) = load
-        .ask(behind, Method::GET, path, None, &Value::Null)
-        .await;
+    let (status, _) = load.get(behind, STRONG_READ).await;
     assert_ne!(status, 200);
     cluster.revive(intact).unwrap();
     products(&load).await;

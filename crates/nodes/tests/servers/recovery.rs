@@ -6,11 +6,10 @@ use std::fs;
 use std::ops::Range;
 use std::path::PathBuf;
 
-use http::Method;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-use serde_json::Value;
 
+use crate::raft::STRONG_READ;
 use crate::trio::{KINDS, Kind, Trio, others};
 use crate::wait::eventually;
 
@@ -161,8 +160,7 @@ async fn found_new_cluster(trio: &mut Trio, nodes: [usize; 2]) {
 async fn start_first_empty_node(trio: &mut Trio, node: usize) {
     trio.start(node).await;
     if trio.kind == Kind::Raft {
-        let path = "/api/products?consistency=strong";
-        trio.insist(node, Method::GET, path, &Value::Null).await;
+        trio.expect_read(node, STRONG_READ).await;
     }
 }
 
@@ -312,9 +310,7 @@ impl Run {
         trio.start(self.behind).await;
         match trio.kind {
             Kind::Raft => {
-                let path = "/api/products?consistency=strong";
-                trio.insist(self.behind, Method::GET, path, &Value::Null)
-                    .await;
+                trio.expect_read(self.behind, STRONG_READ).await;
                 // After that read, the cluster must even survive the loss of the intact node.
                 trio.stop(self.intact);
             }

@@ -4,9 +4,9 @@ use std::fs::{self, File};
 use std::net::TcpListener;
 use std::path::Path;
 use std::process::{Child, Command};
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
-use nodes::chaos::Cluster;
+use nodes::chaos::{Cluster, Launch, Limits, Load, free_ports};
 use tempfile::NamedTempFile;
 
 use crate::wait::eventually;
@@ -57,6 +57,15 @@ impl Drop for Process {
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
+}
+
+/// Starts three nodes with their data below `folder`, and returns them with a client.
+pub async fn three_nodes(launch: Launch, folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
+    let ports = free_ports(3).expect("loopback has ports");
+    let cluster = Cluster::start(launch, folder, &ports, limits).await;
+    let cluster = cluster.expect("the nodes start");
+    let load = Load::new((0..3).map(|node| cluster.address(node)).collect());
+    (cluster, load)
 }
 
 /// Returns two addresses that this process holds, and at which nothing ever answers.

@@ -11,7 +11,7 @@ use tempfile::TempDir;
 use uuid::Uuid;
 
 use crate::support::{FEED_NODE, ORDER_NODE, Process, RAFT_NODE};
-use crate::wait::eventually;
+use crate::wait::{eventually, response_with};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -98,14 +98,10 @@ impl Trio {
             format!("--peers={}", peers.join(","))
         };
         let (program, flags) = match self.kind {
-            Kind::Raft => (
-                RAFT_NODE,
-                format!(
-                    "--node-id={} --snapshot-threshold=8 {}",
-                    node + 1,
-                    peers("")
-                ),
-            ),
+            Kind::Raft => {
+                let flags = format!("--node-id={} {}", node + 1, peers(""));
+                (RAFT_NODE, flags + " --snapshot-threshold=8")
+            }
             Kind::Orders => (
                 ORDER_NODE,
                 format!("--node-id={node} --region=eu {}", peers("eu=")),
@@ -179,12 +175,8 @@ impl Trio {
     pub async fn best_follower(&self) -> usize {
         let mut candidates = Vec::new();
         for node in others(self.leader) {
-            let mut health = Value::Null;
-            let has_answered = eventually(async || {
-                health = self.get(node, "/health").await;
-                health.is_object()
-            });
-            assert!(has_answered.await, "node {node} does not answer");
+            let request = async || self.client.get(node, "/health").await;
+            let (_, health) = response_with(&[200, 503], request).await.unwrap();
             let position = health["position"]
                 .as_str()
                 .expect("a follower shows its position");
@@ -211,26 +203,18 @@ impl Trio {
         }
     }
 
-    async fn get(&self, node: usize, path: &str) -> Value {
-        let (_, body) = self
-            .client
-            .ask(node, Method::GET, path, None, &Value::Null)
-            .await;
-        body
+    /// Repeats a GET request until it succeeds.
+    pub async fn expect_read(&self, node: usize, path: &str) {
+        self.insist(node, Method::GET, path, &Value::Null).await;
     }
 
     /// Repeats a request until it succeeds.
     pub async fn insist(&self, node: usize, method: Method, path: &str, body: &Value) {
         let key = Some(Uuid::new_v4());
-        let mut response = (0, Value::Null);
-        let has_succeeded = eventually(async || {
-            response = self.client.ask(node, method.clone(), path, key, body).await;
-            matches!(response.0, 200 | 201)
-        });
-        assert!(
-            has_succeeded.await,
-            "{method} {path} at node {node} gets {response:?}"
-        );
+        let request = async || self.client.ask(node, method.clone(), path, key, body).await;
+        if let Err(why) = response_with(&[200, 201], request).await {
+            panic!("{method} {path} at node {node}: {why}");
+        }
     }
 
     /// Sends one request for a new record, and returns whether it was acknowledged.
@@ -276,19 +260,13 @@ impl Trio {
         let (method, path, body) = match self.kind {
             Kind::Raft => {
                 fields["price"] = json!(2.5);
-                (
-                    Method::PUT,
-                    format!("{path}/price"),
-                    json!({ "price": 2.5 }),
-                )
+                let body = json!({ "price": 2.5 });
+                (Method::PUT, format!("{path}/price"), body)
             }
             Kind::Feed => {
                 fields["amount"] = json!(2.5);
-                (
-                    Method::POST,
-                    "/collections/orders".to_owned(),
-                    fields.clone(),
-                )
+                let path = "/collections/orders".to_owned();
+                (Method::POST, path, fields.clone())
             }
             Kind::Orders => {
                 fields["status"] = json!("Filled");
@@ -301,18 +279,8 @@ impl Trio {
     /// Checks that `node` lacks the latest acknowledged record, and stops expecting it.
     pub async fn expect_last_write_lost(&mut self, node: usize) {
         let Record { path, .. } = self.records.pop().unwrap();
-        let mut response = (0, Value::Null);
-        let is_missing = eventually(async || {
-            let request = self
-                .client
-                .ask(node, Method::GET, &path, None, &Value::Null);
-            response = request.await;
-            response.0 == 404
-        });
-        assert!(
-            is_missing.await,
-            "expected 404 for {path}, got {response:?}"
-        );
+        let response = response_with(&[404], async || self.client.get(node, &path).await);
+        response.await.expect(&path);
     }
 
     /// Waits until every running node shows every acknowledged write.
@@ -322,7 +290,7 @@ impl Trio {
             for Record { path, fields } in self.records.iter().rev() {
                 let mut actual = Value::Null;
                 let is_shown = eventually(async || {
-                    actual = self.get(node, path).await;
+                    (_, actual) = self.client.get(node, path).await;
                     let mut expected = fields.as_object().unwrap().iter();
                     expected.all(|(field, value)| actual[field] == *value)
                 });

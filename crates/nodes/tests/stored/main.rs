@@ -7,11 +7,10 @@
 #[path = "../servers/wait.rs"]
 mod wait;
 
-use http::Method;
 use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, Regions, free_ports};
 use serde_json::Value;
 
-use crate::wait::eventually;
+use crate::wait::{eventually, response_with};
 
 const RAFT_NODE: &str = env!("CARGO_BIN_EXE_raft_node");
 const ORDER_NODE: &str = env!("CARGO_BIN_EXE_order_node");
@@ -43,19 +42,10 @@ fn folders() -> impl Iterator<Item = tempfile::TempDir> {
 /// Repeats a read at a node until it says either 200 or 404, and returns the body of a 200.
 async fn read(cluster: &Cluster, node: usize, path: &str) -> Option<Value> {
     let client = Load::new(vec![cluster.address(node)]);
-    let mut status = 0;
-    let mut body = Value::Null;
-    let has_answered = eventually(async || {
-        (status, body) = client.ask(0, Method::GET, path, None, &Value::Null).await;
-        matches!(status, 200 | 404)
-    })
-    .await;
-    assert!(
-        has_answered,
-        "expected 200 or 404 for {path}, got {status} {body}; node {node} printed: {}",
-        cluster.log(node)
-    );
-    (status == 200).then_some(body)
+    match response_with(&[200, 404], async || client.get(0, path).await).await {
+        Ok((status, body)) => (status == 200).then_some(body),
+        Err(why) => panic!("{path}: {why}; node {node} printed: {}", cluster.log(node)),
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
