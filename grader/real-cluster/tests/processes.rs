@@ -1,9 +1,7 @@
 //! Runs the program `counters` as its user would.
 
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
-use std::net::{TcpListener, TcpStream};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 const TEMPORARY_FOLDER: &str = if cfg!(windows) { "TMP" } else { "TMPDIR" };
 
@@ -84,6 +82,10 @@ fn wrong_arguments_are_explained() {
 #[cfg(unix)]
 #[test]
 fn a_cluster_ignores_bad_packets_and_restarts_a_killed_node_from_its_file() {
+    use std::io::{BufRead, BufReader, Write};
+    use std::net::{TcpListener, TcpStream};
+    use std::process::Stdio;
+
     // These ports lie below the ephemeral ones, and below those of `crash-test`.
     let is_free = |port| TcpListener::bind(("127.0.0.1", port)).is_ok();
     let first = 8_000 + 3 * (std::process::id() % 500) as u16;
