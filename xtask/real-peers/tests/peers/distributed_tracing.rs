@@ -18,8 +18,9 @@ use libtest_mimic::{Failed, Trial};
 use real_peers::test;
 use serde_json::{Value, json};
 
+use crate::support::{TIMEOUT, eventually};
 use jaeger::Jaeger;
-use outage::{Backend, TIMEOUT, eventually, killed_under_load};
+use outage::{Backend, killed_under_load};
 use rotel::Rotel;
 
 pub fn tests() -> Vec<Trial> {
@@ -120,9 +121,10 @@ fn record_order<E: SpanExporter + 'static>(exporter: impl Fn() -> E) -> String {
 fn trace_in_jaeger() -> Result<(), Failed> {
     let jaeger = Jaeger::start()?;
     let trace_id = record_order(|| jaeger.exporter());
-    let trace = eventually("three spans in Jaeger's trace", || {
-        let trace = jaeger.trace(&trace_id)?;
-        (trace["spans"].as_array()?.len() == 3).then_some(trace)
+    let mut trace = Value::Null;
+    eventually("three spans in Jaeger's trace", || {
+        trace = jaeger.trace(&trace_id).unwrap_or_default();
+        trace["spans"].as_array().map(Vec::len) == Some(3)
     })?;
 
     let spans = trace["spans"].as_array().ok_or("the trace has no spans")?;
@@ -189,41 +191,22 @@ fn trace_in_rotel() -> Result<(), Failed> {
     let rotel = Rotel::start()?;
     let trace_id = record_order(|| rotel.exporter());
     eventually("three spans in Rotel's output", || {
-        (rotel.values("Status message").len() == 3).then_some(())
+        rotel.values("Status message").len() == 3
     })?;
 
-    assert_eq!(
-        rotel.values("-> service.name"),
-        ["Str(shop)", "Str(bank)"],
-        "the services"
-    );
-    assert_eq!(
-        rotel.values("Name"),
-        ["charge", "order", "debit"],
-        "the spans"
-    );
-    assert_eq!(
-        rotel.values("Trace ID"),
-        [&*trace_id; 3],
-        "expected one trace"
-    );
     let ids = rotel.values("ID");
-    assert_eq!(
-        rotel.values("Parent ID"),
-        [&*ids[1], "", &*ids[0]],
-        "the parents"
-    );
-    assert_eq!(
-        rotel.values("Status message"),
-        ["no funds", "", ""],
-        "the statuses"
-    );
-    assert_eq!(rotel.values("-> user"), ["Str(ada)"], "the attribute");
-    assert_eq!(
-        rotel.values("-> balance"),
-        ["Str(3)"],
-        "the attribute of the event"
-    );
+    for (label, expected) in [
+        ("-> service.name", &["Str(shop)", "Str(bank)"][..]),
+        ("Name", &["charge", "order", "debit"]),
+        ("Trace ID", &[&*trace_id; 3]),
+        ("Parent ID", &[&ids[1], "", &ids[0]]),
+        ("Status message", &["no funds", "", ""]),
+        // These are the attributes of a span and of an event.
+        ("-> user", &["Str(ada)"]),
+        ("-> balance", &["Str(3)"]),
+    ] {
+        assert_eq!(rotel.values(label), expected, "the values of `{label}`");
+    }
     Ok(())
 }
 
@@ -252,8 +235,7 @@ fn metrics_in_rotel() -> Result<(), Failed> {
             "Buckets #2, Count",
         ];
         eventually(&format!("{labels:?} to be {expected:?}"), || {
-            let latest = labels.map(|label| rotel.values(label).pop().unwrap_or_default());
-            (latest == expected).then_some(())
+            labels.map(|label| rotel.values(label).pop().unwrap_or_default()) == expected
         })
     };
 

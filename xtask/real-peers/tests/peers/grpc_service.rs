@@ -5,7 +5,6 @@ use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::Command;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
 
 use grpc_service::proto::taskservice::GetTaskRequest;
 use grpc_service::proto::taskservice::task_service_client::TaskServiceClient;
@@ -17,6 +16,8 @@ use grpc_service::{
 use libtest_mimic::{Failed, Trial};
 use real_peers::{GRPC_FOR_PYTHON, Server, free_port, python_with_grpc, test};
 use tokio::runtime::Runtime;
+
+use crate::support::{eventually, expect_contains, output};
 
 pub fn tests() -> Vec<Trial> {
     vec![
@@ -61,30 +62,13 @@ fn serve(runtime: &Runtime) -> Result<SocketAddr, Failed> {
     Ok(address)
 }
 
-/// Runs a program, and returns its stdout followed by its stderr.
-fn output(command: &mut Command) -> Result<String, Failed> {
-    let output = command.output()?;
-    let text = [output.stdout, output.stderr].concat();
-    Ok(String::from_utf8_lossy(&text).into_owned())
-}
-
-fn expect_contains(output: &str, wanted: &[&str]) -> Result<(), Failed> {
-    match wanted.iter().find(|wanted| !output.contains(**wanted)) {
-        Some(missing) => Err(format!("expected {missing:?} in:\n{output}").into()),
-        None => Ok(()),
-    }
-}
-
 fn grpcurl() -> Result<(), Failed> {
     let runtime = Runtime::new()?;
     let address = serve(&runtime)?.to_string();
     let call = |arguments: &[&str]| {
         let mut command = Command::new("grpcurl");
-        output(
-            command
-                .args(["-plaintext", "-max-time", "20"])
-                .args(arguments),
-        )
+        command.args(["-plaintext", "-max-time", "20"]);
+        output(command.args(arguments)).map(|(_, text)| text)
     };
 
     let services = call(&[&address, "list"])?;
@@ -121,7 +105,7 @@ fn peer(arguments: &[&str]) -> Command {
 fn grpcio_calls() -> Result<(), Failed> {
     let runtime = Runtime::new()?;
     let address = serve(&runtime)?.to_string();
-    let seen = output(&mut peer(&["client", &address]))?;
+    let (_, seen) = output(&mut peer(&["client", &address]))?;
     let wanted = "\
 no token UNAUTHENTICATED
 another service of gRPC UNAUTHENTICATED
@@ -194,13 +178,7 @@ fn calls_grpcio() -> Result<(), Failed> {
     assert_eq!(answering()?, [ports[1].to_string()], "one server is down");
 
     servers[0].restart(answers(ports[0]))?;
-    let restarted = Instant::now();
-    while answering()? != both {
-        assert!(
-            restarted.elapsed() < Duration::from_secs(30),
-            "the server gets no calls again"
-        );
-        std::thread::sleep(Duration::from_millis(100));
-    }
-    Ok(())
+    eventually("calls at the restarted server", || {
+        answering().expect("every call succeeds") == both
+    })
 }

@@ -8,6 +8,7 @@ mod openraft_node;
 mod servers;
 mod service_discovery_ops;
 mod service_registry;
+mod support;
 mod tonic_grpc;
 mod transcript;
 

@@ -25,7 +25,8 @@ use redis::AsyncCommands;
 use redis::streams::{StreamClaimOptions, StreamPendingCountReply};
 use tokio::time::{sleep, timeout};
 
-use load::{PAUSE, Received, consume, distinct, duplicates, number, publish_through, until};
+use crate::support::output;
+use load::{PAUSE, Received, consume, distinct, duplicates, job, number, publish_through, until};
 
 /// The time limit for a test, which allows for starting RabbitMQ twice on a busy machine.
 const TEST_TIMEOUT: Duration = Duration::from_secs(420);
@@ -130,9 +131,7 @@ async fn nothing_confirmed_is_lost(
     let mut failing = subscribe("failing", PointToPoint).await?;
     let listener = subscribe("audit", PubSub).await?;
     let abandoned = u64::MAX;
-    queue
-        .publish(&Message::new("jobs", abandoned.to_be_bytes().into()))
-        .await?;
+    queue.publish(&job(abandoned)).await?;
     assert_eq!(
         failing.next(CATCH_UP).await?.as_ref().map(number),
         Some(abandoned),
@@ -201,15 +200,11 @@ fn kafka_in_its_own_process() -> Result<(), Failed> {
         return block_on(kafka());
     }
 
-    let output = Command::new(env::current_exe()?)
-        .arg(KAFKA_OUTAGE)
-        .env(IS_KAFKA_PROCESS, "1")
-        .output()?;
-    let stdout = String::from_utf8_lossy(&output.stdout);
-    let stderr = String::from_utf8_lossy(&output.stderr);
+    let mut command = Command::new(env::current_exe()?);
+    let (succeeded, text) = output(command.arg(KAFKA_OUTAGE).env(IS_KAFKA_PROCESS, "1"))?;
     assert!(
-        output.status.success() && stdout.contains(" 1 passed"),
-        "expected the test to pass in its own process:\n{stdout}{stderr}"
+        succeeded && text.contains(" 1 passed"),
+        "expected the test to pass in its own process:\n{text}"
     );
     Ok(())
 }

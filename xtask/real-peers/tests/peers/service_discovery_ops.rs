@@ -15,7 +15,7 @@ mod doubles;
 mod etcd;
 mod load;
 mod pitfalls;
-mod servers;
+pub mod servers;
 mod unified;
 
 /// How long an effect may take, on a busy machine.

@@ -1,18 +1,17 @@
 //! Compares `service-registry` with a real etcd, which must give the same answers and events for
 //! the same calls. Also tests that health checks notice when a server dies and returns.
 
-use std::path::Path;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use libtest_mimic::{Failed, Trial};
-use real_peers::{Server, free_port, test};
+use real_peers::test;
 use service_registry::{HealthCheckDef, NetworkProber, Prober};
 use tokio::runtime::{Builder, Runtime};
 
 mod etcd_gateway;
 mod registry_calls;
 
+use crate::service_discovery_ops::servers::etcd;
 use etcd_gateway::Etcd;
 use registry_calls::{LocalRegistry, Script};
 
@@ -34,39 +33,17 @@ pub fn tests() -> Vec<Trial> {
     ]
 }
 
-/// Starts a single etcd node, and returns it with its client port.
-fn etcd() -> std::io::Result<(Server, u16)> {
-    let port = free_port()?;
-    let peers = free_port()?;
-    let url = |port: u16| format!("http://127.0.0.1:{port}");
-    let command = |folder: &Path| {
-        let mut command = Command::new("etcd");
-        command.arg("--data-dir").arg(folder.join("data"));
-        for (flag, port) in [
-            ("--listen-client-urls", port),
-            ("--advertise-client-urls", port),
-            ("--listen-peer-urls", peers),
-            ("--initial-advertise-peer-urls", peers),
-        ] {
-            command.args([flag, &url(port)]);
-        }
-        command.arg(format!("--initial-cluster=default={}", url(peers)));
-        command
-    };
-    Ok((Server::start(command, || Etcd::is_healthy(port))?, port))
-}
-
 fn runtime() -> std::io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
 fn same_as_etcd() -> Result<(), Failed> {
-    let (_server, port) = etcd()?;
+    let [member] = etcd()?;
     let runtime = runtime()?;
     for number in 0..SCRIPTS {
         let mut script = Script::new(&format!("etcd {number}"));
         let mut ours = LocalRegistry::new();
-        let mut etcd = Etcd::new(port)?;
+        let mut etcd = Etcd::new(member.address.port())?;
         let mut history = String::new();
         for _ in 0..CALLS {
             let current = runtime.block_on(ours.revision());
@@ -92,8 +69,8 @@ fn same_as_etcd() -> Result<(), Failed> {
 
 /// Runs health checks against etcd, which supports all three kinds: HTTP, TCP and gRPC.
 fn dies_and_returns() -> Result<(), Failed> {
-    let (mut server, port) = etcd()?;
-    let address = format!("127.0.0.1:{port}");
+    let [mut member] = etcd()?;
+    let address = member.address.to_string();
     let timeout = Duration::from_secs(5);
 
     let http = |path: &str, expected_status| HealthCheckDef::Http {
@@ -143,8 +120,8 @@ fn dies_and_returns() -> Result<(), Failed> {
     };
 
     run_checks(true, "runs")?;
-    server.kill()?;
+    member.server.kill()?;
     run_checks(false, "was killed")?;
-    server.restart(|| Etcd::is_healthy(port))?;
+    member.restart()?;
     run_checks(true, "runs again")
 }

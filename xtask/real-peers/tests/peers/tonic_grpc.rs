@@ -12,6 +12,8 @@ use tonic_grpc::{
     Request, Response, Status, User, UserService, UserServiceClient, UserServiceServer,
 };
 
+use crate::support::{expect_contains, output};
+
 /// The folder that contains `users.proto`.
 const PROTO: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../crates/tonic-grpc/proto");
 const SCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/peers/tonic_grpc");
@@ -107,10 +109,7 @@ fn with_server(client: impl FnOnce(&str) -> Command) -> Result<(bool, String), F
     while TcpStream::connect(&address).is_err() && !serving.is_finished() {
         std::thread::sleep(Duration::from_millis(5));
     }
-    let output = client(&address).output()?;
-    let text = [output.stdout, output.stderr].concat();
-    let text = String::from_utf8_lossy(&text).into_owned();
-    Ok((output.status.success(), text))
+    output(&mut client(&address))
 }
 
 fn python(script: &str, address: &str) -> Command {
@@ -140,16 +139,9 @@ fn grpcurl_calls() -> Result<(), Failed> {
         "users.Users/CreateUser",
         r#"{"name": "Ada", "email": "a@b.c"}"#,
     )?;
-    assert!(
-        created.contains(r#""name": "Ada""#) && created.contains(r#""id": "#),
-        "{created}"
-    );
+    expect_contains(&created, &[r#""name": "Ada""#, r#""id": "#])?;
     let (_, refused) = call("users.Users/GetUser", r#"{"user_id": "none"}"#)?;
-    assert!(
-        refused.contains("Code: NotFound") && refused.contains("Message: User not found"),
-        "{refused}"
-    );
-    Ok(())
+    expect_contains(&refused, &["Code: NotFound", "Message: User not found"])
 }
 
 fn the_client_calls_python() -> Result<(), Failed> {

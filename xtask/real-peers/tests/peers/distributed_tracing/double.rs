@@ -23,8 +23,9 @@ use opentelemetry_proto::tonic::trace::v1::{ResourceSpans, ScopeSpans, Span};
 use tonic::transport::Endpoint;
 use tonic::{Request, Response, Status};
 
-use super::outage::{Backend, TIMEOUT};
+use super::outage::Backend;
 use super::rotel::Rotel;
+use crate::support::TIMEOUT;
 use crate::transcript::Transcript;
 
 pub fn answers_as_rotel() -> Result<(), Failed> {

@@ -5,13 +5,13 @@ use std::io;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use distributed_tracing::{BatchConfig, ExportError, Span, SpanExporter, TracerProvider};
 use libtest_mimic::Failed;
 
-/// The limit for anything that takes milliseconds on an idle machine.
-pub const TIMEOUT: Duration = Duration::from_secs(30);
+use crate::support::{TIMEOUT, eventually};
+
 /// The service name of the spans that the test generates.
 pub const SERVICE: &str = "load";
 const MAX_SPANS: u64 = 1_000_000;
@@ -28,18 +28,6 @@ pub trait Backend: Sized {
     fn kill(&mut self) -> io::Result<()>;
 
     fn restart(&mut self) -> io::Result<()>;
-}
-
-/// Waits until `find` returns a value.
-pub fn eventually<T>(what: &str, mut find: impl FnMut() -> Option<T>) -> Result<T, Failed> {
-    let started = Instant::now();
-    while started.elapsed() < TIMEOUT {
-        if let Some(found) = find() {
-            return Ok(found);
-        }
-        thread::sleep(Duration::from_millis(20));
-    }
-    Err(format!("expected {what} within {TIMEOUT:?}").into())
 }
 
 /// Records the ids of confirmed spans. A test that holds the lock keeps the next export from
@@ -90,7 +78,7 @@ pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
     let stats = || provider.stats()[0];
     let all_arrive = |backend: &B, ids: &BTreeSet<String>| {
         let what = format!("all {} confirmed spans at the server", ids.len());
-        eventually(&what, || ids.is_subset(&backend.span_ids()).then_some(()))
+        eventually(&what, || ids.is_subset(&backend.span_ids()))
     };
 
     let stop = AtomicBool::new(false);
@@ -109,9 +97,7 @@ pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
             ended
         });
 
-        eventually("500 exported spans", || {
-            (stats().exported >= 500).then_some(())
-        })?;
+        eventually("500 exported spans", || stats().exported >= 500)?;
         let mut paused = confirmed.lock().unwrap();
         let before = std::mem::take(&mut *paused);
         all_arrive(&backend, &before)?;
@@ -119,10 +105,10 @@ pub fn killed_under_load<B: Backend + 'static>() -> Result<(), Failed> {
         drop(paused);
 
         let dropped = stats().dropped;
-        let overflows = || (stats().dropped >= dropped + 300).then_some(());
+        let overflows = || stats().dropped >= dropped + 300;
         eventually("the program to go on, and spans to be dropped", overflows)?;
         backend.restart()?;
-        let recovered = || (stats().exported >= before.len() as u64 + 500).then_some(());
+        let recovered = || stats().exported >= before.len() as u64 + 500;
         eventually("500 exported spans after the restart", recovered)?;
         drop(stop_load);
         Ok::<_, Failed>((load.join().unwrap(), before.len()))

@@ -7,8 +7,9 @@ use distributed_tracing::{
 };
 use libtest_mimic::Failed;
 
-use super::outage::{Backend, SERVICE, TIMEOUT, eventually};
+use super::outage::{Backend, SERVICE};
 use super::rotel::Rotel;
+use crate::support::{TIMEOUT, eventually};
 
 const MIB: usize = 1024 * 1024;
 
@@ -32,7 +33,7 @@ pub fn large_batch<B: Backend>() -> Result<(), Failed> {
         "expected a refusal that is not retried, got {result:?}"
     );
     eventually("all spans but the oversized one", || {
-        (backend.span_ids() == expected).then_some(())
+        backend.span_ids() == expected
     })
 }
 
@@ -53,7 +54,7 @@ pub fn many_events() -> Result<(), Failed> {
     });
     assert_eq!(provider.shutdown(TIMEOUT)[0].exported, 2, "confirmed spans");
     eventually("both spans in Rotel's output", || {
-        (rotel.span_ids().len() == 2).then_some(())
+        rotel.span_ids().len() == 2
     })?;
     let expected: Vec<String> = (0..128).map(|number| format!("Str({number})")).collect();
     assert_eq!(rotel.values("-> number"), expected, "the first 128 events");

@@ -6,8 +6,9 @@ use std::process::Command;
 use distributed_tracing::{OpenTelemetryLayer, TracingSubscriber, setup_tracing};
 use libtest_mimic::Failed;
 
-use super::outage::{Backend, TIMEOUT, eventually};
+use super::outage::Backend;
 use super::rotel::Rotel;
+use crate::support::{TIMEOUT, eventually};
 
 pub const NAME: &str = "Rotel gets the spans of the global subscriber and provider";
 /// The environment variable that makes the child process act as the service.
@@ -27,7 +28,7 @@ pub fn global_setup() -> Result<(), Failed> {
     eventually("both spans in Rotel's output", || {
         let mut names = rotel.values("Name");
         names.sort();
-        (names == ["order", "test"]).then_some(())
+        names == ["order", "test"]
     })?;
     assert_eq!(rotel.values("-> service.name")[0], "Str(my-service)");
     Ok(())

@@ -22,6 +22,10 @@ pub async fn until(holds: impl Fn() -> bool) {
     }
 }
 
+pub fn job(number: u64) -> Message {
+    Message::new("jobs", number.to_be_bytes().into())
+}
+
 pub fn number(message: &Message) -> u64 {
     u64::from_be_bytes(
         message.payload[..]
@@ -43,8 +47,7 @@ pub async fn publish_through(
         while !done.get() {
             let number = next.get();
             next.set(number + 1);
-            let message =
-                Message::new("jobs", number.to_be_bytes().into()).with_key(&number.to_string());
+            let message = job(number).with_key(&number.to_string());
             if queue.publish(&message).await.is_ok() {
                 confirmed.borrow_mut().insert(number);
             }

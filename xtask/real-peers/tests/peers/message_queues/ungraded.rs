@@ -11,19 +11,16 @@ use message_queues::{
 };
 use rdkafka::consumer::{BaseConsumer, Consumer};
 use rdkafka::mocking::MockCluster;
-use rdkafka::types::{RDKafkaApiKey, RDKafkaRespErr};
+use rdkafka::types::RDKafkaApiKey::{Fetch, FindCoordinator};
+use rdkafka::types::RDKafkaRespErr;
 use rdkafka::{Offset, TopicPartitionList};
 use real_peers::brokers::Broker;
 use tokio::time::sleep;
 
-use super::load::{PAUSE, number};
+use super::load::{PAUSE, job, number};
 
 /// A generous time limit for effects that normally take seconds.
 const WAIT: Duration = Duration::from_secs(90);
-
-fn job(number: u64) -> Message {
-    Message::new("jobs", number.to_be_bytes().into())
-}
 
 async fn worker(queue: &MessageQueue) -> Result<Subscription, QueueError> {
     queue
@@ -97,21 +94,9 @@ pub async fn kafka_refusals() -> Result<(), Failed> {
         RD_KAFKA_RESP_ERR_UNSUPPORTED_COMPRESSION_TYPE as UNKNOWN_CODEC,
     };
     for (request, refusal, name) in [
-        (
-            RDKafkaApiKey::Fetch,
-            TOPIC_DENIED,
-            "TopicAuthorizationFailed",
-        ),
-        (
-            RDKafkaApiKey::Fetch,
-            UNKNOWN_CODEC,
-            "UnsupportedCompressionType",
-        ),
-        (
-            RDKafkaApiKey::FindCoordinator,
-            GROUP_DENIED,
-            "GroupAuthorizationFailed",
-        ),
+        (Fetch, TOPIC_DENIED, "TopicAuthorizationFailed"),
+        (Fetch, UNKNOWN_CODEC, "UnsupportedCompressionType"),
+        (FindCoordinator, GROUP_DENIED, "GroupAuthorizationFailed"),
     ] {
         let cluster = MockCluster::new(1)?;
         cluster.create_topic("jobs", 1, 1)?;

@@ -10,9 +10,7 @@ use real_peers::{Server, free_port};
 use tempfile::TempDir;
 
 use super::process::command;
-
-/// How long a cluster may take to serve again, on a busy machine.
-const TIMEOUT: Duration = Duration::from_secs(30);
+use crate::support::TIMEOUT;
 
 /// A cluster of three processes. Node `n` is at index `n - 1`.
 struct Cluster {

@@ -4,10 +4,11 @@ use std::io::Result;
 use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::Command;
-use std::time::Duration;
 
 use real_peers::{Server, free_port};
 use serde_json::json;
+
+use crate::support::http_get;
 
 /// The ACL token that Consul is configured to accept.
 pub const TOKEN: &str = "3f1c2a9e-5b7d-4e86-9c40-d1a2b3c4e5f6";
@@ -46,20 +47,8 @@ fn accepts(address: SocketAddr) -> bool {
     TcpStream::connect(address).is_ok()
 }
 
-fn response_contains(url: &str, text: &str) -> bool {
-    let request = ureq::get(url)
-        .config()
-        .proxy(None)
-        .timeout_global(Some(Duration::from_secs(5)));
-    let body = request
-        .build()
-        .call()
-        .and_then(|mut answer| answer.body_mut().read_to_string());
-    body.is_ok_and(|body| body.contains(text))
-}
-
 fn etcd_is_healthy(address: SocketAddr) -> bool {
-    response_contains(&format!("http://{address}/health"), "true")
+    http_get(&format!("http://{address}/health")).is_some_and(|body| body.contains("true"))
 }
 
 /// Starts a cluster and waits for a leader. Each member keeps its data in the subfolder `data`.
@@ -125,10 +114,8 @@ pub fn consul_with_policy(policy: &str) -> Result<(Backend, SocketAddr)> {
     });
 
     let knows_token = |address| {
-        response_contains(
-            &format!("http://{address}/v1/catalog/nodes?token={TOKEN}"),
-            "test",
-        )
+        let url = format!("http://{address}/v1/catalog/nodes?token={TOKEN}");
+        http_get(&url).is_some_and(|body| body.contains("test"))
     };
     let backend = Backend::start(address, knows_token, |folder| {
         let file = folder.join("consul.json");

@@ -17,14 +17,6 @@ pub struct Etcd {
 }
 
 impl Etcd {
-    pub fn is_healthy(port: u16) -> bool {
-        let answer = ureq::get(format!("http://127.0.0.1:{port}/health")).call();
-        answer.is_ok_and(|mut answer| {
-            let text = answer.body_mut().read_to_string();
-            text.is_ok_and(|text| text.contains("true"))
-        })
-    }
-
     /// Prepares etcd for a new script by deleting all keys.
     pub fn new(port: u16) -> Result<Self> {
         let mut etcd = Self {

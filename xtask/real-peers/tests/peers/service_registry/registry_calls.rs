@@ -40,16 +40,14 @@ impl Script {
         }
     }
 
-    fn one_of<T: Clone>(&mut self, choices: &[T]) -> T {
-        choices[self.random.below(choices.len())].clone()
-    }
-
     fn key(&mut self) -> String {
-        self.one_of(&["a", "a", "a/x", "a/y", "ab", "b"]).to_owned()
+        self.random
+            .pick(&["a", "a", "a/x", "a/y", "ab", "b"])
+            .to_owned()
     }
 
     fn value(&mut self) -> Vec<u8> {
-        self.one_of(&["1", "2", "3"]).into()
+        self.random.pick(&["1", "2", "3"]).into()
     }
 
     fn put(&mut self, lease: Option<u64>) -> TxnOp {
@@ -66,7 +64,7 @@ impl Script {
 
     fn operation(&mut self, current: u64) -> TxnOp {
         let (key, prefix) = match self.random.below(3) {
-            0 => (self.one_of(&["a", "a/", ""]).to_owned(), true),
+            0 => (self.random.pick(&["a", "a/", ""]).to_owned(), true),
             _ => (self.key(), false),
         };
         match self.random.below(9) {
@@ -78,10 +76,10 @@ impl Script {
                     key,
                     options: GetOptions {
                         prefix,
-                        revision: self.one_of(&[None, Some(revision)]),
-                        limit: self.one_of(&[None, None, Some(1), Some(2)]),
-                        keys_only: self.one_of(&[false, false, false, true]),
-                        sort_order: self.one_of(&[SortOrder::None, SortOrder::Descend]),
+                        revision: self.random.pick(&[None, Some(revision)]),
+                        limit: self.random.pick(&[None, None, Some(1), Some(2)]),
+                        keys_only: self.random.pick(&[false, false, false, true]),
+                        sort_order: self.random.pick(&[SortOrder::None, SortOrder::Descend]),
                     },
                 }
             }
@@ -93,13 +91,13 @@ impl Script {
         let value = self.value();
         Compare {
             key: self.key(),
-            target: self.one_of(&[
+            target: self.random.pick(&[
                 CompareTarget::Version(number % 4),
                 CompareTarget::CreateRevision(number),
                 CompareTarget::ModRevision(number),
                 CompareTarget::Value(value),
             ]),
-            result: self.one_of(&[
+            result: self.random.pick(&[
                 CompareResult::Equal,
                 CompareResult::Greater,
                 CompareResult::Less,
