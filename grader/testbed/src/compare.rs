@@ -377,7 +377,6 @@ fn compare_boxed<C: Clone + Debug + Send + 'static>(
 
 #[cfg(test)]
 mod tests {
-
     use proptest::collection::vec;
     use proptest::prelude::{Just, any};
 

@@ -81,7 +81,6 @@ pub fn unless_it_panics<C>(
 
 #[cfg(test)]
 mod tests {
-
     use super::{BrokenRule, unless_it_panics, until_broken};
     use crate::compare::compare;
     use crate::panics::outcome_of;
