@@ -5,11 +5,14 @@
 #[path = "../../node-kit/tests/injection/mod.rs"]
 mod injection;
 
-use std::sync::Arc;
+mod nodes {
+    use order_store as api;
+    include!("../hidden/cluster_side.rs");
+}
 
 use http::Method;
-use node_kit::{Cluster, Machine, Network, Program};
-use order_store::{Member, NodeStatus, OrderConfig, ResilientOrderSystem};
+use node_kit::Network;
+use order_store::{NodeStatus, OrderConfig, ResilientOrderSystem};
 use serde_json::{Value, json};
 use testbed::Random;
 use testbed::campaign::{Campaign, Fault, Injector};
@@ -18,6 +21,7 @@ use tokio::time::{Duration, Instant, sleep};
 use injection::{Call, FaultyCluster};
 
 const NODES: usize = 5;
+const REGIONS: [&str; NODES] = ["eu", "eu", "us", "us", "asia"];
 const ALL: [usize; NODES] = [0, 1, 2, 3, 4];
 const HAVE_RUN: &str = "all nodes have run for 1 s (1.5)";
 const STATUSES: [&str; 4] = ["Pending", "Failed", "Cancelled", "Filled"];
@@ -56,52 +60,30 @@ type Desk = FaultyCluster<ResilientOrderSystem>;
 #[test]
 fn the_store_keeps_its_guarantees_under_all_faults() {
     Campaign::new(include_str!("../README.md"))
-        .scenario("orders and prices", 7, |faults| {
+        .scenario("orders and prices", 10, |faults| {
             testbed::paused_runtime!().block_on(trade(faults))
         })
         .run();
 }
 
+fn address(node: usize) -> String {
+    format!("node-{node}")
+}
+
 /// Five nodes that have heard from each other, so that no disk is new when the faults begin.
 async fn start(random: &mut Random, faults: &Injector) -> Desk {
-    let regions = ["eu", "eu", "us", "us", "asia"].into_iter().enumerate();
-    let member = |(node, region): (usize, &str)| Member {
-        region: region.to_owned(),
-        address: format!("node-{node}"),
-    };
-    let mut config = OrderConfig {
-        nodes: regions.map(member).collect(),
-        ..OrderConfig::default()
-    };
+    let mut interval = OrderConfig::default().sync_interval;
+    let mut timeout = OrderConfig::default().heartbeat_timeout;
     // Most runs use longer intervals than the default, which are faster to simulate.
     if random.below(8) > 0 {
-        config.sync_interval = Duration::from_millis(120 + random.below(131) as u64);
-        config.heartbeat_timeout =
-            config.sync_interval + Duration::from_millis(30 + random.below(400) as u64);
+        interval = Duration::from_millis(120 + random.below(131) as u64);
+        timeout = interval + Duration::from_millis(30 + random.below(400) as u64);
     }
-    let (interval, timeout) = (config.sync_interval, config.heartbeat_timeout);
     faults.note(format_args!("interval {interval:?}, timeout {timeout:?}"));
-
-    let addresses: Vec<_> = config.nodes.iter().map(|it| it.address.clone()).collect();
-    let boot = move |node_id: usize, machine: &Machine| {
-        let config = OrderConfig {
-            node_id,
-            ..config.clone()
-        };
-        let disk = Arc::new(machine.disk().clone());
-        let node = ResilientOrderSystem::open(config, disk, machine.peers())
-            .expect("a node restarts from its disk (1.3)");
-        let running = node.clone();
-        Program {
-            router: node.router(),
-            node,
-            run: Box::pin(async move { running.run().await }),
-        }
-    };
 
     let network = Network::new(faults.seed());
     network.delay(Duration::from_millis(1)..Duration::from_millis(10));
-    let machines = Cluster::new(&network, &addresses, boot);
+    let machines = nodes::start(&network, interval, timeout);
     sleep(interval * 5 / 2).await;
     FaultyCluster::new(machines, faults, Duration::from_secs(3))
 }
