@@ -13,8 +13,8 @@ use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground, Step, list};
 use testbed::{Cluster, World, ms};
 
-use node::Input;
 pub(crate) use node::Node;
+use node::{FirstViews, Input};
 use operation::Operation;
 use wire::Wire;
 
@@ -89,7 +89,10 @@ impl Playable for Node {
                 "expected at least four replicas with the names 0, 1, 2 and so on".to_owned(),
             );
         }
-        Ok(Cluster::new(size, Node::new))
+        let views = FirstViews::default();
+        Ok(Cluster::new(size, move |boot| {
+            Node::new(boot, views.clone())
+        }))
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {

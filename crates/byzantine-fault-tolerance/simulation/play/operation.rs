@@ -32,7 +32,7 @@ impl Operation {
 }
 
 /// A request at its sequence number. Tables and messages show it as `1:x`.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Entry {
     pub(super) seq: u64,
     pub(super) request: String,

@@ -16,12 +16,16 @@ fn requests(replica: &Replica) -> Part {
             continue;
         };
         slots.resize(slots.len().max(place + 1), None);
-        slots[place] = Some((&entry.request, stage));
+        slots[place] = Some((entry, stage));
     }
-    Part::log("Requests in order", 0, &slots, |_, slot| match *slot {
-        Some((request, "executed")) => Item::value(request).note("executed"),
-        Some((request, stage)) => Item::value(request).note(stage).mark(Mark::Tentative),
-        None => Item::new("").mark(Mark::Gone),
+    Part::log("Requests in order", 0, &slots, |_, slot| {
+        let Some((entry, stage)) = *slot else {
+            return Item::new("").mark(Mark::Gone);
+        };
+        let view = replica.first_views.borrow().get(entry).copied();
+        let item = Item::new(&entry.request).colour(view.unwrap_or_default());
+        item.note(stage)
+            .mark_if(stage != "executed", Mark::Tentative)
     })
 }
 

@@ -7,7 +7,7 @@ use testbed::NodeId;
 
 use super::operation::Entry;
 
-/// A message of the faulty replica, in the colour of its request.
+/// A message of the faulty replica, in the colour of the view that it speaks of.
 pub(super) fn statement(message: &PbftMessage, receivers: &[NodeId]) -> Item {
     let (verb, subject) = match message {
         PbftMessage::ViewChange { prepared, .. } if !prepared.is_empty() => ("claim", &prepared[0]),
@@ -17,9 +17,8 @@ pub(super) fn statement(message: &PbftMessage, receivers: &[NodeId]) -> Item {
         _ => ("pre-prepare", message),
     };
     let item = match subject.ballot() {
-        Some((_, seq, digest)) => {
-            let entry = Entry::new(seq, digest);
-            Item::new(format!("{verb} {entry}")).colour_of(&entry.request)
+        Some((view, seq, digest)) => {
+            Item::new(format!("{verb} {}", Entry::new(seq, digest))).colour(view)
         }
         None => Item::new(verb),
     };

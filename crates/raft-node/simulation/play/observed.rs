@@ -1,5 +1,6 @@
 //! What the picture keeps of a server, and of the answers that it gives.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use axum::http::StatusCode;
@@ -13,6 +14,38 @@ pub(super) struct Observed {
     pub(super) term: u64,
     pub(super) stored: Vec<&'static str>,
     pub(super) applied: Vec<String>,
+}
+
+/// The term of the leader that wrote each entry. A node's formats are its own, so an entry is known
+/// by its product, and by the number of earlier entries for that product.
+#[derive(Default)]
+pub(super) struct Terms(BTreeMap<(String, usize), u64>);
+
+impl Terms {
+    /// Notes the entries that a leader has written in one step.
+    pub(super) fn note(&mut self, before: &Observed, after: &Observed) {
+        if !after.leads {
+            return;
+        }
+        for product in &after.stored {
+            let count = |node: &Observed| node.stored.iter().filter(|it| *it == product).count();
+            for earlier in count(before)..count(after) {
+                self.0.insert(((*product).to_owned(), earlier), after.term);
+            }
+        }
+        // If the store's format hides the names, an entry is first seen when it is applied.
+        for product in &after.applied {
+            self.0.entry((product.clone(), 0)).or_insert(after.term);
+        }
+    }
+
+    /// Gives `item` the colour of the leader that wrote this entry, if one has.
+    pub(super) fn colour(&self, item: Item, product: &str, earlier: usize) -> Item {
+        match self.0.get(&(product.to_owned(), earlier)) {
+            Some(&term) => item.colour(term),
+            None => item,
+        }
+    }
 }
 
 /// What a server has answered to a client.
@@ -38,7 +71,7 @@ impl fmt::Display for Answer {
 
 /// Draws the answer to a POST.
 pub(super) fn creation(node: NodeId, product: &str, status: StatusCode) -> Item {
-    let item = Item::new(format!("create {product}")).colour_of(product);
+    let item = Item::new(format!("create {product}"));
     let item = item.note(format!("{} from {node}", status.as_u16()));
     let is_created = status == StatusCode::CREATED;
     item.mark(if is_created {

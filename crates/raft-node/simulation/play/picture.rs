@@ -21,25 +21,31 @@ pub(super) fn of(node: &Node) -> Picture {
             unapplied.remove(index);
         }
     }
-    let applied = observed.applied.iter().enumerate().map(|(index, name)| {
-        Item::value(name).mark_if(observed.applied[..index].contains(name), Mark::Wrong)
-    });
-    // A retry stays in the log, although the state machine skips it.
-    let unapplied = unapplied.iter().map(|product| {
-        if observed.applied.iter().any(|name| name == product) {
-            Item::value(product).note("skipped").mark(Mark::Refused)
+    let applied = observed.applied.iter().map(String::as_str);
+    let products: Vec<_> = applied.chain(unapplied).collect();
+
+    let terms = node.game.terms.borrow();
+    let log = Part::log("Replicated products", 0, &products, |index, &product| {
+        let place = index as usize - 1;
+        let earlier = products[..place]
+            .iter()
+            .filter(|it| **it == product)
+            .count();
+        let item = terms.colour(Item::new(product), product, earlier);
+        if place < observed.applied.len() {
+            item.mark_if(earlier > 0, Mark::Wrong)
+        } else if observed.applied.iter().any(|name| name == product) {
+            // A retry stays in the log, although the state machine skips it.
+            item.note("skipped").mark(Mark::Refused)
         } else {
-            Item::value(product).mark(Mark::Tentative)
+            item.mark(Mark::Tentative)
         }
     });
-    let entries: Vec<_> = applied.chain(unapplied).collect();
 
     let answers = node.game.answers.borrow();
     picture
         .term("term", observed.term)
         .holds(node.is_disk_full.then_some(full))
-        .with(Part::log("Replicated products", 0, &entries, |_, item| {
-            item.clone()
-        }))
+        .with(log)
         .with(Part::items("Answers to clients, in order", answers.iter().cloned()).common())
 }

@@ -28,16 +28,42 @@ const POINTS: [(&str, &str, &str); 19] = [
     ("vector-clock", "two-edits", "At Lima: coffee [0, 1], tea lost (missing)."),
 ];
 
+/// For the ending of a story without its rule: each entry in the logs, with the term of the leader
+/// that wrote it.
+const WRITERS: [(&str, &str, &[&str]); 4] = [
+    ("byzantine-fault-tolerance", "false-report", &["x 0", "y 1"]),
+    ("raft-core", "old-entry", &["10 1", "20 2"]),
+    ("raft-node", "deposed-leader", &["coffee 2", "tea 1"]),
+    ("replication-manager", "split-brain", &["A 2"]),
+];
+
 /// Checks the picture in the page's `figure`, which must be at the end of `story`.
 pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, has_rule: bool) {
     let words = browser.eval("figure.querySelector('.picture .in-words').textContent");
     let words = words.as_str().unwrap();
     assert_labels_are_free(browser, "figure");
+    let cut_short = browser.eval(
+        r"[...figure.querySelectorAll('.ring text')].map(it => it.textContent).filter(it => /^\+\d+$/.test(it))",
+    );
+    assert_eq!(cut_short, json!([]), "{exercise} {story} leaves out items");
     if has_rule {
         let faults =
             "figure.querySelectorAll('.picture :is(.wrong, .missing, .rival, .conflict)').length";
         let place = format!("{exercise} {story} with the rule");
         assert_eq!(browser.eval(faults), json!(0), "{place}: {words}");
+    }
+    if !has_rule
+        && let Some((.., writers)) = WRITERS.iter().find(|it| (it.0, it.1) == (exercise, story))
+    {
+        let colours = browser.eval(
+            "[...new Set([...figure.querySelectorAll('.log-chart .row .item[class*=hue]')]
+                .map(it => it.querySelector('text').textContent + ' ' + it.classList[2].slice(3)))].sort()",
+        );
+        assert_eq!(
+            colours,
+            json!(writers),
+            "the colours of the entries in {story}"
+        );
     }
     if let Some((.., point)) = POINTS.iter().find(|it| (it.0, it.1) == (exercise, story)) {
         assert_eq!(
