@@ -23,7 +23,7 @@ const STORY: &str = "document.querySelector('#late-answer ~ .story')";
 
 #[test]
 #[ignore = "needs mdbook, Chromium and axe-core"]
-fn a_reader_steps_through_a_story_and_sees_whole_figures() {
+fn a_reader_steps_through_a_story_and_can_read_every_figure() {
     let folder = tempfile::tempdir().unwrap();
     authoring::book::write(&course(), folder.path()).unwrap();
     build(folder.path());
@@ -36,8 +36,7 @@ fn a_reader_steps_through_a_story_and_sees_whole_figures() {
         step_through(&mut browser, ending);
         for name in ["consistency", "failed-runs", "byzantine-fault-tolerance"] {
             browser.open(&page(name));
-            let overflow = "Math.max(...[...document.querySelectorAll('.language-text, main p:has(img)')].map(it => it.scrollWidth - it.clientWidth))";
-            assert_eq!(browser.eval(overflow), 0, "{name} at {width} pixels");
+            assert_figures_are_legible(&mut browser, &format!("{name} at {width} pixels"));
         }
     }
     browser.look_like(1280, 900, "light");
@@ -78,6 +77,19 @@ fn a_reader_steps_through_a_story_and_sees_whole_figures() {
 
 fn course() -> Course {
     Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap()
+}
+
+/// Asserts that no figure's text is below 11 pixels, and that only a figure with a hint is cut off.
+fn assert_figures_are_legible(browser: &mut Browser, place: &str) {
+    // The smallest text of a drawing is 20 of its 960 units.
+    let faults = browser.eval(
+        "new Promise(done => requestAnimationFrame(() => setTimeout(done))).then(() =>
+            [...document.querySelectorAll('.language-text, main p:has(> img)')].filter(it => {
+                const size = it.matches('p') ? it.querySelector('img').width / 48 : parseFloat(getComputedStyle(it).fontSize);
+                return it.checkVisibility() && (size < 11 || it.scrollWidth > it.clientWidth != it.matches('.scrolls'));
+            }).map(it => it.outerHTML))",
+    );
+    assert_eq!(faults, json!([]), "{place}");
 }
 
 fn build(folder: &Path) {

@@ -49,6 +49,10 @@ export function chartsInUse(nodes) {
   return [...parts.map((it) => it.title), ...lanes.flatMap((it) => (it.spans.length > 0 ? it.name : []))];
 }
 
+/** The titles of the lists that have more than three items. @param {DrawnNode[]} nodes */
+export const longLists = (nodes) =>
+  nodes.flatMap((it) => it.picture.parts).flatMap((it) => (it.kind === "items" && it.items.length > 3 ? it.title : []));
+
 /** @type {(charts: Chart[], names: Set<string>) => Chart[]} */
 export const chartsAmong = (charts, names) =>
   charts

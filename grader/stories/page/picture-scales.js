@@ -7,6 +7,8 @@ import { timeInWords } from "./picture-words.js";
 
 const MAX_RING_SIZE = IS_ON_SLIDE ? 240 : 290;
 const AXIS_LANE = IS_ON_SLIDE ? 26 : 30;
+/** A shorter bar has its text beside it. */
+const MIN_LABELLED_BAR = 52;
 const AXIS_HEAD = 18;
 /** A linear axis shows at least so many milliseconds, and at most twice as many. */
 const AXIS_WINDOW = 75_000;
@@ -109,7 +111,7 @@ function laneSketch({ spans }, xOf, width) {
     const [start, end] = [xOf(from), xOf(to)];
     const overlaps = (/** @type {number} */ other) => spans[other] && spans[other].from < to && from < spans[other].to;
     const y = 6 * (Number(overlaps(index - 1) ?? 0) - Number(overlaps(index + 1) ?? 0));
-    if (end - start > 36) return chipOf(item, { width: end - start }).at(start, y);
+    if (end - start > MIN_LABELLED_BAR) return chipOf(item, { width: end - start }).at(start, y);
     const text = [item.text, item.note].filter(Boolean).join(" ");
     const isLeft = end + 12 + textWidth(text, 10) > width;
     const hasRoom = !spans[index + 1] || xOf(spans[index + 1].from) > end + 16 + textWidth(text, 10);

@@ -111,26 +111,40 @@ export function logTable(chart, width, left) {
 }
 
 /**
- * As many of the last items as fit into some lines.
+ * Lays out items like words in a paragraph, after the number of the `hidden` ones.
+ * @type {(items: Item[], hidden: number, room: number) => {shapes: SketchChild[], lines: number}}
+ */
+function flowingChips(items, hidden, room) {
+  /** @type {SketchChild[]} */
+  const shapes = [hidden > 0 && textAt(0, 0, "start small", `+${hidden}`)];
+  let x = hidden > 0 ? textWidth(`+${hidden}`, 10) + 5 : 0;
+  let line = 0;
+  for (const item of items) {
+    const chip = chipOf(item, { room: room - 34 });
+    if (x + chip.width > room && shapes.length > 1) {
+      x = 0;
+      line++;
+    }
+    shapes.push(chip.at(x, line * TABLE_ROW));
+    x += chip.width + 4;
+  }
+  return { shapes, lines: line + 1 };
+}
+
+/**
+ * Fits items into some lines. They lose their notes, the earliest first, if that makes room for all. Otherwise the
+ * earliest items are left out.
  * @type {(part: ItemsPart, room: number, lines: number) => SketchChild[]}
  */
-function flowingChips({ items, omitted }, room, lines) {
-  const chips = items.map((it) => chipOf(it, { room: room - 34 }));
+function fittedChips({ items, omitted }, room, lines) {
+  for (let bare = 0; omitted === 0 && bare < items.length; bare++) {
+    const shortened = items.map((it, index) => (index < bare ? { ...it, note: "" } : it));
+    const flow = flowingChips(shortened, 0, room);
+    if (flow.lines <= lines) return flow.shapes;
+  }
   for (let skipped = 0; ; skipped++) {
-    const hidden = omitted + skipped;
-    /** @type {SketchChild[]} */
-    const shapes = [hidden > 0 && textAt(0, 0, "start small", `+${hidden}`)];
-    let x = hidden > 0 ? textWidth(`+${hidden}`, 10) + 5 : 0;
-    let line = 0;
-    for (const chip of chips.slice(skipped)) {
-      if (x + chip.width > room && shapes.length > 1) {
-        x = 0;
-        line++;
-      }
-      shapes.push(chip.at(x, line * TABLE_ROW));
-      x += chip.width + 4;
-    }
-    if (line < lines) return shapes;
+    const flow = flowingChips(items.slice(skipped), omitted + skipped, room);
+    if (flow.lines <= lines) return flow.shapes;
   }
 }
 
@@ -138,12 +152,12 @@ function flowingChips({ items, omitted }, room, lines) {
 export function itemsTable(chart, width, left) {
   const isCommon = !chart.rows[0].node;
   const start = isCommon ? 4 : left;
-  // The larger text of a slide needs a second line, for which a chart with one row has room.
-  const linesPerNode = IS_ON_SLIDE && chart.rows.length === 1 ? 2 : 1;
+  // A long list or the larger text of a slide needs a second line, for which a chart with one row has room.
+  const linesPerNode = (chart.isLong || IS_ON_SLIDE) && chart.rows.length === 1 ? 2 : 1;
   const lines = isCommon ? COMMON_LINES : linesPerNode;
   const rows = namedRows(chart, { left: start, top: 0, step: TABLE_ROW }, (part) => [
     boxAt(-2, -13, width - start + 2, TABLE_ROW * lines - 2, "blank", 6),
-    ...flowingChips(part, width - start - 2, lines),
+    ...fittedChips(part, width - start - 2, lines),
   ]);
   return { height: TABLE_ROW * lines * rows.length, shapes: rows };
 }
@@ -194,7 +208,8 @@ export function opinionsTable(chart, width, left, nodes) {
       if (!it) return emptyCell(step * column, step - 4);
       const [sign, item] = it;
       // Where the word does not fit, the sign says the same.
-      const short = step < 90 ? { text: step < 40 ? "" : (item.note ?? ""), note: "" } : {};
+      const fits = step >= 90 && chipOf(item, { sign }).width <= step;
+      const short = fits ? {} : { text: step < 40 ? "" : (item.note ?? ""), note: "" };
       return chipOf({ colour: OPINION_COLOURS[sign], ...item, ...short }, { width: step - 4, sign }).at(
         step * column,
         0,

@@ -4,7 +4,7 @@
 import { html, svg } from "./dom.js";
 import { clusterSketch } from "./picture-cluster.js";
 import { NODE_RADIUS, alongRoute, layoutOf, routeOf, spreadLayout } from "./picture-layout.js";
-import { chartsAmong, chartsInUse, chartsOf, lastLogIndex } from "./picture-meaning.js";
+import { chartsAmong, chartsInUse, chartsOf, lastLogIndex, longLists } from "./picture-meaning.js";
 import { axisChart, ringChart } from "./picture-scales.js";
 import { IS_ON_SLIDE, groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
 import { ballotsTable, barsTable, itemsTable, logTable } from "./picture-tables.js";
@@ -186,6 +186,8 @@ export class Drawing {
   #clusterTop;
   /** The highest log index that the run is known to reach. */
   #lastIndex = 1;
+  /** The titles of the lists that the run is known to fill. @type {string[]} */
+  #longLists = [];
 
   /** @param {DrawingOptions} options */
   constructor(options = {}) {
@@ -214,6 +216,7 @@ export class Drawing {
     const names = chartsInUse(nodes);
     if (names.length > 0) this.#inUse = new Set(names);
     this.#lastIndex = lastLogIndex(nodes);
+    this.#longLists = longLists(nodes);
   }
 
   /** @param {Event} event */
@@ -232,7 +235,7 @@ export class Drawing {
   #chartsToDraw({ nodes, hidesConflicts }) {
     if (this.#inUse) for (const name of chartsInUse(nodes)) this.#inUse.add(name);
     const charts = this.#inUse ? chartsAmong(chartsOf(nodes), this.#inUse) : chartsOf(nodes);
-    if (!IS_ON_SLIDE) return charts;
+    if (!IS_ON_SLIDE) return charts.map((it) => ({ ...it, isLong: this.#longLists.includes(it.title) }));
     const lastIndex = Math.max(this.#lastIndex, lastLogIndex(nodes));
     return charts
       .filter((it) => kindOf(it) !== "log" || lastIndex > 0)

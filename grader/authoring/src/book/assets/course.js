@@ -61,6 +61,13 @@ for (const main of all(document, "main")) {
 // What may scroll sideways must be within reach of the keyboard.
 all(document, "main pre > code, main .table-wrapper").forEach((box) => (box.tabIndex = 0));
 
+// A phone shows no scroll bar, so a figure that is wider than the screen says so.
+for (const figure of all(document, 'pre > code.language-text, main p:has(> img[src^="drawings/"])')) {
+  new ResizeObserver(() => {
+    if (figure.classList.toggle("scrolls", figure.scrollWidth > figure.clientWidth)) figure.tabIndex = 0;
+  }).observe(figure);
+}
+
 // The recorded drawings of a story, one at a time.
 all(document, ".story:not(.hunt)").forEach((story) => {
   const steps = all(story, ".step");
