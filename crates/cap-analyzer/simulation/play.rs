@@ -2,6 +2,7 @@
 
 mod action;
 mod caption;
+mod messages;
 mod picture;
 mod shop;
 
@@ -11,7 +12,7 @@ use std::rc::Rc;
 
 use cap_analyzer::ConsistencyLevel;
 use stories::picture::{Picture, Viewpoint};
-use stories::{Links, Playable, Playground, Step};
+use stories::{InstantMessage, Links, Playable, Playground, Step};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use action::Action;
@@ -187,6 +188,10 @@ impl Playable for Node {
         let mut inputs = self.client_inputs(turn, names);
         inputs.extend(["Ann", "Bob"].map(|client| format!("half-write {client} t{turn}")));
         inputs
+    }
+
+    fn take_instant_messages(&self) -> Vec<InstantMessage> {
+        std::mem::take(&mut self.shop.borrow_mut().messages)
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

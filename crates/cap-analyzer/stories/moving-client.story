@@ -7,7 +7,7 @@ nodes 1 2 3
 par: do 3 cut; do 1 write Ann t2; do 3 read Ann session
 
 > Bob writes black. Ann writes green while node 3 is cut off.
-show: 2: write as Bob writes black; 3: cut as is cut off; 1: write as Ann writes green
+show: 2 > 3: black as black, before the cut; 1: write as Ann writes green; 1 > 2 3 as green
 do 2 write Bob black
 do 3 cut
 do 1 write Ann green
@@ -17,6 +17,6 @@ given 1 answered = Ok
 ? What does Ann see?
 ! Black, as if her write had never happened.
 with-rule: Ann's session remembers green. Node 3 lacks it and reaches no other node, so it refuses her read.
-show: 3: read as Ann moves here, and reads
+show: 3: read as Ann moves here, and reads; 3 > 1 2 as which tea?
 do 3 read Ann session
 expect 3 answered = PartitionUnavailable

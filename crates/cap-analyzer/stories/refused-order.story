@@ -7,7 +7,7 @@ par: do 1 cut; do 1 write Ann t2; do 1 join; do 1 read Bob strong
 
 > Node 1 is cut off, and refuses Ann's write.
 with-rule: Node 1 stores nothing.
-show: 1: cut as is cut off; 1: write as refuses Ann's write
+show: 1: write as refuses Ann's write; 1 > 2 3 as Ann's write
 do 1 cut
 do 1 write Ann green
 given 1 answered = QuorumNotMet
@@ -16,7 +16,7 @@ given 1 answered = QuorumNotMet
 ? No write has succeeded. What does Bob get?
 ! Green. Node 1 kept the refused value, and now the read spreads it.
 with-rule: The refused write has left no trace, so Bob's read finds no tea.
-show: 1: join as is connected again; 1: read as Bob reads
+show: 1: join as is connected again; 1: read as Bob reads; 2 3 > 1; 1 > 2 3: store as green
 do 1 join
 do 1 read Bob strong
 expect 1 answered = nothing

@@ -6,7 +6,7 @@ nodes a b
 par: do a add milk; do a send b; deliver a b; do b remove milk; do b send a; deliver b a
 
 > Milk is on both lists. The user of phone b buys it and removes it, while phone a adds eggs.
-show: b: remove as removes milk; a: add eggs as adds eggs
+show: a > b as milk, earlier; b: remove as removes milk; a: add eggs as adds eggs
 do a add milk
 sync a b
 given b list = milk

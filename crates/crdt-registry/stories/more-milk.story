@@ -7,7 +7,7 @@ par: do a add milk; do a send b; deliver a b; do b remove milk; do a add milk; d
 
 > Milk is on both lists. The user of phone b removes it, while the user of phone a asks for milk again.
 with-rule: The second insertion gets the new tag a2.
-show: b: remove as removes milk; a: add milk as adds milk again
+show: a > b as milk, earlier; b: remove as removes milk; a: add milk as adds milk again
 do a add milk
 sync a b
 given b list = milk

@@ -8,7 +8,7 @@ mod shop;
 
 use distributed_fundamentals::CallError;
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step};
+use stories::{InstantMessage, Playable, Playground, Step};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use bank::Bank;
@@ -189,6 +189,13 @@ impl Playable for Node {
         ["pay 10", "pay 90", "disconnect", "connect"]
             .map(str::to_owned)
             .into()
+    }
+
+    fn take_instant_messages(&self) -> Vec<InstantMessage> {
+        match self {
+            Self::Shop(shop) => shop.take_refused_tries(),
+            Self::Bank(_) => Vec::new(),
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

@@ -16,7 +16,7 @@ given bank charged = 10
 ? A refused try has certainly done nothing. What does the shop tell its customer?
 ! That the card was not charged. But the refusals say nothing about the first try.
 with-rule: The first try may have reached the bank, and two refusals do not change that. The shop reports an unknown outcome.
-show: shop: try as try 1: timed out; shop: disconnect as try 2: refused; shop: disconnect as try 3: refused
+show: shop: try as try 1 times out; shop > bank: try 2; shop > bank: try 3
 do shop disconnect
 timeout shop
 expect shop calls = 10:Unknown

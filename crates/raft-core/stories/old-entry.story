@@ -6,7 +6,7 @@ nodes 1 2 3
 par: timeout 1 election; settle; do 1 propose A; timeout 3 election; settle; do 3 propose B; timeout 1 election; deliver; settle 2 1; timeout 3 election; settle
 
 > Member 1 leads, takes the command 10, and is cut off.
-show: 1: propose as takes 10; 1 as is cut off
+show: 1: propose as takes 10; 1 > 2 3: lost AppendEntries as heartbeat
 elect 1 2
 do 1 propose 10
 links: cut 1 *

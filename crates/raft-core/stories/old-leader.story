@@ -6,7 +6,7 @@ nodes 1 2 3
 par: timeout 1 election; settle; do 1 propose A; timeout 2 election; settle 2 3; do 2 propose B; timeout 2 heartbeat; settle 2 3; timeout 1 heartbeat; deliver 1 3; timeout 3 election; settle
 
 > Member 1 leads term 1, takes the command 10, and is cut off.
-show: 1: propose as takes 10; 1 as is cut off
+show: 1: propose as takes 10; 1 > 2 3: lost AppendEntries as heartbeat
 elect 1 2 3
 do 1 propose 10
 links: cut 1 *

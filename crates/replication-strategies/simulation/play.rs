@@ -2,6 +2,7 @@
 
 mod action;
 mod caption;
+mod messages;
 mod picture;
 mod shop;
 
@@ -10,7 +11,7 @@ use std::convert::Infallible;
 use std::rc::Rc;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Links, Playable, Playground, Step};
+use stories::{InstantMessage, Links, Playable, Playground, Step};
 use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 
 use action::Action;
@@ -168,6 +169,10 @@ impl Playable for Node {
                 .into(),
             _ => vec!["get Ann".to_owned()],
         }
+    }
+
+    fn take_instant_messages(&self) -> Vec<InstantMessage> {
+        std::mem::take(&mut self.shop.borrow_mut().messages)
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

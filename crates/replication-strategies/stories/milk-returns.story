@@ -6,7 +6,7 @@ nodes a b c d
 par: crash c; do a put Ann v1; restart c; do a get Ann; do a delete Ann; do a purge; do d handoff; do a get Ann
 
 > Ann adds milk while c is down, so d keeps a hint. Then c returns.
-show: a: put as Ann adds milk; c: restarts as was down, and returns; d: hints = c as keeps a hint
+show: a: put as Ann adds milk; a > b c as milk; a > d: hint; c: restarts as returns
 crash c
 do a put Ann milk
 restart c
@@ -14,7 +14,7 @@ given d hints = c
 
 > Ann deletes the milk at all three home nodes, and a purge runs.
 with-rule: Node d still has a hint, so the purge keeps the tombstones.
-show: a: delete as Ann deletes the milk; a: purge as a purge runs
+show: a: delete as Ann deletes the milk; a: purge as a purge runs; a > b c: store as delete
 do a get Ann
 do a delete Ann
 do a purge
@@ -23,7 +23,7 @@ do a purge
 ? Can c tell that the hint is out of date?
 ! No. It has forgotten the delete, and takes the milk for a new write.
 with-rule: Node c still has the tombstone when the hint arrives, and sees that the milk is older. Ann's cart stays empty.
-show: d: handoff as hands its hint to c; a: get as Ann reads
+show: d > c as hint: milk; a: get as Ann reads; c > a
 do d handoff
 do a get Ann
 expect a answered = empty

@@ -6,7 +6,7 @@ nodes a b c d
 par: crash c; do a put Ann v1; do d handoff
 
 > Node c is down, so d keeps Ann's write as a hint for c.
-show: a: put as Ann adds tea; d: hints = c as keeps a hint for c
+show: a: put as Ann adds tea; a > b c as tea; a > d: hint
 crash c
 do a put Ann tea
 given d hints = c
@@ -15,7 +15,7 @@ given d hints = c
 ? Does c get the tea?
 ! No. The first try used up the hint.
 with-rule: Node d keeps the hint when its first try fails. The second try reaches c, which gets the tea.
-show: d: handoff as tries twice to reach c; c: restarts as returns after the first try
+show: d > c: lost as hint; c: restarts as returns; d > c: store as hint again
 do d handoff
 restart c
 do d handoff

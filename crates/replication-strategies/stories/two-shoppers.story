@@ -6,7 +6,7 @@ nodes a b c d
 par: do a put Ann v1; do b put Bob v2; do a get Ann
 
 > The cart holds milk. Ann and Bob both read it, and Ann adds tea.
-show: a: milk+tea as Ann reads milk, and adds tea; b: get as Bob reads milk
+show: a: milk+tea as Ann reads milk, and adds tea; b: get as Bob reads milk; a > b c: milk+tea as milk+tea
 do a put Ann milk
 do a get Ann
 do b get Bob
@@ -17,7 +17,7 @@ given a cart = milk+tea
 ? Both writes are acknowledged. Is the tea still there?
 ! No. Bob has overwritten a cart that he never saw.
 with-rule: Bob's write replaces only the cart that he had read. Ann gets both carts as siblings, and can merge them.
-show: b: put as Bob adds rice; a: get as Ann looks again
+show: b: put as Bob adds rice; a: get as Ann looks again; b > a c: store as milk+rice
 do b put Bob milk+rice
 do a get Ann
 expect a answered = milk+rice milk+tea

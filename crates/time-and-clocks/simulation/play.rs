@@ -8,7 +8,7 @@ mod reading;
 mod server;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step};
+use stories::{InstantMessage, Playable, Playground, Step};
 use testbed::{Boot, Cluster, World, ms};
 
 use address::{Address, Write};
@@ -159,6 +159,18 @@ impl Playable for Server {
 
     fn stress_inputs(&self, turn: usize, names: &[String]) -> Vec<String> {
         Self::sample_inputs(turn, names)
+    }
+
+    fn take_instant_messages(&self) -> Vec<InstantMessage> {
+        self.machine.take_messages()
+    }
+
+    fn outsiders(names: &[String]) -> Vec<(&'static str, &'static str)> {
+        // Stories with several servers are about the hybrid clock, which asks no time server.
+        match names {
+            [_] => TIME_SERVERS.map(|name| (name, "time server")).into(),
+            _ => Vec::new(),
+        }
     }
 
     fn facts(&self) -> Vec<(&'static str, String)> {

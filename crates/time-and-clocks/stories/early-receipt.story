@@ -6,7 +6,7 @@ nodes Lima Oslo
 par: do Lima skew 300; do Lima write Elm2; deliver Lima Oslo; do Oslo write Elm3
 
 > Lima's clock is 300 ms ahead. A customer saves her address there, with a typo.
-show: Lima: skew as is 300 ms ahead; Lima: write as saves the typo Elk
+show: Lima: skew as is 300 ms ahead; Lima: write as saves the typo Elk; Lima > Oslo as write Elk
 do Lima skew 300
 do Lima write Elk
 given Lima address = Elk

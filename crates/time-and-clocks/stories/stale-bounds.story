@@ -7,7 +7,7 @@ nodes Lima
 par: do Lima sync; wait 10m; do Lima read
 
 > Lima asks its time servers. They reply at once, so it knows the time exactly.
-show: Lima: sync as asks its time servers
+show: Lima > A B C as time?; A B C > Lima
 do Lima sync
 given Lima bounds = 1000 to 1000
 

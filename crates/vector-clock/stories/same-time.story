@@ -7,6 +7,7 @@ par: do Lima title t1; do Oslo title t2; settle
 
 > Both servers change the title. For each of them this is the first event.
 show: Lima: title as writes Drinks at time 1; Oslo: title as writes Menu at time 1
+show: Lima > Oslo as Drinks; Oslo > Lima as Menu
 do Lima title Drinks
 do Oslo title Menu
 

@@ -6,7 +6,7 @@ nodes Lima Oslo
 par: do Lima write n1; do Oslo write n2; deliver Lima Oslo
 
 > Lima writes tea and Oslo writes coffee. Neither has heard from the other.
-show: Lima: write as writes tea; Oslo: write as writes coffee
+show: Lima: write as writes tea; Oslo: write as writes coffee; Lima > Oslo as tea; Oslo > Lima as coffee
 do Lima write tea
 do Oslo write coffee
 

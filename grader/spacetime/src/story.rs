@@ -97,6 +97,10 @@ pub struct Frame {
     #[doc(hidden)]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub highlights: Vec<Highlight>,
+    /// The parties that take part in highlights, but that the player cannot steer.
+    #[doc(hidden)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outsiders: Vec<Node>,
 }
 
 /// One step of a run.

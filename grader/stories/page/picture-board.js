@@ -10,9 +10,18 @@ const MOMENT_MS = 700;
 /** Of one step. A longer exchange is read better in the timeline. */
 const MAX_FLIGHTS = 6;
 
+/** An outsider is drawn below the nodes, without links. @type {(outsider: View["outsiders"][0]) => DrawnNode} */
+const drawnOutsider = ({ name, facts }) => ({
+  name,
+  isOutsider: true,
+  picture: { shape: "server", role: Object.fromEntries(facts).role, tier: 1, links: [], parts: [] },
+});
+
 /** @type {(view: View) => DrawnNode[]} */
-const drawnNodes = ({ nodes, pictures }) =>
-  nodes.map(({ state }, node) => ({ name: state.name, is_down: state.is_down, picture: pictures[node] }));
+const drawnNodes = ({ nodes, pictures, outsiders }) => [
+  ...nodes.map(({ state }, node) => ({ name: state.name, is_down: state.is_down, picture: pictures[node] })),
+  ...outsiders.map(drawnOutsider),
+];
 
 /**
  * The part of a board that its picture shows. With `hidesHarm`, nothing is marked as wrong, since that would answer a

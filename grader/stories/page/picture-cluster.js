@@ -6,7 +6,7 @@ import { highlightSketches, isHarm } from "./picture-highlights.js";
 import { NODE_RADIUS, SITE_GAP, alongRoute, routeLength, routeOf } from "./picture-layout.js";
 import { hasRival, linksOf } from "./picture-meaning.js";
 import { CROWN_PATH, OPINION_COLOURS, boxAt, chipOf, groupAt, hueOf, pathOf, sketch } from "./picture-sketch.js";
-import { IS_ON_SLIDE, MIN_TEXT_SIZE, textAt, textWidth } from "./picture-sketch.js";
+import { MIN_TEXT_SIZE, textAt, textWidth } from "./picture-sketch.js";
 
 /** The room that a waiting message needs around its centre. */
 const MESSAGE_RADIUS = 15;
@@ -80,18 +80,25 @@ const shapeButton = (key, kind, label, more, ...shapes) =>
  * @param {number} index
  */
 function labelsOf({ picture: { role, votes, holds }, is_down: isDown }, { places, scale, width }, index) {
-  const held = holds && chipOf(holds, { room: IS_ON_SLIDE ? 124 : 108 });
+  /** A long label at the edge moves inwards. @param {number} half Of its width. */
+  const shiftOf = (half) =>
+    Math.max(0, half - places[index].x / scale) - Math.max(0, half - (width - places[index].x) / scale);
+  const held = holds && chipOf(holds, { room: 124 });
+  const heldX = held ? shiftOf(held.width / 2) : 0;
   const caption = isDown ? "down" : role;
-  // A long caption at the edge moves inwards.
   const half = textWidth(caption ?? "", 11) / 2;
-  const shift = Math.max(0, half - places[index].x / scale) - Math.max(0, half - (width - places[index].x) / scale);
+  const shift = shiftOf(half);
   const captionY = held || votes ? 51 : 45;
   /** @type {Area[]} */
   const areas = [];
   if (caption) areas.push({ x: shift, y: captionY, halfWidth: half, halfHeight: 8 });
-  if (held) areas.push({ x: 0, y: NODE_RADIUS + 3, halfWidth: held.width / 2, halfHeight: 11 });
+  if (held) areas.push({ x: heldX, y: NODE_RADIUS + 3, halfWidth: held.width / 2, halfHeight: 11 });
   else if (votes) areas.push({ x: 0, y: NODE_RADIUS + 3, halfWidth: Math.min(45, 7.5 * votes.of), halfHeight: 7 });
-  return { held, caption: caption && textAt(shift, captionY, "role", caption), areas };
+  return {
+    held: held?.at(heldX - held.width / 2, NODE_RADIUS + 3),
+    caption: caption && textAt(shift, captionY, "role", caption),
+    areas,
+  };
 }
 
 /** @type {(still: Still, layout: Layout, index: number, label: string) => Sketch} */
@@ -120,7 +127,7 @@ function nodeSketch({ nodes, chosen, culprit, highlights }, layout, index, label
       ...outlineOf(shape),
       sketch("text", { class: "name", y: nameY, "font-size": Math.max(MIN_TEXT_SIZE, size).toFixed(1) }, node.name),
       term && textAt(0, 10, "term", term[1] > 99 ? term[1] : term.join(" ")),
-      held ? held.at(-held.width / 2, NODE_RADIUS + 3) : votes && voteDots(votes, nodes),
+      held ?? (votes && voteDots(votes, nodes)),
     ),
     caption,
     node.is_down && groupAt(-25, -23, "stop", sketch("circle", { r: 10 }), pathOf("", "M-4 -4l8 8m0 -8l-8 8")),
@@ -305,7 +312,7 @@ export function clusterSketch(still, layout, { onNode, onLink, onMessages, nodeL
       sketch("g", { class: "moving" }, ...arrows, lines),
     ],
     above: [
-      ...(onNode ? nodes : nodes.map(withoutAction)),
+      ...nodes.map((node, index) => (onNode && !still.nodes[index].isOutsider ? node : withoutAction(node))),
       ...(onMessages ? waiting : waiting.map(withoutAction)),
       sketch("g", {}, labels),
     ],

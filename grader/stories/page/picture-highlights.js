@@ -26,6 +26,7 @@ const ARROW_TIPS = {
   in_flight: [0.6, HOURGLASS],
   slow: [0.6, HOURGLASS],
   lost: [0.7, "M-6.5 -6.5l13 13m0 -13l-13 13"],
+  refused: [0.95, "M-8 0a8 8 0 1 0 16 0a8 8 0 1 0 -16 0M-4 0h8"],
 };
 
 /** The author marks a note as harm by beginning it with a cross. @param {Highlight} highlight */

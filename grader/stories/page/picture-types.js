@@ -32,7 +32,7 @@
  * @property {number[]} [links]
  * @property {Part[]} parts
  *
- * @typedef {{name: string, is_down?: boolean, picture: Picture}} DrawnNode
+ * @typedef {{name: string, is_down?: boolean, isOutsider?: boolean, picture: Picture}} DrawnNode
  */
 
 /**
@@ -49,7 +49,7 @@
 
 /**
  * A message, or with the fate `local`, something that happens at the node `from`.
- * @typedef {{from: number, to: number, label: string, fate: "local" | "delivered" | "late" | "lost" | "slow" | "in_flight"}} Highlight
+ * @typedef {{from: number, to: number, label: string, fate: "local" | "delivered" | "late" | "lost" | "refused" | "slow" | "in_flight"}} Highlight
  */
 
 /**
@@ -61,8 +61,9 @@
 
 /**
  * The parts that have one title. A common part has no node. Logs get no columns beyond `lastIndex`, if that is set.
+ * A list `isLong` if the story will put several items into it.
  * @template {Content} [T=Content]
- * @typedef {{title: string, lastIndex?: number, hidesConflicts?: boolean, rows: {node?: DrawnNode, part: T}[]}} Chart
+ * @typedef {{title: string, lastIndex?: number, isLong?: boolean, hidesConflicts?: boolean, rows: {node?: DrawnNode, part: T}[]}} Chart
  */
 
 /**

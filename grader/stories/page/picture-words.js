@@ -26,6 +26,7 @@ export const FATE_WORDS = {
   delivered: "",
   late: "arrives late",
   lost: "lost",
+  refused: "refused",
   slow: "slow",
   in_flight: "on its way",
 };

@@ -28,6 +28,7 @@
  * @typedef {object} View
  * @property {ClusterNode[]} nodes
  * @property {import("./picture-types.js").Picture[]} pictures One for each node.
+ * @property {ClusterNode["state"][]} outsiders Parties that the reader cannot steer. Highlights number them after the nodes.
  * @property {Message[]} in_flight
  * @property {{name: string, messages: Message[], is_released: boolean}[]} kept
  * @property {[number, number][]} cut_links

@@ -120,6 +120,12 @@ fn guarded<T>(work: impl FnOnce() -> Result<T, Stop>) -> Result<T, Stop> {
     catch_panic(work).map_err(|panic| Stop::Failed(Finding::Panicked(panic)))?
 }
 
+fn new_node(name: &str) -> Node {
+    let mut node = Node::default();
+    name.clone_into(&mut node.name);
+    node
+}
+
 fn stall(text: String) -> Result<(), Stop> {
     Err(Stop::Failed(Finding::Stalled(text)))
 }
@@ -150,10 +156,11 @@ impl Game {
     fn in_world(protocol: &Protocol, world: Box<dyn Steered>, names: Vec<String>) -> Self {
         testbed::rerun::name_nodes(&names);
         let mut frame = Frame::default();
-        for name in &names {
-            let mut node = Node::default();
-            node.name.clone_from(name);
-            frame.nodes.push(node);
+        frame.nodes = names.iter().map(|name| new_node(name)).collect();
+        for (name, role) in world.outsiders(&names) {
+            let mut outsider = new_node(name);
+            outsider.facts.push(("role".to_owned(), role.to_owned()));
+            frame.outsiders.push(outsider);
         }
 
         let mut game = Self {
@@ -530,6 +537,9 @@ impl Game {
 
     fn record_local_step(&mut self, node: usize, text: &str, step: Check) {
         self.record_event(Event::Local(node, text.to_owned()), None);
+        if let Some(entry) = self.timeline.last_mut() {
+            entry.instant_messages = self.world.take_instant_messages(node);
+        }
         self.record_effects(step, None);
     }
 

@@ -45,10 +45,16 @@ impl<'a> Selector<'a> {
 
 /// Returns what `shows` select in the scene that began with the timeline's entry `first`.
 pub(crate) fn find(game: &Game, first: usize, shows: &[String]) -> Result<Vec<Highlight>, String> {
-    let scene = SceneSoFar { game, first };
+    let parties = game.frame.nodes.iter().chain(&game.frame.outsiders);
+    let names: Vec<_> = parties.map(|party| party.name.clone()).collect();
+    let scene = SceneSoFar {
+        game,
+        first,
+        names: &names,
+    };
     let mut highlights = Vec::new();
     for (show, source) in shows.iter().enumerate() {
-        let selector = Selector::parse(source, &game.names)
+        let selector = Selector::parse(source, &names)
             .map_err(|error| format!("in `show: {source}`, {error}"))?;
         for &from in &selector.from {
             for &to in selector.to.as_deref().unwrap_or(&[from]) {
@@ -72,6 +78,8 @@ pub(crate) fn find(game: &Game, first: usize, shows: &[String]) -> Result<Vec<Hi
 struct SceneSoFar<'a> {
     game: &'a Game,
     first: usize,
+    /// The names of the nodes, and then those of the outsiders.
+    names: &'a [String],
 }
 
 impl<'a> SceneSoFar<'a> {
@@ -86,7 +94,7 @@ impl<'a> SceneSoFar<'a> {
             Event::Local(at, text) if *at == node && text.contains(wanted) => Some(text.as_str()),
             _ => None,
         });
-        let mut facts = self.game.frame.nodes[node].facts.iter();
+        let mut facts = self.game.frame.nodes.get(node)?.facts.iter();
         let holds = facts.any(|(fact, value)| wanted == format!("{fact} = {value}"));
         let text = event.or((holds || wanted.is_empty()).then_some(wanted))?;
         Some((Fate::Local, text))
@@ -112,6 +120,15 @@ impl<'a> SceneSoFar<'a> {
         let mut delivered = Vec::new();
         let mut lost = Vec::new();
         for entry in self.entries() {
+            for message in entry.instant_messages.iter().rev() {
+                if message.from == self.names[from] && message.to == self.names[to] {
+                    let group = match message.fate {
+                        Fate::Delivered => &mut delivered,
+                        _ => &mut lost,
+                    };
+                    group.push((message.fate, message.text.as_str()));
+                }
+            }
             match &entry.event {
                 Event::Delivered(from, to, text) if (*from, *to) == link => {
                     let was_kept = game.kept.values().flatten().any(|it| {

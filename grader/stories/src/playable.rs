@@ -4,6 +4,7 @@ use testbed::{Check, Cluster, NodeId, Process, World};
 
 use crate::caption::Step;
 use crate::fact_text::changed_facts;
+use crate::instant_message::InstantMessage;
 use crate::links::Links;
 use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
@@ -124,6 +125,20 @@ pub trait Playable: Process + 'static {
     /// nodes must return the same [`Links`], and must let nothing cross a cut.
     fn links(&self) -> Option<Links> {
         None
+    }
+
+    /// Returns the messages that the node's last move has exchanged outside the simulated network,
+    /// and forgets them.
+    #[doc(hidden)]
+    fn take_instant_messages(&self) -> Vec<InstantMessage> {
+        Vec::new()
+    }
+
+    /// Returns the name and the role of each party that is drawn beside these nodes, and that only
+    /// exchanges instant messages with them.
+    #[doc(hidden)]
+    fn outsiders(_names: &[String]) -> Vec<(&'static str, &'static str)> {
+        Vec::new()
     }
 
     /// Returns the names and values in the node's row of the table. Stories can check only these

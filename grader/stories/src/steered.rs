@@ -9,6 +9,7 @@ use testbed::{BeforeFailure, Broken, Check, Envelope, Event, NodeId, Replay, Wor
 use crate::caption::{Caption, Step};
 use crate::fact_text::{Facts, changed_facts};
 use crate::guard::unless_it_panics;
+use crate::instant_message::InstantMessage;
 use crate::links::Links;
 use crate::pacing::Playground;
 use crate::picture::{Picture, Viewpoint};
@@ -53,6 +54,8 @@ pub(crate) trait Steered {
         let sent = self.take_sent();
         sent.iter().map(|sent| self.message(sent.number)).collect()
     }
+    fn take_instant_messages(&self, node: usize) -> Vec<InstantMessage>;
+    fn outsiders(&self, names: &[String]) -> Vec<(&'static str, &'static str)>;
     fn deliver(&mut self, number: usize) -> Check;
     /// The names of the pending timers, the earliest first.
     fn timers(&self, node: usize) -> Vec<String>;
@@ -327,6 +330,15 @@ impl<P: Playable> Steered for TypedWorld<P> {
 
     fn debug_text(&self, number: usize) -> String {
         shorten(format!("{:?}", self.sent[number - 1].message))
+    }
+
+    fn take_instant_messages(&self, node: usize) -> Vec<InstantMessage> {
+        let process = self.world.get(id(node));
+        process.map(P::take_instant_messages).unwrap_or_default()
+    }
+
+    fn outsiders(&self, names: &[String]) -> Vec<(&'static str, &'static str)> {
+        P::outsiders(names)
     }
 
     fn deliver(&mut self, number: usize) -> Check {

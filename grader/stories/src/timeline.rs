@@ -5,6 +5,7 @@ use serde::Serialize;
 use spacetime::story::{Event, Node};
 
 use crate::caption::Caption;
+use crate::instant_message::InstantMessage;
 
 #[derive(Serialize)]
 pub(crate) struct Entry {
@@ -18,6 +19,8 @@ pub(crate) struct Entry {
     /// What the event means. Only a game for the web page has captions.
     #[serde(skip)]
     pub(crate) captions: Vec<Caption>,
+    #[serde(skip)]
+    pub(crate) instant_messages: Vec<InstantMessage>,
     #[serde(skip)]
     pub(crate) is_timer: bool,
     /// Whether the node sent any message in response to the event.
@@ -40,6 +43,7 @@ impl Entry {
             changes: Vec::new(),
             broken: None,
             captions: Vec::new(),
+            instant_messages: Vec::new(),
             is_timer: false,
             has_sent: false,
         }

@@ -7,9 +7,10 @@ use cap_analyzer::{
     Version,
 };
 use stories::picture::{Item, Mark};
-use stories::{Links, Tasks, list};
+use stories::{InstantMessage, Links, Tasks, list};
 
 use super::action::{Action, Answer};
+use super::messages::{self, Replica};
 
 const KEY: &str = "tea";
 const NODES: [u32; 3] = [1, 2, 3];
@@ -72,6 +73,8 @@ pub(super) struct Shop {
     pub(super) answers: BTreeMap<u32, Result<Answer, CapError>>,
     /// All reads and writes so far, as the picture shows them.
     pub(super) operations: Vec<Item>,
+    /// The messages of the last operation.
+    pub(super) messages: Vec<InstantMessage>,
     pub(super) used_values: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) violations: BTreeMap<&'static str, String>,
@@ -90,6 +93,7 @@ impl Shop {
             refused: BTreeSet::new(),
             answers: BTreeMap::new(),
             operations: Vec::new(),
+            messages: Vec::new(),
             used_values: BTreeSet::new(),
             violations: BTreeMap::new(),
         }
@@ -109,6 +113,7 @@ impl Shop {
         let reached = self.connect(node);
 
         let violations_before = self.violations.clone();
+        let values_before = NODES.map(|id| self.value(id));
         let answer = match action.clone() {
             Action::Cut => {
                 self.isolated.insert(node);
@@ -132,6 +137,18 @@ impl Shop {
             let is_wrong = self.violations != violations_before;
             self.operations.push(item.mark_if(is_wrong, Mark::Wrong));
         }
+
+        let replicas = NODES.map(|id| Replica {
+            id,
+            is_reached: reached.contains(&id),
+            before: values_before[id as usize - 1].clone(),
+            after: self.value(id),
+        });
+        let own = &replicas[node as usize - 1];
+        let others = replicas.iter().filter(|other| other.id != node);
+        self.messages = others
+            .flat_map(|other| messages::between(own, other, &action, &answer))
+            .collect();
         self.answers.insert(node, answer);
     }
 

@@ -2,15 +2,16 @@
 
 use std::cell::Cell;
 use std::rc::Rc;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use distributed_fundamentals::{
     CallError, Caller, NetworkError, PartialFailureHandler, Reply, Request, Response, RetryBudget,
     Transport,
 };
-use stories::{CallId, Calls, Tasks, list};
+use stories::{CallId, Calls, Fate, InstantMessage, Tasks, list};
+use testbed::lock;
 
 use super::message::{BANK, Message, Payment};
 
@@ -40,11 +41,17 @@ pub(crate) struct Order {
 struct Connection {
     tries: Calls<Request, Result<Response, NetworkError>>,
     is_open: AtomicBool,
+    try_count: AtomicUsize,
+    /// The refused tries that no picture has taken yet.
+    refused: Mutex<Vec<InstantMessage>>,
 }
 
 impl Transport for Connection {
     fn send(&self, request: Request) -> Reply {
+        let number = self.try_count.fetch_add(1, Ordering::Relaxed) + 1;
         if !self.is_open.load(Ordering::Relaxed) {
+            let text = format!("try {number}");
+            lock(&self.refused).push(InstantMessage::new("shop", "bank", text, Fate::Refused));
             return Box::pin(async { Err(NetworkError::ConnectionRefused) });
         }
         let tries = self.tries.clone();
@@ -73,6 +80,8 @@ impl Shop {
             connection: Arc::new(Connection {
                 tries: Calls::new(0),
                 is_open: AtomicBool::new(true),
+                try_count: AtomicUsize::new(0),
+                refused: Mutex::default(),
             }),
             caller: None,
             finished_call: Rc::default(),
@@ -182,6 +191,10 @@ impl Shop {
         }
         self.sent.extend_from_slice(&self.outbox);
         std::mem::take(&mut self.outbox)
+    }
+
+    pub(crate) fn take_refused_tries(&self) -> Vec<InstantMessage> {
+        std::mem::take(&mut lock(&self.connection.refused))
     }
 
     pub(crate) fn facts(&self) -> Vec<(&'static str, String)> {

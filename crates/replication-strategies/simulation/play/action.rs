@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
-use replication_strategies::ReplicationError;
+use replication_strategies::{Record, ReplicationError};
 use stories::list;
 use stories::picture::{Item, Mark};
 
@@ -23,6 +23,10 @@ pub(super) enum Answer {
     Cart(BTreeSet<String>),
     Done,
     Purged(usize),
+}
+
+pub(super) fn values(record: &Record) -> BTreeSet<String> {
+    record.values.iter().map(|it| it.value.clone()).collect()
 }
 
 impl fmt::Display for Answer {

@@ -4,7 +4,9 @@ use replication_strategies::Record;
 use stories::list;
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
-use super::shop::{IDS, Shop, values};
+use super::action::values;
+use super::messages::STAND_IN;
+use super::shop::Shop;
 
 /// The siblings, or the tombstone.
 fn contents(record: &Record) -> Vec<Item> {
@@ -27,7 +29,7 @@ pub(super) fn of(shop: &Shop, node: &str) -> Picture {
         let hinted = contents(&hint.value).into_iter();
         cart.extend(hinted.map(|item| item.mark(Mark::Leaving).note(&note)));
     }
-    let is_stand_in = IDS.last() == Some(&node);
+    let is_stand_in = node == STAND_IN;
     Picture::new(Shape::Store, if is_stand_in { "stand-in" } else { "home" })
         .with(Part::items("The cart (N = 3, R = W = 2)", cart))
         .with(Part::items("Operations in order", shop.operations.iter().cloned()).common())

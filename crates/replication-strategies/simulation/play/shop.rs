@@ -5,14 +5,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use chrono::DateTime;
 use replication_strategies::{HintedWrite, LeaderlessCluster, Record, ReplicationError};
 use stories::picture::{Item, Mark};
-use stories::{Links, Tasks, list};
+use stories::{InstantMessage, Links, Tasks, list};
 use testbed::NodeId;
 
-use super::action::{Action, Answer, operation};
+use super::action::{Action, Answer, operation, values};
+use super::messages::{self, Replica, STAND_IN};
 
 const KEY: &str = "cart";
 pub(super) const IDS: [&str; 4] = ["a", "b", "c", "d"];
-const STAND_IN: &str = "d";
 pub(super) const KEPT: &str = "a value that was acknowledged or read stays until it is replaced";
 pub(super) const GONE: &str = "what was replaced or deleted does not come back";
 pub(super) const HINTS: &str = "a stand-in's copy lasts until the home node has the write";
@@ -33,14 +33,12 @@ pub(super) struct Shop {
     pub(super) answers: BTreeMap<&'static str, Result<Answer, ReplicationError>>,
     /// Every operation so far, as the picture shows it.
     pub(super) operations: Vec<Item>,
+    /// The messages of the last operation.
+    pub(super) messages: Vec<InstantMessage>,
     /// Every value that was ever written. The checks need each write to have its own.
     pub(super) used: BTreeSet<String>,
     /// What went wrong, for each broken guarantee.
     pub(super) damage: BTreeMap<&'static str, String>,
-}
-
-pub(super) fn values(record: &Record) -> BTreeSet<String> {
-    record.values.iter().map(|it| it.value.clone()).collect()
 }
 
 impl Shop {
@@ -60,6 +58,7 @@ impl Shop {
             gone: BTreeSet::new(),
             answers: BTreeMap::new(),
             operations: Vec::new(),
+            messages: Vec::new(),
             used: BTreeSet::new(),
             damage: BTreeMap::new(),
         }
@@ -102,6 +101,7 @@ impl Shop {
     pub(super) fn act(&mut self, node: &'static str, action: Action) {
         self.connect(node, &action);
         let earlier_damage = self.damage.clone();
+        let before = self.replicas();
         let answer = match action.clone() {
             Action::Get(client) => self.get(client),
             Action::Put(client, value) => self.put(client, value),
@@ -116,6 +116,7 @@ impl Shop {
             Action::Purge => Ok(Answer::Purged(self.tasks.block_on(self.cluster.purge()))),
         };
 
+        self.messages = messages::of(node, &action, &before, &self.replicas());
         let operation = operation(node, &action, &answer);
         self.operations
             .push(operation.mark_if(self.damage != earlier_damage, Mark::Wrong));
@@ -145,6 +146,19 @@ impl Shop {
             ("hints", list(targets)),
             ("answered", list(answer)),
         ]
+    }
+
+    fn replicas(&self) -> [Replica; 4] {
+        IDS.map(|id| Replica {
+            id,
+            is_available: self.cluster.inspect(id, |it| it.available) == Some(true),
+            record: self.record(id),
+            hints: self
+                .hints(id)
+                .into_iter()
+                .map(|it| it.target_node)
+                .collect(),
+        })
     }
 
     pub(super) fn record(&self, node: &str) -> Record {

@@ -32,7 +32,7 @@ impl Server {
     pub(super) fn new(name: &str) -> Self {
         Self {
             name: name.to_owned(),
-            machine: Arc::new(Machine::new()),
+            machine: Arc::new(Machine::new(name)),
             client: None,
             reading: None,
             address: None,

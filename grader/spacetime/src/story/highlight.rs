@@ -7,7 +7,8 @@ use serde::{Deserialize, Serialize};
 pub struct Highlight {
     /// The index of the selector in [`Scene::shows`](super::Scene::shows).
     pub show: usize,
-    /// The index of the sender, or of the node at which it happened.
+    /// The index of the sender, or of the node at which it happened. The frame's outsiders are
+    /// numbered after its nodes.
     pub from: usize,
     /// The index of the receiver. It equals `from` for [`Fate::Local`].
     pub to: usize,
@@ -29,6 +30,8 @@ pub enum Fate {
     Late,
     /// It was dropped, its link was cut, or its receiver was down.
     Lost,
+    /// Its connection was refused, so its sender knows that it has not arrived.
+    Refused,
     /// It is being held back.
     Slow,
     /// It is on its way.

@@ -38,13 +38,14 @@ fn draw<'a>(width: usize, frames: impl IntoIterator<Item = (&'a str, &'a Frame)>
         lane_width: width,
     };
     for (index, (caption, frame)) in frames.into_iter().enumerate() {
-        canvas.lane_width = (width - 2 * MARGIN) / frame.nodes.len().max(1);
+        let parties = [frame.nodes.as_slice(), &frame.outsiders].concat();
+        canvas.lane_width = (width - 2 * MARGIN) / parties.len().max(1);
         canvas.paragraph(caption, INK);
         if index == 0 {
-            canvas.names(&frame.nodes);
+            canvas.names(&parties);
         }
         canvas.events(frame);
-        canvas.states(&frame.nodes);
+        canvas.states(&parties);
         for finding in frame.findings.iter().filter(|it| it.is_broken_guarantee()) {
             canvas.paragraph(&finding.to_string(), RED);
         }
@@ -141,7 +142,7 @@ impl Canvas {
         self.y += MARGIN;
 
         // The length of the lanes is known only now, but they belong behind the events.
-        for node in 0..frame.nodes.len() {
+        for node in 0..frame.nodes.len() + frame.outsiders.len() {
             let line = format!(
                 "<path d=\"M{} {top}V{}\" stroke=\"#d0d7de\" stroke-width=\"2\"/>\n",
                 self.lane(node),
@@ -184,6 +185,7 @@ impl Canvas {
             Fate::Slow => ("slow: ", AMBER),
             Fate::Late => ("late: ", AMBER),
             Fate::Lost => ("lost: ", RED),
+            Fate::Refused => ("refused: ", RED),
         };
         self.label(start.midpoint(end), &format!("{prefix}{text}"), colour);
         if matches!(fate, Fate::InFlight | Fate::Slow) {
@@ -192,7 +194,7 @@ impl Canvas {
         self.y += 6;
         let y = self.y - 2;
         let arrowhead_dx = if start < end { -7 } else { 7 };
-        let path = if fate == Fate::Lost {
+        let path = if matches!(fate, Fate::Lost | Fate::Refused) {
             format!("M{start} {y}H{}m-4 -4l8 8m0 -8l-8 8", (start + 5 * end) / 6)
         } else {
             format!("M{start} {y}H{end}l{arrowhead_dx} -4M{end} {y}l{arrowhead_dx} 4")

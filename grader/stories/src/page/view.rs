@@ -31,6 +31,7 @@ pub(super) struct View {
     nodes: Vec<NodeView>,
     /// The picture of each node, in the order of `nodes`.
     pictures: Vec<Picture>,
+    outsiders: Vec<Node>,
     in_flight: Vec<MessageView>,
     kept: Vec<KeptView>,
     cut_links: Vec<(usize, usize)>,
@@ -158,6 +159,7 @@ pub(super) fn replay(
         findings,
         last_move: describe_moves(&game, &last_played),
         move_count: game.move_count,
+        outsiders: game.frame.outsiders,
         guarantees: game.guarantees,
         notes: game.notes,
         timeline: game.timeline,
