@@ -5,8 +5,8 @@ mod picture;
 mod router;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step};
-use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
+use stories::{Playable, Playground, Step, lasting_cluster};
+use testbed::{Cluster, Effects, NodeId, Process, World, ms};
 
 pub(crate) use router::Router;
 use router::{Change, TEAS};
@@ -76,14 +76,7 @@ impl Playable for Router {
     const HARMS: &[(&str, &str)] = caption::HARMS;
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
-        let names = names.to_vec();
-        Ok(Cluster::new(
-            names.len() as u64,
-            move |boot: Boot<Option<Self>>| {
-                boot.durable
-                    .unwrap_or_else(|| Self::new(&names[boot.id as usize - 1]))
-            },
-        ))
+        Ok(lasting_cluster(names, Self::new))
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {

@@ -11,8 +11,8 @@ mod service;
 mod store;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step};
-use testbed::{Boot, Cluster, World, ms};
+use stories::{Playable, Playground, Step, capitalised, lasting_cluster};
+use testbed::{Cluster, World, ms};
 
 use message::Message;
 pub(crate) use node::Node;
@@ -49,13 +49,8 @@ impl Playable for Node {
                 "expected a node named `service`, clients, and optionally a `store`".to_owned(),
             );
         }
-        let names = names.to_vec();
-        Ok(Cluster::new(
-            names.len() as u64,
-            move |boot: Boot<Option<Self>>| {
-                boot.durable.unwrap_or_else(|| Self::new(boot.id, &names))
-            },
-        ))
+        let all = names.to_vec();
+        Ok(lasting_cluster(names, move |name| Self::new(name, &all)))
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {
@@ -116,7 +111,7 @@ impl Playable for Node {
         if ["service", "store"].contains(&name) {
             return format!("the {name}");
         }
-        promises::capitalised(name)
+        capitalised(name)
     }
 
     fn playground() -> Playground {

@@ -10,7 +10,7 @@ mod shop;
 mod worker;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step, letters};
+use stories::{Playable, Playground, Step, capitalised, letters};
 use testbed::{Boot, Cluster, World, ms};
 
 use guarantees::Parcels;
@@ -132,7 +132,7 @@ impl Playable for Node {
     fn title(name: &str) -> String {
         match name {
             "shop" | "broker" => format!("the {name}"),
-            _ => guarantees::capitalised(name),
+            _ => capitalised(name),
         }
     }
 

@@ -8,8 +8,8 @@ mod reading;
 mod server;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{InstantMessage, Playable, Playground, Step};
-use testbed::{Boot, Cluster, World, ms};
+use stories::{InstantMessage, Playable, Playground, Step, lasting_cluster};
+use testbed::{Cluster, World, ms};
 
 use address::{Address, Write};
 use machine::TIME_SERVERS;
@@ -65,14 +65,7 @@ impl Playable for Server {
     const HARMS: &[(&str, &str)] = caption::HARMS;
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
-        let names = names.to_vec();
-        Ok(Cluster::new(
-            names.len() as u64,
-            move |boot: Boot<Option<Self>>| {
-                boot.durable
-                    .unwrap_or_else(|| Self::new(&names[boot.id as usize - 1]))
-            },
-        ))
+        Ok(lasting_cluster(names, Self::new))
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {

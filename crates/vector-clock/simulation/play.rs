@@ -8,8 +8,8 @@ mod server;
 mod title;
 
 use stories::picture::{Picture, Viewpoint};
-use stories::{Playable, Playground, Step};
-use testbed::{Boot, Cluster, World, ms};
+use stories::{Playable, Playground, Step, lasting_cluster};
+use testbed::{Cluster, World, ms};
 
 pub(crate) use server::Server;
 use server::{Input, Message, Wire};
@@ -44,14 +44,7 @@ impl Playable for Server {
     const HARMS: &[(&str, &str)] = caption::HARMS;
 
     fn cluster(names: &[String]) -> Result<Cluster<Self>, String> {
-        let names = names.to_vec();
-        Ok(Cluster::new(
-            names.len() as u64,
-            move |boot: Boot<Option<Self>>| {
-                boot.durable
-                    .unwrap_or_else(|| Self::new(&names[boot.id as usize - 1]))
-            },
-        ))
+        Ok(lasting_cluster(names, Self::new))
     }
 
     fn guarantees(world: &mut World<Self>, _: &[String]) {

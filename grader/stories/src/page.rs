@@ -66,17 +66,6 @@ enum Request {
     Narrate { start: String, moves: Vec<String> },
 }
 
-/// Reads a request, and writes the answer or `{"error": …}`. The answer is the last line, because
-/// the simulated code may print too. Returns the exit code, which is 2 if the request is too large.
-pub(crate) fn respond(
-    protocol: &Protocol,
-    folder: &Path,
-    input: &mut dyn BufRead,
-    out: &mut dyn Write,
-) -> io::Result<u8> {
-    Service::new(*protocol, folder).respond(input, out)
-}
-
 /// Follows each answer of [`Service::respond_to_lines`], on a line of its own.
 pub(crate) const END_OF_ANSWER: &str = "\u{4}end of answer";
 
@@ -97,7 +86,9 @@ impl Service {
         }
     }
 
-    /// Answers one request, in the same way as [`respond`].
+    /// Reads a request, and writes the answer or `{"error": …}`. The answer is the last line,
+    /// because the simulated code may print too. Returns the exit code, which is 2 if the request
+    /// is too large.
     pub(crate) fn respond(
         &mut self,
         input: &mut dyn BufRead,

@@ -1,6 +1,6 @@
 //! What an exercise provides so that it can be played.
 
-use testbed::{Check, Cluster, NodeId, Process, World};
+use testbed::{Boot, Check, Cluster, NodeId, Process, World};
 
 use crate::caption::Step;
 use crate::fact_text::changed_facts;
@@ -194,6 +194,19 @@ impl<P: Process> Scenario<P> {
             script: Box::new(script),
         }
     }
+}
+
+/// Creates a cluster whose nodes keep their memory in a crash, if their `persist` returns them.
+/// `create` gets a node's name.
+pub fn lasting_cluster<P: Process<Durable = Option<P>>>(
+    names: &[String],
+    create: impl Fn(&str) -> P + 'static,
+) -> Cluster<P> {
+    let names = names.to_vec();
+    Cluster::new(names.len() as u64, move |boot: Boot<Option<P>>| {
+        let name = &names[boot.id as usize - 1];
+        boot.durable.unwrap_or_else(|| create(name))
+    })
 }
 
 /// Returns the id of the node with this name. The error suggests valid names.

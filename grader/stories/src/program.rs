@@ -124,6 +124,7 @@ impl Program {
     }
 
     pub(crate) fn run(&self, arguments: &[&str], mut console: Console<'_>) -> Outcome {
+        let service = || page::Service::new(self.protocol, &self.stories);
         match arguments {
             ["play"] => self.play(None, console),
             ["play", "--seed", seed] => self.play(Some(words::seed(seed)?), console),
@@ -131,15 +132,9 @@ impl Program {
             ["play", "--seed", seed, "--web", options @ ..] => {
                 self.serve(Some(words::seed(seed)?), options, console.out)
             }
-            ["page"] => Ok(page::respond(
-                &self.protocol,
-                &self.stories,
-                &mut console.input,
-                console.out,
-            )?),
+            ["page"] => Ok(service().respond(&mut console.input, console.out)?),
             ["frames"] => {
-                let mut service = page::Service::new(self.protocol, &self.stories);
-                service.respond_to_lines(&mut console.input, console.out)?;
+                service().respond_to_lines(&mut console.input, console.out)?;
                 Ok(0)
             }
             ["why"] => {

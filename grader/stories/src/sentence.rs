@@ -252,7 +252,9 @@ pub fn and_list(items: impl IntoIterator<Item = impl Display>) -> String {
     format!("{} and {last}", items.join(", "))
 }
 
-pub(crate) fn capitalised(text: &str) -> String {
+/// Returns the text with its first letter in upper case.
+#[must_use]
+pub fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).collect()

@@ -20,8 +20,8 @@ pub(crate) enum Node {
 }
 
 impl Node {
-    pub(super) fn new(id: NodeId, names: &[String]) -> Self {
-        match names[id as usize - 1].as_str() {
+    pub(super) fn new(name: &str, names: &[String]) -> Self {
+        match name {
             "service" => Self::Service(Box::new(Service::new(names))),
             "store" => Self::Store(Store::default()),
             _ => Self::Client(Client::default()),

@@ -2,16 +2,12 @@
 
 use std::time::Duration;
 
+use stories::capitalised;
+
 use super::message::{Grant, Message};
 
 pub(super) const ONE_HOLDER: &str = "two leases of a lock never overlap";
 pub(super) const LEASES_END: &str = "a lease that has ended blocks no client and never comes back";
-
-pub(super) fn capitalised(name: &str) -> String {
-    let mut letters = name.chars();
-    let initial = letters.next().into_iter().flat_map(char::to_uppercase);
-    initial.chain(letters).collect()
-}
 
 /// A guarantee, and how it was broken.
 pub(super) type Violation = (&'static str, String);

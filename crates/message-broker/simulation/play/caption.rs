@@ -1,8 +1,7 @@
 //! Says what a step means for the orders.
 
-use stories::{Step, and_list};
+use stories::{Step, and_list, capitalised};
 
-use super::guarantees::capitalised;
 use super::message::{Message, Request, Response};
 use super::node::Node;
 

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use message_broker::Offset;
+use stories::capitalised;
 
 use super::message::Order;
 
@@ -77,10 +78,4 @@ impl Ledger {
             None => Ok(()),
         }
     }
-}
-
-pub(super) fn capitalised(name: &str) -> String {
-    let mut letters = name.chars();
-    let initial = letters.next().into_iter().flat_map(char::to_uppercase);
-    initial.chain(letters).collect()
 }

@@ -1,9 +1,9 @@
 //! Draws the broker's log, and the orders that each worker holds and has packed.
 
+use stories::capitalised;
 use stories::picture::{Item, Mark, Part, Picture, Shape};
 
 use super::broker::Broker;
-use super::guarantees::capitalised;
 use super::node::{BROKER, Node};
 use super::worker::Worker;
 

@@ -1,27 +1,7 @@
-use std::path::Path;
-
 use serde_json::{Value, json};
 
-use crate::Playable;
 use crate::steered::Protocol;
-use crate::tests::{Correct, RETRY, TWICE, Wrong};
-
-fn ask<P: Playable>(request: &Value) -> Value {
-    let request = request.to_string();
-    let mut out = Vec::new();
-    super::respond(
-        &Protocol::new::<P>(),
-        Path::new("no folder"),
-        &mut request.as_bytes(),
-        &mut out,
-    )
-    .unwrap();
-    serde_json::from_slice(&out).unwrap()
-}
-
-fn view<P: Playable>(moves: &[&str]) -> Value {
-    ask::<P>(&json!({ "ask": "view", "start": "nodes shop bank", "moves": moves }))
-}
+use crate::tests::{Correct, RETRY, TWICE, Wrong, ask, view};
 
 fn column(list: &Value, field: &str) -> Value {
     list.as_array()

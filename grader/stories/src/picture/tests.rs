@@ -1,13 +1,10 @@
-use std::path::Path;
-
-use serde_json::{Value, json};
+use serde_json::json;
 use testbed::{Cluster, Effects, NodeId, Process, World};
 
 use super::{Item, Part, Picture, Shape, Viewpoint};
 use crate::Playable;
 use crate::guard::{catch_panic, unless_it_panics};
-use crate::steered::Protocol;
-use crate::tests::Correct;
+use crate::tests::{Correct, view};
 
 /// A node that leads the term that it is given. It cannot be drawn in term 13.
 struct Leader(u64);
@@ -60,15 +57,6 @@ impl Playable for Leader {
             .votes([at.id], 2)
             .links(at.ids())
     }
-}
-
-fn view<P: Playable>(moves: &[&str]) -> Value {
-    let start = format!("nodes {}", P::NODES);
-    let request = json!({ "ask": "view", "start": start, "moves": moves }).to_string();
-    let mut out = Vec::new();
-    let protocol = Protocol::new::<P>();
-    crate::page::respond(&protocol, Path::new(""), &mut request.as_bytes(), &mut out).unwrap();
-    serde_json::from_slice(&out).unwrap()
 }
 
 #[test]

@@ -6,6 +6,7 @@ use testbed::{Boot, Cluster, Effects, NodeId, Process, World, ms};
 use super::cluster::MAX_EVENTS;
 use crate::page::{END_OF_ANSWER, Service};
 use crate::steered::Protocol;
+use crate::tests::ask_service;
 use crate::{Playable, Playground};
 
 const IN_ORDER: &str = "beats are taken in their order";
@@ -135,11 +136,7 @@ impl Page {
     }
 
     fn ask(&mut self, request: &Value) -> Value {
-        let mut out = Vec::new();
-        self.0
-            .respond(&mut request.to_string().as_bytes(), &mut out)
-            .unwrap();
-        serde_json::from_slice(&out).unwrap()
+        ask_service(&mut self.0, request)
     }
 
     fn frame(&mut self, actions: &Value, at: u64) -> Value {

@@ -6,9 +6,11 @@ mod sims;
 use std::fs;
 use std::path::PathBuf;
 
+use serde_json::{Value, json};
 use spacetime::story::{Frame, Narration, Recording};
 
 use crate::game::Start;
+use crate::page::Service;
 use crate::program::Console;
 use crate::session::Session;
 use crate::steered::Protocol;
@@ -49,18 +51,8 @@ impl Exercise {
         code: u8,
         parts: &[&str],
     ) -> String {
-        let mut out = Vec::new();
-        let console = Console {
-            input: Box::new(std::io::Cursor::new(input.as_ref().to_vec())),
-            out: &mut out,
-            is_terminal: false,
-        };
-        let outcome = Program::new::<P>(&self.path("simulation"))
-            .run(&arguments.split_whitespace().collect::<Vec<_>>(), console);
-        let (found, text) = outcome.map_or_else(
-            |error| (2, error.to_string()),
-            |code| (code, String::from_utf8(out).unwrap()),
-        );
+        let program = Program::new::<P>(&self.path("simulation"));
+        let (found, text) = run(&program, arguments, input.as_ref());
         assert_eq!(found, code, "{text}");
         let flat = words::split(&text).join(" ");
         parts.iter().fold(flat.as_str(), |rest, part| {
@@ -70,6 +62,38 @@ impl Exercise {
         });
         text
     }
+}
+
+/// Returns the program's exit code, and its output or its error.
+fn run(program: &Program, arguments: &str, input: &[u8]) -> (u8, String) {
+    let mut out = Vec::new();
+    let console = Console {
+        input: Box::new(std::io::Cursor::new(input.to_vec())),
+        out: &mut out,
+        is_terminal: false,
+    };
+    match program.run(&arguments.split_whitespace().collect::<Vec<_>>(), console) {
+        Ok(code) => (code, String::from_utf8(out).unwrap()),
+        Err(error) => (2, error.to_string()),
+    }
+}
+
+/// Sends a request as the page does, and returns the answer.
+pub(crate) fn ask_service(service: &mut Service, request: &Value) -> Value {
+    let mut out = Vec::new();
+    let request = request.to_string();
+    service.respond(&mut request.as_bytes(), &mut out).unwrap();
+    serde_json::from_slice(&out).unwrap()
+}
+
+pub(crate) fn ask<P: Playable>(request: &Value) -> Value {
+    let mut service = Service::new(Protocol::new::<P>(), "no folder".as_ref());
+    ask_service(&mut service, request)
+}
+
+pub(crate) fn view<P: Playable>(moves: &[&str]) -> Value {
+    let start = format!("nodes {}", P::NODES);
+    ask::<P>(&json!({ "ask": "view", "start": start, "moves": moves }))
 }
 
 #[track_caller]

@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use testbed::sim::{Io, NodeId, RequestId, Search, Service, Sim, ms};
 
-use crate::program::{Console, Program};
+use crate::program::Program;
 use crate::{playable_sim, sim_program, words};
 
 const RULE: &str = "no node counts too much";
@@ -62,18 +62,9 @@ fn sim() -> Sim<Counter> {
 /// Returns the output, or the error, of a program whose package is an empty folder.
 fn run(sim: Sim<Counter>, arguments: &str, input: &str) -> String {
     let package = tempfile::tempdir().unwrap();
-    let mut out = Vec::new();
-    let console = Console {
-        input: Box::new(std::io::Cursor::new(input.to_owned())),
-        out: &mut out,
-        is_terminal: false,
-    };
     let program = Program::standalone(playable_sim::protocol(sim), Some(package.path().into()));
-    let outcome = program.run(&arguments.split(' ').collect::<Vec<_>>(), console);
-    outcome.map_or_else(
-        |error| error.to_string(),
-        |_| String::from_utf8(out).unwrap(),
-    )
+    let (_, text) = super::run(&program, arguments, input.as_bytes());
+    text
 }
 
 #[track_caller]
