@@ -1,6 +1,5 @@
 //! What the picture keeps of a server, and of the answers that it gives.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 use axum::http::StatusCode;
@@ -19,7 +18,7 @@ pub(super) struct Observed {
 /// The term of the leader that wrote each entry. A node's formats are its own, so an entry is known
 /// by its product, and by the number of earlier entries for that product.
 #[derive(Default)]
-pub(super) struct Terms(BTreeMap<(String, usize), u64>);
+pub(super) struct Terms(Vec<(String, usize, u64)>);
 
 impl Terms {
     /// Notes the entries that a leader has written in one step.
@@ -27,22 +26,30 @@ impl Terms {
         if !after.leads {
             return;
         }
-        for product in &after.stored {
-            let count = |node: &Observed| node.stored.iter().filter(|it| *it == product).count();
+        for &product in &after.stored {
+            let count = |node: &Observed| node.stored.iter().filter(|it| **it == product).count();
             for earlier in count(before)..count(after) {
-                self.0.insert(((*product).to_owned(), earlier), after.term);
+                self.0.push((product.to_owned(), earlier, after.term));
             }
         }
         // If the store's format hides the names, an entry is first seen when it is applied.
         for product in &after.applied {
-            self.0.entry((product.clone(), 0)).or_insert(after.term);
+            if self.find(product, 0).is_none() {
+                self.0.push((product.clone(), 0, after.term));
+            }
         }
+    }
+
+    fn find(&self, product: &str, earlier: usize) -> Option<u64> {
+        let mut entries = self.0.iter();
+        let (.., term) = entries.rfind(|(name, count, _)| name == product && *count == earlier)?;
+        Some(*term)
     }
 
     /// Gives `item` the colour of the leader that wrote this entry, if one has.
     pub(super) fn colour(&self, item: Item, product: &str, earlier: usize) -> Item {
-        match self.0.get(&(product.to_owned(), earlier)) {
-            Some(&term) => item.colour(term),
+        match self.find(product, earlier) {
+            Some(term) => item.colour(term),
             None => item,
         }
     }
