@@ -68,15 +68,17 @@ function tierLayout(nodes, width) {
   return { ...layout, height: y + BELOW_NODE };
 }
 
-/** Each site is a frame with a column of nodes. @type {(nodes: DrawnNode[], width: number) => Layout} */
-function siteLayout(nodes, width) {
+/** Each site is a frame with a column of nodes. @type {(nodes: DrawnNode[], width: number, maxHeight: number) => Layout} */
+function siteLayout(nodes, width, maxHeight) {
   const sites = [...new Set(nodes.map((it) => it.picture.site ?? ""))];
   const step = (width + SITE_GAP) / sites.length;
   const places = nodes.map((node) => {
     const members = nodes.filter((it) => it.picture.site === node.picture.site);
     const middle = step * (sites.indexOf(node.picture.site ?? "") + 0.5) - SITE_GAP / 2;
+    const top = 22 + ABOVE_NODE;
+    const row = Math.min(SITE_ROW, (maxHeight - top - BELOW_NODE) / Math.max(1, members.length - 1));
     // The nodes move towards the other site, which leaves room for notes on the outside.
-    return { x: middle + 0.4 * (width / 2 - middle), y: 22 + ABOVE_NODE + SITE_ROW * members.indexOf(node) };
+    return { x: middle + 0.4 * (width / 2 - middle), y: top + row * members.indexOf(node) };
   });
   const height = Math.max(...places.map((it) => it.y)) + BELOW_NODE;
   const frames = sites.map((name, index) => ({ name, x: step * index, y: 0, width: step - SITE_GAP, height }));
@@ -85,7 +87,7 @@ function siteLayout(nodes, width) {
 
 /** @type {(nodes: DrawnNode[], width: number, maxHeight: number) => Layout} */
 export function layoutOf(nodes, width, maxHeight) {
-  if (nodes.some((it) => it.picture.site)) return siteLayout(nodes, width);
+  if (nodes.some((it) => it.picture.site)) return siteLayout(nodes, width, maxHeight);
   if (nodes.some((it) => it.picture.tier !== undefined)) return tierLayout(nodes, width);
   return circleLayout(nodes.length, width, maxHeight);
 }

@@ -154,7 +154,8 @@ export function itemsTable(chart, width, left) {
   const start = isCommon ? 4 : left;
   // A long list or the larger text of a slide needs a second line, for which a chart with one row has room.
   const linesPerNode = (chart.isLong || IS_ON_SLIDE) && chart.rows.length === 1 ? 2 : 1;
-  const lines = isCommon ? COMMON_LINES : linesPerNode;
+  const commonLines = Math.max(2, COMMON_LINES - Math.ceil((chart.excessHeight ?? 0) / TABLE_ROW));
+  const lines = isCommon ? commonLines : linesPerNode;
   const rows = namedRows(chart, { left: start, top: 0, step: TABLE_ROW }, (part) => [
     boxAt(-2, -13, width - start + 2, TABLE_ROW * lines - 2, "blank", 6),
     ...fittedChips(part, width - start - 2, lines),

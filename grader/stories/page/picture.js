@@ -108,7 +108,11 @@ function slideCharts(charts, nodes, width) {
     return { height: single.height * zoom, shapes: [sketch("g", { transform: `scale(${zoom})` }, ...shapes)] };
   }
   const startsWithOneRing = charts.length > 1 && kindOf(charts[0]) === "ring" && charts[0].rows.length === 1;
-  if (!startsWithOneRing) return single;
+  if (!startsWithOneRing) {
+    const excessHeight = Math.max(0, single.height - SLIDE_PICTURE_HEIGHT);
+    const shortened = charts.map((it) => ({ ...it, excessHeight }));
+    return excessHeight > 0 ? column(shortened, width) : single;
+  }
 
   const half = (width - CHART_GAP) / 2;
   const left = column(charts.slice(0, 1), half);
