@@ -2,6 +2,7 @@
 //! scenarios and searches use.
 
 mod answer;
+mod envelope;
 mod exhaust;
 mod faults;
 mod host;
@@ -27,13 +28,13 @@ use crate::report::failure::{Broken, Check};
 use crate::time::Time;
 
 pub use answer::Answer;
+pub use envelope::Envelope;
 use host::{Host, Pending};
 pub use inject::FaultLimits;
 pub use route::Delivery;
 use route::Router;
 use rules::{Filter, Rules};
 use sampler::Sampler;
-pub use steer::Envelope;
 
 /// Creates a process, at the first boot and after each crash.
 pub(crate) type Factory<P> = Rc<dyn Fn(Boot<<P as Process>::Durable>) -> P>;

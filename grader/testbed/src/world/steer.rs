@@ -3,33 +3,13 @@
 use std::ops::Range;
 use std::time::Duration;
 
-use super::World;
 use super::host::Pending;
 use super::rules::Rules;
+use super::{Envelope, World};
 use crate::engine::queue::{Tag, Ticket};
 use crate::process::{NodeId, Process};
 use crate::report::failure::Check;
 use crate::time::{Time, micros};
-
-/// A message that the caller has taken out of the network. It is lost unless the caller delivers
-/// it.
-#[derive(Debug, Clone)]
-pub struct Envelope<M> {
-    /// What the sender passed to [`Effects::send`](crate::Effects::send).
-    pub message: M,
-    pub(super) tag: Tag,
-    pub(super) sent_at: Time,
-    /// The step that sent the message.
-    pub(super) sent_in: u64,
-}
-
-impl<M> Envelope<M> {
-    /// The sender and the receiver.
-    #[must_use]
-    pub fn link(&self) -> (NodeId, NodeId) {
-        (self.tag.from(), self.tag.node())
-    }
-}
 
 impl<P: Process> World<P> {
     /// Starts the nodes, unless they have started.
