@@ -18,6 +18,12 @@ const STORED_OVERLAY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/old-ove
 /// The commits of the releases whose helpers overlays may use: 0.3.0, 0.4.0 and 0.5.0.
 const RELEASES: [&str; 3] = ["0d11321c", "754c2637", "9f4eb5cab"];
 
+/// Released helpers that are copied too, because nothing else includes their sides in `compat/`.
+const USERS_OF_FORMER_SIDES: [&str; 2] = [
+    "0d11321c:crates/paxos-engine/hidden/sides.rs",
+    "0d11321c:crates/raft-consensus-deep/hidden/parts.rs",
+];
+
 pub fn trials() -> Vec<Trial> {
     let stored = Path::new(STORED_OVERLAY);
     let mut trials = Vec::new();
@@ -52,7 +58,10 @@ fn check_copies_of_released_tests(name: &str, release: &str) {
 
     let overlay = Folder::empty();
     let files = format!(":(glob){hidden}/*.rs");
-    for object in git(&["grep", "-lE", r"^#\[(tokio::)?test", release, "--", &files]).lines() {
+    let tests = git(&["grep", "-lE", r"^#\[(tokio::)?test", release, "--", &files]);
+    let helpers = USERS_OF_FORMER_SIDES.into_iter();
+    let helpers = helpers.filter(|object| object.starts_with(&format!("{release}:{hidden}/")));
+    for object in tests.lines().chain(helpers) {
         let (_, file) = object.rsplit_once('/').unwrap();
         overlay.write(&format!("{name}/ours_{file}"), &git(&["show", object]));
     }
