@@ -25,7 +25,7 @@ const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/gate/course");
 pub const GRADEBOOK: &str = "class.db";
 pub const SIMULATED_ROSTER: &str = "simulated/quorum.csv";
 
-/// A folder with the `course`, the download `hand-ins` and the gradebook.
+/// A folder with the `course`, the download `submissions` and the gradebook.
 pub struct Class {
     folder: TempDir,
     pub rules: Rules,
@@ -71,7 +71,7 @@ impl Class {
     pub fn without_results() -> Self {
         let folder = tempfile::tempdir().unwrap();
         copy_course(folder.path());
-        std::fs::create_dir(folder.path().join("hand-ins")).unwrap();
+        std::fs::create_dir(folder.path().join("submissions")).unwrap();
         let rules = Rules::default();
         Self { folder, rules }
     }
@@ -89,7 +89,7 @@ impl Class {
         };
         let to = class.path("simulated");
         simulation::write(&class.course(), &plan, &to).unwrap();
-        std::fs::rename(to.join(EXERCISE), class.path("hand-ins")).unwrap();
+        std::fs::rename(to.join(EXERCISE), class.path("submissions")).unwrap();
         let mut expected = Expectations::read(&to).unwrap();
         (class, expected.exercises.remove(0).hand_ins)
     }
@@ -128,13 +128,13 @@ impl Class {
                 Version::Right => text,
                 Version::Worse => text.replace("nodes / 2 + 1", "nodes.div_ceil(2)"),
             };
-            self.write(&format!("hand-ins/{name}/{EXERCISE}/src/{file}"), &text);
+            self.write(&format!("submissions/{name}/{EXERCISE}/src/{file}"), &text);
         }
     }
 
     /// Removes the folder `name` from the download.
     pub fn remove(&self, name: &str) {
-        std::fs::remove_dir_all(self.path("hand-ins").join(name)).unwrap();
+        std::fs::remove_dir_all(self.path("submissions").join(name)).unwrap();
     }
 
     /// Gives the student with this id points by hand.
@@ -217,7 +217,7 @@ pub fn grade(
     let order = Order {
         course: &course,
         exercises: &[EXERCISE.to_owned()],
-        class: &folder.join("hand-ins"),
+        class: &folder.join("submissions"),
         rosters,
         trust_rosters: false,
         rules,

@@ -106,7 +106,7 @@ fn feedback_follows_a_student_into_another_group() {
 fn feedback_follows_a_new_upload_to_canvas() {
     let class = Class::new("");
     for name in ["exampleada_812_99017", "exampleada_LATE_812_99500"] {
-        let upload = class.path("hand-ins").join(format!("{name}_lib.rs"));
+        let upload = class.path("submissions").join(format!("{name}_lib.rs"));
         fs::write(&upload, "pub fn unfinished( {}").unwrap();
         let expected = ["html", "md"].map(|ending| format!("{name}_feedback.{ending}"));
         assert_eq!(write(&class, &[]).0, expected);

@@ -19,7 +19,7 @@ pub fn known_mistakes_are_named_and_counted() {
             "pub fn majority(nodes: usize) -> usize {{ {majority} }}\n\
              pub fn is_decided(votes: usize, nodes: usize) -> bool {{ {is_decided} }}\n"
         );
-        class.write(&format!("hand-ins/{student}/src/lib.rs"), &code);
+        class.write(&format!("submissions/{student}/src/lib.rs"), &code);
     };
     let grade = || -> Vec<Verdict> { class.grade(&[]).verdicts().cloned().collect() };
     let course = class.course();

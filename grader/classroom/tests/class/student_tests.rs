@@ -12,9 +12,9 @@ const TESTS: &str =
 
 pub fn own_tests_give_a_share_of_the_points_or_a_separate_score() {
     let class = Class::without_results();
-    class.write("hand-ins/ada/src/lib.rs", SOLUTION);
-    class.write("hand-ins/ada/tests/votes.rs", TESTS);
-    class.write("hand-ins/bob/src/lib.rs", SOLUTION);
+    class.write("submissions/ada/src/lib.rs", SOLUTION);
+    class.write("submissions/ada/tests/votes.rs", TESTS);
+    class.write("submissions/bob/src/lib.rs", SOLUTION);
     let spec = class.read("course/spec/quorum.json");
     let grade = |percent: u32| {
         let field = format!("{{\"student_tests_percent\": {percent},");
@@ -39,7 +39,7 @@ pub fn own_tests_give_a_share_of_the_points_or_a_separate_score() {
     }
 
     let renamed = TESTS.replace("fn decides", "fn late");
-    class.write("hand-ins/bob/tests/votes.rs", &renamed);
+    class.write("submissions/bob/tests/votes.rs", &renamed);
     let graded = grade(20);
     assert_eq!(["ada", "bob"].map(|it| graded.points(it)), [Some("100"); 2]);
     assert_eq!(graded.run.ran, 1, "new tests are a new attempt");
