@@ -31,10 +31,11 @@ pub struct Stories {
 
 impl Stories {
     /// Says which failures of the `report` are to be expected of a student who is at this `step`.
-    fn excuse_later_ones(&mut self, report: &[String], lesson: &Lesson, step: usize) {
-        let describe_if_later = |name: &String| {
-            let needed = lesson.step_of_story(name)?.number;
-            (needed >= step).then(|| format!("{name} (step {needed})"))
+    fn excuse_later_ones(&mut self, report: &[String], name: &str, lesson: &Lesson, step: usize) {
+        let step_of = |story: &str| Some(lesson.step_of_story(story)?.number);
+        let describe_if_later = |story: &String| {
+            let needed = step_of(story)?;
+            (needed >= step).then(|| format!("{story} (step {needed})"))
         };
         let failing = report_text::failing_stories(report);
         let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
@@ -51,6 +52,13 @@ impl Stories {
                 "These stories need the current or a later step of the lesson: {}.",
                 later.join(", ")
             ));
+        }
+        // A story of the current step may also fail because of a mistake in that step.
+        let current = failing.iter().find(|story| step_of(story) == Some(step));
+        if let (Some(story), false) = (current, self.one_fails) {
+            let command = format!("cargo xtask why {name} {story}");
+            self.notes
+                .push(format!("If you have finished step {step}, run: {command}"));
         }
     }
 }
@@ -104,7 +112,7 @@ pub fn check(
 
     if let (Some(step), false) = (open_step, has_passed) {
         let lesson = Lesson::read(workspace, exercise);
-        stories.excuse_later_ones(&report, &lesson, step);
+        stories.excuse_later_ones(&report, &exercise.spec.package, &lesson, step);
     }
 
     // Random faults are worth trying only once everything else passes.

@@ -80,7 +80,8 @@ fn a_learner_gets_from_start_to_the_solution() {
     }
     crate::project::follows_the_guide(&root);
     solve_with("commit-counts-older-terms");
-    xtask("check").expect(1, &["6 of 7 stories pass", "old-entry (step 7)"]);
+    let why = "If you have finished step 7, run: cargo xtask why raft-core old-entry";
+    xtask("check").expect(1, &["6 of 7 stories pass", "old-entry (step 7)", why]);
     let advice = "A story fails on your code too: cargo xtask why raft-core old-entry";
     xtask("grade").expect(1, &["NOT PASSED", advice]);
     xtask("replay old-entry").expect(1, &["node 1: timer Election runs out", "Broken guarantee"]);
