@@ -128,8 +128,8 @@ impl TinyCourse {
 
     /// Grades a submission whose `lib.rs` has this text.
     pub fn verdict_on(&self, submission: &str) -> Verdict {
-        self.folder.write("hand-in/adder/src/lib.rs", submission);
-        let path = self.folder.join("hand-in/adder");
+        self.folder.write("submission/adder/src/lib.rs", submission);
+        let path = self.folder.join("submission/adder");
         let names = ["adder".to_owned()];
         let verdicts = grade::grade_all(&self.course(), &names, Some(&path), &self.options());
         verdicts.expect("there is such an exercise").remove(0)

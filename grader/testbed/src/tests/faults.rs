@@ -286,8 +286,8 @@ fn traffic_is_counted_by_sender_and_receiver() {
     script(3, |w| {
         w.rounds_of(ms(10));
         w.input(1, Do::Broadcast("a"))?;
-        w.input(1, Do::Send(9, "to nobody"))?;
-        w.input(1, Do::Send(0, "to nobody"))?;
+        w.input(1, Do::Send(9, "to no node"))?;
+        w.input(1, Do::Send(0, "to no node"))?;
         w.run_for(ms(10))?;
         w.link(1, 2, fixed_delay().duplication(1.0));
         w.link(1, 3, fixed_delay().loss(1.0));

@@ -86,9 +86,9 @@ fn exhaust_panics_with_the_report() {
 #[test]
 fn leaders_are_elected_in_some_schedules() {
     let found = voters(3, Bug::None).try_exhaust(&Bounds::new().schedules(300), |w| {
-        w.invariant("nobody leads", |w| ensure(!has_leader(w), "a node does"));
+        w.invariant("no node leads", |w| ensure(!has_leader(w), "a node does"));
         Ok(())
     });
     let failure = found.expect_err("or the rule above would be empty");
-    assert_eq!(failure.rule, "nobody leads");
+    assert_eq!(failure.rule, "no node leads");
 }

@@ -129,13 +129,13 @@ fn planned_faults_are_shrunk_and_reported() {
     let failure = diaries(4)
         .try_explore("planned", 20, |w| {
             w.chaos(&all_but_crashes(ms(100), 2).crashes(2));
-            w.invariant("nobody falls", |w| match w.ids().find(|id| !w.is_up(*id)) {
+            w.invariant("all stay up", |w| match w.ids().find(|id| !w.is_up(*id)) {
                 None => Ok(()),
                 Some(id) => Err(format!("node {id} is down")),
             });
             w.run_for(ms(2_000))
         })
-        .expect_err("somebody falls");
+        .expect_err("a node falls");
     let [Fault::Planned(planned)] = &failure.faults[..] else {
         panic!("{failure}")
     };
