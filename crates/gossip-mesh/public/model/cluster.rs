@@ -138,8 +138,9 @@ impl Cluster {
     fn fire_timers(&mut self) {
         let mut due = Vec::new();
         for (&n, node) in &mut self.nodes {
-            let expired = node.timers.extract_if(.., |_, time| *time <= self.now);
-            due.extend(expired.map(|(name, _)| (n, name)));
+            let expired = node.timers.iter().filter(|(_, time)| **time <= self.now);
+            due.extend(expired.map(|(name, _)| (n, name.clone())));
+            node.timers.retain(|_, time| *time > self.now);
         }
         for (n, name) in due {
             self.perform(n, Event::Timer(name));

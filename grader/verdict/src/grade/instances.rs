@@ -80,11 +80,12 @@ pub(super) fn build_submission(
     };
     // Like the reference, the library gets a name that no submission can guess.
     let name = Names::fresh().reference;
+    let with_import = format!("{probes}\nextern crate {name} as _;\n");
     let with_library = BuildRequest {
         own_name: None,
         files,
         suites: &[(HIDDEN, &context.hidden)],
-        probes: Some(&format!("{probes}\nextern crate {name} as _;\n")),
+        probes: Some(&with_import),
         names: &Names::fresh(),
     };
     let mut recipe = context.recipe.with_library(&name, &library);
