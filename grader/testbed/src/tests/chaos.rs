@@ -86,7 +86,7 @@ fn calm_ends_everything() {
         assert_eq!(reach(w, "a")?.len(), 6);
         let restarts = |w: &World<Diary>| w.nodes().map(|(_, node)| node.restarts).sum::<u64>();
         let before = restarts(w);
-        w.expect_throughout(ms(1_000), "no node falls again", |w| {
+        w.expect_throughout(ms(1_000), "no node crashes again", |w| {
             w.ids().all(|id| w.is_up(id)) && restarts(w) == before
         })?;
         assert_eq!(reach(w, "b")?.len(), 6);

@@ -73,7 +73,7 @@ fn run_until_stops_at_the_very_step_and_hands_back_what_it_found() {
     script(2, |w| {
         w.input_after(ms(3), 1, Do::Send(2, "a"));
         w.input_after(ms(4), 1, Do::Send(2, "b"));
-        let found = w.run_until("a node hears a", ms(10), |w| {
+        let found = w.run_until("the first message arrives", ms(10), |w| {
             w.ids().find(|id| w.node(*id).has("1: a"))
         })?;
         assert_eq!((found, w.now()), (2, ms(5)));

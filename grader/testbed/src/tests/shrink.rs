@@ -135,7 +135,7 @@ fn planned_faults_are_shrunk_and_reported() {
             });
             w.run_for(ms(2_000))
         })
-        .expect_err("a node falls");
+        .expect_err("a node crashes");
     let [Fault::Planned(planned)] = &failure.faults[..] else {
         panic!("{failure}")
     };

@@ -31,7 +31,13 @@ pub struct Stories {
 
 impl Stories {
     /// Says which failures of the `report` are to be expected of a student who is at this `step`.
-    fn excuse_later_ones(&mut self, report: &[String], name: &str, lesson: &Lesson, step: usize) {
+    fn excuse_later_ones(
+        &mut self,
+        report: &[String],
+        package: &str,
+        lesson: &Lesson,
+        step: usize,
+    ) {
         let step_of = |story: &str| Some(lesson.step_of_story(story)?.number);
         let describe_if_later = |story: &String| {
             let needed = step_of(story)?;
@@ -56,7 +62,7 @@ impl Stories {
         // A story of the current step may also fail because of a mistake in that step.
         let current = failing.iter().find(|story| step_of(story) == Some(step));
         if let (Some(story), false) = (current, self.one_fails) {
-            let command = format!("cargo xtask why {name} {story}");
+            let command = format!("cargo xtask why {package} {story}");
             self.notes
                 .push(format!("If you have finished step {step}, run: {command}"));
         }
