@@ -12,7 +12,6 @@ mod submissions {
     pub mod example;
     pub mod layers;
     pub mod leftovers;
-    pub mod old_overlay;
     pub mod pictures;
     pub mod samples;
     pub mod table;

@@ -8,11 +8,7 @@ use commands::exit::Failure;
 
 /// Runs the current command line with `splitbrain`. That program is built without its embedded copy
 /// of the course, so that editing an exercise does not trigger a rebuild.
-///
-/// # Errors
-///
-/// Fails if cargo cannot be started. Otherwise the exit code is that of `splitbrain`.
-pub fn to_splitbrain() -> Result<u8, Failure> {
+pub(crate) fn to_splitbrain() -> Result<u8, Failure> {
     hand_over(cargo_run(&Build {
         flags: "--package splitbrain --no-default-features",
         executable: "debug/splitbrain",
@@ -20,14 +16,8 @@ pub fn to_splitbrain() -> Result<u8, Failure> {
     }))
 }
 
-pub use to_splitbrain as to_authoring;
-
 /// Runs the current command line with the release build of `splitbrain`.
-///
-/// # Errors
-///
-/// Fails if cargo cannot be started.
-pub fn to_optimised_splitbrain() -> Result<u8, Failure> {
+pub(crate) fn to_optimised_splitbrain() -> Result<u8, Failure> {
     hand_over(cargo_run(&Build {
         flags: "--package splitbrain --release",
         executable: "release/splitbrain",

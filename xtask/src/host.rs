@@ -15,7 +15,7 @@ impl Host for Xtask {
 
     fn hand_over(&self, needed: Feature) -> Result<u8, Failure> {
         match needed {
-            Feature::Archives | Feature::Start => hand_over::to_start(),
+            Feature::Start => hand_over::to_start(),
             Feature::Authoring => hand_over::to_splitbrain(),
         }
     }

@@ -5,7 +5,6 @@ mod fatal_mutants;
 mod links;
 mod modules;
 mod oldest_compiler;
-mod overlay_helpers;
 mod plans;
 mod released_specs;
 mod students;

@@ -53,8 +53,7 @@ pub fn run() -> ! {
         .into_iter()
         .chain(of_samples)
         .chain(others)
-        .chain(super::layers::trials())
-        .chain(super::old_overlay::trials());
+        .chain(super::layers::trials());
     let first = libtest_mimic::run(&arguments, trials.collect());
     // These look at what the others have left in the work folder.
     let last = trials![

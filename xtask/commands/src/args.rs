@@ -15,7 +15,7 @@ mod learner;
 
 use std::path::PathBuf;
 
-use clap::{Args, Parser};
+use clap::{Args, CommandFactory, FromArgMatches, Parser};
 
 use crate::exit::Failure;
 
@@ -123,8 +123,10 @@ pub(crate) struct DiagnoseArgs {
 ///
 /// `name` is what the user types to start this program, and `version` is the text for `--version`,
 /// if there is one.
-pub(crate) fn parse<P: Parser>(name: &'static str, version: Option<&'static str>) -> P {
-    let mut command = help::arrange(P::command(), name).name(name).bin_name(name);
+pub(crate) fn parse(name: &'static str, version: Option<&'static str>) -> Command {
+    let mut command = help::arrange(Command::command(), name)
+        .name(name)
+        .bin_name(name);
     if let Some(version) = version {
         command = command.disable_version_flag(false).version(version);
     }
@@ -136,7 +138,7 @@ pub(crate) fn parse<P: Parser>(name: &'static str, version: Option<&'static str>
         }
         error.exit()
     });
-    P::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
+    Command::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
 }
 
 /// The commands that only a workspace has.

@@ -30,7 +30,7 @@ pub fn main(host: &dyn Host) -> ExitCode {
 }
 
 /// Runs `command`, and returns its exit code.
-pub(crate) fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
+fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
     match command {
         Command::List => list::run(host),
         Command::Doctor => doctor::run(host),

@@ -12,8 +12,6 @@ use crate::exit::Failure;
 /// A Cargo feature of this package that a command may need.
 #[derive(Debug, Clone, Copy)]
 pub enum Feature {
-    /// Opens zip and tar files. Every build can, so no command asks for this.
-    Archives,
     /// Writes a learner's workspace.
     Start,
     /// The commands for authors. Only the full program has this feature.
@@ -88,7 +86,7 @@ pub trait Host {
 }
 
 /// Opens the checkout of the course that contains the folder `here`.
-pub(crate) fn find_checkout(here: &Path) -> Result<Course, Failure> {
+fn find_checkout(here: &Path) -> Result<Course, Failure> {
     Course::find(here).map_err(|error| match error {
         CourseError::NoCourse { .. } => Failure::usage(error),
         _ => Failure::setup(error),

@@ -10,8 +10,8 @@ use classroom::{
     Class, ClassError, Concerns, Intake, Order, OverlayError, Overlays, Part, Progress, Run,
     Sandbox, Standings, without_leavers,
 };
+use commands::Confinement;
 use commands::args::{ClassArgs, GradeArgs};
-use commands::confinement::Confinement;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::host::Host;
 use commands::output;
