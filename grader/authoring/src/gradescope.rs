@@ -68,7 +68,7 @@ pub fn write_autograder(
     check_patches(&course.exercise(name)?)?;
     archive.reduce_lock_file()?;
     let zip = archive.zip(CompressionMethod::Deflated);
-    std::fs::write(to, zip).map_err(|error| GradescopeError::write(to, error))?;
+    verdict::private::write(to, zip).map_err(|error| GradescopeError::write(to, error))?;
     Ok(archive.summary(course))
 }
 

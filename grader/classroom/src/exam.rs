@@ -111,7 +111,7 @@ impl Exam {
                 .map(|unclear| format!("{}: {}", unclear.hand_in.label, unclear.why)),
         );
 
-        let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
+        let scratch = grader::private::temp_dir().map_err(ClassError::Scratch)?;
         let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
         for upload in &found.hand_ins {
             for id in upload.counts_for().flat_map(|member| &member.ids) {

@@ -395,7 +395,7 @@ fn apply<'a>(
             course = course.with_overlay_for(name, &origin, &origin);
             continue;
         }
-        let copy = tempfile::tempdir()?;
+        let copy = grader::private::temp_dir()?;
         let is_inside = |path: &str| {
             Path::new(path)
                 .components()

@@ -212,7 +212,7 @@ fn read_class(
     let (roster, download) = class.open()?;
     let found = attribute(download, roster.as_ref());
     let unclear = found.unclear.iter().map(|unclear| &unclear.hand_in);
-    let scratch = tempfile::tempdir().map_err(ClassError::Scratch)?;
+    let scratch = grader::private::temp_dir().map_err(ClassError::Scratch)?;
     let mut left_out = Vec::new();
     for upload in found.hand_ins.iter().chain(unclear) {
         let opened = Opened::new(class, exercises, upload, scratch.path());

@@ -16,7 +16,7 @@ const MADE_BY_CARGO: &str = ".cargo-ok";
 /// The simulator's benchmark is a separate workspace, and not part of the course.
 const BENCHMARK: &str = "grader/testbed/real-bugs/";
 /// The course's top-level files and folders. Anything else may hold submissions or grades.
-const COURSE_PARTS: [&str; 12] = [
+const COURSE_PARTS: [&str; 14] = [
     ".cargo",
     "Cargo.lock",
     "Cargo.toml",
@@ -26,14 +26,16 @@ const COURSE_PARTS: [&str; 12] = [
     "crates",
     "docs",
     "grader",
+    "rust-toolchain",
+    "rust-toolchain.toml",
     "rustfmt.toml",
     "spec",
     "xtask",
 ];
 
-/// Returns the sorted paths of the files that git tracks, relative to `root` and with `/` as the
-/// separator. Outside a repository, it lists the course's own folders instead, skipping build
-/// results. The simulator's benchmark is always left out.
+/// Returns the sorted paths of the course's own files, relative to `root` and with `/` as the
+/// separator. In a repository, git must also track them. Build results and the simulator's
+/// benchmark are left out.
 ///
 /// # Errors
 ///
@@ -45,17 +47,34 @@ pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     } else {
         Vec::new()
     };
+    let manifest = std::fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
+    let parts: Vec<&str> = package_paths(&manifest)
+        .map(top_level)
+        .chain(COURSE_PARTS)
+        .collect();
+    let is_part = |path: &str| parts.contains(&top_level(path));
     // The course may be an untracked folder in an unrelated repository.
     if !files.iter().any(|path| path == "Cargo.toml") {
         files.clear();
-        let manifest = std::fs::read_to_string(root.join("Cargo.toml")).unwrap_or_default();
-        let has_packages = |name: &str| manifest.contains(&format!("\"{name}/"));
-        let is_part = |name: &str| COURSE_PARTS.contains(&name) || has_packages(name);
         walk(root, "", &is_part, &mut files)?;
     }
-    files.retain(|path| !path.starts_with(BENCHMARK) && root.join(path).is_file());
+    files.retain(|path| is_part(path) && !path.starts_with(BENCHMARK) && root.join(path).is_file());
     files.sort();
     Ok(files)
+}
+
+fn top_level(path: &str) -> &str {
+    let path = path.trim_start_matches("./");
+    path.split_once('/').map_or(path, |(top, _)| top)
+}
+
+/// Returns the `members` and the `path` values of the workspace's manifest. They include any
+/// packages that an instructor has added.
+fn package_paths(manifest: &str) -> impl Iterator<Item = &str> {
+    let after = |key| manifest.split(key).skip(1);
+    let members = after("members = [").filter_map(|rest| rest.split(']').next());
+    let members = members.flat_map(|list| list.split('"').skip(1).step_by(2));
+    members.chain(after("path = \"").filter_map(|rest| rest.split('"').next()))
 }
 
 /// Returns the nearest folder at or above `folder` that has a `.git`. We cannot ask git, because it
@@ -101,8 +120,8 @@ pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {
 fn tracked_files(root: &Path) -> io::Result<Vec<String>> {
     let listed = run_git(root, &["ls-files", "-z"]).map_err(|error| {
         io::Error::other(format!(
-            "git cannot list the files of {}. Without that list, any submissions or grades in \
-             that folder could be packed with the course. Fix this error, and try again:\n{error}",
+            "git cannot list the files of {}. Without that list, untracked files could be packed \
+             with the course. Fix this error, and try again:\n{error}",
             root.display()
         ))
     })?;
@@ -146,16 +165,21 @@ mod tests {
     use std::fs;
     use std::path::Path;
 
-    use super::{of_checkout, run_git};
+    use super::{COURSE_PARTS, of_checkout, run_git};
 
     const COURSE: [&str; 3] = ["Cargo.toml", "crates/quorum/src/lib.rs", "own/tool/main.rs"];
+
+    const MANIFEST: &str = r#"
+        members = ["crates/*", "own/tool"]
+        exclude = ["hand-in/ada"]
+    "#;
 
     /// Writes a course in which an instructor has graded a class.
     fn write_course(root: &Path) {
         let private = ["gradebook.db", "hand-in/ada/src/lib.rs", "grades.csv"];
         for path in COURSE.iter().chain(&private).map(|path| root.join(path)) {
             fs::create_dir_all(path.parent().unwrap()).unwrap();
-            fs::write(path, "members = [\"crates/*\", \"own/tool\"]").unwrap();
+            fs::write(path, MANIFEST).unwrap();
         }
     }
 
@@ -170,6 +194,27 @@ mod tests {
         run_git(&root, &["init"]).unwrap();
         run_git(&root, &["add", "Cargo.toml", "own"]).unwrap();
         assert_eq!(of_checkout(&root).unwrap(), [COURSE[0], COURSE[2]]);
+        run_git(&root, &["add", "--all"]).unwrap();
+        assert_eq!(of_checkout(&root).unwrap(), COURSE, "all are tracked");
+    }
+
+    #[test]
+    fn git_ignores_a_class_in_the_clone_but_no_part_of_the_course() {
+        let root = tempfile::tempdir().unwrap();
+        let root = root.path();
+        write_course(root);
+        let ignore = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.gitignore");
+        fs::copy(ignore, root.join(".gitignore")).unwrap();
+        run_git(root, &["init"]).unwrap();
+        run_git(root, &["add", "--all"]).unwrap();
+        let tracked = run_git(root, &["ls-files"]).unwrap();
+        assert_eq!(
+            tracked,
+            ".gitignore\nCargo.toml\ncrates/quorum/src/lib.rs\n"
+        );
+
+        let check = [&["check-ignore"], &COURSE_PARTS[..]].concat();
+        assert_eq!(run_git(root, &check).unwrap_or_default(), "");
     }
 
     #[test]

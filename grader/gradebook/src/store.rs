@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use grader::private;
 use rusqlite::{Connection, ErrorCode, Params, Row, TransactionBehavior};
 use serde::de::DeserializeOwned;
 
@@ -56,6 +57,7 @@ impl Gradebook {
             });
         }
 
+        restrict(path);
         connection
             .pragma_update(None, "foreign_keys", true)
             .map_err(to_error)?;
@@ -167,17 +169,27 @@ impl Gradebook {
     }
 }
 
-/// Creates the file with the permissions that the umask allows. SQLite would never let the group
-/// write; its journal gets the permissions of this file.
+/// Creates a private file. SQLite would let everyone read it, and never let the group write. Its
+/// journal gets the permissions of this file.
 fn create_if_missing(path: &Path) {
     let name = path.to_string_lossy();
     // SQLite does not treat these names as plain paths.
     if name != ":memory:" && !name.starts_with("file:") && !path.exists() {
         // If this fails, so does SQLite, which says why.
-        let _ = std::fs::File::options()
-            .append(true)
-            .create(true)
-            .open(path);
+        let _ = private::open(path);
+    }
+}
+
+/// Makes an existing gradebook private, along with the files that SQLite keeps beside it.
+fn restrict(path: &Path) {
+    // SQLite follows links before it names those files.
+    let Ok(path) = path.canonicalize() else {
+        return;
+    };
+    for suffix in ["", "-journal", "-wal", "-shm"] {
+        let mut file = path.clone().into_os_string();
+        file.push(suffix);
+        private::restrict(file.as_ref());
     }
 }
 

@@ -1,11 +1,11 @@
 //! Writes a report to a file. The path is checked before any grading starts, and the file is
-//! replaced atomically where possible.
+//! replaced atomically where possible. Reports hold marks, so the file is [`private`].
 
-use std::fs::{self, File, OpenOptions, Permissions};
+use std::fs::{self, File, OpenOptions};
 use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
-use tempfile::{Builder, NamedTempFile};
+use crate::private;
 
 // The former name, kept for compatibility.
 #[doc(hidden)]
@@ -26,7 +26,7 @@ pub struct Outlet {
 enum WriteMode {
     /// Write a temporary file in the same folder, and then rename it. It gets the permissions of
     /// the file that it replaces, if there is one.
-    Moved(Option<Permissions>),
+    Moved,
     /// Overwrite the file in place, because no other file can be created in its folder.
     Overwritten,
     /// Append to the file, because it is a pipe, a terminal or another special file.
@@ -67,13 +67,13 @@ impl Outlet {
         let mode = match fs::metadata(&path) {
             Ok(found) if found.is_dir() => return Err(OutputFileError::IsFolder(path)),
             Ok(found) if !found.is_file() || is_open_descriptor(&path) => WriteMode::Appended,
-            Ok(found) => {
+            Ok(_) => {
                 OpenOptions::new()
                     .append(true)
                     .open(&path)
                     .map_err(io_error)?;
-                match temp_file_beside(&path, None) {
-                    Ok(_) => WriteMode::Moved(Some(found.permissions())),
+                match private::temp_file_in(folder_of(&path)) {
+                    Ok(_) => WriteMode::Moved,
                     Err(_) => WriteMode::Overwritten,
                 }
             }
@@ -82,8 +82,8 @@ impl Outlet {
                 if !folder.is_dir() {
                     return Err(OutputFileError::NoFolder(folder.to_owned()));
                 }
-                temp_file_beside(&path, None).map_err(io_error)?;
-                WriteMode::Moved(None)
+                private::temp_file_in(folder).map_err(io_error)?;
+                WriteMode::Moved
             }
             Err(error) => return Err(io_error(error)),
         };
@@ -132,15 +132,24 @@ impl Outlet {
             buffered.flush()
         };
         match &self.mode {
-            WriteMode::Moved(permissions) => {
-                let file = temp_file_beside(&self.path, permissions.as_ref())?;
+            WriteMode::Moved => {
+                let file = private::temp_file_in(folder_of(&self.path))?;
+                private::restrict(&self.path);
+                if let Ok(replaced) = fs::metadata(&self.path) {
+                    file.as_file().set_permissions(replaced.permissions())?;
+                    // This matters if the old file is another user's, and could not be restricted.
+                    private::restrict(file.path());
+                }
                 fill(file.as_file())?;
                 // A full disk may not be reported until the file is synced.
                 file.as_file().sync_all()?;
                 file.persist(&self.path)?;
                 Ok(())
             }
-            WriteMode::Overwritten => fill(&File::create(&self.path)?),
+            WriteMode::Overwritten => {
+                private::restrict(&self.path);
+                fill(&File::create(&self.path)?)
+            }
             WriteMode::Appended => fill(&OpenOptions::new().append(true).open(&self.path)?),
         }
     }
@@ -163,21 +172,6 @@ fn resolve_links(path: &Path) -> PathBuf {
 fn is_open_descriptor(path: &Path) -> bool {
     let roots = ["/dev/stdout", "/dev/stderr", "/dev/fd", "/proc"];
     roots.iter().any(|root| path.starts_with(root))
-}
-
-/// Creates a temporary file in the same folder as `path`. It is deleted unless it is persisted.
-fn temp_file_beside(path: &Path, permissions: Option<&Permissions>) -> io::Result<NamedTempFile> {
-    let mut builder = Builder::new();
-    builder.prefix(".report-");
-    #[cfg(unix)]
-    let ordinary = std::os::unix::fs::PermissionsExt::from_mode(0o666);
-    #[cfg(unix)]
-    builder.permissions(ordinary);
-    let file = builder.tempfile_in(folder_of(path))?;
-    if let Some(permissions) = permissions {
-        file.as_file().set_permissions(permissions.clone())?;
-    }
-    Ok(file)
 }
 
 fn folder_of(path: &Path) -> &Path {

@@ -9,6 +9,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
+use crate::private;
+
 // The former name, kept for compatibility.
 #[doc(hidden)]
 pub use WorkplaceError as WorkplaceFault;
@@ -61,13 +63,15 @@ impl Workplace {
     fn try_open(work_folder: &Path) -> io::Result<Self> {
         let runs = work_folder.join(RUNS);
         fs::create_dir_all(&runs)?;
+        // The work folder holds the code that is being graded, and builds of private tests.
+        private::restrict(work_folder);
         // Until a new run holds its own lock, it looks dead, so keep other runs from cleaning up
         // meanwhile.
         let _gate = Lock::wait_for(&runs.join(CLEANUP_LOCK))?;
         remove_dead_runs(&runs);
         clear_unfinished(work_folder);
         let folder = runs.join(uuid::Uuid::new_v4().simple().to_string());
-        fs::create_dir(&folder)?;
+        private::create_dir_all(&folder)?;
         let alive = Lock::wait_for(&folder.join(RUN_LOCK))?;
         Ok(Self {
             folder,

@@ -56,7 +56,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         .to
         .clone()
         .unwrap_or_else(|| beside(&arguments.roster[0], "exams"));
-    fs::create_dir_all(&folder).map_err(|error| {
+    grader::private::create_dir_all(&folder).map_err(|error| {
         Failure::usage(format!(
             "cannot create {}: {error}; name another folder with `--to`",
             folder.display()
@@ -113,6 +113,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
 
     // Write the key first, so that a failure cannot leave a sheet without its answers.
     for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {
+        grader::private::restrict(path);
         if !fs::read(path).is_ok_and(|old| grader::text::decode(&old).as_ref() == Ok(text)) {
             Outlet::open(path)
                 .and_then(|file| file.write(text))

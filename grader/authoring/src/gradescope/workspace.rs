@@ -237,7 +237,7 @@ fn remove_dev_dependencies(manifest: &mut DocumentMut) {
 }
 
 fn copy_to_temporary_folder(files: &Files) -> std::io::Result<tempfile::TempDir> {
-    let folder = tempfile::tempdir()?;
+    let folder = verdict::private::temp_dir()?;
     for (path, bytes) in files {
         let path = folder.path().join(path);
         std::fs::create_dir_all(path.parent().unwrap_or(folder.path()))?;

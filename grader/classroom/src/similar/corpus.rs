@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use grader::course::Exercise;
+use grader::private;
 use grader::source::{Files, SourceTree};
 
 use super::SimilarError;
@@ -34,6 +35,8 @@ impl Corpus {
         } else if std::fs::read_dir(&folder).is_ok_and(|mut entries| entries.next().is_some()) {
             return Err(SimilarError::Occupied(folder));
         }
+        // The detector also writes here.
+        private::restrict(&folder);
         let corpus = Self {
             exercise: exercise.name.clone(),
             folder,
@@ -80,7 +83,7 @@ impl Corpus {
 
 pub(super) fn write(path: &Path, text: &str) -> Result<(), SimilarError> {
     let folder = path.parent().expect("it lies in the folder of an exercise");
-    let written = std::fs::create_dir_all(folder).and_then(|()| std::fs::write(path, text));
+    let written = private::create_dir_all(folder).and_then(|()| private::write(path, text));
     written.map_err(|error| SimilarError::Write {
         path: path.to_owned(),
         error,

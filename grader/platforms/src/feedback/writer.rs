@@ -2,12 +2,12 @@
 
 use std::collections::HashMap;
 use std::collections::hash_map::RandomState;
-use std::fs;
 use std::hash::BuildHasher;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use tempfile::NamedTempFile;
+use verdict::private;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
@@ -91,14 +91,14 @@ impl Writer {
 
     fn write(&mut self, path: &str, content: &[u8]) -> Result<(), FeedbackError> {
         if let Some(zip) = &mut self.zip {
-            let options = SimpleFileOptions::default().unix_permissions(0o644);
+            let options = SimpleFileOptions::default().unix_permissions(0o640);
             let started = zip.start_file(path, options).map_err(io::Error::from);
             let written = started.and_then(|()| zip.write_all(content));
             return written.map_err(error_at(&self.to));
         }
         let path = self.to.join(path);
-        fs::create_dir_all(path.parent().unwrap_or(&self.to))
-            .and_then(|()| fs::write(&path, content))
+        private::create_dir_all(path.parent().unwrap_or(&self.to))
+            .and_then(|()| private::write(&path, content))
             .map_err(error_at(&path))
     }
 
@@ -139,12 +139,8 @@ fn temp_file_beside(path: &Path) -> io::Result<NamedTempFile> {
         .parent()
         .filter(|folder| !folder.as_os_str().is_empty())
         .unwrap_or(Path::new("."));
-    fs::create_dir_all(folder)?;
-    // By default, only the owner could read a temporary file.
-    let builder = &mut tempfile::Builder::new();
-    #[cfg(unix)]
-    builder.permissions(std::os::unix::fs::PermissionsExt::from_mode(0o666));
-    builder.tempfile_in(folder)
+    private::create_dir_all(folder)?;
+    private::temp_file_in(folder)
 }
 
 fn error_at(path: &Path) -> impl FnOnce(io::Error) -> FeedbackError {

@@ -35,19 +35,19 @@ mod on_unix {
     use super::*;
 
     #[test]
-    fn a_link_and_the_permissions_of_its_file_stay() {
+    fn a_link_stays_and_its_file_keeps_all_permissions_but_those_of_others() {
         let place = tempfile::tempdir().unwrap();
         let file = place.path().join("file");
         let link = place.path().join("link");
         symlink("file", &link).unwrap();
         Outlet::open(&link).unwrap().write("first").unwrap();
-        fs::set_permissions(&file, Permissions::from_mode(0o640)).unwrap();
+        fs::set_permissions(&file, Permissions::from_mode(0o664)).unwrap();
         Outlet::open(&link).unwrap().write("second").unwrap();
 
         assert_eq!(fs::read_to_string(&file).unwrap(), "second");
         assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
         let mode = fs::metadata(&file).unwrap().permissions().mode();
-        assert_eq!(mode & 0o777, 0o640);
+        assert_eq!(mode & 0o777, 0o660);
     }
 
     #[test]
