@@ -26,8 +26,6 @@ pub struct Standings {
     pub entries: Vec<Entry>,
     /// The students without an attempt who are on the roster or have a correction, sorted by name.
     pub absent: Vec<Absent>,
-    /// The points that earlier runs gave, by student.
-    pub previous: BTreeMap<StudentKey, Vec<Points>>,
     /// The changes in points since the last run.
     pub changes: Vec<Change>,
 }
@@ -180,7 +178,6 @@ fn compute(
         all.push(Standings {
             exercise: exercise.clone(),
             scale,
-            previous: gradebook.told_points(&exercise.name)?,
             changes: Vec::new(),
             entries,
             absent,

@@ -70,8 +70,12 @@ pub enum GradesError {
 ///
 /// # Errors
 ///
-/// The file cannot be read, or does not accept grades.
-pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, GradesError> {
+/// The file cannot be read, does not accept grades, or has no maximum although `is_required`.
+pub fn maximum_in(
+    file: &Path,
+    column: Option<&str>,
+    is_required: bool,
+) -> Result<Option<f64>, GradesError> {
     let column = column.map(Assignment::new);
     let in_file = |error| GradesError::Fill {
         path: file.to_owned(),
@@ -81,6 +85,9 @@ pub fn maximum_in(file: &Path, column: Option<&str>) -> Result<Option<f64>, Grad
     let maximum = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
     // Some errors appear only when the file is filled in, so do a dry run.
     grades::fill(table, column.as_ref(), &[]).map_err(in_file)?;
+    if is_required && maximum.is_none() {
+        return Err(in_file(FillError::NoMaximum));
+    }
     Ok(maximum)
 }
 
@@ -129,10 +136,9 @@ impl<'a> GradesFile<'a> {
         };
         file.maximum = grades::maximum(&file.table, file.column.as_ref())
             .map_err(|error| file.wrap_error(error))?;
-        if let Some(maximum) = file.maximum
-            && !rules.has_maximum(&results.exercise.name)
-        {
-            file.scale.maximum = maximum;
+        if !rules.has_maximum(&results.exercise.name) {
+            let unknown = || file.wrap_error(FillError::NoMaximum);
+            file.scale.maximum = file.maximum.ok_or_else(unknown)?;
         }
         Ok(file)
     }
@@ -169,7 +175,7 @@ impl<'a> GradesFile<'a> {
         rows
     }
 
-    /// Converts a student's `points`, and those of earlier runs, to the platform's scale.
+    /// Converts a student's `points` to the platform's scale.
     fn scaled_grade(
         &self,
         student: &Student,
@@ -177,17 +183,11 @@ impl<'a> GradesFile<'a> {
         comment: Option<String>,
     ) -> Grade {
         let scaled = |points: Points| self.scale.of(f64::from(points));
-        let previous = self.standings.previous.get(&student.key);
         Grade {
-            previous: previous
-                .into_iter()
-                .flatten()
-                .copied()
-                .map(scaled)
-                .collect(),
             person: student.person.clone(),
             points: points.map(scaled),
             comment,
+            ..Grade::default()
         }
     }
 

@@ -80,18 +80,18 @@ impl Upload {
         let grades_file = GradesFile::read(file, column, standings, rules)?;
         let rows = grades_file.rows();
 
-        // `update_timed` identifies a student by their index in `rows`.
-        let grades: Vec<Grade> = rows.iter().map(|row| row.grade.clone()).collect();
-        let timings: Vec<Timing> = rows
-            .iter()
-            .map(|row| row.standing.map_or(Timing::NotLate, timing))
-            .collect();
-        let updated = grades::update_timed(
+        // `update` identifies a student by their index in `rows`.
+        let grades = rows.iter().map(|row| Grade {
+            timing: row.standing.map_or(Timing::NotLate, timing),
+            ..row.grade.clone()
+        });
+        let grades: Vec<Grade> = grades.collect();
+        let updated = grades::update(
             grades_file.table.clone(),
             grades_file.column.as_ref(),
             saved_at(file),
             &grades,
-            &timings,
+            grades_file.scale.maximum,
             &|index| overwrite.includes(rows[index].student),
             records,
         );

@@ -29,10 +29,6 @@ use crate::person::{Id, Person};
 pub use error::DownloadError;
 use lay_out::Content;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use DownloadError as DownloadFault;
-
 /// Information that helps to interpret the names in a download.
 #[derive(Debug, Clone)]
 pub struct Options {

@@ -14,10 +14,6 @@ use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use FeedbackError as FeedbackFault;
-
 /// How the feedback files are named and arranged.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Layout {

@@ -27,15 +27,11 @@ pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
 #[doc(hidden)]
 pub use update::canvas_user;
-pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, update, update_timed};
+pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, update};
 
 pub use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use FillError as FillFault;
 
 /// The grade and comment for one student.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -45,8 +41,8 @@ pub struct Grade {
     /// The points on the platform's scale. `None` leaves the cell unchanged, for a student who is
     /// excused or has no grade.
     pub points: Option<f64>,
-    /// The points that earlier runs wrote. Any other value must have been entered on the platform.
-    pub previous: Vec<f64>,
+    /// Whether the submission was late. This shows which scores Canvas's late policy has lowered.
+    pub timing: Timing,
     /// A comment in plain text, for platforms that import comments. `None` keeps the existing one.
     pub comment: Option<String>,
 }
@@ -60,31 +56,6 @@ pub struct Filled {
     pub filled: usize,
     /// Who was not matched, what the platform will skip, and what has to be checked by hand.
     pub notes: Vec<Note>,
-}
-
-/// Fills in Moodle's grading worksheet, in whatever language it is.
-///
-/// # Errors
-///
-/// If the table is not a grading worksheet, or Moodle would refuse to import it.
-pub fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillError> {
-    Ok(moodle::fill(worksheet, grades, &[])?.filled)
-}
-
-/// Fills in one column of the gradebook that Canvas exports, and leaves out the other assignments.
-///
-/// # Errors
-///
-/// If the table is not a Canvas gradebook, or lacks the column. Adding the column would make Canvas
-/// create a new assignment.
-pub fn fill_canvas(
-    gradebook: Table,
-    column: &Assignment,
-    grades: &[Grade],
-) -> Result<Filled, FillError> {
-    let table = gradebook.header_where(canvas::is_header);
-    let entry = canvas::entry(&table, Some(column))?;
-    Ok(entry.fill(table, grades, &[]))
 }
 
 /// Detects the platform and fills in its file. `column` is required if the file has several
@@ -103,21 +74,22 @@ pub fn fill(
 ) -> Result<Filled, FillError> {
     match gradebook(&table, column)? {
         Some((table, entry)) => Ok(entry.fill(table, grades, &[])),
-        None => fill_moodle(table, grades),
+        None => Ok(moodle::fill(table, grades, &[])?.filled),
     }
 }
 
-/// Returns the assignment's maximum points, if the file states them. [`Grade::points`] must be
-/// scaled to this maximum.
+/// Returns the assignment's maximum points, if the file states a positive number of them.
+/// [`Grade::points`] must be scaled to this maximum.
 ///
 /// # Errors
 ///
 /// As for [`fill`].
 pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>, FillError> {
-    match gradebook(table, column)? {
-        Some((_, entry)) => Ok(entry.maximum),
-        None => moodle::maximum(table.clone()),
-    }
+    let maximum = match gradebook(table, column)? {
+        Some((_, entry)) => entry.maximum,
+        None => moodle::maximum(table.clone())?,
+    };
+    Ok(maximum.filter(|maximum| *maximum > 0.0))
 }
 
 /// Detects a gradebook, and returns the table with its header selected and the column to fill in.

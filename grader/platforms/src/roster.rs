@@ -27,12 +27,6 @@ pub use attribution::{Attribution, Unclear, attribute};
 pub use error::RosterError;
 pub use scores::{ScoreRow, ScoreTable, ScoresError, read_scores};
 
-// The former names, kept for compatibility.
-#[doc(hidden)]
-pub use RosterError as RosterFault;
-#[doc(hidden)]
-pub use ScoresError as ScoresFault;
-
 /// The students of a class.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Roster {

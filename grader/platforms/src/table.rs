@@ -26,10 +26,6 @@ pub use row::Row;
 use write::lengthen;
 pub(crate) use write::pad_backslashes;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use TableError as TableFault;
-
 /// A table with a header.
 #[derive(Debug, Clone)]
 pub struct Table {

@@ -11,7 +11,7 @@ use classroom::{
     Sandbox, Standings, without_leavers,
 };
 use commands::Confinement;
-use commands::args::{ClassArgs, GradeArgs};
+use commands::args::GradeArgs;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::host::Host;
 use commands::output;
@@ -82,7 +82,6 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut files = file_roles(flags, &gradebook_path, &rules_path, &rules);
     files.check()?;
     let outputs = Outputs::open(flags)?;
-    let maximum = maximum_of_grades(flags)?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
     let gradebooks = [&gradebook_path].into_iter().chain(&flags.results_of);
@@ -96,6 +95,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
         rules,
         session,
     };
+    let maximum = request.maximum_of_grades()?;
     let intake = request.read_download()?;
     let class_specs = request.class_specs(&rules_path)?;
     let (gradebook, mut overlays, seeds) = request.open_gradebook(&gradebook_path)?;
@@ -171,6 +171,24 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
 }
 
 impl Request<'_> {
+    /// Reads the maximum points from the file of `--grades`. Fails if that file cannot take grades,
+    /// or if neither it nor the rules have a maximum.
+    fn maximum_of_grades(&self) -> Result<Option<f64>, Failure> {
+        let flags = &self.arguments.whole_class;
+        let Some(file) = &flags.grades else {
+            return Ok(None);
+        };
+        let course = self.session.course();
+        let named = self.arguments.exercises.iter();
+        let mut exercises: Vec<&str> = named.flat_map(|name| course.package_of(name)).collect();
+        if exercises.is_empty() {
+            exercises = course.written();
+        }
+        let is_required = !exercises.iter().any(|name| self.rules.has_maximum(name));
+        classroom::tables::maximum_in(file, flags.column.as_deref(), is_required)
+            .map_err(Failure::usage)
+    }
+
     /// Reads the download and the rosters.
     fn read_download(&self) -> Result<Intake, Failure> {
         let flags = &self.arguments.whole_class;
@@ -304,14 +322,6 @@ fn standings_of_run<'a>(all: &'a [Standings], run: &Run) -> Cow<'a, [Standings]>
             .cloned()
             .collect()
     }
-}
-
-/// Reads the maximum points from the file of `--grades`. Fails if that file cannot take grades.
-fn maximum_of_grades(flags: &ClassArgs) -> Result<Option<f64>, Failure> {
-    let Some(file) = &flags.grades else {
-        return Ok(None);
-    };
-    classroom::tables::maximum_in(file, flags.column.as_deref()).map_err(Failure::usage)
 }
 
 /// Makes Ctrl-C explain how to resume before it exits. If the handler cannot be installed, only

@@ -201,7 +201,8 @@ impl Term<'_> {
         let column = column.map(Assignment::new);
         let ours = &self.weighting.scheme.maximum;
         let theirs = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
-        if let Some(theirs) = theirs.filter(|theirs| *theirs != ours.to_f64()) {
+        let theirs = theirs.ok_or_else(|| in_file(grades::FillError::NoMaximum))?;
+        if theirs != ours.to_f64() {
             return Err(TermError::input(
                 file,
                 format!(
@@ -214,8 +215,7 @@ impl Term<'_> {
         let grades = self.rows.iter().map(|row| Grade {
             person: row.student.person.clone(),
             points: row.platform_mark(),
-            previous: Vec::new(),
-            comment: None,
+            ..Grade::default()
         });
         let grades: Vec<Grade> = grades.collect();
         let is_overwritten = |index: usize| overwrite.includes(self.rows[index].student.key);
@@ -224,6 +224,7 @@ impl Term<'_> {
             column.as_ref(),
             saved_at(file),
             &grades,
+            theirs,
             &is_overwritten,
             records,
         );

@@ -64,15 +64,7 @@ fn assignment((at, header): (usize, &String)) -> Option<Column<'_>> {
 
 /// Finds the assignment's column and the students' rows.
 pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry, FillError> {
-    let Some(section) = section(table.headers()) else {
-        let missing =
-            "its header must begin with \"Student\" and \"ID\", and have a column \"Section\"";
-        return Err(FillError::NotThis {
-            expected: "a gradebook that Canvas exported",
-            missing: missing.to_owned(),
-        });
-    };
-
+    let section = section(table.headers()).expect("the caller has selected Canvas's header");
     let columns = table.headers().iter().enumerate().skip(section + 1);
     let (column, id) = choose(&columns.filter_map(assignment).collect::<Vec<_>>(), wanted)?;
     let is_maximum = |row: &Row<'_>| row[0].contains("Points Possible");

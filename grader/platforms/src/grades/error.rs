@@ -50,6 +50,26 @@ pub enum FillError {
          \"Grade type: Point\" in Moodle, then download the worksheet again"
     )]
     NoGrades,
+    /// Neither the file nor the class's rules say how many points the assignment is worth.
+    #[error(
+        "this file gives the assignment no maximum points, so the grades cannot be scaled: give \
+         it points on the platform, download the file again, and leave it unedited"
+    )]
+    NoMaximum,
+    /// Moodle would skip a grade without a message.
+    #[error(
+        "the grade of {student}, {points}, is above the assignment's maximum of {maximum}, so \
+         Moodle would skip it: raise the maximum in Moodle and download the worksheet again, or \
+         lower `maximum` in class.toml"
+    )]
+    AboveMaximum {
+        /// The first student with such a grade.
+        student: String,
+        /// Their grade.
+        points: String,
+        /// The worksheet's maximum.
+        maximum: String,
+    },
     /// The gradebook has no column for the requested assignment.
     #[error("there is no assignment {wanted:?} in this gradebook. It has {known}")]
     NoAssignment {

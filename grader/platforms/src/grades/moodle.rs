@@ -9,15 +9,13 @@ pub(super) mod comment;
 pub(super) use self::columns::{Columns, USERNAME, select_header};
 use super::matching::{Rows, Unmatched};
 use super::{FillError, Filled, Grade, number, parse_number};
-use crate::note::{Causes, Note};
+use crate::note::{Causes, Note, excerpt};
 use crate::person::{IdKind, Person};
 use crate::table::{Table, is_formula};
 
 const FILE: &str = "the worksheet";
 
 const NO_GRADE: &str = "These grades are negative or not numbers, so they were left out";
-const ABOVE: &str = "These grades are above the maximum, so Moodle will skip them without a \
-    message; raise the maximum in Moodle or lower the grades";
 const ZERO: &str = "These students have 0 points, which some versions of Moodle treat as \"no \
     change\"; after the upload, check that Moodle shows the zeros";
 const LOCKED: &str =
@@ -25,20 +23,9 @@ const LOCKED: &str =
 const STALE: &str = "These students were graded before, on dates that Moodle's import cannot \
     read; when you upload, tick \"Allow updating records that have been modified more recently in \
     Moodle than in the spreadsheet\", or Moodle will skip them";
-const BY_HAND: &str = "These students were graded by hand in Moodle, so their grades are \
-    unchanged; to replace such a grade, empty its cell in the worksheet, and to keep it in every \
-    file, enter it with `correct`";
-const REPLACED: &str = "These students had another grade in Moodle, which the upload will replace";
-const OLD_WORKSHEET: &str = "If you have uploaded grades since you downloaded this worksheet, \
-    download it again and repeat the command, or Moodle will skip the grades. If you tick \"Allow \
-    updating records that have been modified more recently in Moodle than in the spreadsheet\" \
-    instead, Moodle accepts the grades, but erases the comment of every student who has none in \
-    this file";
 const NO_COMMENTS: &str = "The worksheet has no column for the comments of these students; switch \
     on \"Feedback comments\" in the assignment's settings and download the worksheet again, or \
     upload the feedback files";
-const BACKSLASH: &str =
-    "A backslash before a quote makes Moodle's import fail, so a space was added after it";
 
 /// A worksheet with the grades filled in.
 pub(super) struct FilledWorksheet {
@@ -47,7 +34,6 @@ pub(super) struct FilledWorksheet {
     pub(super) has_stale_rows: bool,
 }
 
-#[derive(Default)]
 struct RowOutcome {
     /// Whether the row now contains the grade or the comment.
     is_filled: bool,
@@ -108,29 +94,19 @@ pub(super) fn fill(
     // Repair anything that would upset the importer or a spreadsheet.
     let mut table = select_header(worksheet);
     let mut notes = Vec::new();
-    prepare_for_import(&mut table, &mut notes)?;
+    prepare_for_import(&mut table)?;
     let columns = Columns::find(&table)?;
     let people = columns.people(&table);
     guard_formulas(&mut table, &columns);
-    let mut causes = Causes::default();
-    for row in table.pad_all_backslashes() {
-        causes.add(BACKSLASH, &people[row]);
-    }
+    table.pad_all_backslashes();
 
-    // An empty cell where we wrote a grade before suggests that the download predates the upload.
-    let is_old = |(row, grade): &(usize, &Grade)| {
-        !grade.previous.is_empty() && table.cell(*row, columns.grade).trim().is_empty()
-    };
     let pairs = Rows::new(&people, FILE).pair(grades, &mut notes);
-    if pairs.iter().any(is_old) {
-        notes.push(Note::on_file(OLD_WORKSHEET));
-    }
-
+    let mut causes = Causes::default();
     let mut filled = 0;
     let mut has_stale_rows = false;
     for (row, grade) in pairs {
         let mut report = |cause| causes.add(cause, &people[row]);
-        let outcome = fill_row(&mut table, &columns, row, grade, &mut report);
+        let outcome = fill_row(&mut table, &columns, row, grade, &mut report)?;
         filled += usize::from(outcome.is_filled);
         has_stale_rows |= outcome.is_stale;
     }
@@ -163,27 +139,12 @@ fn guard_formulas(table: &mut Table, columns: &Columns) {
 }
 
 /// Undoes the changes by a spreadsheet that would make Moodle refuse the file.
-fn prepare_for_import(table: &mut Table, notes: &mut Vec<Note>) -> Result<(), FillError> {
-    if table.drop_titles() {
-        notes.push(Note::on_file(
-            "The lines above the header were left out, because Moodle would otherwise refuse the \
-             file",
-        ));
-    }
-    let short = table.pad_rows().map_err(|line| FillError::WideRow {
+fn prepare_for_import(table: &mut Table) -> Result<(), FillError> {
+    table.drop_titles();
+    table.pad_rows().map_err(|line| FillError::WideRow {
         line,
         platform: "Moodle",
     })?;
-    if !short.is_empty() {
-        let lines = short
-            .iter()
-            .map(ToString::to_string)
-            .collect::<Vec<_>>()
-            .join(", ");
-        notes.push(Note::on_file(format!(
-            "Rows with too few cells were padded with empty cells: line {lines}"
-        )));
-    }
     table.make_utf8();
     table.set_separator(',');
     Ok(())
@@ -196,7 +157,7 @@ fn fill_row(
     row: usize,
     grade: &Grade,
     report: &mut impl FnMut(&'static str),
-) -> RowOutcome {
+) -> Result<RowOutcome, FillError> {
     let points = grade
         .points
         .filter(|points| points.is_finite() && *points >= 0.0);
@@ -204,25 +165,21 @@ fn fill_row(
         report(NO_GRADE);
     }
 
-    // If we have graded this student before, an unfamiliar value is the instructor's correction.
-    let current = parse_number(table.cell(row, columns.grade));
-    let is_foreign = |current: f64| Some(current) != points && !grade.previous.contains(&current);
-    if points.is_some() && current.is_some_and(is_foreign) {
-        if !grade.previous.is_empty() {
-            report(BY_HAND);
-            return RowOutcome::default();
-        }
-        report(REPLACED);
-    }
-
     // If the cell already has the right value, keep Moodle's formatting of it.
+    let current = parse_number(table.cell(row, columns.grade));
     let new_points = points.filter(|points| current != Some(*points));
     if let Some(points) = new_points {
         let maximum = columns
             .maximum
             .and_then(|column| parse_number(table.cell(row, column)));
-        if maximum.is_some_and(|maximum| points > maximum) {
-            report(ABOVE);
+        if let Some(maximum) = maximum
+            && points > maximum
+        {
+            return Err(FillError::AboveMaximum {
+                student: excerpt(&grade.person.name),
+                points: number::points(points, '.'),
+                maximum: number::points(maximum, '.'),
+            });
         }
         if points == 0.0 {
             report(ZERO);
@@ -247,8 +204,8 @@ fn fill_row(
     if let Some((comment, column)) = &comment {
         table.set(row, *column, comment);
     }
-    RowOutcome {
+    Ok(RowOutcome {
         is_filled: points.is_some() || comment.is_some(),
         is_stale,
-    }
+    })
 }

@@ -53,7 +53,7 @@ pub struct Updated {
 ///
 /// A grade without points withdraws the student's earlier grade. If `overwrite` returns true for a
 /// grade's index, its row is replaced whatever it holds. `saved_at` is when the file was
-/// downloaded.
+/// downloaded, and `maximum` is the grade for full points.
 ///
 /// # Errors
 ///
@@ -63,44 +63,16 @@ pub fn update(
     column: Option<&Assignment>,
     saved_at: Timestamp,
     grades: &[Grade],
+    maximum: f64,
     overwrite: &dyn Fn(usize) -> bool,
     records: &mut Records,
 ) -> Result<Updated, FillError> {
-    update_timed(table, column, saved_at, grades, &[], overwrite, records)
-}
-
-/// Works like [`update()`], but also takes the timing of each submission, in the order of `grades`.
-/// This helps to distinguish the instructor's scores from those of Canvas's late and missing
-/// policies.
-///
-/// # Errors
-///
-/// As for [`fill`](super::fill).
-pub fn update_timed(
-    table: Table,
-    column: Option<&Assignment>,
-    saved_at: Timestamp,
-    grades: &[Grade],
-    timings: &[Timing],
-    overwrite: &dyn Fn(usize) -> bool,
-    records: &mut Records,
-) -> Result<Updated, FillError> {
-    let maximum = super::maximum(&table, column)?
-        .filter(|maximum| *maximum > 0.0)
-        .unwrap_or(100.0);
     let mut form = Form::read(table, column)?;
     let students = 0..form.people.len();
     let shown: Vec<Shown> = students
         .map(|student| form.shown(student, saved_at))
         .collect();
     let (grade_of_student, mut to_fill) = match_rows(&form, grades);
-
-    // The rows of the ungraded students reveal the platform's score for missing work.
-    let ungraded = grade_of_student
-        .iter()
-        .filter(|&(_, &index)| grades[index].points.is_none());
-    let ungraded: Vec<&Shown> = ungraded.map(|(&student, _)| &shown[student]).collect();
-    let missing_score = policy::missing_score(&ungraded);
 
     let mut kept = BTreeMap::new();
     let mut is_repeated = false;
@@ -115,10 +87,8 @@ pub fn update_timed(
         // Decide what to do with the row, and record the decision for the next run.
         let grade = Grade {
             points: grades[index].points.map(number::rounded),
-            previous: Vec::new(),
             ..grades[index].clone()
         };
-        let timing = timings.get(index).copied().unwrap_or_default();
         let wanted = Wanted {
             points: grade.points,
             comment: if form.has_comments() {
@@ -127,11 +97,9 @@ pub fn update_timed(
                 None
             },
             overwrite: overwrite(index),
-            is_late: timing != Timing::NotLate,
-            missing_score,
         };
         let record = records.entry(form.key(student)).or_default();
-        let plan = plan_row(&form, record, shown, &wanted);
+        let plan = plan_row(&form, record, shown, &wanted, maximum);
         if plan.remark != Some(Remark::Outdated) {
             let differs =
                 plan.grade == Change::Keep && !form.conventions.shows(shown, grade.points);
@@ -146,7 +114,7 @@ pub fn update_timed(
 
         // Collect what the instructor needs to know about it.
         let row_remarks = if form.conventions.has_policies {
-            policy::remarks(&plan, shown, grade.points, timing)
+            policy::remarks(&plan, shown, grade.points, grade.timing)
         } else {
             plan.remark.into_iter().collect()
         };
@@ -160,7 +128,7 @@ pub fn update_timed(
         }
         is_repeated |= plan.is_repeated;
 
-        to_fill.extend(apply_plan(&mut form, student, &plan, grade));
+        to_fill.extend(apply_plan(&mut form, student, shown, &plan, grade));
     }
 
     // Write the file, and turn the remarks into notes.
@@ -195,23 +163,37 @@ fn skip_row(form: &mut Form, student: usize, records: &mut Records) {
 }
 
 /// Plans the changes to a row. For Canvas, this also tracks what becomes of each uploaded grade.
-fn plan_row(form: &Form, record: &mut Record, shown: &Shown, wanted: &Wanted<'_>) -> Plan {
+fn plan_row(
+    form: &Form,
+    record: &mut Record,
+    shown: &Shown,
+    wanted: &Wanted<'_>,
+    maximum: f64,
+) -> Plan {
     if !form.conventions.has_policies {
         return record.plan(shown, wanted, form.conventions);
     }
-    record.note_score(shown, form.maximum());
+    record.note_score(shown, Some(maximum));
     let plan = record.plan(shown, wanted, form.conventions);
-    record.note_sent(&plan, shown, wanted.points, form.maximum());
+    record.note_sent(&plan, shown, wanted.points, maximum);
     plan
 }
 
 /// Prepares a row according to `plan`, and returns the parts of `grade` that are to be filled in.
-fn apply_plan(form: &mut Form, student: usize, plan: &Plan, mut grade: Grade) -> Option<Grade> {
+fn apply_plan(
+    form: &mut Form,
+    student: usize,
+    shown: &Shown,
+    plan: &Plan,
+    mut grade: Grade,
+) -> Option<Grade> {
     form.prepare(student, plan, &grade);
 
     // In a gradebook, uploading an empty cell could remove a grade entered since the download.
     let is_blank = plan.remark == Some(Remark::RemovedGrade) && !form.conventions.is_worksheet;
-    if is_blank || plan.remark == Some(Remark::Outdated) {
+    let is_instructors =
+        !shown.grade.is_empty() && plan.grade == Change::Keep && plan.comment == Change::Keep;
+    if is_blank || is_instructors || plan.remark == Some(Remark::Outdated) {
         form.leave_out(student);
     }
 

@@ -74,19 +74,15 @@ impl Table {
         }
     }
 
-    /// Drops the lines above the header and trims the header's cells. Returns whether the dropped
-    /// lines contained any text.
-    pub(crate) fn drop_titles(&mut self) -> bool {
-        let output_start = self.records[self.header][0].span.start;
-        let dropped = !self.text[..output_start].trim().is_empty();
-        self.output_start = output_start;
+    /// Drops the lines above the header, and trims the header's cells.
+    pub(crate) fn drop_titles(&mut self) {
+        self.output_start = self.records[self.header][0].span.start;
         for (cell, name) in self.records[self.header].iter_mut().zip(&self.headers) {
             if cell.text != *name {
                 cell.text = name.clone();
                 cell.set = true;
             }
         }
-        dropped
     }
 
     /// Restricts the output to the columns whose index satisfies `is_kept`.
@@ -95,12 +91,12 @@ impl Table {
         self.writes_extra_cells = false;
     }
 
-    /// Pads all rows to the width of the header, and returns the line numbers of the short ones.
+    /// Pads all rows to the width of the header.
     ///
     /// # Errors
     ///
     /// Returns the line number of the first row that has text beyond the header's last column.
-    pub(crate) fn pad_rows(&mut self) -> Result<Vec<usize>, usize> {
+    pub(crate) fn pad_rows(&mut self) -> Result<(), usize> {
         let width = self.headers.len();
         let has_extra_text = |row: &super::Row<'_>| {
             let record = &self.records[self.rows[row.position()]];
@@ -112,22 +108,16 @@ impl Table {
         if let Some(row) = self.rows().find(has_extra_text) {
             return Err(row.line());
         }
-        let short = self
-            .rows()
-            .filter(|row| row.width() < width)
-            .map(|row| row.line())
-            .collect();
         self.writes_extra_cells = false;
         for record in &mut self.records[self.header + 1..] {
             lengthen(record, width);
         }
-        Ok(short)
+        Ok(())
     }
 
-    /// Applies [`pad_backslashes`] to the cells that need it, and returns the affected rows.
-    pub(crate) fn pad_all_backslashes(&mut self) -> Vec<usize> {
-        let mut rows = Vec::new();
-        for (row, &at) in self.rows.iter().enumerate() {
+    /// Applies [`pad_backslashes`] to the cells that need it.
+    pub(crate) fn pad_all_backslashes(&mut self) {
+        for &at in &self.rows {
             for cell in &mut self.records[at] {
                 let padded = pad_backslashes(&cell.text);
                 // PHP can read back its own output, and unquoted cells are safe too.
@@ -135,12 +125,9 @@ impl Table {
                 if padded != cell.text && (cell.set || was_quoted && !self.dialect.backslash) {
                     cell.text = padded;
                     cell.set = true;
-                    rows.push(row);
                 }
             }
         }
-        rows.dedup();
-        rows
     }
 
     /// Escapes every formula with an apostrophe, including those in the header. Formulas in the

@@ -7,10 +7,11 @@
 use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use platforms::download::{self, HandIn, Options};
 use platforms::feedback::{Feedback, Layout, write_folder};
-use platforms::grades::{Grade, fill};
+use platforms::grades::{Grade, Records, update};
 use platforms::roster::{Roster, attribute};
 use platforms::table::Table;
 
@@ -69,8 +70,7 @@ fn describe(name: &str, text: &mut String) {
         grades.extend(hand_in.members.iter().map(|person| Grade {
             person: person.clone(),
             points: Some(17.5),
-            previous: vec![20.0],
-            comment: None,
+            ..Grade::default()
         }));
     }
     for draft in &class.drafts {
@@ -79,7 +79,19 @@ fn describe(name: &str, text: &mut String) {
     for unclear in &class.unclear {
         writeln!(text, "unclear: {}: {}", unclear.hand_in.label, unclear.why).unwrap();
     }
-    match fill(Table::read(&path("worksheet.csv")).unwrap(), None, &grades) {
+    let worksheet = Table::read(&path("worksheet.csv")).unwrap();
+    let saved_at = Timestamp::UNIX_EPOCH;
+    let mut records = Records::new();
+    let updated = update(
+        worksheet,
+        None,
+        saved_at,
+        &grades,
+        20.0,
+        &|_| false,
+        &mut records,
+    );
+    match updated.map(|updated| updated.filled) {
         Ok(filled) => {
             writeln!(text, "{} grades", filled.filled).unwrap();
             for note in filled.notes {

@@ -45,10 +45,7 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
     school.succeed("correct Bob quorum 85 --reason oral");
     grade("", 0, "Ada (0 instead of 18)");
     let sheet = school.read("sheet-graded.csv");
-    assert!(
-        sheet.contains("Graded,0.00,") && sheet.contains(",Plagiarism\n"),
-        "{sheet}"
-    );
+    assert!(!sheet.contains("Ada"), "{sheet}");
     assert!(
         sheet.contains("<p>85 of 100 points: passed") && !sheet.contains("not passed"),
         "{sheet}"
@@ -91,7 +88,7 @@ fn every_file_has_the_permissions_that_the_umask_allows() {
 }
 
 #[test]
-fn a_late_student_gets_the_grade_in_place_of_the_automatic_zero_of_canvas() {
+fn a_zero_in_canvas_is_replaced_only_on_request() {
     let school = School::new();
     school.write("hw/ada_LATE_1_901_lib.rs", RIGHT);
     school.write("hw/bob_2_902_lib.rs", RIGHT);
@@ -102,8 +99,13 @@ fn a_late_student_gets_the_grade_in_place_of_the_automatic_zero_of_canvas() {
     );
     school.write("times.csv", "username,handed in\nada,2026-10-06 10:00\n");
     school.write("class.toml", "due = 2026-10-05\n[late]\nper-day = 10\n");
-    let output = school
-        .run("grade quorum --class hw --roster canvas.csv --roster times.csv --grades canvas.csv");
+    let command =
+        "grade quorum --class hw --roster canvas.csv --roster times.csv --grades canvas.csv";
+    school.run(command);
+    let graded = school.read("canvas-graded.csv");
+    assert!(graded.ends_with(",20.00\nBob,2,bob,A,20\n"), "{graded}");
+
+    let output = school.run(&format!("{command} --overwrite ada"));
     check(&output, 0, "Ada (0 becomes 18)");
     check(
         &output,
@@ -112,7 +114,25 @@ fn a_late_student_gets_the_grade_in_place_of_the_automatic_zero_of_canvas() {
     );
     let graded = school.read("canvas-graded.csv");
     assert!(
-        graded.ends_with("Ada,1,ada,A,18\nBob,2,bob,A,20\nCy,3,cy,A,0.00\n"),
+        graded.ends_with("Ada,1,ada,A,18\nBob,2,bob,A,20\n"),
         "{graded}"
+    );
+}
+
+#[test]
+fn an_export_without_its_maximum_needs_one_in_the_rules() {
+    let school = School::new();
+    school.write("hw/ada_1_901_lib.rs", RIGHT);
+    let export = "Student,ID,SIS Login ID,Section,Quorum (55)\nAda,1,ada,A,\n";
+    school.write("canvas.csv", export);
+    let command = "grade quorum --class hw --roster canvas.csv --grades canvas.csv";
+    school.check(command, 2, "no maximum points");
+    assert!(!school.path("gradebook.db").exists());
+
+    school.write("class.toml", "[exercises.quorum]\nmaximum = 20\n");
+    school.succeed(command);
+    assert_eq!(
+        school.read("canvas-graded.csv"),
+        export.replace("A,\n", "A,20\n")
     );
 }

@@ -240,7 +240,7 @@ fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
     assert_eq!(
         school.read("canvas-graded.csv"),
         "Student,ID,SIS Login ID,Section,Course mark (56)\nPoints Possible,,,,100.00\n\
-         Ada,1,ada,A,75\nBob,2,bob,A,0\nCy,3,cy,A,70.00\n"
+         Ada,1,ada,A,75\nBob,2,bob,A,0\n"
     );
 }
 

@@ -71,13 +71,12 @@ impl Form {
         }
     }
 
-    /// Returns the maximum points of a gradebook's assignment, or 100 if they are unknown.
-    pub(super) fn maximum(&self) -> f64 {
-        let maximum = match &self.kind {
+    /// Returns the maximum points of a gradebook's assignment, if the file states them.
+    pub(super) fn maximum(&self) -> Option<f64> {
+        match &self.kind {
             Kind::Worksheet(_) => None,
             Kind::Gradebook(entry) => entry.maximum,
-        };
-        maximum.filter(|maximum| *maximum > 0.0).unwrap_or(100.0)
+        }
     }
 
     pub(super) fn has_comments(&self) -> bool {

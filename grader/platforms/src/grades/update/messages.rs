@@ -15,18 +15,12 @@ pub(super) fn describe(remark: Remark, name: &str, shown: &Shown, wanted: Option
     let current = current.map_or_else(|| shown.grade.clone(), |points| number::points(points, '.'));
     match (remark, wanted.map(|points| number::points(points, '.'))) {
         (
-            Remark::ForeignGrade
-            | Remark::Superseded
-            | Remark::DoubtfulZero
-            | Remark::Lowered
-            | Remark::PenalizedTwice,
+            Remark::ForeignGrade | Remark::Superseded | Remark::Lowered | Remark::PenalizedTwice,
             Some(wanted),
         ) => {
             format!("{name} ({current} instead of {wanted})")
         }
-        (Remark::Overwritten | Remark::MissingScore, Some(wanted))
-            if !current.is_empty() && current != wanted =>
-        {
+        (Remark::Overwritten, Some(wanted)) if !current.is_empty() && current != wanted => {
             format!("{name} ({current} becomes {wanted})")
         }
         (Remark::Withdrawn, _) => format!("{name} ({current})"),
@@ -44,17 +38,9 @@ pub(super) fn explain(remark: Remark, platform: &str) -> String {
              file was downloaded; download it again and repeat the command"
         ),
         Remark::ForeignGrade => format!(
-            "These grades were left as they are, because they were entered by hand in {platform} \
-             or the gradebook has no record of them; to replace one, {flag}, {all}"
-        ),
-        Remark::MissingScore => format!(
-            "{platform} still has the score for missing work, which the new grade will replace; \
-             to keep that score, enter it with `correct` and repeat the command before you upload"
-        ),
-        Remark::DoubtfulZero => format!(
-            "Check these zeros, which were left as they are: {platform}'s missing or late policy \
-             may have entered them, although the students have earned points; to replace one, \
-             {flag}"
+            "These students were left out, because {platform} has a grade that the gradebook has \
+             no record of, such as one entered by hand or for missing work; to replace one, \
+             {flag}, {all}"
         ),
         Remark::Lowered => format!(
             "These grades for late work were lowered in {platform}, by its late policy or by \

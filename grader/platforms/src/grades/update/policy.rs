@@ -1,8 +1,5 @@
-//! Recognises the scores that Canvas enters automatically.
-//!
-//! Its missing policy gives all students without a submission the same score, which stays when they
-//! hand in later. Its late policy lowers each score that is entered for a late submission. The
-//! export shows only the result, so both look like the instructor's grades.
+//! Recognises the work of Canvas's late policy, which lowers each score that is entered for a late
+//! submission. The export shows only the result, so that looks like a grade of the instructor's.
 
 use super::record::{Change, Plan, Remark};
 use super::shown::Shown;
@@ -20,27 +17,17 @@ pub enum Timing {
     Penalized,
 }
 
-/// Infers the score for missing work, which is the score that most ungraded students share.
-pub(super) fn missing_score(ungraded: &[&Shown]) -> Option<f64> {
-    let mut scores: Vec<f64> = ungraded.iter().filter_map(|shown| shown.points()).collect();
-    scores.sort_by(f64::total_cmp);
-    let mut runs = scores.chunk_by(|one, next| one == next);
-    let most = runs.find(|same| same.len() * 2 > ungraded.len())?;
-    // If only one student has a positive score, they probably submitted by email.
-    (most[0] == 0.0 || most.len() > 1).then_some(most[0])
-}
-
-/// Returns the remarks for a row, allowing for what a policy may have done to it or will do.
+/// Returns the remarks for a row, allowing for what the policy may have done to it or will do.
 pub(super) fn remarks(
     plan: &Plan,
     shown: &Shown,
     wanted: Option<f64>,
     timing: Timing,
 ) -> Vec<Remark> {
-    let is_lower = shown.points().is_some() && shown.points() < wanted;
+    // A 0 says nothing about lateness, because Canvas also gives it for missing work.
+    let is_lower = shown.points() > Some(0.0) && shown.points() < wanted;
     let is_kept_lower = plan.remark == Some(Remark::ForeignGrade) && is_lower;
     let remark = match timing {
-        _ if is_kept_lower && shown.points() == Some(0.0) => Some(Remark::DoubtfulZero),
         Timing::Penalized if is_kept_lower => Some(Remark::PenalizedTwice),
         Timing::Late if is_kept_lower => Some(Remark::Lowered),
         _ => plan.remark,

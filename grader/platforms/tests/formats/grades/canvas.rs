@@ -1,6 +1,6 @@
 //! Tests filling in Canvas's gradebook.
 
-use platforms::grades::{Assignment, FillError, fill, fill_canvas};
+use platforms::grades::{Assignment, FillError, fill};
 use platforms::person::IdKind;
 
 use super::{grade, named, table, text};
@@ -28,7 +28,7 @@ fn only_the_graded_assignment_is_uploaded() {
         grade(IdKind::Username, "dexample", 40.0),
         grade(IdKind::StudentNumber, "999", 40.0),
     ];
-    let filled = fill_canvas(table(GRADEBOOK), &homework_1(), &grades).unwrap();
+    let filled = fill(table(GRADEBOOK), Some(&homework_1()), &grades).unwrap();
     let expected = "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1 (5512)\n\
         ,,,,,Manual Posting\n\
         \"    Points Possible\",,,,,100\n\
@@ -51,7 +51,7 @@ fn semicolons_go_with_decimal_commas() {
         Possible;;;;100,0\r\n\
         Example, Ada;812;aexample;Section A;\r\n";
     let grades = [grade(IdKind::CanvasUser, "812", 101.25)];
-    let filled = fill_canvas(table(european), &homework_1(), &grades).unwrap();
+    let filled = fill(table(european), Some(&homework_1()), &grades).unwrap();
     assert_eq!(
         text(&filled),
         european.replace("Section A;", "Section A;101,25")
@@ -62,7 +62,7 @@ fn semicolons_go_with_decimal_commas() {
 #[test]
 fn no_assignment_is_created() {
     let refused =
-        |column: &str| fill_canvas(table(GRADEBOOK), &Assignment::new(column), &[]).unwrap_err();
+        |column: &str| fill(table(GRADEBOOK), Some(&Assignment::new(column)), &[]).unwrap_err();
     let known = "\"Homework 1 (5512)\", \"Homework 2 (5513)\"";
     for wanted in ["Homework", "5514", "Final Grade", "Notes"] {
         assert_eq!(
@@ -80,16 +80,12 @@ fn no_assignment_is_created() {
         }
     );
     for title in ["homework 2", "Homework 2 (5513)"] {
-        let filled = fill_canvas(table(GRADEBOOK), &Assignment::new(title), &[]).unwrap();
+        let filled = fill(table(GRADEBOOK), Some(&Assignment::new(title)), &[]).unwrap();
         assert!(
             text(&filled)
                 .starts_with("Student,ID,SIS User ID,SIS Login ID,Section,Homework 2 (5513)\n")
         );
     }
-    assert!(matches!(
-        fill_canvas(table("name,id\nAda,1\n"), &homework_1(), &[]),
-        Err(FillError::NotThis { .. })
-    ));
 }
 
 #[test]

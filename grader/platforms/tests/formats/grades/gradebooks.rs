@@ -123,3 +123,23 @@ fn a_maximum_with_two_readings_follows_the_file_or_the_platform_or_is_refused() 
         }
     }
 }
+
+#[test]
+fn a_maximum_is_never_made_up() {
+    for download in [
+        "Student,ID,Section,Project (9)\nAda,1,A,17\n",
+        "Student,ID,Section,Project (9)\nPoints Possible,,,\nAda,1,A,\n",
+        "Student,ID,Section,Project (9)\nPoints Possible,,,###\nAda,1,A,\n",
+        "Student,ID,Section,Project (9)\nPoints Possible,,,0.00\nAda,1,A,\n",
+        "Last Name,Username,Project [Total Pts: Score] |9\nAda,ada,\n",
+        "Username,Project Points Grade,End-of-Line Indicator\n#ada,,#\n",
+        "Identifier,Grade,Last modified (grade)\nParticipant 1,,-\n",
+        "Identifier,Grade,Maximum grade,Last modified (grade)\nParticipant 1,,,-\n",
+    ] {
+        assert_eq!(
+            maximum(&super::table(download), None),
+            Ok(None),
+            "{download}"
+        );
+    }
+}

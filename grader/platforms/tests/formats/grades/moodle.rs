@@ -1,6 +1,6 @@
 //! Tests filling in Moodle's worksheet, and the notes on rows that Moodle would skip.
 
-use platforms::grades::{FillError, Grade, fill, fill_moodle, maximum};
+use platforms::grades::{FillError, Filled, Grade, fill, maximum};
 use platforms::person::{Id, IdKind};
 use platforms::table::Table;
 
@@ -26,6 +26,10 @@ const GERMAN: &str = "ID,\"Vollständiger \
     Bewertet\",\"55,00\",\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 15:10\",\"Freitag, 9. \
     Oktober 2026, 09:00\",<p>Gut</p>\n\
     Teilnehmer/in4713,\"Cy Example\",cy@example.org,\"Keine Abgabe\",,\"100,00\",Nein,-,-,\n";
+
+fn fill_moodle(worksheet: Table, grades: &[Grade]) -> Result<Filled, FillError> {
+    fill(worksheet, None, grades)
+}
 
 fn grade(name: &str, kind: IdKind, id: &str, points: f64) -> Grade {
     let mut grade = super::grade(kind, id, points);
@@ -75,19 +79,6 @@ fn english_columns_may_come_in_any_order() {
 }
 
 #[test]
-fn a_grade_that_no_run_has_written_was_entered_in_moodle() {
-    let mut bo = bo(60.0);
-    // Bo's row has 55.
-    bo.previous = vec![55.0, 70.0];
-    let filled = fill_moodle(table(ENGLISH), &[bo.clone()]).unwrap();
-    assert_has(&filled, "Graded\",60,");
-    bo.previous = vec![70.0];
-    let filled = fill_moodle(table(ENGLISH), &[bo]).unwrap();
-    assert_has(&filled, "Graded\",55.00,");
-    assert_eq!(named(&filled, "graded by hand in Moodle"), "Bo Example");
-}
-
-#[test]
 fn a_worksheet_in_another_language_is_filled_in_by_position() {
     let filled = fill_moodle(table(GERMAN), &[ada(87.5), bo(60.0)]).unwrap();
     let expected = GERMAN
@@ -123,13 +114,16 @@ fn rows_that_moodle_would_silently_skip_are_reported() {
     let mut cy = grade("Cy Example", IdKind::Email, "cy@example.org", 0.0);
     cy.comment = Some("Nothing handed in".to_owned());
     let nobody = grade("Di Example", IdKind::Email, "di@example.org", 70.0);
-    let filled = fill_moodle(table(ENGLISH), &[ada(101.0), bo(f64::NAN), cy, nobody]).unwrap();
-    assert_eq!(named(&filled, "above the maximum"), "Ada Example");
+    let filled = fill_moodle(table(ENGLISH), &[ada(100.0), bo(f64::NAN), cy, nobody]).unwrap();
     assert_eq!(named(&filled, "negative or not numbers"), "Bo Example");
     assert_eq!(named(&filled, "0 points"), "Cy Example");
     assert_eq!(named(&filled, "are locked"), "Cy Example");
     assert_eq!(named(&filled, "are not in the worksheet"), "Di Example");
-    assert!(text(&filled).contains(",101,100.00,") && text(&filled).contains(",55.00,100.00,"));
+    assert!(text(&filled).contains(",100,100.00,") && text(&filled).contains(",55.00,100.00,"));
+
+    let error = fill_moodle(table(ENGLISH), &[ada(101.0)]).unwrap_err();
+    let expected = "Ada Example, 101, is above the assignment's maximum of 100";
+    assert!(error.to_string().contains(expected), "{error}");
 }
 
 #[test]
@@ -180,7 +174,6 @@ fn what_a_spreadsheet_did_to_the_worksheet_is_undone() {
         Teilnehmer/in4711,Ada Example,ada@example.org,Zur Bewertung abgegeben - \
         ,87.5,\"100,00\",Ja,\"Donnerstag, 8. Oktober 2026, 14:03\",-,\r\n";
     assert_eq!(text(&filled), expected);
-    named(&filled, "above the header");
 }
 
 #[test]
@@ -188,15 +181,10 @@ fn a_malformed_worksheet_is_repaired_or_refused() {
     let short = ENGLISH.replacen("PM\",-,\n", "PM\",-\n", 1);
     let filled = fill_moodle(table(&short), &[]).unwrap();
     assert_eq!(text(&filled), ENGLISH);
-    named(
-        &filled,
-        "too few cells were padded with empty cells: line 2",
-    );
 
     let name = ENGLISH.replacen("\"Cy Example\"", "\"Cy \\\"\"Example\\\"", 1);
     let filled = fill_moodle(table(&name), &[]).unwrap();
     assert_has(&filled, r#","Cy \ ""Example\ ","#);
-    named(&filled, "backslash");
 
     let unquoted = ENGLISH
         .replace(',', ";")
@@ -219,9 +207,6 @@ fn a_malformed_worksheet_is_repaired_or_refused() {
         .replace("55.00", "good");
     let error = fill_moodle(table(&words), &[ada(1.0)]).unwrap_err();
     assert!(error.to_string().contains("(poor good)"), "{error}");
-
-    let other = fill_moodle(table("name,grade\nAda,1\n"), &[]).unwrap_err();
-    assert!(other.to_string().contains("Participant 4711"), "{other}");
 }
 
 #[test]

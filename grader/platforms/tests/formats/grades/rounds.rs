@@ -1,7 +1,7 @@
 //! Tests that repeated uploads preserve what the instructor has entered on the platform.
 
 use jiff::Timestamp;
-use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update_timed};
+use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update};
 use platforms::person::{IdKind, Person};
 
 use super::{table, text};
@@ -130,7 +130,7 @@ impl Platform {
             Grade {
                 person: Person::new(NAMES[at], ids),
                 points: points[at],
-                previous: Vec::new(),
+                timing: self.timings[at],
                 comment: points[at]
                     .map(|points| format!("{points} points\n  expected `Vec<u8>` & \"more\"")),
             }
@@ -138,12 +138,12 @@ impl Platform {
         let saved_at = Timestamp::from_second(download.1 * 3600).unwrap();
         let grades = grades.collect::<Vec<_>>();
         let overwrite = self.overwrite;
-        update_timed(
+        update(
             table(&download.0),
             None,
             saved_at,
             &grades,
-            &self.timings,
+            20.0,
             &|_| overwrite,
             &mut self.records,
         )
@@ -268,11 +268,8 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
             let updated = platform.round(points(20.0, 12.0));
             assert_eq!(platform.points(), points(0.0, 12.0));
             assert_eq!(platform.entries[ADA].comment, COMMENT);
-            let note = match platform.kind {
-                Kind::Canvas => "Check these zeros",
-                _ => "by hand",
-            };
-            assert_named(&updated, note, "Ada (0 instead of 20)");
+            assert_named(&updated, "by hand", "Ada (0 instead of 20)");
+            assert!(!text(&updated.filled).contains("Ada"));
             assert_eq!(updated.kept, [(ADA, 0.0)].into());
         }
         platform.overwrite = true;
@@ -513,55 +510,21 @@ fn canvas_with_missing(students: &[usize], score: f64) -> Platform {
 }
 
 #[test]
-fn a_late_hand_in_replaces_the_zero_of_the_missing_policy() {
-    let mut canvas = canvas_with_missing(&[ADA, CY], 0.0);
-    canvas.timings[ADA] = Timing::Late;
-    let download = canvas.download();
-    canvas.fill(&download, points(18.0, 12.0));
-    let updated = canvas.fill(&download, points(18.0, 12.0));
-    canvas.upload(&updated);
-    assert_eq!(canvas.points(), [Some(18.0), Some(12.0), Some(0.0)]);
-    assert_named(&updated, "missing work", "Ada (0 becomes 18)");
-    assert!(updated.kept.is_empty(), "{:?}", updated.kept);
-
-    canvas.by_hand(ADA).points = Some(0.0);
-    for _ in 0..2 {
-        let updated = canvas.round(points(18.0, 12.0));
-        assert_eq!(canvas.entries[ADA].points, Some(0.0));
-        assert_named(&updated, "Check these zeros", "Ada (0 instead of 18)");
-    }
-}
-
-#[test]
-fn a_missing_score_is_replaced_even_after_an_extension() {
+fn a_score_for_missing_work_stays_until_it_is_overwritten() {
     for score in [0.0, 10.0] {
         let mut canvas = canvas_with_missing(&[ADA, CY], score);
         canvas.round([None, Some(12.0), None]);
-        canvas.round([Some(18.0), Some(12.0), Some(7.0)]);
-        assert_eq!(canvas.points(), [Some(18.0), Some(12.0), Some(7.0)]);
+        canvas.timings[ADA] = Timing::Late;
+        let updated = canvas.round(points(18.0, 12.0));
+        assert_eq!(canvas.points(), [Some(score), Some(12.0), Some(score)]);
+        assert_eq!(updated.kept, [(ADA, score)].into());
+        let file = text(&updated.filled);
+        assert!(!file.contains("Ada") && !file.contains("Cy"), "{file}");
+
+        canvas.overwrite = true;
+        canvas.round(points(18.0, 12.0));
+        assert_eq!(canvas.points(), [Some(18.0), Some(12.0), Some(score)]);
     }
-}
-
-#[test]
-fn a_score_stays_if_nothing_shows_that_the_missing_policy_gave_it() {
-    // Cy has handed in nothing and has no score, so the policy is off.
-    let mut canvas = canvas_with_missing(&[ADA], 0.0);
-    canvas.timings[ADA] = Timing::Late;
-    let updated = canvas.round(points(18.0, 12.0));
-    assert_eq!(canvas.points(), points(0.0, 12.0));
-    assert_named(&updated, "Check these zeros", "Ada (0 instead of 18)");
-
-    // Ada was on time, so her work has never been missing.
-    let mut canvas = canvas_with_missing(&[ADA, CY], 0.0);
-    canvas.round(points(18.0, 12.0));
-    assert_eq!(canvas.entries[ADA].points, Some(0.0));
-
-    // Cy's work came by email first.
-    let mut canvas = canvas_with_missing(&[CY], 15.0);
-    canvas.round(points(18.0, 12.0));
-    canvas.timings[CY] = Timing::Late;
-    canvas.round([Some(18.0), Some(12.0), Some(9.0)]);
-    assert_eq!(canvas.entries[CY].points, Some(15.0));
 }
 
 #[test]
@@ -611,7 +574,9 @@ fn the_late_deduction_is_read_only_from_an_export_after_the_upload() {
     canvas.timings[ADA] = Timing::Late;
     canvas.late_deduction = 2.0;
     let before = canvas.download();
+    canvas.overwrite = true;
     let updated = canvas.fill(&before, points(18.0, 12.0));
+    canvas.overwrite = false;
     note(&mut canvas, &before);
     assert_eq!(sent(&canvas), (18.0, None));
 
