@@ -103,8 +103,8 @@ struct Archive {
 impl Archive {
     fn collect(course: &Course, name: &str, settings: &Settings) -> Result<Self, GradescopeError> {
         let exercise = course.exercise(name)?;
-        // An overlay that collides with the hidden tests is refused here, and not after the upload.
-        exercise.hidden_files()?;
+        // An overlay that does not fit the hidden tests is refused here, and not after the upload.
+        exercise.check_tests()?;
         let workspace = Workspace::for_exercise(course, &exercise)?;
         let mut contents = contents::read_course(course, &exercise, &workspace)?;
         workspace.rewrite_manifests(&mut contents.files)?;

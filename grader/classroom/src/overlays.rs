@@ -373,7 +373,8 @@ fn fits(course: &Course, exercise: &str, overlay: &Overlay) -> Result<bool, Over
     let mut copies = Vec::new();
     let name = exercise.to_owned();
     let course = apply(course, [(&name, overlay)].into_iter(), &mut copies)?;
-    Ok(course.exercise(exercise).is_ok())
+    let checked = course.exercise(exercise).and_then(|it| it.check_tests());
+    Ok(checked.is_ok())
 }
 
 /// Whether `folder` still has the files of `overlay`.

@@ -71,7 +71,7 @@ impl Course {
     /// course's spec instead.
     #[must_use]
     pub fn unused_spec_in(&self, folder: &Path, package: &str) -> Option<PathBuf> {
-        if !self.spec_path_of(package).starts_with(self.spec_folder()) {
+        if self.has_own_spec(package) {
             return None;
         }
         let entries = Path::new(".").join(folder).read_dir().ok()?.flatten();
@@ -84,11 +84,11 @@ impl Course {
         files.push(folder.join(package).join("spec.json"));
 
         // A report may have the exercise's name too, but it is not a valid spec.
-        let own = self.spec_of(package).ok()?;
+        let own = self.exercise(package).ok()?.spec;
         files.into_iter().find(|file| {
             let course = self.clone().with_spec(file, &[]);
-            let spec = course.and_then(|course| course.spec_of(package));
-            spec.is_ok_and(|spec| spec != own)
+            let exercise = course.and_then(|course| course.exercise(package));
+            exercise.is_ok_and(|exercise| exercise.spec != own)
         })
     }
 }

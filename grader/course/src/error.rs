@@ -56,6 +56,9 @@ pub enum CourseError {
         /// The first error.
         error: SyntaxError,
     },
+    /// The spec names a test that does not exist, or leaves one out.
+    #[error("{0}")]
+    Tests(String),
 }
 
 impl CourseError {

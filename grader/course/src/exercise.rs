@@ -6,7 +6,6 @@ use rules::source::{Files, SourceTree, names_of_tests};
 use rules::spec::{Criterion, Spec};
 use rules::version::Version;
 
-use super::splits::Splits;
 use super::{
     CourseError, Features, SyllabusVersion, overlay, read, read_optional, rust_files, scenarios,
     spec_files, syllabus,
@@ -173,23 +172,14 @@ impl Exercise {
         }
         let mut hidden = overlay::hidden_files(&self.name, &self.version_folder(), None)?;
         self.include_scenarios("public/", &mut hidden)?;
-        self.list_tests(spec, &hidden)
+        Ok(spec.with_tests(&names_of_tests(&hidden)))
     }
 
-    /// Returns `spec` with each of the `hidden` tests listed by its full name.
-    pub(super) fn list_tests(&self, mut spec: Spec, hidden: &Files) -> Result<Spec, CourseError> {
-        // A released spec cannot know a criterion that was added later, and must not pay for it.
-        for optional in self.optional_criteria() {
-            let is_known = |it: &Criterion| {
-                it.name == optional.name
-                    || it.tests.iter().any(|test| optional.tests.contains(test))
-            };
-            if !spec.criteria.iter().any(is_known) {
-                spec.criteria.push(optional);
-            }
-        }
-        let splits: Splits = read_optional(&self.spec_folder.join(&self.name).join("splits.json"))?;
-        Ok(splits.expand(spec, &names_of_tests(hidden)))
+    /// Whether the spec is an instructor's.
+    #[must_use]
+    pub fn has_own_spec(&self) -> bool {
+        let path = |overlay| overlay::spec_path(&self.name, &self.spec_folder, overlay);
+        path(self.overlay.as_ref()) != path(None)
     }
 
     /// Returns the criteria that have no points unless an instructor gives them some.
@@ -233,7 +223,7 @@ impl Exercise {
     #[doc(hidden)]
     #[must_use]
     pub fn notes_on_spec(&self) -> Vec<String> {
-        let mut notes: Vec<String> = self.note_on_cap().into_iter().collect();
+        let mut notes = Vec::new();
         let features = self.features().unwrap_or_default();
         let optional = self.optional_criteria();
         let criteria = self.spec.criteria.iter();
@@ -256,28 +246,6 @@ impl Exercise {
             ));
         }
         notes
-    }
-
-    /// Returns a note if the spec moves the pass mark, and thereby the points of the submissions
-    /// that break an essential rule.
-    fn note_on_cap(&self) -> Option<String> {
-        let spec = &self.spec;
-        let has_essential_rules = spec.essential_rules.iter().any(|rule| !spec.waives(rule));
-        if self.overlay.is_none() || spec.essential_cap().is_some() || !has_essential_rules {
-            return None;
-        }
-        let of_course = self.spec_without_overlay().ok()?;
-        (of_course.passing_score != spec.passing_score).then(|| {
-            format!(
-                "Your pass mark of {} for `{}` also moves the cap: a submission that breaks an \
-                 essential rule gets up to {} points instead of {}. To choose the cap yourself, \
-                 set `essential_cap` in your spec.",
-                spec.passing_score,
-                self.name,
-                spec.max_points_with_broken_rule(),
-                of_course.max_points_with_broken_rule()
-            )
-        })
     }
 
     /// Returns the path to show for a hidden test file, which is in the overlay or in the course.

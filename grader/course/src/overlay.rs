@@ -4,6 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use rules::source::Files;
+use walkdir::{DirEntry, WalkDir};
 
 use super::spec_files::SPEC;
 use super::{CourseError, Entry, read, rust_files};
@@ -61,8 +62,8 @@ pub fn spec_text(files: &Files) -> Option<&String> {
     spec.map(|(_, text)| text)
 }
 
-/// Checks that everything in `overlay` belongs to an exercise, and that no file is too large or too
-/// deeply nested.
+/// Checks that everything in `overlay` belongs to an exercise, that no file would be ignored against
+/// its author's intention, and that none is too large or too deeply nested.
 pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseError> {
     let not_listed = |error| CourseError::unreadable(overlay, format!("cannot be listed: {error}"));
     for entry in std::fs::read_dir(overlay).map_err(not_listed)? {
@@ -78,12 +79,44 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
         }
         if is_known {
             let own = files(overlay, package)?;
+            check_all_are_read(overlay, &path, &own)?;
             for (inner, text) in own.iter().filter(|(inner, _)| inner.ends_with(".rs")) {
                 rules::source::check_depth(inner, text).map_err(|error| {
                     CourseError::unreadable(overlay, format!("cannot be read: {error}"))
                 })?;
             }
         }
+    }
+    Ok(())
+}
+
+/// Refuses a file at or below `entry` that looks like part of an exercise, but is not among the
+/// files that are `read` from the `overlay`. Notes and editors' backups may stay.
+fn check_all_are_read(overlay: &Path, entry: &Path, read: &Files) -> Result<(), CourseError> {
+    let is_hidden = |it: &DirEntry| it.file_name().as_encoded_bytes().starts_with(b".");
+    let entries = WalkDir::new(entry).sort_by_file_name().into_iter();
+    for found in entries.filter_entry(|it| !is_hidden(it)).flatten() {
+        let path = found.path();
+        let is_read = read.keys().any(|inner| overlay.join(inner) == path);
+        let name = found.file_name().to_string_lossy().to_lowercase();
+        let has_ending = |endings: &[&str]| name.split('.').skip(1).any(|it| endings.contains(&it));
+
+        let fault = if has_ending(&["patch", "diff"]) || name == "mutants" || name == "honest" {
+            "would be ignored, because an overlay cannot add mutants or correct variants; move it \
+             out of the overlay, or into the exercise's folder in the course"
+        } else if is_read || path.is_dir() && (found.depth() == 0 || !found.path_is_symlink()) {
+            continue;
+        } else if found.path_is_symlink() {
+            "would be ignored, because it is a symbolic link; replace it with a copy"
+        } else if found.depth() == 0
+            || has_ending(&["rs", "json", "toml", "story"]) && !has_ending(&["bak", "orig"])
+        {
+            "would be ignored, because an overlay has only specs, called NAME.json, and tests, \
+             called NAME/FILE.rs; rename it, or move it out of the overlay"
+        } else {
+            continue;
+        };
+        return Err(CourseError::unreadable(path, fault));
     }
     Ok(())
 }
@@ -176,5 +209,39 @@ mod tests {
             error.contains("no-exercise.json belongs to no exercise"),
             "{error}"
         );
+    }
+
+    #[test]
+    fn no_file_that_is_meant_to_be_read_is_ignored() {
+        let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+        let problem_with = |file: &str| {
+            let folder = tempfile::tempdir().unwrap();
+            let path = folder.path().join(file);
+            std::fs::create_dir_all(path.parent().unwrap()).unwrap();
+            std::fs::write(path, "").unwrap();
+            let result = course.clone().with_overlay(folder.path());
+            result.err().map(|error| error.to_string())
+        };
+        for (file, expected) in [
+            ("vector-clock/mutants/late.patch", "cannot add mutants"),
+            ("vector-clock/late.diff", "cannot add mutants"),
+            ("vector-clock/ours.rs.txt", "rename it"),
+            ("vector-clock/ours.RS", "rename it"),
+            ("vector-clock/vector-clock.json", "rename it"),
+            ("vector-clock/Cargo.toml", "rename it"),
+            ("vector-clock", "rename it"),
+        ] {
+            let problem = problem_with(file).unwrap_or_default();
+            assert!(problem.contains(expected), "{file}: {problem:?}");
+        }
+        for file in [
+            "ours.rs",
+            "spec.json",
+            "NOTES.md",
+            "ours.rs~",
+            ".ours.rs.swp",
+        ] {
+            assert_eq!(problem_with(&format!("vector-clock/{file}")), None);
+        }
     }
 }

@@ -1,7 +1,7 @@
 //! Reads an instructor's spec, which may contain only what differs from the course's.
 //!
-//! A complete spec replaces the course's. Any other is merged into the course's as JSON, and the
-//! result then passes the same checks as a complete one.
+//! The spec is merged into the course's as JSON, and the result passes the same checks as the
+//! course's own. Tests and essential rules are left to `inherit`.
 
 mod unique_keys;
 
@@ -19,8 +19,8 @@ type Fields = Map<String, Value>;
 
 const EXAMPLE: &str = r#"{"passing_score": 80, "criteria": {"NAME": 20}}"#;
 
-/// The top-level fields that are left out of a spec's JSON unless they are set.
-const OPTIONAL_FIELDS: [&str; 3] = ["handout_words", "programs", "student_tests_percent"];
+/// Release 0.5.0 also read the cap from a tag that starts like this.
+const CAP_TAG: &str = "essential_cap=";
 
 /// Why a short spec cannot be applied. Each message follows the file's name.
 #[derive(Debug, thiserror::Error)]
@@ -49,27 +49,54 @@ enum Problem {
     OtherExercise { name: Value, package: String },
 }
 
-/// Loads an instructor's spec for `package` from `path`. Whatever the file leaves out comes from
-/// the spec that `of_course` returns.
-pub(super) fn load(
-    package: &str,
-    path: &Path,
-    of_course: impl FnOnce() -> Result<Spec, CourseError>,
-) -> Result<Spec, CourseError> {
+/// Loads an instructor's spec from `path`. Whatever the file leaves out comes from the `course`'s
+/// spec, except for the essential rules, their cap and the criteria's tests.
+pub(super) fn load(path: &Path, course: &Spec) -> Result<Spec, CourseError> {
     let invalid = |faults| SpecError {
         path: path.to_owned(),
         faults,
     };
     let refuse = |problem: Problem| invalid(vec![problem.to_string()]);
-    let fields = parse(&read(path)?).map_err(refuse)?;
-    let mut complete = json!(fields);
-    if serde_json::from_value::<Spec>(complete.clone()).is_err() {
-        complete = merge(&of_course()?, fields).map_err(refuse)?;
+    let mut fields = parse(&read(path)?).map_err(refuse)?;
+    migrate_cap(&mut fields);
+
+    let mut base = course.clone();
+    base.essential_rules.clear();
+    base.essential_cap = None;
+    for criterion in &mut base.criteria {
+        criterion.tests.clear();
     }
+    // A complete spec lists all of its criteria, and may have renamed or combined the course's.
+    if let Ok(complete) = serde_json::from_value::<Spec>(json!(fields)) {
+        fields.retain(|field, _| field != "criteria" && field != "name");
+        base.name = complete.name;
+        base.criteria = complete.criteria.into_iter().map(with_own_file).collect();
+    }
+    let merged = merge(&base, fields).map_err(refuse)?;
 
     // `from_json` compares the crate with the file's name, but a single spec may have any name.
-    let spec = Spec::from_json(&complete.to_string(), Path::new(&format!("{package}.json")));
+    let name = format!("{}.json", course.package);
+    let spec = Spec::from_json(&merged.to_string(), Path::new(&name));
     Ok(spec.map_err(|error| invalid(error.faults))?)
+}
+
+/// Names the file that is called like the criterion, if it names no tests.
+fn with_own_file(mut criterion: Criterion) -> Criterion {
+    if criterion.tests.is_empty() {
+        criterion.tests.push(criterion.own_file());
+    }
+    criterion
+}
+
+/// Moves a cap that is written as a tag to its field.
+fn migrate_cap(fields: &mut Fields) {
+    let cap_in = |tag: &Value| tag.as_str()?.strip_prefix(CAP_TAG)?.parse::<u32>().ok();
+    if let Some(Value::Array(tags)) = fields.get_mut("tags")
+        && let Some(cap) = tags.iter().find_map(cap_in)
+    {
+        tags.retain(|tag| cap_in(tag).is_none());
+        fields.entry("essential_cap").or_insert(json!(cap));
+    }
 }
 
 /// The fields in which a spec can say which exercise it is for.
@@ -177,9 +204,9 @@ fn by_name(changes: Value) -> Result<Fields, Problem> {
 /// probably misspelled.
 fn new_criterion(name: String, fields: Fields, course: &[Criterion]) -> Result<Value, Problem> {
     let has_only_points = fields.keys().all(|key| key == "name" || key == "points");
-    let criterion = Value::Object(fields);
-    let Err(error) = serde_json::from_value::<Criterion>(criterion.clone()) else {
-        return Ok(criterion);
+    let error = match serde_json::from_value(Value::Object(fields)) {
+        Ok(criterion) => return Ok(json!(with_own_file(criterion))),
+        Err(error) => error,
     };
 
     let known: Vec<&str> = course.iter().map(|known| known.name.as_str()).collect();
@@ -208,16 +235,12 @@ fn set<T: DeserializeOwned>(object: &mut Value, field: &str, value: Value) -> Re
         return Ok(());
     };
 
-    // Below the top level, serde's message lists all fields, each in backticks.
+    // serde's message lists all fields, each in backticks.
     let message = error.to_string();
     let Some(expected) = message.strip_prefix(&format!("unknown field `{field}`")) else {
         return Err(Problem::InvalidField { field, error });
     };
-    let mut known: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
-    if known.is_empty() {
-        let present = object.as_object().into_iter().flat_map(Map::keys);
-        known.extend(present.map(String::as_str).chain(OPTIONAL_FIELDS));
-    }
+    let known = expected.split('`').skip(1).step_by(2);
     let advice = match nearest(&field, known) {
         _ if field.contains("cap") => "did you mean the top-level `essential_cap`?".to_owned(),
         Some(meant) => format!("did you mean `{meant}`?"),

@@ -16,7 +16,7 @@ impl Course {
     pub fn with_spec(mut self, file: &Path, exercises: &[String]) -> Result<Self, CourseError> {
         for package in self.packages_for_spec(file, exercises)? {
             self = self.with_overlay_for(&package, file, file);
-            self.spec_of(&package)?;
+            self.written_spec_of(&package)?;
         }
         Ok(self)
     }

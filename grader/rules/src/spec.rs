@@ -5,7 +5,6 @@
 
 use std::path::Path;
 
-mod cap;
 mod check;
 mod error;
 mod model;
@@ -47,7 +46,6 @@ impl Spec {
             spec.name = spec.package.replace('-', "_");
         }
         let mut problems = check::problems(&spec);
-        problems.extend(cap::problem(&spec));
         let named_by = match path.parent() {
             Some(folder) if path.ends_with("spec.json") => folder.file_name(),
             _ => path.file_stem(),

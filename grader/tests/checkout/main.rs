@@ -6,7 +6,6 @@ mod links;
 mod modules;
 mod oldest_compiler;
 mod plans;
-mod released_specs;
 mod students;
 mod untested_targets;
 

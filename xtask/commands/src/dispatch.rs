@@ -5,7 +5,8 @@ use std::process::ExitCode;
 use crate::args::{self, Command};
 use crate::exit::{self, Failure};
 use crate::host::Host;
-use crate::{diagnose, doctor, grade, guesses, list, play};
+use crate::session::Session;
+use crate::{diagnose, doctor, edited_reference, grade, guesses, list, play};
 
 /// Runs the command that this process's arguments name. A program's `main` only has to call this.
 pub fn main(host: &dyn Host) -> ExitCode {
@@ -53,7 +54,11 @@ fn run(command: &Command, host: &dyn Host) -> Result<u8, Failure> {
         // The package `splitbrain` implements these.
         Command::Correct(arguments) => host.correct(arguments),
         Command::Similar(arguments) => host.find_similar(arguments),
-        Command::Exam(arguments) => host.write_exam(arguments),
+        Command::Exam(arguments) => {
+            let exercise = std::slice::from_ref(&arguments.exercise);
+            edited_reference::refuse(Session::new(host)?.course(), exercise)?;
+            host.write_exam(arguments)
+        }
         Command::SimulateClass(arguments) => host.simulate_class(arguments),
         Command::Dist => host.dist(),
 

@@ -21,11 +21,16 @@ use crate::sandboxing;
 use crate::session::{Session, print_notes_on_specs};
 
 pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
-    if arguments.whole_class.class.is_some() || arguments.whole_class.final_marks.is_some() {
+    if arguments.whole_class.final_marks.is_some() {
+        return host.grade_class(arguments);
+    }
+    let session = Session::new(host)?;
+    edited_reference::refuse(session.course(), &arguments.exercises)?;
+    if arguments.whole_class.class.is_some() {
         return host.grade_class(arguments);
     }
 
-    let session = Session::new(host)?
+    let session = session
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .with_overlay_or_spec(arguments.overlay_or_spec(), &arguments.exercises)?
         .with_diagnosis(!arguments.no_diagnosis);
@@ -117,7 +122,6 @@ fn grade_solutions(
     if format == Format::Github {
         output::summarise(&verdicts);
     }
-    edited_reference::warn(session.course(), &verdicts);
     let graded: Vec<String> = verdicts.iter().map(|it| it.exercise.clone()).collect();
     print_notes_on_specs(session.course(), &graded);
 
@@ -137,6 +141,7 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     let session = session_for_own(folder, host)?;
     let names = [name.to_owned()];
     let exercise = session.exercise(name)?;
+    edited_reference::refuse(session.course(), &names)?;
     if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
         return host.hand_over(Feature::Authoring);
     }
@@ -164,7 +169,6 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
     } else {
         output::print(&render(Format::Terminal))?;
     }
-    edited_reference::warn(session.course(), &verdicts);
     outlet
         .write(&render(Format::Json))
         .map_err(Failure::setup)?;

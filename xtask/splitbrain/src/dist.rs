@@ -21,6 +21,7 @@ const GLIBC_PREFIX: &[u8] = b"GLIBC_2.";
 pub fn run(host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let course = session.checkout()?;
+    commands::edited_reference::refuse(course, &[])?;
     // The build would fail for the same reason, but only after minutes.
     grader::course::files::of_checkout(course.root()).map_err(Failure::setup)?;
     let rust = rust_version(course.root())?;

@@ -68,9 +68,8 @@ pub fn record_grade(
         return Ok(code);
     }
 
-    let grade = progress::grade_in(&report).ok_or_else(|| {
-        Failure::setup("the grader stopped without a report, so no grade was recorded")
-    })?;
+    let grade = progress::grade_in(&report)
+        .ok_or_else(|| Failure::setup("the grader gave no points, so no grade was recorded"))?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
     last_grade::remember_passes(workspace, exercise, &library)?;

@@ -23,8 +23,7 @@ struct Report {
 #[derive(Deserialize)]
 struct Verdict {
     exercise: String,
-    outcome: String,
-    points: f64,
+    points: Option<f64>,
     passed: bool,
 }
 
@@ -39,15 +38,14 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
                     "the grade of `{exercise}` is not recorded: this workspace does not have \
                      that exercise"
                 ));
-            } else if verdict.outcome == "grader_fault" {
-                terminal::note(&format!(
-                    "the report has no grade for `{exercise}` because the grader failed; ask your \
-                     instructor"
-                ));
-            } else {
+            } else if let Some(points) = points {
                 // If an exercise has several grades, the last one counts.
                 grades.retain(|(other, _)| *other != exercise);
                 grades.push((exercise, Change::Graded(Some(Grade { points, passed }))));
+            } else {
+                terminal::note(&format!(
+                    "the report has no grade for `{exercise}`; read it, or ask your instructor"
+                ));
             }
         }
     }
@@ -65,6 +63,7 @@ pub fn command(workspace: &Workspace, reports: &[PathBuf], json: bool) -> Result
 /// Reads the grade from a report on a single exercise.
 pub fn grade_in(report: &Path) -> Option<Grade> {
     let Verdict { points, passed, .. } = read_report(report).ok()?.pop()?;
+    let points = points?;
     Some(Grade { points, passed })
 }
 

@@ -34,8 +34,11 @@ impl GradescopeError {
     pub fn is_usage(&self) -> bool {
         matches!(
             self,
-            Self::Course(CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. })
-                | Self::Write { .. }
+            Self::Course(
+                CourseError::UnknownExercise { .. }
+                    | CourseError::NotWritten { .. }
+                    | CourseError::Tests(_)
+            ) | Self::Write { .. }
         )
     }
 

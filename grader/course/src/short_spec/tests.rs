@@ -10,7 +10,7 @@ fn course() -> Course {
 }
 
 fn spec_of_course() -> Spec {
-    course().spec_of("vector-clock").unwrap()
+    course().exercise("vector-clock").unwrap().spec
 }
 
 /// Returns the spec of `vector-clock` under an instructor's file with these `contents`.
@@ -27,6 +27,7 @@ fn apply(contents: impl AsRef<[u8]>) -> Result<Spec, String> {
 fn only_the_given_fields_change() {
     let mut expected = spec_of_course();
     expected.passing_score = 85;
+    expected.essential_cap = Some(69);
     expected.limits.cpu_seconds = 7;
     expected.tags.push("ours".to_owned());
     let short = json!({"passing_score": 85, "limits": {"cpu_seconds": 7}, "tags": ["ours"]});
@@ -49,23 +50,6 @@ fn criteria_may_be_an_object_or_a_list() {
 }
 
 #[test]
-fn a_complete_criterion_is_added() {
-    let mut added = spec_of_course().criteria.remove(0);
-    added.name = "house rules".to_owned();
-    added.tests.clear();
-    let short = json!({"criteria": [{"name": "ticks", "points": 0}, added]});
-    let spec = apply(short.to_string()).unwrap();
-    assert_eq!(spec.criteria.last(), Some(&added));
-}
-
-#[test]
-fn a_complete_spec_takes_nothing_from_the_course() {
-    let mut complete = json!(spec_of_course());
-    complete.as_object_mut().unwrap().remove("essential_rules");
-    assert_eq!(apply(complete.to_string()).unwrap().essential_rules, []);
-}
-
-#[test]
 fn the_six_fields_of_the_syllabus_are_a_spec() {
     let short = json!({
         "name": "vector_clock", "language": "rust", "type": "code", "tier": 3,
@@ -76,16 +60,20 @@ fn the_six_fields_of_the_syllabus_are_a_spec() {
 }
 
 #[test]
-fn a_short_or_a_complete_spec_can_set_the_cap() {
-    let mut complete = json!(spec_of_course());
-    complete.as_object_mut().unwrap().remove("essential_rules");
-    complete["essential_cap"] = json!(0);
-    assert_eq!(apply(complete.to_string()).unwrap().essential_rules, []);
-
+fn the_cap_is_above_the_courses_only_if_the_spec_says_so() {
+    let complete = |field: &str, value: u32| {
+        let mut spec = json!(spec_of_course());
+        spec[field] = json!(value);
+        spec
+    };
     for (spec, expected) in [
-        (complete, 0),
+        (complete("essential_cap", 0), 0),
+        (complete("passing_score", 90), 69),
+        (json!({"passing_score": 90}), 69),
+        (json!({"passing_score": 50}), 49),
+        (json!({"passing_score": 90, "essential_cap": 85}), 85),
         (json!({"passing_score": 90, "essential_cap": 55}), 55),
-        (json!({"passing_score": 90, "essential_cap": null}), 89),
+        (json!({"passing_score": 90, "essential_cap": null}), 69),
         (json!({"passing_score": 90, "tags": ["essential_cap=5"]}), 5),
     ] {
         let spec = apply(spec.to_string()).unwrap();

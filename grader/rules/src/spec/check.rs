@@ -47,6 +47,13 @@ fn check_points(spec: &Spec, problems: &mut Vec<String>) {
             spec.passing_score
         ));
     }
+    if let Some(cap) = spec.essential_cap.filter(|cap| *cap >= spec.passing_score) {
+        problems.push(format!(
+            "has an `essential_cap` of {cap}; it must be below the `passing_score` of {}, because \
+             a submission that breaks an essential rule does not pass",
+            spec.passing_score
+        ));
+    }
 }
 
 fn check_tests(spec: &Spec, problems: &mut Vec<String>) {

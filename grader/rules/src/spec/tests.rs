@@ -69,14 +69,3 @@ fn a_comment_is_named_as_the_cause() {
         "{error}"
     );
 }
-
-#[test]
-fn the_cap_is_written_as_a_field_even_if_a_workspace_has_it_as_a_tag() {
-    let mut stored = sound();
-    stored["tags"] = json!(["clocks", "essential_cap=25"]);
-    let spec: Spec = serde_json::from_value(stored).unwrap();
-    assert_eq!(spec.essential_cap(), Some(25));
-
-    let written = serde_json::to_string(&spec).unwrap();
-    assert_eq!(Spec::from_json(&written, Path::new("a-b.json")), Ok(spec));
-}

@@ -86,7 +86,9 @@ impl ExportError {
             self,
             Self::Destination { .. }
                 | Self::Course(
-                    CourseError::UnknownExercise { .. } | CourseError::NotWritten { .. }
+                    CourseError::UnknownExercise { .. }
+                        | CourseError::NotWritten { .. }
+                        | CourseError::Tests(_)
                 )
         )
     }

@@ -169,7 +169,7 @@ fn points(spec: &Spec, features: &Features) -> String {
     } else {
         text += ", and with none of these rules broken:\n\n";
         text += &list_of_rules(&essential);
-        if let Some(cap) = spec.essential_cap() {
+        if let Some(cap) = spec.essential_cap {
             text += &format!("\n\nIf you break one of them, you get at most {cap} of 100 points.");
         }
     }

@@ -10,9 +10,9 @@ use super::options::Options;
 use super::provenance;
 use super::stopped::Stopped;
 use super::syllabus_notes::note_other_version;
-use super::verdict::{stopped, verdict_without_spec};
+use super::verdict::{for_other_version, stopped, verdict_without_spec};
 use crate::course::{Course, CourseError};
-use crate::score::Verdict;
+use crate::score::{Outcome, Verdict};
 use crate::submission::{HandIn, Submission, SubmissionError};
 
 /// An error that prevented the whole run, so that nothing was graded.
@@ -107,7 +107,14 @@ fn read_and_grade(
                 let mut verdict = examiner.examine(&exercise, &origin, submission.clone());
                 if let (Ok(hand_in), Ok(sources)) = (hand_in, &submission) {
                     let stated = hand_in.stated_version(sources);
-                    note_other_version(&mut verdict, course, &exercise, &sources.files, stated);
+                    let files = &sources.files;
+                    if note_other_version(&mut verdict, course, &exercise, files, stated)
+                        && !verdict.is_full()
+                        && !verdict.outcome.is_our_fault()
+                        && verdict.outcome != Outcome::Forged
+                    {
+                        return for_other_version(&exercise.spec, verdict);
+                    }
                 }
                 verdict
             })

@@ -1,7 +1,5 @@
 //! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
-use std::collections::BTreeSet;
-
 use rules::contract::{self, Contract, ContractError};
 use rules::policy::Rules;
 use rules::spec::Spec;
@@ -36,9 +34,6 @@ pub enum PreparedError {
     /// The exercise's hidden tests break the rules for tests.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
     Suite(Vec<SuiteError>),
-    /// The spec names a test that does not exist, or leaves one out.
-    #[error("{0}")]
-    Tests(String),
     /// The spec lists a crate that the exercise is not compiled against.
     #[error(
         "the spec of `{exercise}` lists the crate `{name}`, but the exercise does not depend on \
@@ -68,7 +63,9 @@ impl Prepared {
     /// build, or if the temporary folder cannot be created.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedError> {
         let hidden = read_hidden_tests(exercise)?;
-        check_tests_match_spec(course, exercise, &hidden)?;
+        if let Some(mismatch) = exercise.mismatch(&hidden.names().collect()) {
+            return Err(CourseError::Tests(mismatch).into());
+        }
         let contract = Contract::load(&exercise.contract_path())?;
         let probes = contract::probes(&contract);
         let recipe = Recipe::of(course, exercise)?;
@@ -118,57 +115,4 @@ fn read_hidden_tests(exercise: &Exercise) -> Result<Suite, PreparedError> {
         }
         PreparedError::Suite(errors)
     })
-}
-
-/// Checks that every test in the spec exists, and that every hidden test is in the spec.
-fn check_tests_match_spec(
-    course: &Course,
-    exercise: &Exercise,
-    hidden: &Suite,
-) -> Result<(), PreparedError> {
-    let spec = &exercise.spec;
-    let path = exercise.spec_path();
-    let file = path.strip_prefix(course.root()).unwrap_or(&path).display();
-    if let Some(criterion) = spec.criteria.iter().find(|it| it.tests.is_empty()) {
-        return Err(PreparedError::Tests(format!(
-            "criterion `{}` of {file} has no tests: write them in crates/{}/hidden/{}.rs, or name \
-             their files in its `tests`",
-            criterion.name,
-            spec.package,
-            criterion.own_file()
-        )));
-    }
-
-    let named = spec.tests();
-    let existing: BTreeSet<&str> = hidden.names().collect();
-    if let Some(test) = named.difference(&existing).next() {
-        let hint = rules::text::nearest(test, existing.iter().copied())
-            .map_or(String::new(), |near| format!("; did you mean `{near}`?"));
-        return Err(PreparedError::Tests(format!(
-            "{file} names the test `{test}`, which crates/{}/hidden does not have{hint}",
-            spec.package
-        )));
-    }
-    let mut essential = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
-    if let Some(test) = essential.find(|test| !existing.contains(test.as_str())) {
-        return Err(PreparedError::Tests(format!(
-            "{file} names the test `{test}` for an essential rule, but crates/{}/hidden does not \
-             have it",
-            spec.package
-        )));
-    }
-    if let Some(test) = existing.difference(&named).next() {
-        let copy = match exercise.overlay_origin() {
-            Some(overlay) if path.starts_with(course.spec_folder()) => {
-                format!(", as a copy in {}", overlay.display())
-            }
-            _ => String::new(),
-        };
-        return Err(PreparedError::Tests(format!(
-            "the hidden test `{test}` of `{}` earns no points: list it under a criterion of \
-             {file}{copy}. To leave a criterion out, keep it and give it 0 points",
-            spec.package
-        )));
-    }
-    Ok(())
 }

@@ -80,8 +80,8 @@ pub fn note_other_version(
     match (course.version_of(name), stated) {
         (Some(graded), Some(stated)) if stated != graded => {
             let message = format!(
-                "It comes from a workspace with the {stated} version of `{name}`, but was graded \
-                 as the {graded} version. In a class, ask your instructor which one counts. To \
+                "It comes from a workspace with the {stated} version of `{name}`, but was \
+                 submitted for the {graded} version. In a class, ask your instructor which one counts. To \
                  grade the {stated} version, use this command:"
             );
             let grade = grade_command(name, stated, Path::new(&verdict.submission));

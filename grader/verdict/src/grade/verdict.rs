@@ -67,6 +67,17 @@ pub fn with_student_tests(
     scored_anew(spec, &verdict)
 }
 
+/// Takes the score from a `verdict` on work for the exercise's other version.
+pub(super) fn for_other_version(spec: &Spec, mut verdict: Verdict) -> Verdict {
+    // If the submission states its version, its failures say nothing about the work.
+    let is_note = |finding: &Finding| finding.subject == Finding::OTHER_VERSION;
+    if verdict.findings.iter().any(is_note) {
+        verdict.findings.retain(is_note);
+    }
+    verdict.outcome = Outcome::OtherVersion;
+    scored(spec, verdict, Vec::new())
+}
+
 /// Fills in the parts of `verdict` that follow from the spec and the test results.
 fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     let outcome = verdict.outcome;
@@ -85,7 +96,7 @@ fn scored(spec: &Spec, verdict: Verdict, results: Vec<TestResult>) -> Verdict {
     // A submission that forges results gets no points, even for tests that it really passed.
     let points = match outcome {
         Outcome::Graded => Some(score::capped(spec, sum, &unmet)),
-        Outcome::GraderFault => None,
+        Outcome::GraderFault | Outcome::OtherVersion => None,
         _ => Some(Points::ZERO),
     };
     let mut summary = wording::summary(outcome, points, spec.passing_score);

@@ -32,6 +32,9 @@ pub(super) fn summary(outcome: Outcome, points: Option<Points>, passing_score: u
             "0 points: a control test that cannot pass was reported as passed, so the results are \
              forged"
         }
+        (Outcome::OtherVersion, _) => {
+            "not graded: the submission was written for the other version of the exercise"
+        }
         (Outcome::GraderFault, _) => {
             "not graded: the course or the machine is at fault, which says nothing about the \
              submission"

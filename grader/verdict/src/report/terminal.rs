@@ -242,7 +242,7 @@ fn add_conclusion(page: &mut Page, verdict: &Verdict) {
 
 fn tone_of(verdict: &Verdict) -> Tone {
     match verdict.outcome {
-        Outcome::GraderFault => Tone::Half,
+        Outcome::GraderFault | Outcome::OtherVersion => Tone::Half,
         _ if verdict.passed => Tone::Good,
         _ => Tone::Bad,
     }

@@ -57,6 +57,7 @@ pub fn verdict(verdict: &Verdict) -> &'static str {
         Outcome::DoesNotCompile => "DOES NOT COMPILE",
         Outcome::Forged => "FORGED RESULTS",
         Outcome::GraderFault => "NO VERDICT",
+        Outcome::OtherVersion => "OTHER VERSION",
     }
 }
 

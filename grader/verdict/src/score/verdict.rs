@@ -33,7 +33,8 @@ pub struct Verdict {
     pub outcome: Outcome,
     /// One sentence that says what the outcome means for this submission.
     pub summary: String,
-    /// The points earned, or `null` if the course, the grader or the machine was at fault.
+    /// The points earned, or `null` if the course, the grader or the machine was at fault, or if the
+    /// submission was written for the other version of the exercise.
     pub points: Option<Points>,
     /// The minimum number of points needed to pass.
     pub passing_score: u32,
@@ -182,6 +183,8 @@ pub enum Outcome {
     Forged,
     /// The course, the grader or the machine failed. This says nothing about the submission.
     GraderFault,
+    /// The submission was written for the exercise's other version, and so has no score.
+    OtherVersion,
 }
 
 impl Outcome {

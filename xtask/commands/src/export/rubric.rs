@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use rules::catalogue::{self, Catalogue};
 use rules::exported::Record;
 use rules::spec::Spec;
-use verdict::course::Course;
+use verdict::course::{Course, overlay_files, overlay_spec_text};
 
 use crate::args::ExportArgs;
 use crate::exit::Failure;
@@ -16,10 +16,11 @@ use crate::session::Session;
 const DEFAULT_RULES: &str = "class.toml";
 
 /// Returns the course with the versions and specs that the workspace, the class's rules and the
-/// flags choose for the `exercises`, and for those that the workspace has already.
+/// flags choose. `exercises` are named in the command, and `affected` are all that it writes.
 pub(super) fn apply(
     session: Session,
     exercises: &[String],
+    affected: &[String],
     arguments: &ExportArgs,
     host: &dyn Host,
 ) -> Result<Course, Failure> {
@@ -43,20 +44,47 @@ pub(super) fn apply(
     let session = session.with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
     let course = session.course().clone();
     let Some((path, ClassSpecs { mut specs, .. })) = rules else {
+        if Path::new(DEFAULT_RULES).exists() {
+            refuse_unused_specs(&course, Path::new(DEFAULT_RULES), affected, workspace)?;
+        }
         return Ok(course);
     };
-
-    let named: Vec<&str> = exercises
-        .iter()
-        .flat_map(|name| course.package_of(name))
-        .collect();
-    specs.retain(|name, _| {
-        named.contains(&name.as_str())
-            || workspace.map_or(named.is_empty(), |it| it.join("crates").join(name).is_dir())
-    });
-    course
+    specs.retain(|name, _| affected.contains(name));
+    let course = course
         .with_class_specs(&path, &specs)
-        .map_err(Failure::usage)
+        .map_err(Failure::usage)?;
+    refuse_unused_specs(&course, &path, affected, workspace)?;
+    Ok(course)
+}
+
+/// Fails if a spec for one of the `exercises` lies beside the `rules`, but the export would use the
+/// course's instead.
+fn refuse_unused_specs(
+    course: &Course,
+    rules: &Path,
+    exercises: &[String],
+    workspace: Option<&Path>,
+) -> Result<(), Failure> {
+    let record = workspace.and_then(read_record).unwrap_or_default();
+    let is_remembered = |name: &String| {
+        let overlay = workspace.zip(record.overlay.as_ref());
+        let files = overlay.and_then(|(to, folder)| overlay_files(&to.join(folder), name).ok());
+        record.specs.contains_key(name) || files.is_some_and(|it| overlay_spec_text(&it).is_some())
+    };
+    let folder = rules.with_file_name("");
+    for name in exercises.iter().filter(|name| !is_remembered(name)) {
+        if let Some(file) = course.unused_spec_in(&folder, name) {
+            return Err(Failure::usage(format!(
+                "{} is a spec for `{name}`, but {} does not name it, so nothing was exported. Add \
+                 `spec = {:?}` under [exercises.{name}], or move the file elsewhere to use the \
+                 course's weights",
+                file.display(),
+                rules.display(),
+                file.strip_prefix(&folder).unwrap_or(&file)
+            )));
+        }
+    }
+    Ok(())
 }
 
 /// Finds and reads the class's rules, if there are any.
@@ -81,27 +109,23 @@ fn read_rules(
         return Ok(Some((path, chosen)));
     }
 
-    // The user has not asked for this file, so it must not stop the export.
     let path = Path::new(DEFAULT_RULES);
-    match path.is_file().then(|| host.class_specs(path, course)) {
-        Some(Ok(chosen)) if !chosen.specs.is_empty() || !chosen.versions.is_empty() => {
-            Ok(Some((path.to_owned(), chosen)))
-        }
-        Some(Err(failure)) => {
-            anstream::eprintln!(
-                "warning: no spec from {DEFAULT_RULES} is used: {}",
-                failure.message
-            );
-            Ok(None)
-        }
-        _ => Ok(None),
+    if !path.exists() {
+        return Ok(None);
     }
+    // A workspace need not remember a file that nobody has named, and that changes nothing.
+    let chosen = host.class_specs(path, course)?;
+    let has_effect = !chosen.specs.is_empty() || !chosen.versions.is_empty();
+    Ok(has_effect.then(|| (path.to_owned(), chosen)))
 }
 
 fn remembered_rules(workspace: &Path) -> Option<PathBuf> {
+    Some(workspace.join(read_record(workspace)?.rules?))
+}
+
+fn read_record(workspace: &Path) -> Option<Record> {
     let text = rules::text::read(&workspace.join(Record::PATH)).ok()?;
-    let record: Record = serde_json::from_str(&text).ok()?;
-    Some(workspace.join(record.rules?))
+    serde_json::from_str(&text).ok()
 }
 
 /// The specs that the handouts of a workspace show, by exercise.
@@ -134,7 +158,7 @@ impl Rubrics {
                     now.passing_score, before.passing_score
                 ));
             }
-            if now.essential_cap() != before.essential_cap() {
+            if now.essential_cap != before.essential_cap {
                 add(&format!(
                     "a cap of {} points for a broken essential rule",
                     now.max_points_with_broken_rule()

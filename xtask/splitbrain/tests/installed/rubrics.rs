@@ -71,15 +71,12 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
             .check(marks, 0, "has not been applied")
             .contains("median 30 of")
     );
-    school.check(grade, 0, "gets up to 49 points instead of 69");
+    school.check(grade, 0, "30 of 100 before, now 49");
     assert_eq!(school.points("all.csv"), ["Ada 49"]);
 
     school.write("term/quorum.json", &strict_spec(r#""essential_cap": 25,"#));
     let output = school.check(grade, 0, "which has been edited");
-    assert!(
-        output.contains("earlier run") && !output.contains("moves the cap"),
-        "{output}"
-    );
+    assert!(output.contains("earlier run"), "{output}");
     school.check(marks, 0, "median 25 of");
 }
 
@@ -158,6 +155,65 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
     school.check(&format!("export --to {to}"), 0, "of 50 instead of 85");
     let handout = school.read(&format!("{to}/crates/quorum/README.md"));
     assert!(handout.contains("at most 25 of 100 points"), "{handout}");
+}
+
+#[test]
+fn an_export_refuses_rules_that_it_would_not_follow() {
+    let school = School::new();
+    let outside = tempfile::tempdir().unwrap();
+    let to = outside.path().join("exported");
+    let refuses = |says: &str| {
+        for flag in ["--to", "--gradescope"] {
+            school.check(&format!("export quorum {flag} {}", to.display()), 2, says);
+            assert!(!to.exists(), "`{flag}` has written something");
+        }
+    };
+    school.write("quorum.json", WEIGHTS);
+    school.write("class.toml", "exercises.quorum.due = 19.10.2026");
+    refuses("class.toml");
+    school.write("class.toml", "exercises.quorom.spec = 'quorum.json'");
+    refuses("quorom");
+    school.write("class.toml", "");
+    refuses("`spec = \"quorum.json\"` under [exercises.quorum]");
+
+    school.write("class.toml", "exercises.quorum.spec = 'quorum.json'");
+    let mistyped = r#"{"essential_rules": [{"rule": "Ours.", "tests": ["decisons"]}]}"#;
+    school.write("quorum.json", mistyped);
+    refuses("did you mean `decisions`?");
+}
+
+#[test]
+fn nothing_is_graded_or_exported_from_an_edited_reference() {
+    let school = school_with_two_weeks();
+    let git = |words: &str| {
+        let words = format!("-c user.name=Ada -c user.email=ada@example.org {words}");
+        let words: Vec<&str> = words.split(' ').collect();
+        grader::course::files::run_git(&school.path(""), &words).unwrap();
+    };
+    git("init");
+    git("add --all");
+    git("commit --no-gpg-sign -m start");
+    school.write("crates/quorum/src/lib.rs", WRONG);
+
+    for words in [
+        "grade quorum",
+        "grade quorum --submission hw1/ada --output written",
+        "grade quorum --tests hw1/ada",
+        "grade-own quorum hw1/ada/quorum/src written",
+        "grade --class hw1 --csv written",
+        "exam quorum --roster list.csv --to written",
+        "export quorum --gradescope written",
+        "export --to written",
+    ] {
+        school.check(words, 3, "git stash push crates/quorum/src");
+        for file in ["written", "gradebook.db"] {
+            assert!(!school.path(file).exists(), "`{words}` has written {file}");
+        }
+    }
+    school.grade("leases --class hw2", "", &["ada 60"]);
+
+    git("stash push crates/quorum/src");
+    school.grade("quorum --class hw1", "", &["ada 60", "ada 60"]);
 }
 
 #[test]

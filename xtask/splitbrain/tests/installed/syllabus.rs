@@ -49,6 +49,12 @@ fn a_report_names_the_version_that_a_submission_was_written_for() {
     school.write("bob/exercise-version.txt", "syllabus\n");
     let says = "from a workspace with the syllabus version";
     school.check("grade quorum --submission bob", 1, says);
+
+    for work in ["ada.rs", "bob"] {
+        let grade = format!("grade quorum --submission {work} --format");
+        school.check(&format!("{grade} json"), 1, r#""points": null"#);
+        school.check(&format!("{grade} gradescope"), 1, "NOT GRADED:");
+    }
 }
 
 #[test]

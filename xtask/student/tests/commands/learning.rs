@@ -197,8 +197,8 @@ fn a_graded_report_gives_the_experience_points() {
         &["graded 60", "not passed", "0 of 10 XP", "Next: quorum"],
     );
     add(report(92.5)).expect(0, &["graded 92.5", "done", "10 of 10 XP"]);
-    add(report(0).replace("graded", "grader_fault"))
-        .expect(0, &["graded 92.5", "the grader failed"]);
+    add(report(0).replace(r#""points": 0"#, r#""points": null"#))
+        .expect(0, &["graded 92.5", "has no grade"]);
     workspace.write("report.html", "<!doctype html>");
     workspace
         .run("progress --add report.html")
