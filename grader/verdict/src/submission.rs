@@ -26,7 +26,7 @@ mod test_files;
 mod text;
 mod unused;
 
-pub use bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
+pub use bounds::{Excess, LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 #[doc(hidden)]
 pub use error::quoted;
 pub use error::{SubmissionError, Unusable};

@@ -17,9 +17,35 @@ pub(super) const MAX_FOLDER_DEPTH: usize = 16;
 pub(super) const MAX_ARCHIVE_SOURCE_BYTES: u64 = 64 << 20;
 /// The maximum unpacked size of a tar archive, in bytes. This stops decompression bombs.
 pub(super) const MAX_UNPACKED_BYTES: u64 = 1 << 30;
-/// The maximum size of an archive inside a folder or another archive, in bytes.
+/// The maximum size of an archive inside another archive, in bytes.
 pub(super) const MAX_INNER_ARCHIVE_BYTES: u64 = 32 << 20;
 /// The maximum number of archives that are opened inside one submission.
 pub(super) const MAX_ARCHIVES: usize = 500;
 /// The maximum nesting depth of archives.
 pub(super) const MAX_ARCHIVE_DEPTH: usize = 3;
+
+/// A limit on scanning that a submission has exceeded.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum Excess {
+    /// The number of files.
+    #[error("more than {MAX_ENTRIES} files")]
+    Entries,
+    /// The depth of folders.
+    #[error("folders that are nested more than {} deep", MAX_FOLDER_DEPTH - 1)]
+    FolderDepth,
+    /// The size of all Rust files in an archive.
+    #[error("an archive with more than {} MiB of Rust files", MAX_ARCHIVE_SOURCE_BYTES >> 20)]
+    ArchiveSources,
+    /// The unpacked size of a tar archive.
+    #[error("an archive that unpacks to more than {} MiB", MAX_UNPACKED_BYTES >> 20)]
+    Unpacked,
+    /// The size of an archive inside another.
+    #[error("an archive of more than {} MiB inside another archive", MAX_INNER_ARCHIVE_BYTES >> 20)]
+    InnerArchive,
+    /// The number of archives.
+    #[error("more than {MAX_ARCHIVES} archives")]
+    Archives,
+    /// The depth of archives.
+    #[error("archives that are nested more than {} deep", MAX_ARCHIVE_DEPTH + 1)]
+    ArchiveDepth,
+}

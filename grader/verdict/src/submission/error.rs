@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use sandbox::tools::command;
 
-use super::bounds::{LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
+use super::bounds::{Excess, LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 
 /// The reason why a submission cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -150,12 +150,11 @@ pub enum Unusable {
     /// There are too many source files.
     #[error("there are more than {MOST_FILES} source files; combine them into fewer modules")]
     TooManyFiles,
-    /// The submission contains too much other data to scan.
+    /// The submission exceeds a limit on how much is scanned to find the sources.
     #[error(
-        "the submission contains far more than an exercise; submit only the exercise's folder, \
-         without build output or data"
+        "the submission has {0}; submit only the exercise's folder, without build output or data"
     )]
-    TooMuchBeside,
+    TooMuchBeside(Excess),
     /// A source file is a symbolic link.
     #[error("{path} is a link, and the grader does not follow links; submit the file itself")]
     Link {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use super::archive;
-use super::bounds::{MAX_ARCHIVES, MAX_ENTRIES, MAX_FOLDER_DEPTH};
+use super::bounds::{Excess, MAX_ARCHIVES, MAX_ENTRIES, MAX_FOLDER_DEPTH};
 use super::error::{SubmissionError, Unusable};
 use super::listing::{Content, Entry, Listing, is_generated_folder, is_text};
 
@@ -27,7 +27,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
     let mut archives = Vec::new();
     for (seen, entry) in walk.enumerate() {
         if seen > MAX_ENTRIES {
-            return Err(Unusable::TooMuchBeside.into());
+            return Err(Unusable::TooMuchBeside(Excess::Entries).into());
         }
         let entry = match entry {
             Ok(entry) => entry,
@@ -46,6 +46,12 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
                 continue;
             }
         };
+        if entry.depth() == MAX_FOLDER_DEPTH && entry.file_type().is_dir() {
+            let error = Unusable::TooMuchBeside(Excess::FolderDepth).into();
+            listing
+                .unreadable_paths
+                .push((relative(entry.path()), error));
+        }
         // The folder itself may be a symbolic link, but links inside it are not followed.
         if entry.depth() == 0 || entry.file_type().is_dir() {
             continue;
@@ -63,8 +69,13 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
         };
         listing.entries.insert(path, found);
     }
-    for (place, path) in archives.into_iter().take(MAX_ARCHIVES) {
-        match archive::list_inner(&path) {
+    for (opened, (place, path)) in archives.into_iter().enumerate() {
+        let inner = if opened < MAX_ARCHIVES {
+            archive::list(&path)
+        } else {
+            Err(Unusable::TooMuchBeside(Excess::Archives).into())
+        };
+        match inner {
             Ok(found) => listing.mount(&place, found),
             Err(error) => listing.unreadable_paths.push((place, error)),
         }

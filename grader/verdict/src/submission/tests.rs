@@ -427,3 +427,45 @@ fn an_archive_that_cannot_be_unpacked_is_named_with_the_cause() {
         assert!(packed.contains(&cause), "{packed}");
     }
 }
+
+#[test]
+fn a_refusal_names_the_limit_that_hides_the_sources() {
+    let mut archive = zip_of(&[("src/lib.rs", b"fn a() {}")]);
+    for _ in 0..4 {
+        archive = zip_of(&[("inner.zip", &archive)]);
+    }
+    let deep = "a/".repeat(16) + "lib.rs";
+    for (path, bytes, expected) in [
+        (
+            "ada.zip",
+            &archive[..],
+            "archives that are nested more than 4 deep",
+        ),
+        (
+            &deep,
+            b"fn a() {}",
+            "folders that are nested more than 15 deep",
+        ),
+    ] {
+        let (_scratch, base) = folder("ada", &[(path, bytes)]);
+        let message = unusable(&base).to_string();
+        assert!(message.contains(expected), "{message}");
+    }
+}
+
+#[test]
+fn a_large_archive_is_read_inside_a_folder_too() {
+    let mut tar = tar::Builder::new(Vec::new());
+    for (path, bytes) in [
+        ("video", &vec![0; 34 << 20][..]),
+        ("src/lib.rs", b"fn a() {}"),
+    ] {
+        let mut header = tar::Header::new_gnu();
+        header.set_size(bytes.len() as u64);
+        tar.append_data(&mut header, path, bytes).unwrap();
+    }
+    assert_eq!(
+        taken("ada", &[("ada.tar", &tar.into_inner().unwrap())]),
+        ["src/lib.rs"]
+    );
+}

@@ -9,7 +9,7 @@ use zip::result::ZipError;
 
 use super::names::{ending_of, has_archive_extension};
 use crate::submission::bounds::{
-    LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES, MAX_ENTRIES,
+    Excess, LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES, MAX_ENTRIES,
     MAX_INNER_ARCHIVE_BYTES, MAX_UNPACKED_BYTES,
 };
 use crate::submission::error::{SubmissionError, Unusable};
@@ -154,7 +154,7 @@ impl Collector {
             })?;
         }
         if archive.into_inner().limit() == 0 {
-            return Err(Unusable::TooMuchBeside);
+            return Err(Unusable::TooMuchBeside(Excess::Unpacked));
         }
         Ok(())
     }
@@ -177,18 +177,14 @@ impl Collector {
         }
         self.files_seen += 1;
         if self.files_seen > MAX_ENTRIES {
-            return Err(Unusable::TooMuchBeside);
+            return Err(Unusable::TooMuchBeside(Excess::Entries));
         }
         let entry = if is_link {
             Entry::Link
         } else if is_text(&path) {
             Entry::Text(self.read_text(open)?)
         } else {
-            if has_archive_extension(&path)
-                && depth < MAX_ARCHIVE_DEPTH
-                && self.archives_opened < MAX_ARCHIVES
-            {
-                self.archives_opened += 1;
+            if has_archive_extension(&path) {
                 self.add_nested_archive(&path, depth, open);
             }
             Entry::Other
@@ -205,12 +201,20 @@ impl Collector {
         depth: usize,
         open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
     ) {
-        let result = open().and_then(|content| {
+        self.archives_opened += 1;
+        let content = if depth >= MAX_ARCHIVE_DEPTH {
+            Err(Unusable::TooMuchBeside(Excess::ArchiveDepth))
+        } else if self.archives_opened > MAX_ARCHIVES {
+            Err(Unusable::TooMuchBeside(Excess::Archives))
+        } else {
+            open()
+        };
+        let result = content.and_then(|content| {
             let mut bytes = Vec::new();
             let mut content = content.take(MAX_INNER_ARCHIVE_BYTES + 1);
             content.read_to_end(&mut bytes).map_err(broken)?;
             if bytes.len() as u64 > MAX_INNER_ARCHIVE_BYTES {
-                return Err(Unusable::TooMuchBeside);
+                return Err(Unusable::TooMuchBeside(Excess::InnerArchive));
             }
             let outer = std::mem::take(&mut self.listing);
             let result = self.add_archive(Path::new(path), Cursor::new(bytes), depth + 1);
@@ -243,7 +247,7 @@ impl Collector {
         }
         self.source_bytes += bytes.len() as u64;
         if self.source_bytes > MAX_ARCHIVE_SOURCE_BYTES {
-            return Err(Unusable::TooMuchBeside);
+            return Err(Unusable::TooMuchBeside(Excess::ArchiveSources));
         }
         Ok(Content::Memory(bytes))
     }
