@@ -75,7 +75,7 @@ pub struct Late {
     /// The largest penalty.
     pub at_most: Option<f64>,
     /// How long after the deadline submissions are still accepted.
-    #[serde(deserialize_with = "some_duration")]
+    #[serde(deserialize_with = "closing_time")]
     pub closes_after: Option<SignedDuration>,
 }
 
@@ -101,21 +101,36 @@ impl Extension {
 
 /// Deserializes a time span such as `10m`, `36h` or `7d`.
 fn duration<'de, D: Deserializer<'de>>(deserializer: D) -> Result<SignedDuration, D::Error> {
-    let text = String::deserialize(deserializer)?;
-    let wrong = || {
-        D::Error::custom(format!(
-            "`{}` is not a time span; write it like 10m, 36h or 7d",
-            excerpt(&text)
-        ))
-    };
-    let duration = humantime::parse_duration(&text).map_err(|_| wrong())?;
-    SignedDuration::try_from(duration).map_err(|_| wrong())
+    parse_duration(&String::deserialize(deserializer)?).map_err(D::Error::custom)
 }
 
-fn some_duration<'de, D: Deserializer<'de>>(
+/// Deserializes `closes-after`, for which both a few minutes and a few months are plausible.
+fn closing_time<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Option<SignedDuration>, D::Error> {
-    duration(deserializer).map(Some)
+    let text = String::deserialize(deserializer)?;
+    let number = text.trim().strip_suffix('m').map(|it| it.trim().parse());
+    if let Some(Ok(number @ 1..=12_u8)) = number {
+        return Err(D::Error::custom(format!(
+            "`{number}m` could mean minutes or months; write {number}min, or a number of days \
+             such as 30d"
+        )));
+    }
+    parse_duration(&text).map(Some).map_err(D::Error::custom)
+}
+
+fn parse_duration(text: &str) -> Result<SignedDuration, String> {
+    // `humantime` takes `M` for months and `ms` for milliseconds, where people mean minutes.
+    let mut units = text.split(|char: char| !char.is_alphabetic());
+    let is_misleading = units.any(|unit| ["M", "ms"].contains(&unit));
+    let duration = humantime::parse_duration(text).ok();
+    match duration.map(SignedDuration::try_from) {
+        Some(Ok(duration)) if !is_misleading => Ok(duration),
+        _ => Err(format!(
+            "`{}` is not a time span; write it like 10m, 36h or 7d",
+            excerpt(text)
+        )),
+    }
 }
 
 /// Checks that the numbers are in range. `place` names the table in the error.
@@ -139,4 +154,29 @@ pub(super) fn check(terms: &Terms, place: &str) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Late;
+
+    #[test]
+    fn minutes_are_never_taken_for_months_or_the_reverse() {
+        let read = |line: &str| toml::from_str::<Late>(line).map_err(|error| error.to_string());
+        assert_eq!(read("grace = '10m'").unwrap().grace.as_mins(), 10);
+        for (text, minutes) in [("1min", 1), ("0m", 0), ("30m", 30), ("1h 5m", 65)] {
+            let late = read(&format!("closes-after = '{text}'")).unwrap();
+            assert_eq!(late.closes_after.unwrap().as_mins(), minutes);
+        }
+        for (line, expected) in [
+            ("grace = '10M'", "`10M` is not a time span"),
+            ("grace = '1h 30M'", "`1h 30M` is not a time span"),
+            ("grace = '10ms'", "`10ms` is not a time span"),
+            ("closes-after = '1M'", "`1M` is not a time span"),
+            ("closes-after = '1m'", "could mean minutes or months"),
+        ] {
+            let error = read(line).unwrap_err();
+            assert!(error.contains(expected), "{error}");
+        }
+    }
 }

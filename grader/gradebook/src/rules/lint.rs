@@ -291,7 +291,7 @@ mod tests {
                 "reaches",
             ),
             ("per-day = 10, closes-after = '0d'", "before `per-day`"),
-            ("grace = '10M', closes-after = '7d'", "shorter than `grace`"),
+            ("grace = '10d', closes-after = '7d'", "shorter than `grace`"),
         ] {
             check(
                 &format!("due = 2020-12-20\nlate = {{ {late} }}"),
