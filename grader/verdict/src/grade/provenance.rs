@@ -41,16 +41,11 @@ impl Provenance {
     }
 }
 
+/// Names an overlay or a spec. Students read this, and need not see the instructor's folders.
 fn mention(overlay: &Path) -> String {
-    if overlay.is_file() {
-        // Students read this, and need not see the instructor's folders.
-        format!(
-            ", the spec {}",
-            overlay.file_name().unwrap_or_default().display()
-        )
-    } else {
-        format!(", the tests and specs in {}", overlay.display())
-    }
+    let kind = if overlay.is_file() { "spec" } else { "overlay" };
+    let name = overlay.file_name().unwrap_or_default();
+    format!(", the {kind} {}", name.display())
 }
 
 /// Returns the course's commit, with a note if the course is built into the program rather than
