@@ -1,8 +1,8 @@
 //! Writes the students' feedback: a Markdown file and an HTML page for each submission.
 
 mod earlier;
+mod edits;
 mod stamp;
-mod unstamped;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -18,6 +18,7 @@ use platforms::person::Person;
 use platforms::table::Table;
 
 use self::earlier::Earlier;
+use self::edits::Edits;
 use self::stamp::Audience;
 use crate::message::one_line;
 use crate::reasons;
@@ -28,6 +29,8 @@ use crate::tables::key;
 
 const MARKDOWN: &str = "feedback.md";
 const PAGE: &str = "feedback.html";
+/// A larger file cannot be feedback that we wrote.
+const MAX_FILE_MB: u64 = 32;
 
 /// The part of a student's feedback that covers one exercise.
 enum Part<'a> {
@@ -77,16 +80,25 @@ pub(crate) fn write<E: From<FeedbackError>>(
 ) -> Result<Vec<Note>, E> {
     let layout = layout(run.platform);
     let by_student: Vec<ByStudent<'_>> = standings.iter().map(ByStudent::new).collect();
-    let (mut writer, mut in_folder) = match to.extension() {
-        Some(end) if end.eq_ignore_ascii_case("zip") => (Writer::zip(layout, to)?, None),
-        _ => (
-            Writer::folder(layout, to),
-            Some(Earlier::find(to, layout, &run.exercises)),
-        ),
+    let is_zip = to
+        .extension()
+        .is_some_and(|end| end.eq_ignore_ascii_case("zip"));
+    let (mut writer, mut edits) = if is_zip {
+        (Writer::zip(layout, to)?, Edits::in_zip(to))
+    } else {
+        (Writer::folder(layout, to), Edits::in_folder(to))
+    };
+    let mut in_folder = (!is_zip).then(|| Earlier::find(to, layout));
+    let unwritable = |cause| FeedbackError {
+        path: to.to_owned(),
+        cause,
     };
     let mut add = |mut item: Feedback, audience: &Audience| {
         if let Some(prefix) = item.prefix(layout) {
-            stamp::add(&mut item, &prefix, audience);
+            let checksum = stamp::add(&mut item, &prefix, audience);
+            edits
+                .save(&mut item, &prefix, &checksum)
+                .map_err(unwritable)?;
             if let Some(earlier) = &mut in_folder {
                 earlier.remove_replaced(&prefix, audience);
             }
@@ -108,7 +120,7 @@ pub(crate) fn write<E: From<FeedbackError>>(
                 parts_by_member.push(parts);
             }
         }
-        let audience = audience(&upload.label, parts_by_member.iter().flatten());
+        let audience = audience(parts_by_member.iter().flatten());
         for item in for_members(upload, layout, &parts_by_member, &mut differing) {
             if layout == Layout::Moodle && !item.has_moodle_folder() {
                 held_back.push(item);
@@ -137,7 +149,7 @@ pub(crate) fn write<E: From<FeedbackError>>(
             without_folder.push(summary::display_name(person));
         } else {
             let parts = parts(&by_student, load_details, key, None)?;
-            audiences.push(audience(&name_or_id(person), &parts));
+            audiences.push(audience(&parts));
             held_back.push(Feedback {
                 person: person.clone(),
                 label: name_or_id(person),
@@ -167,14 +179,15 @@ pub(crate) fn write<E: From<FeedbackError>>(
         add(item, audience)?;
     }
     notes.extend(in_folder.into_iter().flat_map(Earlier::notes));
+    notes.extend(edits.finish().map_err(unwritable)?);
     notes.extend(writer.finish()?);
     Ok(notes)
 }
 
-fn audience<'a>(label: &str, parts: impl IntoIterator<Item = &'a Part<'a>>) -> Audience {
+fn audience<'a>(parts: impl IntoIterator<Item = &'a Part<'a>>) -> Audience {
     let readers = parts.into_iter();
     let readers = readers.map(|part| (part.standings().exercise.name.as_str(), part.student()));
-    Audience::new(label, &readers.collect::<Vec<_>>())
+    Audience::new(&readers.collect::<Vec<_>>())
 }
 
 fn layout(platform: Platform) -> Layout {
@@ -342,7 +355,7 @@ fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
             let mut head = format!("**Your grade: {}.**", part.grade());
             for reason in part.reasons() {
                 head.push(' ');
-                head.push_str(&one_line(&reason));
+                head.push_str(&report::markdown_text(&one_line(&reason)));
             }
             texts.push(head);
         }

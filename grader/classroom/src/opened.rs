@@ -7,7 +7,7 @@ use grader::course::Exercise;
 use grader::source::Files;
 use grader::submission::{self, Submission, SubmissionError};
 use grader::version::Versions;
-use platforms::download::HandIn;
+use platforms::download::{DownloadError, HandIn};
 
 use crate::order::Class;
 
@@ -21,6 +21,8 @@ pub(crate) struct Opened<'a> {
     pub(crate) stated_versions: Versions,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
+    /// Why this machine could not unpack the upload.
+    pub(crate) fault: Option<String>,
     is_unpacked: bool,
 }
 
@@ -38,6 +40,7 @@ impl<'a> Opened<'a> {
             test_files: BTreeMap::new(),
             stated_versions: Versions::new(),
             questions: Vec::new(),
+            fault: None,
             is_unpacked: false,
         };
         match upload.lay_out(scratch) {
@@ -46,6 +49,7 @@ impl<'a> Opened<'a> {
                 opened.path = path;
                 opened.read(class, exercises, &upload.label);
             }
+            Err(error @ DownloadError::Unwritable { .. }) => opened.fault = Some(error.to_string()),
             Err(error) => opened.questions.push(error.to_string()),
         }
         opened

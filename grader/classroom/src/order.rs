@@ -99,11 +99,7 @@ impl Class<'_> {
             exercises: entries
                 .flat_map(|entry| [entry.id.clone(), entry.package.clone()])
                 .collect(),
-            students: listed
-                .iter()
-                .flat_map(|enrolled| &enrolled.person.ids)
-                .map(|id| id.text.clone())
-                .collect(),
+            students: listed.iter().map(|row| row.person.clone()).collect(),
         };
         let download = download::open(self.path, &options)?;
         Ok((roster, download))

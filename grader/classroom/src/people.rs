@@ -29,7 +29,6 @@ pub(crate) fn merge(rosters: Vec<Roster>) -> Option<Roster> {
     }
     for list in rosters {
         merged.left_aside.extend(list.left_aside);
-        merged.repeated.extend(list.repeated);
         for enrolled in list.people {
             let found = find_person(&enrolled.person, &merged.people, &by_id);
             let at = found.unwrap_or(merged.people.len());
@@ -97,6 +96,7 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
         known.person.name = other.person.name;
     }
     known.group = known.group.take().or(other.group);
+    known.repository = known.repository.take().or(other.repository);
     known.late = known.late.or(other.late);
     known.handed_in_at = known.handed_in_at.max(other.handed_in_at);
     known.extended_until = known.extended_until.max(other.extended_until);

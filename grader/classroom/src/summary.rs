@@ -255,7 +255,6 @@ fn attention_groups(
              with a column `group`",
             run.open_groups.clone(),
         ),
-        ("listed several times in the roster", run.repeated.clone()),
         ("points changed since the last run", changes(all)),
         (
             "not graded",

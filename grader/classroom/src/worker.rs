@@ -47,6 +47,8 @@ pub(crate) struct Examined {
     pub(crate) cached: usize,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
+    /// Why this machine could not unpack the upload.
+    pub(crate) fault: Option<String>,
     /// The exercises that have no stored result and may not run here.
     pub(crate) refused: Vec<String>,
 }
@@ -127,6 +129,7 @@ impl<'a> Worker<'a> {
             context.scratch,
         );
         examined.questions = std::mem::take(&mut opened.questions);
+        examined.fault = opened.fault.take();
         examined.verdicts.reserve_exact(opened.submissions.len());
         for (exercise, submission) in std::mem::take(&mut opened.submissions) {
             let Some((attempt, origin)) =

@@ -38,8 +38,8 @@ pub struct Options {
     pub time_zone: TimeZone,
     /// The names of the exercises, so that their folders are not mistaken for students' folders.
     pub exercises: Vec<String>,
-    /// All known ids of the students.
-    pub students: Vec<String>,
+    /// The students on the roster, who settle names that can be read in several ways.
+    pub students: Vec<Person>,
 }
 
 impl Default for Options {
@@ -50,6 +50,15 @@ impl Default for Options {
             exercises: Vec::new(),
             students: Vec::new(),
         }
+    }
+}
+
+impl Options {
+    /// Checks whether a folder or file of this name, without its extension, is a student's.
+    fn names_student(&self, name: &str) -> bool {
+        let stem = naming::stem(name).unwrap_or(name);
+        let mut ids = self.students.iter().flat_map(|student| &student.ids);
+        ids.any(|id| id.text.eq_ignore_ascii_case(stem))
     }
 }
 
@@ -165,6 +174,11 @@ pub struct Replaced {
 }
 
 impl HandIn {
+    /// Returns the label without the extension of an archive or source file.
+    pub(crate) fn stem(&self) -> &str {
+        naming::stem(&self.label).unwrap_or(&self.label)
+    }
+
     /// Returns the members for whom this submission counts, because they have no later one.
     pub fn counts_for(&self) -> impl Iterator<Item = &Person> {
         let members = self.members.iter().enumerate();

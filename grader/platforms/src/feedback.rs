@@ -10,6 +10,7 @@ pub use writer::Writer;
 
 use crate::download::HandIn;
 use crate::grades::{FillError, add_participant_numbers};
+use crate::names::is_number;
 use crate::note::Note;
 use crate::person::Person;
 use crate::table::Table;
@@ -70,9 +71,17 @@ impl Feedback {
                 .map(|(_, folder)| folder),
             Layout::Moodle | Layout::Plain => None,
         };
+        let mut label = place.unwrap_or(&hand_in.label).clone();
+        // Canvas takes the first two numbers for the user and the file, even one in a group's name.
+        if layout == Layout::Canvas
+            && hand_in.title.split('_').any(is_number)
+            && let Some(rest) = label.strip_prefix(&hand_in.title)
+        {
+            label = format!("group-{}{rest}", hand_in.title.replace('_', "-"));
+        }
         Self {
             person: member.clone(),
-            label: place.unwrap_or(&hand_in.label).clone(),
+            label,
             files,
         }
     }
@@ -82,9 +91,11 @@ impl Feedback {
 #[derive(Debug, thiserror::Error)]
 #[error("cannot write the feedback to {}: {cause}", path.display())]
 pub struct FeedbackError {
-    path: PathBuf,
+    /// The file or folder.
+    pub path: PathBuf,
+    /// The underlying error.
     #[source]
-    cause: io::Error,
+    pub cause: io::Error,
 }
 
 /// Looks up the participant number of each recipient who has no folder in Moodle's download.

@@ -73,7 +73,8 @@ impl fmt::Display for Note {
 }
 
 /// Replaces control characters, line breaks and direction marks with spaces.
-pub(crate) fn one_line(text: &str) -> String {
+#[must_use]
+pub fn one_line(text: &str) -> String {
     text.replace(|char| !is_printable(char), " ")
         .trim()
         .to_owned()
@@ -103,7 +104,7 @@ pub fn list(items: impl IntoIterator<Item = String>, max: usize) -> String {
 pub(crate) fn is_printable(char: char) -> bool {
     let affects_layout = matches!(
         char,
-        '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
+        '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}'
     );
     !char.is_control() && !affects_layout
 }

@@ -11,6 +11,7 @@ mod groups;
 mod layout;
 mod lookup;
 pub(crate) mod no_student;
+mod repositories;
 mod rows;
 mod scores;
 mod time;
@@ -25,17 +26,16 @@ use crate::person::Person;
 use crate::table::Table;
 pub use attribution::{Attribution, Unclear, attribute};
 pub use error::RosterError;
-pub use scores::{ScoreRow, ScoreTable, ScoresError, read_scores};
+pub use scores::{ScoreRow, ScoreTable, ScoresError};
+pub use time::TimeError;
 
 /// The students of a class.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Roster {
     /// The people, in the order of the list.
     pub people: Vec<Enrolled>,
-    /// A message for each row that was skipped because it has no id, such as a total.
+    /// A message for each row that was skipped because it has no id. Totals are not listed.
     pub left_aside: Vec<String>,
-    /// A message for each student who appears in several rows with different submission times.
-    pub repeated: Vec<String>,
     /// Moodle's word for "Participant" in the roster's language.
     participant: Option<String>,
 }
@@ -47,6 +47,8 @@ pub struct Enrolled {
     pub person: Person,
     /// The group that they hand in with.
     pub group: Option<String>,
+    /// The name of their repository, according to the code host.
+    pub repository: Option<String>,
     /// Whether their submission was late.
     pub late: Option<bool>,
     /// When they handed in.

@@ -80,7 +80,8 @@ impl Table {
     /// If the bytes are not a valid table, or it is too large.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
         refuse_other_formats(bytes)?;
-        let (text, encoding) = encoding::decode(bytes)?;
+        let encoding = Encoding::of(bytes);
+        let text = encoding.decode(bytes)?;
         limits::check_text(&text, &detect::SEPARATORS)?;
 
         // Split the text into records.

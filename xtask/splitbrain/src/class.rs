@@ -20,7 +20,7 @@ use gradebook::{Gradebook, Rules};
 use grader::course::{Course, Exercise};
 use grader::grade::Options;
 
-use crate::class_files::{beside, read_rules, rules_path};
+use crate::class_files::{beside, name_legacy_encodings, read_rules, rules_path};
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
 use crate::{retest, specs, upload, versions};
@@ -82,6 +82,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut files = file_roles(flags, &gradebook_path, &rules_path, &rules);
     files.check()?;
     let outputs = Outputs::open(flags)?;
+    name_legacy_encodings(flags.roster.iter().chain(&flags.grades))?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
     let gradebooks = [&gradebook_path].into_iter().chain(&flags.results_of);

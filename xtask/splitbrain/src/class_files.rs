@@ -1,21 +1,86 @@
-//! Finds the files that belong beside a class, such as its rules and its gradebook.
+//! Finds and checks the files that belong to a class, such as its rules and its rosters.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use commands::exit::Failure;
+use commands::{output, rules_file};
 use gradebook::Rules;
+use platforms::note::excerpt;
+use platforms::table::{Encoding, text_of};
 
 /// Reads the rules from the named file, or else from `class.toml` beside the class if it exists.
 pub fn read_rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
     let path = rules_path(named, class);
-    if named.is_none() && !path.is_file() {
-        return Ok(Rules::default());
+    if named.is_none() {
+        rules_file::refuse_misnamed(&path)?;
+        if path.symlink_metadata().is_err() {
+            refuse_misplaced(&class.join(rules_file::NAME), &path)?;
+            return Ok(Rules::default());
+        }
     }
+    name_legacy_encodings([&path])?;
     Rules::read(&path).map_err(Failure::usage)
 }
 
+/// Fails if the rules were put among the submissions, at `inside`, instead of beside them.
+fn refuse_misplaced(inside: &Path, expected: &Path) -> Result<(), Failure> {
+    if !inside.is_file() {
+        return Ok(());
+    }
+    Err(Failure::usage(format!(
+        "{} is among the submissions, but the rules are read only from {}; move the file there, \
+         or name it with `--rules`",
+        inside.display(),
+        expected.display()
+    )))
+}
+
+/// Says which of the `files` are not in Unicode, with a sample that shows whether they are read
+/// correctly. A file that cannot be read is left for its reader to report.
+pub fn name_legacy_encodings(
+    files: impl IntoIterator<Item = impl AsRef<Path>>,
+) -> Result<(), Failure> {
+    /// No table may be larger.
+    const MAX_FILE_MB: u64 = 32;
+    let files = files.into_iter().map(|file| file.as_ref().to_owned());
+    // A pipe can be read only once.
+    for file in files.filter(|file| file.is_file()).collect::<BTreeSet<_>>() {
+        let bytes = grader::text::read_at_most(&file, MAX_FILE_MB).unwrap_or_default();
+        // Text has no zero bytes, unlike a workbook.
+        if let Some(encoding) = Encoding::of(&bytes).legacy_name()
+            && !bytes.contains(&0)
+        {
+            let text = text_of(&bytes);
+            let cells = text.split([',', ';', '\t', '"', '\r', '\n']);
+            let sample = cells
+                .rev()
+                .find(|cell| !cell.is_ascii())
+                .unwrap_or_default();
+            output::print(&format!(
+                "{} is not in Unicode, and is read as {encoding}. If `{}` looks wrong, save the \
+                 file as UTF-8 and repeat the command.\n\n",
+                file.display(),
+                excerpt(sample)
+            ))?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the files from which the marking scheme reads external results.
+pub fn column_files(rules: &Rules, rules_path: &Path) -> Vec<PathBuf> {
+    let columns = rules
+        .scheme()
+        .into_iter()
+        .flat_map(|it| it.columns.values());
+    let files = columns.filter_map(|column| column.file.as_ref());
+    let folder = rules_path.with_file_name("");
+    files.map(|file| folder.join(file)).collect()
+}
+
 pub fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
-    named.map_or_else(|| beside(class, "class.toml"), Path::to_owned)
+    named.map_or_else(|| beside(class, rules_file::NAME), Path::to_owned)
 }
 
 /// Returns the path of the file `name` in the folder that contains `class`.

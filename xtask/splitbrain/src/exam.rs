@@ -15,7 +15,7 @@ use grader::deep_stack::on_a_deep_stack;
 use grader::output_file::Outlet;
 
 use crate::class::failure;
-use crate::class_files::beside;
+use crate::class_files::{beside, name_legacy_encodings};
 use crate::versions;
 
 pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
@@ -31,6 +31,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
     };
 
     // Read the students and, if they were passed, their submissions.
+    name_legacy_encodings(&arguments.roster)?;
     let mut exam = Exam::new(&arguments.roster).map_err(failure)?;
     if exam.students().is_empty() {
         return Err(Failure::usage(

@@ -1,6 +1,6 @@
 //! `splitbrain grade --final`, which computes the marks at the end of the term.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use classroom::Overlays;
 use classroom::term::{Term, TermError};
@@ -15,7 +15,7 @@ use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
 use crate::class::{self, overlay_failure};
-use crate::class_files::beside;
+use crate::class_files::{column_files, name_legacy_encodings, read_rules, rules_path};
 use crate::outputs::{
     OutputFile, file_roles, flavour, graded_copy_path, open_optional, report_file,
 };
@@ -28,7 +28,10 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         .clone()
         .unwrap_or_else(|| "gradebook.db".into());
     let mut gradebook = correct::open_existing_gradebook(&gradebook_path)?;
-    let (rules, rules_path) = read_rules(arguments, &gradebook_path)?;
+    let rules = read_rules(arguments.rules.as_deref(), &gradebook_path)?;
+    let rules_path = rules_path(arguments.rules.as_deref(), &gradebook_path);
+    let tables = arguments.roster.iter().chain(&arguments.grades).cloned();
+    name_legacy_encodings(tables.chain(column_files(&rules, &rules_path)))?;
 
     // Use the versions and overlays that the exercises were graded with.
     let session = Session::new(host)?.map(|course| versions::recall(course, &gradebook))?;
@@ -90,21 +93,6 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     } else {
         FINDINGS
     })
-}
-
-/// Reads the file of `--rules`, or else `class.toml` beside the gradebook, and also returns its
-/// path.
-fn read_rules(arguments: &ClassArgs, gradebook: &Path) -> Result<(Rules, PathBuf), Failure> {
-    let path = arguments
-        .rules
-        .clone()
-        .unwrap_or_else(|| beside(gradebook, "class.toml"));
-    let rules = if arguments.rules.is_some() || path.exists() {
-        Rules::read(&path).map_err(Failure::usage)?
-    } else {
-        Rules::default()
-    };
-    Ok((rules, path))
 }
 
 /// Computes the marks, and fills them into the file of `--grades` if there is one.

@@ -13,6 +13,8 @@ use gradebook::{Gradebook, Rules};
 use grader::output_file::Outlet;
 use platforms::grades::{Flavour, Note};
 
+use crate::class_files::column_files;
+
 /// The requested output files, which have been checked to be writable.
 pub struct Outputs<'a> {
     arguments: &'a ClassArgs,
@@ -162,17 +164,10 @@ pub fn file_roles(
     files.reads("--gradebook", [gradebook]);
     files.reads("--rules", [rules_path]);
     files.reads("a spec in the rules", rules.specs(rules_path).into_values());
-    if let Some(scheme) = rules.scheme() {
-        let folder = rules_path.with_file_name("");
-        let columns = scheme
-            .columns
-            .values()
-            .filter_map(|column| column.file.as_ref());
-        files.reads(
-            "a column of the final marks",
-            columns.map(|file| folder.join(file)),
-        );
-    }
+    files.reads(
+        "a column of the final marks",
+        column_files(rules, rules_path),
+    );
 
     files.writes(
         "--grades",

@@ -2,6 +2,7 @@
 
 use grader::authoring::exam::Place;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
+use platforms::note::one_line;
 use platforms::person::Person;
 use spacetime::story::Narration;
 
@@ -11,10 +12,11 @@ use super::printed::{Entry, Frame};
 use crate::page::format::prose;
 
 pub(super) fn label(student: &Person) -> String {
-    match student.ids.iter().min() {
-        Some(id) if student.name.is_empty() || student.name == id.text => id.text.clone(),
-        Some(id) => format!("{} ({id})", student.name),
-        None => student.name.clone(),
+    let name = one_line(&student.name);
+    match student.ids.iter().min().map(|id| one_line(&id.text)) {
+        Some(id) if name.is_empty() || name == id => id,
+        Some(id) => format!("{name} ({id})"),
+        None => name,
     }
 }
 

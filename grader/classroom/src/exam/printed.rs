@@ -13,6 +13,7 @@ use std::path::Path;
 
 use grader::authoring::exam::OpenQuestion;
 use grader::text::{Undecodable, decode, read_at_most};
+use platforms::note::one_line;
 use platforms::person::Person;
 
 use crate::page::format::prose;
@@ -252,7 +253,7 @@ impl Entry {
 
     /// Returns whether the label shows this `name`, followed by an id.
     pub(super) fn has_name(&self, name: &str) -> bool {
-        self.label.starts_with(&format!("{name} ("))
+        one_line(&self.label).starts_with(&format!("{} (", one_line(name)))
     }
 
     /// Returns the candidates for the [`main_id`] in the label, which is `name (id)` or just the

@@ -366,3 +366,9 @@ fn sheets_and_key_work_with_a_screen_reader() {
         assert!(spoken.contains(part), "expected `{part}` in:\n{spoken}");
     }
 }
+
+#[test]
+fn a_name_cannot_reorder_the_text_of_its_sheet() {
+    let student = Person::new("Ada\u{202e}\u{1b}Example", [(IdKind::Username, "ada")]);
+    assert_eq!(super::pages::label(&student), "Ada  Example (ada)");
+}

@@ -7,22 +7,14 @@ use std::collections::{BTreeMap, HashMap};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use grader::course::Exercise;
-use platforms::feedback::{Feedback, Layout};
+use platforms::feedback::Layout;
 use platforms::note::Note;
-use platforms::person::{IdKind, Person};
 
 use super::stamp::{self, Audience, digest};
-use super::{MARKDOWN, PAGE, member_label, unstamped};
-
-/// The first release's suffix for Moodle folders, which it named after students even in team
-/// assignments.
-const FIRST_MOODLE_SUFFIX: &str = "_assignsubmission_file/";
-const MOODLE_SUFFIX: &str = "_assignsubmission_file_/";
+use super::{MARKDOWN, MAX_FILE_MB, PAGE};
 
 pub(super) struct Earlier {
     folder: PathBuf,
-    layout: Layout,
     /// The feedback that this run has not yet replaced or removed, by path prefix.
     found: BTreeMap<String, Found>,
     prefixes_by_token: HashMap<String, Vec<String>>,
@@ -34,16 +26,15 @@ struct Found {
     /// A digest of both files.
     content: String,
     is_unchanged: bool,
-    /// Version 0.1.0 wrote no stamps, so its feedback can be attributed only by name.
+    /// Without a stamp, it is unknown whose feedback this is.
     has_stamp: bool,
 }
 
 impl Earlier {
     /// Reads the feedback in `folder`, which need not exist.
-    pub(super) fn find(folder: &Path, layout: Layout, exercises: &[Exercise]) -> Self {
+    pub(super) fn find(folder: &Path, layout: Layout) -> Self {
         let mut earlier = Self {
             folder: folder.to_owned(),
-            layout,
             found: BTreeMap::new(),
             prefixes_by_token: HashMap::new(),
             removed: 0,
@@ -55,20 +46,8 @@ impl Earlier {
             };
             let stamp = stamp::read(&prefix, &markdown, &page);
             let has_stamp = stamp.is_some();
-            let (tokens, is_unchanged) = match stamp {
-                Some(stamp) => (stamp.tokens, stamp.is_unchanged),
-                None => {
-                    let names = exercises.iter().map(|exercise| exercise.name.as_str());
-                    let names = names.filter(|name| unstamped::is_report_on(name, &markdown));
-                    let names: Vec<&str> = names.collect();
-                    if names.is_empty() {
-                        continue;
-                    }
-                    let tokens = tokens_of_owners(&names, &owners(layout, &prefix));
-                    (tokens, unstamped::looks_unchanged(&markdown, &page))
-                }
-            };
-            for token in tokens {
+            let is_unchanged = stamp.as_ref().is_some_and(|stamp| stamp.is_unchanged);
+            for token in stamp.into_iter().flat_map(|stamp| stamp.tokens) {
                 let prefixes = earlier.prefixes_by_token.entry(token).or_default();
                 prefixes.push(prefix.clone());
             }
@@ -85,11 +64,7 @@ impl Earlier {
     /// Removes the old feedback for `audience`, before the new one is written at `prefix`.
     pub(super) fn remove_replaced(&mut self, prefix: &str, audience: &Audience) {
         self.found.remove(prefix);
-        let mut names = owners(self.layout, prefix);
-        names.extend(former_owners(self.layout, audience));
-        let exercises: Vec<&str> = audience.exercises.iter().map(String::as_str).collect();
-        let by_name = tokens_of_owners(&exercises, &names);
-        for token in audience.tokens.iter().chain(&by_name) {
+        for token in &audience.tokens {
             for old in self.prefixes_by_token.remove(token).unwrap_or_default() {
                 if let Some(found) = self.found.remove(&old) {
                     self.remove(old, &found);
@@ -129,9 +104,8 @@ impl Earlier {
                     feedback was edited or has other files beside it; remove the earlier one \
                     before you upload";
         Note::add(&mut notes, text, self.kept);
-        let text = "This run has not replaced the following feedback from an earlier version of \
-                    Splitbrain; remove it if the same students have newer feedback under another \
-                    name";
+        let text = "This run has not replaced the following feedback, and cannot tell whose it is; \
+                    remove it if the same students have newer feedback under another name";
         let unknown = unknown.map(|(prefix, _)| prefix);
         Note::add(&mut notes, text, unknown.collect());
         notes
@@ -143,8 +117,6 @@ impl Earlier {
 
     /// Reads the Markdown file and the HTML page at `prefix`.
     fn read(&self, prefix: &str) -> Option<(String, String)> {
-        /// A larger file cannot be feedback, so it is left alone.
-        const MAX_FILE_MB: u64 = 32;
         let read = |name| {
             let bytes = grader::text::read_at_most(&self.path(prefix, name), MAX_FILE_MB);
             String::from_utf8(bytes.ok()?).ok()
@@ -171,64 +143,4 @@ fn prefixes(folder: &Path, layout: Layout) -> Vec<String> {
         }
     });
     prefixes.collect()
-}
-
-fn tokens_of_owners(exercises: &[&str], owners: &[String]) -> Vec<String> {
-    let pairs = exercises
-        .iter()
-        .flat_map(|exercise| owners.iter().map(move |owner| digest(&[exercise, owner])));
-    pairs.collect()
-}
-
-/// Extracts the parts of a prefix that survive a change of name, the end of anonymous grading, or a
-/// new upload.
-fn owners(layout: Layout, prefix: &str) -> Vec<String> {
-    let is_number =
-        |text: &&str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
-    let last_number = |suffix: &str| {
-        let mut parts = prefix.strip_suffix(suffix)?.rsplit('_');
-        parts.next().filter(is_number)
-    };
-    match layout {
-        Layout::Moodle => match (last_number(MOODLE_SUFFIX), last_number(FIRST_MOODLE_SUFFIX)) {
-            (Some(number), _) => vec![format!("number {number}")],
-            (_, Some(number)) => vec![format!("number {number}"), format!("participant {number}")],
-            _ => Vec::new(),
-        },
-        Layout::Canvas => {
-            // An anonymous submission has a file number but no user number.
-            let numbers = prefix.rsplit('_').filter(is_number).zip(["file", "user"]);
-            let numbers = numbers.map(|(number, kind)| format!("{kind} {number}"));
-            numbers.collect()
-        }
-        Layout::Ilias => last_number("/").map(str::to_owned).into_iter().collect(),
-        Layout::Plain => vec![prefix.to_owned()],
-    }
-}
-
-/// Returns the [`owners`] of the other names that this audience's feedback may have had.
-fn former_owners(layout: Layout, audience: &Audience) -> Vec<String> {
-    let members = audience.members.iter();
-    let ids = |kind, word: &str| -> Vec<String> {
-        let ids = members.clone().filter_map(|member| member.id(kind));
-        ids.map(|id| format!("{word} {id}")).collect()
-    };
-    match layout {
-        Layout::Moodle => ids(IdKind::MoodleParticipant, "participant"),
-        Layout::Canvas => ids(IdKind::CanvasUser, "user"),
-        Layout::Ilias => Vec::new(),
-        Layout::Plain => {
-            let labels = members.map(|member| member_label(&audience.label, member));
-            let prefix = |label| {
-                let feedback = Feedback {
-                    person: Person::default(),
-                    label,
-                    files: Vec::new(),
-                };
-                feedback.prefix(layout)
-            };
-            let labels = labels.chain([audience.label.clone()]);
-            labels.filter_map(prefix).collect()
-        }
-    }
 }

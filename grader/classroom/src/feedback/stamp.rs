@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD_NO_PAD;
 use gradebook::Student;
 use platforms::feedback::Feedback;
-use platforms::person::{IdKind, Person};
+use platforms::person::IdKind;
 use sha2::{Digest, Sha256};
 
 use super::{MARKDOWN, PAGE};
@@ -20,10 +20,6 @@ const CLOSE: &str = " -->\n";
 /// The students who get the feedback on one submission.
 #[derive(Clone)]
 pub(super) struct Audience {
-    /// The submission's name in the download.
-    pub(super) label: String,
-    pub(super) members: Vec<Person>,
-    pub(super) exercises: BTreeSet<String>,
     /// A digest for each exercise and each id of a member. Feedback that shares one is for the same
     /// student.
     pub(super) tokens: BTreeSet<String>,
@@ -31,7 +27,7 @@ pub(super) struct Audience {
 
 impl Audience {
     /// Creates the audience from its `readers`, which list each student once per exercise.
-    pub(super) fn new(label: &str, readers: &[(&str, &Student)]) -> Self {
+    pub(super) fn new(readers: &[(&str, &Student)]) -> Self {
         let is_group = readers
             .iter()
             .any(|(_, student)| student.key != readers[0].1.key);
@@ -45,29 +41,20 @@ impl Audience {
             let key = student.key.to_string();
             tokens.insert(digest(&[exercise, &key, &student.person.name]));
         }
-        Self {
-            label: label.to_owned(),
-            members: readers
-                .iter()
-                .map(|(_, student)| student.person.clone())
-                .collect(),
-            exercises: readers
-                .iter()
-                .map(|(exercise, _)| (*exercise).to_owned())
-                .collect(),
-            tokens,
-        }
+        Self { tokens }
     }
 }
 
 pub(super) struct Stamp {
+    /// A digest of the files as they were written, and of their location.
+    pub(super) checksum: String,
     pub(super) tokens: Vec<String>,
     /// Whether both files still have their original contents and location.
     pub(super) is_unchanged: bool,
 }
 
-/// Stamps the page of `item`, whose paths will begin with `prefix`.
-pub(super) fn add(item: &mut Feedback, prefix: &str, audience: &Audience) {
+/// Stamps the page of `item`, whose paths will begin with `prefix`. Returns the checksum.
+pub(super) fn add(item: &mut Feedback, prefix: &str, audience: &Audience) -> String {
     let text = |name: &str| {
         let file = item.files.iter().find(|(file, _)| file == name);
         String::from_utf8_lossy(file.map_or(&[][..], |(_, bytes)| bytes))
@@ -80,6 +67,7 @@ pub(super) fn add(item: &mut Feedback, prefix: &str, audience: &Audience) {
     if let Some((_, page)) = item.files.iter_mut().find(|(file, _)| file == PAGE) {
         page.extend(format!("{OPEN}{}{CLOSE}", words.join(" ")).bytes());
     }
+    checksum
 }
 
 /// The stamp of the files at `prefix`, if they have one.
@@ -87,8 +75,10 @@ pub(super) fn read(prefix: &str, markdown: &str, page: &str) -> Option<Stamp> {
     let (page, stamp) = page.rsplit_once(OPEN)?;
     let (words, after) = stamp.split_once(CLOSE)?;
     let mut words = words.split(' ');
+    let checksum = words.next()?;
     Some(Stamp {
-        is_unchanged: words.next()? == digest(&[prefix, markdown, page]) && after.is_empty(),
+        checksum: checksum.to_owned(),
+        is_unchanged: checksum == digest(&[prefix, markdown, page]) && after.is_empty(),
         tokens: words.map(str::to_owned).collect(),
     })
 }

@@ -1,17 +1,22 @@
 //! Feedback that is written into the folder of an earlier run.
 
-use std::fs;
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::{self, Write};
 use std::path::Path;
 
 use classroom::write_feedback;
 use libtest_mimic::Trial;
+use zip::write::SimpleFileOptions;
+use zip::{ZipArchive, ZipWriter};
 
 use crate::class::{Class, Version};
 use crate::trials::trial;
 
 pub fn trials() -> Vec<Trial> {
     vec![
-        trial(feedback_of_earlier_releases_is_replaced_by_its_number),
+        trial(edited_feedback_stays_until_it_changes_and_is_then_saved),
+        trial(an_edited_zip_is_saved_before_it_loses_anything),
         trial(feedback_follows_a_student_into_another_group),
         trial(feedback_follows_a_new_upload_to_canvas),
         trial(feedback_that_the_instructor_has_touched_is_kept_and_named),
@@ -34,48 +39,81 @@ fn write(class: &Class, lists: &[&str]) -> (Vec<String>, String) {
     (names, notes.join("\n"))
 }
 
-/// Puts feedback on `exercise` as version 0.1.0 wrote it into the folder `name`.
-fn put_released(class: &Class, name: &str, exercise: &str) {
-    let markdown = include_str!("feedback-0.1.0/feedback.md").replace("quorum", exercise);
-    let page = include_str!("feedback-0.1.0/feedback.html").replace("quorum", exercise);
-    class.write(&format!("{FOLDER}/{name}/feedback.md"), &markdown);
-    class.write(&format!("{FOLDER}/{name}/feedback.html"), &page);
+fn edited_feedback_stays_until_it_changes_and_is_then_saved() {
+    let class = Class::new("");
+    let list = "username\nada\nbob\n";
+    class.hand_in("ada", Version::Right);
+    class.hand_in("bob", Version::Right);
+    write(&class, &[list]);
+    let edited = class.read("feedback/ada/feedback.md") + "\nSee me.\n";
+    class.write("feedback/ada/feedback.md", &edited);
+    assert_eq!(write(&class, &[list]).1, "");
+    assert_eq!(class.read("feedback/ada/feedback.md"), edited);
+
+    // An editor may also drop the comment by which we recognise our files.
+    class.write("feedback/bob/feedback.html", "<p>Well done.</p>");
+    class.correct("ada", 90.0, "`a_b` needs a Vec<u8>");
+    let (_, notes) = write(&class, &[list]);
+    assert!(notes.contains("feedback-edited-1"), "{notes}");
+    assert_eq!(class.read("feedback-edited-1/ada/feedback.md"), edited);
+    assert_eq!(
+        class.read("feedback-edited-1/bob/feedback.html"),
+        "<p>Well done.</p>"
+    );
+    let new = class.read("feedback/ada/feedback.md");
+    assert!(new.contains("`a_b` needs a Vec&lt;u8&gt;."), "{new}");
+
+    class.correct("ada", 80.0, "oral exam");
+    assert_eq!(write(&class, &[list]).1, "");
 }
 
-fn feedback_of_earlier_releases_is_replaced_by_its_number() {
+fn an_edited_zip_is_saved_before_it_loses_anything() {
     let class = Class::new("");
-    for folder in ["Ada New_11", "Bob Shown_13"] {
-        class.hand_in(&format!("{folder}_assignsubmission_file"), Version::Right);
-    }
-    for (name, exercise) in [
-        ("Ada New_11_assignsubmission_file", "quorum"),
-        ("Ada Old_11_assignsubmission_file_", "quorum"),
-        ("Participant_13_assignsubmission_file_", "quorum"),
-        ("Di Elsewhere_15_assignsubmission_file", "quorum"),
-        ("Green_11_assignsubmission_file_", "leases"),
-    ] {
-        put_released(&class, name, exercise);
-    }
-    let (folders, notes) = write(&class, &[]);
-    assert_eq!(
-        folders,
-        [
-            "Ada New_11_assignsubmission_file_",
-            "Bob Shown_13_assignsubmission_file_",
-            "Di Elsewhere_15_assignsubmission_file",
-            "Green_11_assignsubmission_file_",
-        ]
-    );
-    assert!(notes.contains("another name: Di Elsewhere_15"), "{notes}");
+    class.hand_in("ada", Version::Right);
+    let path = class.path("feedback.zip");
+    let write = || {
+        let graded = class.grade(&["username\nada\n"]);
+        write_feedback(&graded.run, &graded.standings, &[] as &[&Path], &path).unwrap();
+    };
+    let markdown = "ada/feedback.md";
+    let edit = |name: &str| {
+        let mut files = unzip(&path);
+        *files.entry(name.to_owned()).or_default() += "See me.";
+        let mut zip = ZipWriter::new(File::create(&path).unwrap());
+        for (name, text) in &files {
+            zip.start_file(name, SimpleFileOptions::default()).unwrap();
+            zip.write_all(text.as_bytes()).unwrap();
+        }
+        zip.finish().unwrap();
+        files
+    };
 
-    // The first release gave each member of a team a folder.
-    let class = Class::new("");
-    class.hand_in("Red_40_assignsubmission_file", Version::Right);
-    put_released(&class, "Cy Test_14_assignsubmission_file", "quorum");
-    let sheet = "Identifier,Full name,Email address,Status,Group,Grade,Maximum grade,Last \
-                 modified (grade)\nParticipant 14,Cy Test,cy@example.org,,Red,,100.00,-\n";
-    let (folders, _) = write(&class, &[sheet]);
-    assert_eq!(folders, ["Red_40_assignsubmission_file_"]);
+    write();
+    let edited = edit(markdown);
+    write();
+    assert_eq!(unzip(&path), edited);
+    class.correct("ada", 90.0, "oral exam");
+    write();
+    assert_eq!(unzip(&class.path("feedback-edited-1.zip")), edited);
+    assert!(unzip(&path)[markdown].contains("oral exam"));
+
+    write();
+    let with_remarks = edit("ada/remarks.txt");
+    write();
+    assert_eq!(unzip(&class.path("feedback-edited-2.zip")), with_remarks);
+}
+
+/// Returns the text of each file in a zip.
+fn unzip(path: &Path) -> BTreeMap<String, String> {
+    let mut zip = ZipArchive::new(File::open(path).unwrap()).unwrap();
+    let files = (0..zip.len()).map(|index| {
+        let file = zip.by_index(index).unwrap();
+        (
+            file.name().unwrap().into_owned(),
+            io::read_to_string(file).unwrap(),
+        )
+    });
+    files.collect()
 }
 
 fn feedback_follows_a_student_into_another_group() {

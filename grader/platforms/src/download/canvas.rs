@@ -2,14 +2,30 @@
 //! the user and the second the file. Anonymous assignments use `anon_Ab12X_99017_lib.rs`.
 
 use super::claim::Claim;
-use crate::names::is_number;
-use crate::person::IdKind;
+use crate::names::{disagree, is_number};
+use crate::person::{IdKind, Person};
 
 const LATE: &str = "LATE";
 const ANONYMOUS: &str = "anon";
 
-pub(super) fn read(name: &str) -> Option<Claim> {
-    read_anonymous(name).or_else(|| read_named(name))
+/// Parses a name. A group's name may end in a number, and a file's may begin with one, so it takes
+/// the `students` to tell whose `team_8_816_49001_lib.rs` is.
+pub(super) fn read(name: &str, students: &[Person]) -> Option<Claim> {
+    if let Some(claim) = read_anonymous(name) {
+        return Some(claim);
+    }
+    let mut readings = read_named(name);
+    let first = readings.next()?;
+    let Some(second) = readings.next() else {
+        return Some(first);
+    };
+    let owner = |claim: &Claim| students.iter().find(|it| it.goes_by(&claim.members[0].ids));
+    let is_first_named = owner(&first).is_some_and(|owner| !disagree(&first.title, &owner.name));
+    if !is_first_named && owner(&second).is_some() {
+        Some(second)
+    } else {
+        Some(first)
+    }
 }
 
 fn read_anonymous(name: &str) -> Option<Claim> {
@@ -26,25 +42,21 @@ fn read_anonymous(name: &str) -> Option<Claim> {
     with_file(claim, late.is_some(), rest)
 }
 
-fn read_named(name: &str) -> Option<Claim> {
-    // The student's name may be empty or contain numbers. The user id is the first number after it
-    // that is followed by a valid file part.
-    let mut at = 0;
-    for part in name.split('_') {
-        let end = at + part.len();
-        if at > 0 && is_number(part) {
-            let rest = name.get(end + 1..)?;
-            let before = name[..at].trim_end_matches('_');
-            let late = before.strip_suffix(LATE);
-            let title = late.unwrap_or(before).trim_end_matches('_');
-            let claim = Claim::individual(&name[..end], title, (IdKind::CanvasUser, part));
-            if let Some(claim) = with_file(claim, late.is_some(), rest) {
-                return Some(claim);
-            }
+/// Returns a reading for each number that follows the student's name, which may be empty, and that
+/// is followed by a valid file part.
+fn read_named(name: &str) -> impl Iterator<Item = Claim> {
+    name.match_indices('_').filter_map(move |(at, _)| {
+        let (user, rest) = name[at + 1..].split_once('_')?;
+        if !is_number(user) {
+            return None;
         }
-        at = end + 1;
-    }
-    None
+        let before = name[..at].trim_end_matches('_');
+        let late = before.strip_suffix(LATE);
+        let title = late.unwrap_or(before).trim_end_matches('_');
+        let label = &name[..=at + user.len()];
+        let claim = Claim::individual(label, title, (IdKind::CanvasUser, user));
+        with_file(claim, late.is_some(), rest)
+    })
 }
 
 /// Parses the part after the user id: either a file's number and name, or a text or link entry.
@@ -71,11 +83,26 @@ fn with_file(claim: Claim, late: bool, rest: &str) -> Option<Claim> {
     })
 }
 
-/// Removes the number that Canvas adds to a resubmitted file, turning `lib-1.rs` into `lib.rs`.
-/// Only the names of sources and manifests matter, so other files give `None`.
-pub(super) fn without_number(name: &str) -> Option<String> {
-    let (stem, extension) = name.rsplit_once('.')?;
-    let (stem, number) = stem.rsplit_once('-')?;
-    let name_matters = matches!(extension, "rs" | "toml");
-    (name_matters && is_number(number) && !stem.is_empty()).then(|| format!("{stem}.{extension}"))
+/// Removes what Canvas appends to a name that a student has used before: a number, as in `lib-1.rs`,
+/// or later a UUID. Only the names of the files that the grader reads as text matter.
+pub(super) fn original_name(name: &str) -> String {
+    let Some((mut stem, extension @ ("rs" | "toml" | "txt"))) = name.rsplit_once('.') else {
+        return name.to_owned();
+    };
+    // A file that was downloaded from Canvas and uploaded again has several suffixes.
+    while let Some(shorter) = without_suffix(stem).filter(|shorter| !shorter.is_empty()) {
+        stem = shorter;
+    }
+    format!("{stem}.{extension}")
+}
+
+fn without_suffix(stem: &str) -> Option<&str> {
+    let without_uuid = [12, 4, 4, 4, 8].into_iter().try_fold(stem, |stem, len| {
+        let (stem, group) = stem.rsplit_once('-')?;
+        (group.len() == len && group.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(stem)
+    });
+    without_uuid.or_else(|| {
+        let (stem, number) = stem.rsplit_once('-')?;
+        is_number(number).then_some(stem)
+    })
 }

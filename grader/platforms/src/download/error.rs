@@ -74,6 +74,12 @@ pub enum DownloadError {
         /// A description of its contents.
         found: String,
     },
+    /// A submission is a symbolic link.
+    #[error("{} is a link, and links are not followed; put the files themselves there", .0.display())]
+    Link(PathBuf),
+    /// The download lists a submission, but lacks its files.
+    #[error("the download lists `{0}`, but has no files for it; download the whole class again")]
+    HandInMissing(String),
     /// One submission cannot be unpacked.
     #[error(
         "{file} of `{label}` cannot be unpacked ({cause}); download this submission again, or the \

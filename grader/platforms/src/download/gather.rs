@@ -13,6 +13,7 @@ use crate::person::IdKind;
 const MAX_RECEIPT_BYTES: u64 = 64 << 10;
 
 /// A submission whose files are still being collected.
+#[derive(Default)]
 struct PartialSubmission {
     claim: Claim,
     places: Vec<String>,
@@ -45,9 +46,8 @@ pub(super) fn gather(
         let claim = match platform {
             Platform::Checkouts | Platform::Plain => claim_by_name(platform, item, options),
             _ if naming::is_team(platform, item) => Ok(read_team_folder(item)),
-            _ => naming::read(platform, item, &options.time_zone).ok_or_else(|| {
-                format!("does not have the kind of name that {platform} gives to submissions")
-            }),
+            _ => naming::read(platform, item, options)
+                .map_or_else(|| claim_stray(platform, item), Ok),
         };
         let claim = match claim {
             Ok(claim) => claim,
@@ -122,14 +122,39 @@ fn claim_by_name(platform: Platform, item: &Item, options: &Options) -> Result<C
     };
     let mut claim = Claim::individual(&item.name, name, (kind, name));
     if !item.is_folder {
-        claim.original_name.clone_from(&item.name);
+        claim.original_name = unhidden(&item.name);
     }
     Ok(claim)
 }
 
+/// Handles an item that the platform did not name. If it can hold a solution, the instructor may
+/// have added it for a student, so it becomes a submission whose author the roster has to supply.
+fn claim_stray(platform: Platform, item: &Item) -> Result<Claim, String> {
+    if !naming::has_sources(item, 3) {
+        return Err(format!(
+            "does not have the kind of name that {platform} gives to submissions"
+        ));
+    }
+    Ok(Claim {
+        label: item.name.clone(),
+        key: item.name.clone(),
+        original_name: if item.is_folder {
+            String::new()
+        } else {
+            unhidden(&item.name)
+        },
+        ..Claim::default()
+    })
+}
+
+/// Removes the dots with which a file's name begins, because the grader skips hidden files.
+fn unhidden(name: &str) -> String {
+    name.trim_start_matches(['.', '~', '$']).to_owned()
+}
+
 /// Reads an ILIAS team folder. Only members who uploaded something appear in it.
 fn read_team_folder(item: &Item) -> Claim {
-    let listing = item.list().unwrap_or_default().items;
+    let listing = naming::list_ilias_folder(item);
     let known = listing
         .iter()
         .filter_map(|item| ilias::read(&item.name, true));
@@ -185,7 +210,7 @@ fn read_metadata(
         Some(Err(error)) => Err(MetadataError::Damaged(error.to_string())),
         None => Err(MetadataError::Damaged("it is missing".to_owned())),
     };
-    let mut known = match known {
+    let known = match known {
         Ok(known) => known,
         Err(MetadataError::TooLarge(limit)) => {
             let text = format!(
@@ -203,10 +228,9 @@ fn read_metadata(
         }
     };
 
-    for (folder, part) in parts {
-        if let Some(claim) = known.remove(folder) {
-            part.claim = claim;
-        }
+    for (folder, claim) in known {
+        let part = parts.entry(folder).or_default();
+        part.claim = claim;
     }
     Ok(())
 }
@@ -219,7 +243,11 @@ fn finish(platform: Platform, number: usize, part: PartialSubmission) -> HandIn 
     } = part;
     let mut superseded = Vec::new();
     match platform {
-        Platform::Canvas => restore_canvas_names(&mut pieces),
+        Platform::Canvas => {
+            for piece in &mut pieces {
+                piece.name = canvas::original_name(&piece.name);
+            }
+        }
         Platform::Ilias => {
             if let Some(restored) = restore_ilias_names(&pieces) {
                 pieces = restored.pieces;
@@ -251,20 +279,6 @@ fn finish(platform: Platform, number: usize, part: PartialSubmission) -> HandIn 
     }
 }
 
-/// Restores the names of files that Canvas numbered on resubmission, because `mod` declarations
-/// depend on them. Files that would end up with the same name keep their numbers.
-fn restore_canvas_names(pieces: &mut [Piece]) {
-    let wanted: Vec<String> = pieces
-        .iter()
-        .map(|piece| canvas::without_number(&piece.name).unwrap_or_else(|| piece.name.clone()))
-        .collect();
-    for (piece, name) in pieces.iter_mut().zip(&wanted) {
-        if wanted.iter().filter(|other| *other == name).count() == 1 {
-            piece.name.clone_from(name);
-        }
-    }
-}
-
 /// The files of an ILIAS submission, under their original names.
 struct IliasFiles {
     pieces: Vec<Piece>,
@@ -284,12 +298,13 @@ fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
     let mut folders = pieces.to_vec();
 
     while let Some(folder) = folders.pop() {
-        for item in folder.item.list().unwrap_or_default().items {
+        for item in naming::list_ilias_folder(&folder.item) {
             let without_mark = ilias::without_late(&item.name);
             is_late |= without_mark.is_some();
             // ILIAS also renames files in team members' folders, but in no other subfolder.
-            if naming::read(Platform::Ilias, &item, &jiff::tz::TimeZone::UTC).is_some() {
-                let name = join(&folder.name, &item.name);
+            if item.is_folder && naming::is_ilias_member(&item) {
+                is_changed |= item.name.starts_with('.');
+                let name = join(&folder.name, &unhidden(&item.name));
                 folders.push(Piece { name, item });
                 continue;
             }

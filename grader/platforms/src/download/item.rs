@@ -39,6 +39,15 @@ impl Item {
         }
     }
 
+    /// Returns a folder that has only a name, so that the name can be parsed.
+    pub(super) fn named(name: &str) -> Self {
+        Self {
+            name: name.to_owned(),
+            is_folder: true,
+            location: Location::Disk(PathBuf::new()),
+        }
+    }
+
     /// Returns the root folder of `archive`.
     pub(super) fn packed(archive: Archive) -> Self {
         Self {
@@ -59,6 +68,11 @@ impl Item {
     /// Lists this folder in order of name, skipping hidden and system files. For a file, the
     /// listing is empty.
     pub(super) fn list(&self) -> io::Result<Listing> {
+        self.list_with(|_| false)
+    }
+
+    /// Works like [`Item::list`], but keeps the hidden items that satisfy `is_wanted`.
+    pub(super) fn list_with(&self, is_wanted: impl Fn(&Self) -> bool) -> io::Result<Listing> {
         let mut listing = match &self.location {
             _ if !self.is_folder => Listing::default(),
             Location::Disk(path) => read_folder(path)?,
@@ -75,7 +89,9 @@ impl Item {
             },
             Location::Packed(_, Node::File(_)) => Listing::default(),
         };
-        listing.items.retain(|item| !is_noise(&item.name));
+        listing
+            .items
+            .retain(|item| !is_noise(&item.name) || is_wanted(item));
         listing
             .items
             .sort_by(|one, other| one.name.cmp(&other.name));
@@ -139,7 +155,7 @@ fn name_of(path: &Path) -> String {
 }
 
 /// Checks for hidden files, and for those that operating systems and office programs leave behind.
-pub(super) fn is_noise(name: &str) -> bool {
+fn is_noise(name: &str) -> bool {
     name.starts_with('.')
         || name.starts_with("~$")
         || ["__MACOSX", "Thumbs.db", "desktop.ini"]

@@ -12,8 +12,8 @@ use super::naming::stem;
 const MAX_FILES: usize = 20_000;
 /// The limit on the extracted size of one submission.
 const MAX_TOTAL_MIB: u64 = 1024;
-/// In a submission with several files, each is truncated to this size. That is above the grader's
-/// own limit, so the grader still sees that the file is too large.
+/// In a submission with several files, each that is not an archive is truncated to this size. That is
+/// above the grader's own limit, so the grader still sees that the file is too large.
 const MAX_FILE_MIB: u64 = 33;
 const MAX_DEPTH: usize = 64;
 
@@ -38,6 +38,9 @@ pub(super) fn lay_out(
     content: &Content,
     scratch: &Path,
 ) -> Result<PathBuf, DownloadError> {
+    if content.pieces.is_empty() {
+        return Err(DownloadError::HandInMissing(label.to_owned()));
+    }
     if let Some(path) = in_place(content) {
         return Ok(single_file(&Item::on_disk(path)).unwrap_or_else(|| path.to_owned()));
     }
@@ -49,28 +52,41 @@ pub(super) fn lay_out(
         _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
     }
 
+    if let Err(error) = extract(label, content, &folder) {
+        // The other submissions need the space. If this fails, `scratch` is removed later anyway.
+        let _ = std::fs::remove_dir_all(&folder);
+        return Err(error);
+    }
+    Ok(single_file(&Item::on_disk(&folder)).unwrap_or(folder))
+}
+
+fn extract(label: &str, content: &Content, folder: &Path) -> Result<(), DownloadError> {
     let files = list_files(label, content)?;
+    let is_single = files.len() == 1;
     let mut remaining = MAX_TOTAL_MIB << 20;
-    for (name, item) in &files {
-        let Some(path) = join_within(&folder, name) else {
+    for (name, item) in files {
+        let Some(path) = join_within(folder, &name) else {
             continue;
         };
-        let parent = path.parent().unwrap_or(&folder);
-        std::fs::create_dir_all(parent).map_err(|cause| DownloadError::unwritable(&path, cause))?;
-        let mut file =
-            File::create(&path).map_err(|cause| DownloadError::unwritable(&path, cause))?;
-        let limit = match files.len() {
-            1 => remaining + 1,
-            _ => (remaining + 1).min(MAX_FILE_MIB << 20),
+        let is_archive = stem(&name).is_some() && !name.ends_with(".rs");
+        let limit = if is_single || is_archive {
+            remaining + 1
+        } else {
+            (remaining + 1).min(MAX_FILE_MIB << 20)
         };
-        let written = item
-            .copy(limit, &mut file)
-            .map_err(|cause| damaged(label, name, cause))?;
+        let written = std::fs::create_dir_all(path.parent().unwrap_or(folder))
+            .and_then(|()| item.copy(limit, &mut File::create(&path)?))
+            .map_err(|cause| match cause.kind() {
+                ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
+                    DownloadError::unwritable(&path, cause)
+                }
+                _ => damaged(label, &name, cause),
+            })?;
         remaining = remaining
             .checked_sub(written)
             .ok_or_else(|| too_large(label, &format!("{MAX_TOTAL_MIB} MiB")))?;
     }
-    Ok(single_file(&Item::on_disk(&folder)).unwrap_or(folder))
+    Ok(())
 }
 
 /// Returns the submission's path if it needs neither extracting nor renaming.

@@ -1,10 +1,10 @@
 //! Detects the platform from the names in a download.
 
-use jiff::tz::TimeZone;
+use std::io;
 
 use super::claim::Claim;
-use super::item::Item;
-use super::{Platform, blackboard, brightspace, canvas, gradescope, ilias, moodle};
+use super::item::{Item, Listing};
+use super::{Options, Platform, blackboard, brightspace, canvas, gradescope, ilias, moodle};
 
 /// The platforms that have a naming scheme, with the most distinctive scheme first.
 const SCHEMES: [Platform; 6] = [
@@ -17,11 +17,12 @@ const SCHEMES: [Platform; 6] = [
 ];
 
 /// Parses an item's name by the scheme of `platform`. Gradescope's names yield only a label.
-pub(super) fn read(platform: Platform, item: &Item, zone: &TimeZone) -> Option<Claim> {
+pub(super) fn read(platform: Platform, item: &Item, options: &Options) -> Option<Claim> {
     let name = &*item.name;
+    let zone = &options.time_zone;
     match platform {
         Platform::Moodle => moodle::read(name),
-        Platform::Canvas => canvas::read(name),
+        Platform::Canvas => canvas::read(name, &options.students),
         Platform::Blackboard => blackboard::read(name, zone),
         Platform::Brightspace => brightspace::read(name, item.is_folder, zone),
         Platform::Ilias => ilias::read(name, item.is_folder),
@@ -36,9 +37,10 @@ pub(super) fn read(platform: Platform, item: &Item, zone: &TimeZone) -> Option<C
 
 /// Returns the platform whose scheme matches the most names, unless even more items look like
 /// submissions without matching it.
-pub(super) fn detect_platform(items: &[Item], zone: &TimeZone) -> Option<Platform> {
+pub(super) fn detect_platform(items: &[Item], options: &Options) -> Option<Platform> {
     let count = |platform| {
-        let agrees = |item: &&Item| read(platform, item, zone).is_some() || is_team(platform, item);
+        let agrees =
+            |item: &&Item| read(platform, item, options).is_some() || is_team(platform, item);
         items.iter().filter(agrees).count()
     };
     // `max_by_key` returns the last maximum, so reversing lets the most distinctive scheme win a
@@ -50,7 +52,7 @@ pub(super) fn detect_platform(items: &[Item], zone: &TimeZone) -> Option<Platfor
         .max_by_key(|(_, agree)| *agree)?;
     let others = items
         .iter()
-        .filter(|item| may_be_submission(item) && read(platform, item, zone).is_none())
+        .filter(|item| may_be_submission(item) && read(platform, item, options).is_none())
         .filter(|item| !is_team(platform, item))
         .count();
     (agree > 0 && agree >= others).then_some(platform)
@@ -65,9 +67,46 @@ pub(super) fn is_team(platform: Platform, item: &Item) -> bool {
     if platform != Platform::Ilias || !item.is_folder || !has_number() {
         return false;
     }
-    let members = item.list().unwrap_or_default().items;
-    let is_member = |item: &Item| ilias::read(&item.name, true).is_some();
-    !members.is_empty() && members.iter().all(is_member)
+    let members = list_ilias_folder(item);
+    !members.is_empty() && members.iter().all(is_ilias_member)
+}
+
+/// Lists a folder of an ILIAS download, with the team members whose names begin with a dot.
+pub(super) fn list_ilias_folder(folder: &Item) -> Vec<Item> {
+    let listing = folder.list_with(|item| item.is_folder && is_ilias_member(item));
+    listing.unwrap_or_default().items
+}
+
+pub(super) fn is_ilias_member(item: &Item) -> bool {
+    ilias::read(&item.name, true).is_some()
+}
+
+/// Lists a folder that may hold submissions. Their names begin with the students', so one may look
+/// like a hidden file: a student with a single name often has `.` as the other.
+pub(super) fn list_submissions(folder: &Item, options: &Options) -> io::Result<Listing> {
+    folder.list_with(|item| {
+        let name = &item.name;
+        // macOS, editors and office programs keep such files beside the real ones.
+        let is_companion = name.starts_with("._")
+            || name.starts_with("~$") && stem(name).is_none()
+            || name.ends_with('#')
+            || [".swp", ".icloud"].iter().any(|end| name.ends_with(end));
+        if is_companion && !item.is_folder {
+            return false;
+        }
+        options.names_student(name)
+            || SCHEMES.iter().any(|&it| read(it, item, options).is_some())
+            || name.starts_with('.') && has_sources(item, 2)
+    })
+}
+
+/// Checks for a source file or an archive, at most `depth` folders down or in a folder `src`.
+pub(super) fn has_sources(item: &Item, depth: usize) -> bool {
+    if !item.is_folder {
+        return stem(&item.name).is_some();
+    }
+    let inside = || item.list().unwrap_or_default().items;
+    item.name == "src" || depth > 0 && inside().iter().any(|it| has_sources(it, depth - 1))
 }
 
 /// The extensions of single-file submissions. Unsupported archives are included so that the grader

@@ -39,9 +39,20 @@ impl Level {
 
 pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
     let (root, refused) = open_root(path)?;
-    let levels = descend(path, root)?;
+    let levels = descend(path, root, options)?;
     let (platform, depth) = locate_submissions(path, &levels, options)?;
     let Level { folder, listing } = &levels[depth];
+
+    // A link to a student's work is not followed, but must not pass for a missing submission.
+    for (name, _) in &listing.refused {
+        let prefix = options.prefix.as_deref().unwrap_or_default();
+        let id = naming::without_prefix(name, prefix).unwrap_or(name);
+        let link = folder.path().unwrap_or(path).join(name);
+        let claim = naming::read(platform, &Item::named(name), options);
+        if options.names_student(id) || claim.is_some() {
+            return Err(DownloadError::Link(link));
+        }
+    }
 
     // Report everything that was passed over on the way to the submissions.
     let skip = |path: &str, why: &str| LeftAside {
@@ -130,11 +141,10 @@ fn describe_non_zip(head: &[u8]) -> Option<&'static str> {
 }
 
 /// Lists `folder`, and keeps descending as long as the only candidate is another folder.
-fn descend(path: &Path, mut folder: Item) -> Result<Vec<Level>, DownloadError> {
+fn descend(path: &Path, mut folder: Item, options: &Options) -> Result<Vec<Level>, DownloadError> {
     let mut levels = Vec::new();
     loop {
-        let listing = folder
-            .list()
+        let listing = naming::list_submissions(&folder, options)
             .map_err(|cause| DownloadError::unreadable(folder.path().unwrap_or(path), cause))?;
         let level = Level { folder, listing };
         let inner = match level.candidates()[..] {
@@ -170,7 +180,7 @@ fn locate_submissions(
     }
 
     for (depth, level) in levels.iter().enumerate() {
-        if let Some(platform) = naming::detect_platform(&level.listing.items, &options.time_zone) {
+        if let Some(platform) = naming::detect_platform(&level.listing.items, options) {
             return Ok((platform, depth));
         }
     }
@@ -187,15 +197,19 @@ fn locate_submissions(
 
 /// Finds the level whose items are named after students, in a download without a naming scheme.
 fn student_depth(path: &Path, levels: &[Level], options: &Options) -> Result<usize, DownloadError> {
-    let is_among = |item: &Item, names: &[String]| {
+    let is_student = |item: &&Item| options.names_student(&item.name);
+    let is_exercise = |item: &&Item| {
         let stem = naming::stem(&item.name).unwrap_or(&item.name);
-        names.iter().any(|name| name.eq_ignore_ascii_case(stem))
+        let mut names = options.exercises.iter();
+        is_named_after_its_crate(item) || names.any(|name| name.eq_ignore_ascii_case(stem))
     };
-    let is_student = |item: &&Item| is_among(item, &options.students);
-    let is_exercise =
-        |item: &&Item| is_named_after_its_crate(item) || is_among(item, &options.exercises);
 
     for (depth, level) in levels.iter().enumerate() {
+        let candidates = level.candidates();
+        if candidates.iter().any(is_student) {
+            return Ok(depth);
+        }
+
         let items = &level.listing.items;
         let crate_part = items.iter().find(|item| is_part_of_crate(item));
         if depth == 0
@@ -205,11 +219,6 @@ fn student_depth(path: &Path, levels: &[Level], options: &Options) -> Result<usi
                 path: path.to_owned(),
                 found: part.name.clone(),
             });
-        }
-
-        let candidates = level.candidates();
-        if candidates.iter().any(is_student) {
-            return Ok(depth);
         }
         if depth > 0 && (crate_part.is_some() || candidates.iter().all(is_exercise)) {
             // We have gone one level too far, into the folder of the only student.

@@ -1,13 +1,14 @@
 //! Our own table of results, for machines or for spreadsheets.
 
 use super::number;
+use crate::note::is_printable;
 use crate::table::{Table, TableError, guarded, is_formula};
 
 /// The CSV conventions to write.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Flavour {
-    /// For programs: UTF-8 without a byte order mark, commas and decimal points. Text is unchanged,
-    /// except that formulas are escaped with an apostrophe.
+    /// For programs: UTF-8 without a byte order mark, commas and decimal points. Formulas are
+    /// escaped with an apostrophe.
     #[default]
     Plain,
     /// For spreadsheets in continental Europe: a byte order mark, semicolons and decimal commas. An
@@ -67,10 +68,14 @@ where
         Flavour::Plain | Flavour::ExcelInEnglish => (b',', '.'),
         Flavour::Excel => (b';', ','),
     };
-    let text = |text: &str| match flavour {
-        // A leading apostrophe may need escaping too, or `read_csv` would remove it.
-        Flavour::Plain if !text.starts_with('\'') && !is_formula(text) => text.to_owned(),
-        _ => guarded(text).into_owned(),
+    let text = |text: &str| {
+        // Control and direction characters would disguise a row in a terminal or a spreadsheet.
+        let text = text.replace(|char| char != '\n' && !is_printable(char), " ");
+        match flavour {
+            // A leading apostrophe may need escaping too, or `read_csv` would remove it.
+            Flavour::Plain if !text.starts_with('\'') && !is_formula(&text) => text,
+            _ => guarded(&text).into_owned(),
+        }
     };
     let cell = |value: Value| match value {
         Value::Text(content) => text(&content),

@@ -3,8 +3,9 @@
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use super::lookup::Lookup;
+use super::repositories::{Doubtful, Repositories};
 use super::{Enrolled, Roster};
-use crate::download::{Download, HandIn, Replaced};
+use crate::download::{Download, HandIn, LeftAside, Replaced};
 use crate::person::{Id, IdKind, Person};
 
 /// The result of matching a download against a roster.
@@ -21,6 +22,8 @@ pub struct Attribution {
     pub open_groups: Vec<String>,
     /// Submissions that were saved on the platform, but never submitted.
     pub drafts: Vec<HandIn>,
+    /// The repositories whose owners have submitted another one, according to the roster.
+    pub abandoned: Vec<LeftAside>,
     /// People on the roster without a submission.
     pub missing: Vec<Enrolled>,
 }
@@ -38,45 +41,62 @@ pub struct Unclear {
 #[must_use]
 pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     let mut attribution = Attribution::default();
-    let mut present: BTreeSet<usize> = BTreeSet::new();
-    let lookup = roster.map(|roster| {
-        let lookup = Lookup::new(roster, download.platform, &download.hand_ins);
-        (roster, lookup)
-    });
-
-    for hand_in in download.hand_ins {
-        let named = match &lookup {
-            Some((roster, lookup)) => match lookup.members(&hand_in) {
-                Ok((members, unknown)) => {
-                    if unknown.is_empty() && members.iter().all(|&at| roster.people[at].is_draft) {
-                        attribution.drafts.push(hand_in);
-                        continue;
-                    }
-                    if members.is_empty() {
-                        attribution.hidden.push(hand_in.label.clone());
-                    }
-                    if lookup.misses_members(&hand_in, &members) {
-                        attribution.open_groups.push(hand_in.label.clone());
-                    }
-                    present.extend(&members);
-                    Ok(with_members(hand_in.clone(), roster, &members, unknown))
-                }
-                Err(why) => Err(why),
-            },
-            None => check_has_members(&hand_in).map(|()| hand_in.clone()),
-        };
-        match named {
-            Ok(hand_in) => attribution.hand_ins.push(hand_in),
-            Err(why) => attribution.unclear.push(Unclear { hand_in, why }),
+    let Some(roster) = roster else {
+        for hand_in in download.hand_ins {
+            match check_has_members(&hand_in) {
+                Ok(()) => attribution.hand_ins.push(hand_in),
+                Err(why) => attribution.unclear.push(Unclear { hand_in, why }),
+            }
         }
+        settle_repeated(&mut attribution);
+        return attribution;
+    };
+
+    let mut present: BTreeSet<usize> = BTreeSet::new();
+    let lookup = Lookup::new(roster, download.platform, &download.hand_ins);
+    let repositories = Repositories::new(roster, &lookup, &download.hand_ins);
+    for hand_in in download.hand_ins {
+        match repositories.judge(&hand_in) {
+            Some(Doubtful::Abandoned(why)) => {
+                let path = hand_in.label;
+                attribution.abandoned.push(LeftAside { path, why });
+                continue;
+            }
+            Some(Doubtful::Undecided { owners, why }) => {
+                present.extend(&owners);
+                let hand_in = with_members(hand_in, roster, &owners, Vec::new());
+                attribution.unclear.push(Unclear { hand_in, why });
+                continue;
+            }
+            None => {}
+        }
+
+        let (members, unknown) = match lookup.members(&hand_in) {
+            Ok(found) => found,
+            Err(why) => {
+                attribution.unclear.push(Unclear { hand_in, why });
+                continue;
+            }
+        };
+        if unknown.is_empty() && members.iter().all(|&at| roster.people[at].is_draft) {
+            attribution.drafts.push(hand_in);
+            continue;
+        }
+        if members.is_empty() {
+            attribution.hidden.push(hand_in.label.clone());
+        }
+        if lookup.misses_members(&hand_in, &members) {
+            attribution.open_groups.push(hand_in.label.clone());
+        }
+        present.extend(&members);
+        let hand_in = with_members(hand_in, roster, &members, unknown);
+        attribution.hand_ins.push(hand_in);
     }
     settle_repeated(&mut attribution);
 
-    if let Some(roster) = roster {
-        let people = roster.people.iter().enumerate();
-        let missing = people.filter(|(at, _)| !present.contains(at));
-        attribution.missing = missing.map(|(_, enrolled)| enrolled.clone()).collect();
-    }
+    let people = roster.people.iter().enumerate();
+    let missing = people.filter(|(at, _)| !present.contains(at));
+    attribution.missing = missing.map(|(_, enrolled)| enrolled.clone()).collect();
     attribution
 }
 

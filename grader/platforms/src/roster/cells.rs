@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
-use super::time;
+use super::time::{self, TimeError};
 use crate::names::{is_number, normalize};
 use crate::number::Number;
 
@@ -24,13 +24,18 @@ pub(super) fn strip_zero_fraction(text: &str) -> &str {
     whole.filter(|whole| is_number(whole)).unwrap_or(text)
 }
 
-/// Checks for a cell without real data: a blank, a placeholder, an error or the label of a total.
+/// Checks for a cell without real data: a blank, a placeholder or an error.
 pub(super) fn is_placeholder(text: &str) -> bool {
-    const WORDS: [&str; 4] = ["n/a", "nan", "null", "none"];
     !text.contains(char::is_alphanumeric)
         || is_formula_error(text)
-        || is_total(text)
-        || WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
+        || text.eq_ignore_ascii_case("n/a")
+        || is_null(text)
+}
+
+/// Checks for the words that programs write for a missing value.
+pub(super) fn is_null(text: &str) -> bool {
+    const WORDS: [&str; 3] = ["nan", "null", "none"];
+    WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
 /// Whether a cell shows a formula that failed, such as `#DIV/0!`, `#NAME?` or `Err:502`.
@@ -96,13 +101,9 @@ pub(super) fn says_late(text: &str) -> Option<bool> {
         "yes" | "y" | "true" | "x" | "late" | "ja" | "oui" | "sí" | "si" | "sì" | "wahr" => {
             Some(true)
         }
-        "no" | "n" | "false" | "nein" | "non" | "nee" | "falsch" => Some(false),
+        "no" | "n" | "false" | "on time" | "nein" | "non" | "nee" | "falsch" => Some(false),
         time if time.contains(':') => Some(time.bytes().any(|byte| matches!(byte, b'1'..=b'9'))),
-        number => match number.parse::<Number>().ok()?.to_f64() {
-            0.0 => Some(false),
-            1.0 => Some(true),
-            _ => None,
-        },
+        number => Some(number.parse::<Number>().ok()?.to_f64() > 0.0),
     }
 }
 
@@ -144,12 +145,21 @@ fn begins_with_any(text: &str, words: &[&str]) -> bool {
 
 /// Reads the time in `Submitted for grading - Extension granted until: Friday, 18 December 2026,
 /// 11:59 PM`. In every language, only this part of a status has a time.
-pub(super) fn extended_until(text: &str, zone: &TimeZone) -> Option<Timestamp> {
-    let times = text.split(" - ").filter_map(|part| {
-        let (_, time) = part.split_once([':', '：'])?;
-        time::read(time, zone, None).ok().flatten()
-    });
-    times.max()
+pub(super) fn extended_until(text: &str, zone: &TimeZone) -> Result<Option<Timestamp>, TimeError> {
+    let mut latest = None;
+    for (_, time) in text
+        .split(" - ")
+        .filter_map(|part| part.split_once([':', '：']))
+    {
+        // A delay, as in `overdue by: 2 days 3 hours`, has no year.
+        if time
+            .split(|char: char| !char.is_numeric())
+            .any(|number| number.len() == 4)
+        {
+            latest = latest.max(time::read(time, zone, None)?);
+        }
+    }
+    Ok(latest)
 }
 
 /// Checks for a delay in a Moodle status such as `Submitted for grading - 2 hours 5 mins late -

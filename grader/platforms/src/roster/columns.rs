@@ -16,6 +16,7 @@ pub(super) enum Column {
     FirstName,
     LastName,
     Group,
+    Repository,
     SubmittedAt,
     Late,
     /// Moodle's submission status, in the user's language.
@@ -24,7 +25,7 @@ pub(super) enum Column {
 
 /// The known headers for each kind of column, as [`simplify`] returns them. If a table has two
 /// columns of one kind, the header that is listed first wins.
-const NAMES: [(Column, &str); 15] = [
+const NAMES: [(Column, &str); 16] = [
     (
         Column::Id(IdKind::StudentNumber),
         "studentnumber studentid studentno studentnr studentidnumber sisuserid sisid sid \
@@ -90,6 +91,7 @@ const NAMES: [(Column, &str); 15] = [
         "group groupname team teamname gruppe groupe grupo gruppo groep équipe equipe equipo \
          squadra arbeitsgruppe группа",
     ),
+    (Column::Repository, "studentrepositoryname"),
     (
         Column::SubmittedAt,
         "handedin handedinat submittedat submissiontime submissiondate submitted timesubmitted \

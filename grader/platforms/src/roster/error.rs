@@ -2,8 +2,9 @@
 
 use std::path::PathBuf;
 
+use super::TimeError;
 use crate::note::{excerpt, list};
-use crate::table::TableError;
+use crate::table::{Row, Table, TableError};
 
 /// An error in reading a roster.
 #[derive(Debug, thiserror::Error)]
@@ -73,12 +74,27 @@ pub enum RosterError {
         /// The text of the cell.
         value: String,
     },
-    /// It is unclear which part of a date is the day and which is the month.
+    /// A time cannot be read completely, or has several meanings.
     #[error(
-        "line {line}: `{value}` in the column `{column}` can mean two different days; write dates \
-         such as 2026-10-05 14:03"
+        "line {line}: `{value}` in the column `{column}` {cause}; write it like 2026-10-05 14:03, \
+         or with a zone like 2026-10-05 14:03 +02:00"
     )]
-    TwoDays {
+    Time {
+        /// The line.
+        line: usize,
+        /// The column.
+        column: String,
+        /// The text of the cell.
+        value: String,
+        /// What is wrong with it.
+        cause: TimeError,
+    },
+    /// A cell does not clearly say whether a submission was late.
+    #[error(
+        "line {line}: `{value}` in the column `{column}` does not say whether the submission was \
+         late; write `yes` or `no`"
+    )]
+    Lateness {
         /// The line.
         line: usize,
         /// The column.
@@ -86,19 +102,30 @@ pub enum RosterError {
         /// The text of the cell.
         value: String,
     },
-    /// A submission time cannot be parsed.
+    /// Two rows of one student disagree about when they submitted.
     #[error(
-        "line {line}: `{value}` in the column `{column}` is not a time that can be read; write it \
-         as 2026-10-05 14:03, or leave it empty"
+        "lines {first} and {second} give different submission times for {name}; keep only the \
+         line that belongs to the submitted files"
     )]
-    NoTime {
-        /// The line.
-        line: usize,
-        /// The column.
-        column: String,
-        /// The text of the cell.
-        value: String,
+    TwoTimes {
+        /// The line number of the first row.
+        first: usize,
+        /// The line number of the second row.
+        second: usize,
+        /// The student's name.
+        name: String,
     },
+}
+
+impl RosterError {
+    pub(super) fn time(table: &Table, row: Row<'_>, column: usize, cause: TimeError) -> Self {
+        Self::Time {
+            line: row.line(),
+            column: excerpt(&table.headers()[column]),
+            value: excerpt(&row[column]),
+            cause,
+        }
+    }
 }
 
 /// Quotes the first few headers that are not empty, and counts the rest.

@@ -3,7 +3,8 @@
 use std::collections::HashSet;
 
 use super::cells::{
-    clean, is_email, is_formula_error, is_placeholder, is_rounded, strip_zero_fraction,
+    clean, is_email, is_formula_error, is_null, is_placeholder, is_rounded, is_total,
+    strip_zero_fraction,
 };
 use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
@@ -115,7 +116,9 @@ impl Layout {
         let has_number = |&(kind, at): &(IdKind, usize)| {
             kind == IdKind::MoodleParticipant && parse_identifier(&row[at]).is_some()
         };
-        let ids = if !self.ids.iter().any(has_number) && is_summary(table, row, &name) {
+        let id_columns: Vec<usize> = self.ids.iter().map(|(_, at)| *at).collect();
+        let ids = if !self.ids.iter().any(has_number) && is_summary(table, row, &name, &id_columns)
+        {
             Vec::new()
         } else {
             self.ids_in(table, row)?
@@ -172,7 +175,13 @@ impl Layout {
                 // Brightspace prefixes ids with `#`.
                 _ => strip_zero_fraction(text.strip_prefix('#').unwrap_or(&text)),
             };
-            if !is_placeholder(text) {
+            // `nan` or `sum` can be a student's login, but then no other row has it.
+            let is_own_login = || {
+                matches!(kind, IdKind::Username | IdKind::GitLogin)
+                    && table.cells(at).filter(|cell| *cell == &row[at]).count() == 1
+            };
+            let is_word = is_null(text) || is_total(text);
+            if is_word && is_own_login() || !is_word && !is_placeholder(text) {
                 ids.push(Id::new(kind, text));
             }
         }

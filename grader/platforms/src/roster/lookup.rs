@@ -6,7 +6,7 @@ use super::Roster;
 use super::columns::{kind_name, simplify};
 use super::groups::Groups;
 use crate::download::{HandIn, Platform};
-use crate::names::{disagree, normalize};
+use crate::names::{disagree, is_number, normalize};
 use crate::person::{Id, IdKind, Person};
 
 /// An index of a roster for one download. Students are represented by their roster positions.
@@ -15,6 +15,8 @@ pub(super) struct Lookup<'a> {
     by_id: HashMap<&'a Id, BTreeSet<usize>>,
     /// The ids regardless of kind, because a folder may be named after any of them.
     by_text: HashMap<String, BTreeSet<usize>>,
+    /// The owners of the folders and repositories that the roster names, in lower case.
+    by_place: HashMap<String, BTreeSet<usize>>,
     groups: Groups,
     platform: Platform,
     /// Whether the names and numbers in the download belong to groups.
@@ -30,8 +32,13 @@ impl<'a> Lookup<'a> {
     pub(super) fn new(roster: &'a Roster, platform: Platform, submissions: &[HandIn]) -> Self {
         let mut by_id: HashMap<&Id, BTreeSet<usize>> = HashMap::new();
         let mut by_text: HashMap<String, BTreeSet<usize>> = HashMap::new();
+        let mut by_place: HashMap<String, BTreeSet<usize>> = HashMap::new();
         let mut groups = Groups::default();
         for (at, enrolled) in roster.people.iter().enumerate() {
+            let folder = enrolled.person.id(IdKind::Folder).map(|id| &id.text);
+            for place in folder.into_iter().chain(&enrolled.repository) {
+                by_place.entry(place.to_lowercase()).or_default().insert(at);
+            }
             for id in &enrolled.person.ids {
                 by_id.entry(id).or_default().insert(at);
                 // Folders are not named after a platform's internal numbers, which could also
@@ -51,6 +58,7 @@ impl<'a> Lookup<'a> {
         for submission in submissions {
             *titles.entry(simplify(&submission.title)).or_default() += 1;
         }
+        titles.remove("");
         let named = titles.keys().filter(|title| groups.has(title));
         let is_group_work = platform == Platform::Moodle && named.count() * 2 > titles.len();
         let repeated = titles.into_iter().filter(|(_, times)| *times > 1);
@@ -59,6 +67,7 @@ impl<'a> Lookup<'a> {
             roster,
             by_id,
             by_text,
+            by_place,
             groups,
             platform,
             is_group_work,
@@ -76,7 +85,10 @@ impl<'a> Lookup<'a> {
         &self,
         submission: &HandIn,
     ) -> Result<(BTreeSet<usize>, Vec<Person>), String> {
-        if self.is_group_work || submission.group.is_some() {
+        if let Some(owners) = self.stated_owners(submission) {
+            return Ok((owners.clone(), Vec::new()));
+        }
+        if self.is_group_work && !submission.title.is_empty() || submission.group.is_some() {
             let group = submission.group.as_deref().unwrap_or(&submission.title);
             if let Some(members) = self.groups.members(group) {
                 return Ok((members.clone(), Vec::new()));
@@ -93,8 +105,8 @@ impl<'a> Lookup<'a> {
         let mut unknown = Vec::new();
         let mut reasons = Vec::new();
         let folder_owner = Person {
-            name: submission.label.clone(),
-            ids: vec![Id::new(IdKind::Folder, &submission.label)],
+            name: submission.stem().to_owned(),
+            ids: vec![Id::new(IdKind::Folder, submission.stem())],
         };
         let members = match &*submission.members {
             [] => std::slice::from_ref(&folder_owner),
@@ -120,9 +132,29 @@ impl<'a> Lookup<'a> {
         Ok((found, unknown))
     }
 
+    /// Returns the students for whom the roster names this very folder or repository.
+    pub(super) fn stated_owners(&self, submission: &HandIn) -> Option<&BTreeSet<usize>> {
+        let names = [&submission.label, submission.stem()];
+        let mut names = names.iter().map(|name| normalize(name).to_lowercase());
+        names.find_map(|name| self.by_place.get(&name))
+    }
+
+    /// Returns the students whose second repository this may be. If `hw1-ada` exists already,
+    /// GitHub Classroom creates `hw1-ada-1`.
+    pub(super) fn owners_without_number(&self, submission: &HandIn) -> BTreeSet<usize> {
+        let ids = submission.members.iter().flat_map(|member| &member.ids);
+        let logins = ids.filter(|id| matches!(id.kind, IdKind::GitLogin | IdKind::Folder));
+        let logins = logins.filter_map(|id| id.text.rsplit_once('-'));
+        logins
+            .filter(|(_, number)| is_number(number))
+            .flat_map(|(login, _)| self.with_id(&Id::new(IdKind::GitLogin, login), None))
+            .collect()
+    }
+
     /// Checks for an anonymous Canvas submission, which has a code instead of a user number.
     fn is_hidden(&self, submission: &HandIn) -> bool {
         self.platform == Platform::Canvas
+            && !submission.members.is_empty()
             && submission
                 .members
                 .iter()

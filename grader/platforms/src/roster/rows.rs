@@ -2,7 +2,6 @@
 
 use std::collections::HashMap;
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::cells::{
@@ -12,25 +11,30 @@ use super::cells::{
 use super::columns::{Column, find, kind_name};
 use super::error::RosterError;
 use super::layout::Layout;
-use super::time::{self, ParseTimeError};
+use super::no_student::is_summary;
 use super::{Enrolled, Roster, worksheet};
+use crate::note::excerpt;
 use crate::person::{Id, IdKind, Person};
 use crate::table::Table;
 
 pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError> {
     let layout = Layout::detect(table)?;
-    let times = read_submission_times(table, &layout, zone)?;
     let column = |kind| find(table.headers(), kind);
     let group = column(Column::Group);
     let late = column(Column::Late);
+    let repository = column(Column::Repository);
     let submitted = column(Column::SubmittedAt);
+
+    // A column called "Submitted" may contain just yes or no.
+    let has_digits = |at: &usize| table.cells(*at).any(|cell| cell.contains(char::is_numeric));
+    let times = worksheet::read_times(table, submitted.filter(has_digits), zone)?;
 
     // Only Moodle's worksheet has a status and due dates that we understand.
     let mut status = None;
     let mut due_dates = vec![None; times.len()];
     if layout.is_worksheet() {
         status = column(Column::Status);
-        due_dates = worksheet::overridden_due_dates(table, zone);
+        due_dates = worksheet::overridden_due_dates(table, zone)?;
     }
 
     let mut roster = Roster {
@@ -44,16 +48,36 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
             continue;
         };
         if ids.is_empty() {
-            let label = row.iter().find(|cell| !cell.trim().is_empty());
-            let label = label.unwrap_or_default().trim();
-            let line = row.line();
-            roster
-                .left_aside
-                .push(format!("line {line} (`{label}`) has no id"));
+            if !is_summary(table, row, &name, &[]) {
+                let label = row.iter().find(|cell| !cell.trim().is_empty());
+                let label = excerpt(label.unwrap_or_default());
+                let line = row.line();
+                roster
+                    .left_aside
+                    .push(format!("line {line} (`{label}`) has no id"));
+            }
             continue;
         }
 
         let text = |column: Option<usize>| column.map(|at| row[at].trim()).unwrap_or_default();
+        let is_late = says_late(text(late));
+        if let Some(at) = late
+            && is_late.is_none()
+            && !is_placeholder(text(late))
+        {
+            return Err(RosterError::Lateness {
+                line: row.line(),
+                column: excerpt(&table.headers()[at]),
+                value: excerpt(&row[at]),
+            });
+        }
+        let extension = match (extended_until(text(status), zone), status, submitted) {
+            (Err(cause), Some(at), Some(_)) => {
+                return Err(RosterError::time(table, row, at, cause));
+            }
+            // In a language that we do not know, no submission has a time to compare it with.
+            (extension, ..) => extension.unwrap_or_default(),
+        };
         let enrolled = Enrolled {
             person: Person {
                 name: match (&layout.participant, &ids[0]) {
@@ -68,7 +92,8 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
             },
             group: Some(strip_zero_fraction(&clean(text(group))).to_owned())
                 .filter(|group| !is_placeholder(group)),
-            late: says_late(text(late)).or_else(|| {
+            repository: Some(clean(text(repository))).filter(|name| !is_placeholder(name)),
+            late: is_late.or_else(|| {
                 // A student without a submission is neither late nor on time.
                 if submitted.is_some() && is_placeholder(text(submitted)) {
                     return None;
@@ -76,20 +101,22 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 status_says_late(text(status))
             }),
             handed_in_at,
-            extended_until: extended_until(text(status), zone).max(due_dates[row.position()]),
+            extended_until: extension.max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
         };
 
         if let Some(first) = register_ids(&enrolled, &mut seen, &roster, &lines, row.line())? {
-            if let Some(time) = merge_rows(&mut roster.people[first], &enrolled) {
-                roster.repeated.push(format!(
-                    "{} appears in lines {} and {} with different submission times; the later \
-                     one, {time}, counts",
-                    enrolled.person.name,
-                    lines[first],
-                    row.line()
-                ));
+            let known = &mut roster.people[first];
+            if let (Some(one), Some(other)) = (known.handed_in_at, enrolled.handed_in_at)
+                && one != other
+            {
+                return Err(RosterError::TwoTimes {
+                    first: lines[first],
+                    second: row.line(),
+                    name: excerpt(&enrolled.person.name),
+                });
             }
+            merge_rows(known, enrolled);
             continue;
         }
         roster.people.push(enrolled);
@@ -102,20 +129,12 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
     Ok(roster)
 }
 
-/// Merges a student's second row into the first, keeping the later submission time. Returns that
-/// time if the rows give two different ones.
-fn merge_rows(known: &mut Enrolled, again: &Enrolled) -> Option<Timestamp> {
-    let before = known.handed_in_at;
-    let now = again.handed_in_at;
-    if now > before {
-        known.late = again.late;
-    }
-    known.handed_in_at = before.max(now);
+/// Fills the gaps in a student's first row from their second.
+fn merge_rows(known: &mut Enrolled, again: Enrolled) {
+    known.repository = known.repository.take().or(again.repository);
+    known.late = known.late.or(again.late);
+    known.handed_in_at = known.handed_in_at.or(again.handed_in_at);
     known.extended_until = known.extended_until.max(again.extended_until);
-    match (before, now) {
-        (Some(before), Some(now)) if before != now => known.handed_in_at,
-        _ => None,
-    }
 }
 
 /// Adds a student's ids to `seen`, or returns their position if they are already on the roster.
@@ -148,49 +167,4 @@ fn register_ids(
     let ids = enrolled.person.ids.iter().filter(own).cloned();
     seen.extend(ids.map(|id| (id, roster.people.len())));
     Ok(None)
-}
-
-/// Reads the submission time of each row, if the roster has a column for it.
-fn read_submission_times(
-    table: &Table,
-    layout: &Layout,
-    zone: &TimeZone,
-) -> Result<Vec<Option<Timestamp>>, RosterError> {
-    let none = vec![None; table.rows().len()];
-    let Some(at) = find(table.headers(), Column::SubmittedAt) else {
-        return Ok(none);
-    };
-    let texts: Vec<&str> = table.cells(at).map(str::trim).collect();
-    // A column called "Submitted" may contain just yes or no.
-    if texts
-        .iter()
-        .all(|text| !text.contains(|letter: char| letter.is_ascii_digit()))
-    {
-        return Ok(none);
-    }
-
-    let order = time::order(texts.iter().copied());
-    let rows = table.rows().zip(texts);
-    rows.map(|(row, text)| {
-        let line = row.line();
-        let column = table.headers()[at].clone();
-        let value = text.to_owned();
-        match time::read(text, zone, order) {
-            Ok(time) => Ok(time),
-            // Moodle's dates may be in a language that we cannot parse. The status still says
-            // whether the submission was late.
-            Err(_) if layout.is_worksheet() => Ok(None),
-            Err(ParseTimeError::Ambiguous) => Err(RosterError::TwoDays {
-                line,
-                column,
-                value,
-            }),
-            Err(ParseTimeError::Invalid) => Err(RosterError::NoTime {
-                line,
-                column,
-                value,
-            }),
-        }
-    })
-    .collect()
 }

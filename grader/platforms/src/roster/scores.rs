@@ -2,12 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use super::cells::clean;
+use super::cells::{clean, is_placeholder};
 use super::columns::simplify;
 use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
+use crate::names::is_number;
 use crate::note::excerpt;
+use crate::number::Number;
 use crate::person::{IdKind, Person};
 use crate::table::{Row, Table};
 
@@ -43,16 +45,6 @@ pub enum ScoresError {
     },
 }
 
-/// Reads each student's score from the column `header`. Students are identified as in a roster, and
-/// summary rows are skipped.
-///
-/// # Errors
-///
-/// If the table or its ids cannot be read, or it does not have exactly one such column.
-pub fn read_scores(path: &Path, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
-    ScoreTable::read(path, header)?.column(header)
-}
-
 /// A table of scores, from which several columns can be read without parsing it again.
 #[derive(Debug)]
 pub struct ScoreTable {
@@ -63,11 +55,12 @@ pub struct ScoreTable {
 }
 
 impl ScoreTable {
-    /// Reads the table that has the column `header`.
+    /// Reads the table that has the column `header`. Students are identified as in a roster, and
+    /// summary rows are skipped.
     ///
     /// # Errors
     ///
-    /// As for [`read_scores`].
+    /// If the table or its ids cannot be read, or it does not have exactly one such column.
     pub fn read(path: &Path, header: &str) -> Result<Self, ScoresError> {
         let in_file = |cause| RosterError::File {
             path: path.to_owned(),
@@ -99,7 +92,7 @@ impl ScoreTable {
             let Some(mut person) = layout.person_in(table, row).map_err(in_file)? else {
                 continue;
             };
-            if person.ids.is_empty() && is_summary(table, row, &person.name) {
+            if person.ids.is_empty() && is_summary(table, row, &person.name, &[]) {
                 continue;
             }
             if (headers.len()..row.width()).any(|at| !row[at].trim().is_empty()) {
@@ -122,16 +115,25 @@ impl ScoreTable {
         self.find(header).is_ok()
     }
 
-    /// Reads a column as [`read_scores`] does. Every column has the same students in the same
+    /// Reads each student's score from a column. Every column has the same students in the same
     /// order.
     ///
     /// # Errors
     ///
-    /// The table has no such column, or several.
+    /// The table has no such column or several, or a decimal comma has split one of its cells.
     pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
         let column = self.find(header)?;
         let is_pending = self.pending_rule(column);
         let rows: Vec<Row<'_>> = self.table.rows().collect();
+        let of_students: Vec<Row<'_>> = self.students.iter().map(|(at, _)| rows[*at]).collect();
+        if let Some(row) = self.find_split_number(&of_students, column) {
+            let (whole, part) = (&row[column], &row[column + 1]);
+            return Err(self.column_error(format!(
+                "line {}: `{whole},{part}` may be a number with a decimal comma, which also \
+                 separates the cells; write {whole}.{part} or {whole}.0,{part}",
+                row.line()
+            )));
+        }
         let scores = self.students.iter().map(|(at, person)| {
             let row = rows[*at];
             let text = clean(&row[column]);
@@ -143,6 +145,30 @@ impl ScoreTable {
             }
         });
         Ok(scores.collect())
+    }
+
+    /// Finds a row in which a typed `45,5` has become a score of 45, and a 5 where no number
+    /// belongs.
+    fn find_split_number<'t>(&self, rows: &[Row<'t>], column: usize) -> Option<Row<'t>> {
+        let table = &self.table;
+        let next = column + 1;
+        if table.dialect().separator != ',' || next == table.headers().len() {
+            return None;
+        }
+        let count = |test: fn(&str) -> bool| rows.iter().filter(|row| test(&row[next])).count();
+        let is_for_text = is_for_comments(&table.headers()[next])
+            || count(is_prose) > count(|cell| cell.parse::<Number>().is_ok()) / 2;
+        let min_width = rows.iter().map(Row::width).min()?;
+        let usual_width = min_width.max(table.headers().len());
+
+        rows.iter().copied().find(|row| {
+            let is_split = is_number(row[column].trim_start())
+                && is_number(row[next].trim_end())
+                && row[next].trim_end().len() <= 2
+                && !row.is_quoted(column)
+                && !row.is_quoted(next);
+            is_split && (is_for_text || row.width() > usual_width)
+        })
     }
 
     /// Returns a test for rows that Gradescope has not finished grading. An assignment's export has
@@ -193,6 +219,27 @@ impl ScoreTable {
             fault: message,
         }
     }
+}
+
+/// Checks for the title of a column of free text.
+fn is_for_comments(header: &str) -> bool {
+    const STEMS: [&str; 9] = [
+        "comment", "coment", "komment", "remar", "notes", "feedback", "reason", "merkung",
+        "observa",
+    ];
+    // By itself, `note` means a grade in French and German.
+    let header = simplify(header);
+    STEMS.iter().any(|stem| header.contains(stem))
+}
+
+/// Checks for text that is neither a result nor a word that stands in for one.
+fn is_prose(cell: &str) -> bool {
+    const RESULTS: [&str; 5] = ["absent", "missing", "excused", "exempt", "ex"];
+    let cell = cell.trim();
+    cell.contains(char::is_alphabetic)
+        && !is_placeholder(cell)
+        && !says_pending(cell)
+        && !RESULTS.iter().any(|word| cell.eq_ignore_ascii_case(word))
 }
 
 /// Checks for the phrases with which Blackboard and Moodle's quizzes mark ungraded work. Blackboard

@@ -6,8 +6,9 @@ use jiff::tz::TimeZone;
 
 use super::cells::{says_draft, says_reopened};
 use super::columns::{Column, find, simplify};
-use super::time;
-use crate::table::Table;
+use super::error::RosterError;
+use super::time::{self, TimeError};
+use crate::table::{Row, Table};
 
 /// The state of a student's current attempt.
 pub(crate) struct Submission<'t> {
@@ -61,15 +62,31 @@ pub(crate) fn wall_clock(text: &str) -> Option<DateTime> {
 ///
 /// Once an assignment has any override, the worksheet gives a due date for every student. If these
 /// differ, we assume that the earliest is the regular deadline.
-pub(super) fn overridden_due_dates(table: &Table, zone: &TimeZone) -> Vec<Option<Timestamp>> {
-    let column = due_date_column(table);
-    let rows = 0..table.rows().len();
-    let dates = rows.map(|row| time::read(table.cell(row, column?), zone, None).ok()?);
-    let dates: Vec<Option<Timestamp>> = dates.collect();
+pub(super) fn overridden_due_dates(
+    table: &Table,
+    zone: &TimeZone,
+) -> Result<Vec<Option<Timestamp>>, RosterError> {
+    let dates = read_times(table, due_date_column(table), zone)?;
     let earliest = dates.iter().flatten().min();
     let latest = dates.iter().flatten().max();
     let is_own = |date: &Timestamp| Some(date) != earliest || earliest == latest;
-    dates.iter().map(|date| date.filter(is_own)).collect()
+    Ok(dates.iter().map(|date| date.filter(is_own)).collect())
+}
+
+/// Reads the time in each row of `column`. Without a column, no row has a time.
+pub(super) fn read_times(
+    table: &Table,
+    column: Option<usize>,
+    zone: &TimeZone,
+) -> Result<Vec<Option<Timestamp>>, RosterError> {
+    let Some(at) = column else {
+        return Ok(vec![None; table.rows().len()]);
+    };
+    let order = time::order(table.cells(at));
+    let read = |row: Row<'_>| {
+        time::read(&row[at], zone, order).map_err(|cause| RosterError::time(table, row, at, cause))
+    };
+    table.rows().map(read).collect()
 }
 
 /// Finds the due date by its English header, or else by position. The status is followed by three
@@ -78,7 +95,10 @@ fn due_date_column(table: &Table) -> Option<usize> {
     let headers = table.headers();
     let has_times = |column: usize| {
         let mut cells = table.cells(column).map(str::trim);
-        cells.all(|cell| cell.is_empty() || wall_clock(cell).is_some())
+        cells.all(|cell| match time::read(cell, &TimeZone::UTC, None) {
+            Ok(time) => time.is_some() || cell.is_empty(),
+            Err(error) => error != TimeError::Invalid,
+        })
     };
     let named = headers
         .iter()

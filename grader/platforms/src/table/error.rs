@@ -47,8 +47,8 @@ pub enum TableError {
     NotText,
     /// The file contains bytes that are invalid in its encoding.
     #[error(
-        "is marked as {encoding} text, but contains bytes that are not valid in it: download or \
-         save it again"
+        "seems to be {encoding} text, but contains bytes that are not valid in it: download it \
+         again, or save it as \"CSV UTF-8\""
     )]
     Damaged {
         /// The encoding's name.

@@ -38,6 +38,12 @@ impl<'t> Row<'t> {
         (0..table.headers.len()).map(move |column| table.cell(index, column))
     }
 
+    /// Whether a cell is written in quotes.
+    pub(crate) fn is_quoted(&self, column: usize) -> bool {
+        let cell = self.cells().get(column);
+        cell.is_some_and(|cell| self.table.text[cell.span.clone()].starts_with('"'))
+    }
+
     fn cells(&self) -> &'t [Cell] {
         &self.table.records[self.table.rows[self.index]]
     }

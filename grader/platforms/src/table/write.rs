@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use super::records::{Cell, Quotes};
-use super::{Encoding, Table, encoding, guarded, is_formula};
+use super::{Encoding, Table, guarded, is_formula};
 
 impl Table {
     /// Serialises the table. Everything except the cells that were set is reproduced byte for byte.
@@ -45,7 +45,7 @@ impl Table {
             }
         }
         output.push_str(&self.text[at..]);
-        encoding::encode(&output, self.encoding)
+        self.encoding.encode(&output)
     }
 
     fn write(&self, cell: &Cell, alone: bool, output: &mut String) {
@@ -151,13 +151,13 @@ impl Table {
     /// Writes the table in UTF-8 if it was in something else.
     pub(crate) fn make_utf8(&mut self) {
         if !self.encoding.is_utf8() {
-            self.encoding = Encoding::Utf8;
+            self.encoding = Encoding::UTF_8;
         }
     }
 
     /// Leaves out the byte order mark.
     pub(crate) fn drop_byte_order_mark(&mut self) {
-        self.encoding = Encoding::Utf8;
+        self.encoding = Encoding::UTF_8;
     }
 
     /// Changes the separator.

@@ -200,13 +200,18 @@ fn prose(raw: &str) -> String {
 
 /// Works like [`prose`], but keeps the spans in backticks as code.
 fn prose_with_code(raw: &str) -> String {
-    let line = sanitize::long_line(raw);
+    markdown_text(&sanitize::long_line(raw))
+}
+
+/// Escapes a sanitized `line`, so that only its spans in backticks are read as Markdown.
+#[must_use]
+pub fn markdown_text(line: &str) -> String {
     // Two adjacent spans would run together, and an escaped `@` is a span too.
     if line.contains('@') || line.contains("``") {
-        return escaped(&line);
+        return escaped(line);
     }
     let mut text = String::new();
-    let mut rest = line.as_str();
+    let mut rest = line;
     while let Some((before, code, after)) = code_span(rest) {
         text += &format!("{}`{code}`", escaped(before));
         rest = after;

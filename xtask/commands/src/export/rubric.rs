@@ -11,9 +11,8 @@ use verdict::course::{Course, overlay_files, overlay_spec_text};
 use crate::args::ExportArgs;
 use crate::exit::Failure;
 use crate::host::{ClassSpecs, Host};
+use crate::rules_file;
 use crate::session::Session;
-
-const DEFAULT_RULES: &str = "class.toml";
 
 /// Returns the course with the versions and specs that the workspace, the class's rules and the
 /// flags choose. `exercises` are named in the command, and `affected` are all that it writes.
@@ -44,8 +43,8 @@ pub(super) fn apply(
     let session = session.with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
     let course = session.course().clone();
     let Some((path, ClassSpecs { mut specs, .. })) = rules else {
-        if Path::new(DEFAULT_RULES).exists() {
-            refuse_unused_specs(&course, Path::new(DEFAULT_RULES), affected, workspace)?;
+        if Path::new(rules_file::NAME).exists() {
+            refuse_unused_specs(&course, Path::new(rules_file::NAME), affected, workspace)?;
         }
         return Ok(course);
     };
@@ -109,7 +108,8 @@ fn read_rules(
         return Ok(Some((path, chosen)));
     }
 
-    let path = Path::new(DEFAULT_RULES);
+    let path = Path::new(rules_file::NAME);
+    rules_file::refuse_misnamed(path)?;
     if !path.exists() {
         return Ok(None);
     }

@@ -7,6 +7,7 @@ mod confinement;
 #[cfg(target_os = "linux")]
 mod guesses;
 #[cfg(target_os = "linux")]
+mod input;
 mod marks;
 #[cfg(target_os = "linux")]
 mod overlays;

@@ -2,6 +2,7 @@
 
 use platforms::download::{Download, DownloadError, HandIn, Options, Platform, open};
 use platforms::feedback::{Feedback, Layout};
+use platforms::person::{IdKind, Person};
 
 use super::support::{Fixture, each_way, each_way_with, left_aside, options, zip_of};
 
@@ -130,7 +131,7 @@ fn files_with_the_same_original_name_are_both_kept() {
     ];
     each_way(&files, |download, fixture| {
         let of = |index: usize| fixture.files_of(&download.hand_ins[index]);
-        assert_eq!(of(0), ["lib-1.rs: new", "lib.rs: old"]);
+        assert_eq!(of(0), ["2/lib.rs: new", "lib.rs: old"]);
         assert_eq!(of(1), ["2/lib.rs: two", "lib.rs: one"]);
     });
 }
@@ -290,7 +291,7 @@ fn an_exercise_folder_is_not_mistaken_for_a_student() {
         ..options()
     };
     let by_list = Options {
-        students: vec!["Ada".to_owned()],
+        students: vec![Person::new("", [(IdKind::Username, "Ada")])],
         ..options()
     };
     for options in [by_exercise, by_list] {
@@ -408,4 +409,120 @@ fn the_package_name_is_found_in_any_toml_spelling() {
             assert_eq!(all_ids(&download), ["Folder:ada"], "{manifest:.80}");
         });
     }
+}
+
+#[test]
+fn every_suffix_that_canvas_adds_is_removed() {
+    let uuid = "3f2a1b4c-9d8e-4f70-a1b2-000000000718";
+    for (renamed, original) in [
+        (format!("lib-{uuid}.rs"), "lib.rs"),
+        (format!("lib-2-{uuid}.rs"), "lib.rs"),
+        ("vector_clock-1-3.rs".to_owned(), "vector_clock.rs"),
+        (format!("Cargo-{uuid}.toml"), "Cargo.toml"),
+        ("exercise-version-7.txt".to_owned(), "exercise-version.txt"),
+    ] {
+        let name = format!("exampleada_812_99017_{renamed}");
+        let fixture = Fixture::folder(&[(&name, "text")]);
+        let download = fixture.open().unwrap();
+        assert_eq!(
+            fixture.files_of(&download.hand_ins[0]),
+            [format!("{original}: text")]
+        );
+    }
+}
+
+#[test]
+fn the_roster_tells_which_number_in_a_canvas_name_is_the_user() {
+    let student = |name, id| Person::new(name, [(IdKind::CanvasUser, id)]);
+    let options = Options {
+        students: vec![student("Ada Example", "8"), student("Bo Sample", "816")],
+        ..options()
+    };
+    for (name, user, feedback) in [
+        ("team_8_816_49001_lib.rs", "816", "group-team-8_816_49001_"),
+        (
+            "team_9_LATE_816_49001_lib.rs",
+            "816",
+            "group-team-9_LATE_816_49001_",
+        ),
+        ("7_816_49001_lib.rs", "816", "group-7_816_49001_"),
+        (
+            "samplebo_816_49001_2026_lib.rs",
+            "816",
+            "samplebo_816_49001_",
+        ),
+        ("exampleada_8_816_2026_lib.rs", "8", "exampleada_8_816_"),
+    ] {
+        each_way_with(&options, &[(name, "")], |download, _| {
+            assert_eq!(all_ids(&download), [format!("CanvasUser:{user}")]);
+            let hand_in = &download.hand_ins[0];
+            let item = Feedback::on(hand_in, &hand_in.members[0], Layout::Canvas, Vec::new());
+            assert_eq!(item.prefix(Layout::Canvas).unwrap(), feedback);
+        });
+    }
+}
+
+#[test]
+fn a_student_whose_name_looks_like_a_hidden_file_is_graded() {
+    let options = Options {
+        students: ["desktop.ini", ".bo"]
+            .map(|id| Person::new("", [(IdKind::Username, id)]))
+            .into(),
+        exercises: vec!["clock".to_owned()],
+        ..options()
+    };
+    for (path, id) in [
+        (
+            ". Single_2_assignsubmission_file/lib.rs",
+            "MoodleParticipant:2",
+        ),
+        (
+            ". Single_2_assignsubmission_file_lib.rs",
+            "MoodleParticipant:2",
+        ),
+        ("._Single_single_6021/lib.rs", "Username:single"),
+        ("Team 12/._Single_single_6021/lib.rs", "Username:single"),
+        (".ada/clock/src/lib.rs", "Folder:.ada"),
+        (".bo.rs", "Folder:.bo"),
+        ("desktop.ini/lib.rs", "Folder:desktop.ini"),
+    ] {
+        let files = [
+            (path, "code"),
+            (".git/HEAD", ""),
+            ("._Bo_3_assignsubmission_file_lib.rs", ""),
+            (".Bo_3_assignsubmission_file_lib.rs.swp", ""),
+        ];
+        each_way_with(&options, &files, |download, fixture| {
+            assert_eq!(all_ids(&download), [id]);
+            let files = fixture.files_of(&download.hand_ins[0]);
+            assert!(files[0].ends_with(".rs: code"), "{files:?}");
+        });
+    }
+}
+
+#[test]
+fn a_submission_that_gradescope_lists_without_files_is_not_forgotten() {
+    let metadata = "submission_2:\n  :submitters:\n  - :email: bo@example.org\n";
+    let files = [
+        ("submission_metadata.yml", metadata),
+        ("submission_1/lib.rs", ""),
+    ];
+    each_way(&files, |download, fixture| {
+        let bo = &download.hand_ins[1];
+        assert_eq!(ids(bo), ["Email:bo@example.org"]);
+        let error = bo.lay_out(&fixture.scratch()).unwrap_err();
+        assert!(matches!(error, DownloadError::HandInMissing(_)), "{error}");
+    });
+}
+
+#[cfg(unix)]
+#[test]
+fn a_link_in_place_of_a_submission_is_refused() {
+    let fixture = Fixture::folder(&[("Ada_1_assignsubmission_file/lib.rs", "")]);
+    let link = |name| std::os::unix::fs::symlink("elsewhere", fixture.path.join(name)).unwrap();
+    link("notes");
+    assert_eq!(fixture.open().unwrap().left_aside.len(), 1);
+    link("Bo_2_assignsubmission_file");
+    let error = fixture.open().unwrap_err();
+    assert!(matches!(error, DownloadError::Link(_)), "{error}");
 }

@@ -9,6 +9,8 @@ fn name() -> impl Strategy<Value = String> {
     let odd = prop_oneof![
         Just(" - ".to_owned()),
         Just("_".to_owned()),
+        Just(".".to_owned()),
+        Just("~$".to_owned()),
         Just("_12_".to_owned()),
         Just("2026".to_owned()),
         Just("LATE".to_owned()),
@@ -19,11 +21,12 @@ fn name() -> impl Strategy<Value = String> {
         " ",
         "\\PC",
     ];
-    prop::collection::vec(odd, 1..6).prop_map(|parts| {
-        let name = parts.concat().replace(['/', '\\'], "");
-        // These characters would make the file hidden, and no platform starts a name with them.
-        name.trim_start_matches(['.', '~']).to_owned()
-    })
+    prop::collection::vec(odd, 1..6)
+        .prop_map(|parts| parts.concat().replace(['/', '\\'], ""))
+        // A file that begins like this holds macOS's attributes of another file.
+        .prop_filter("an attribute file", |name| {
+            name != "." && !name.starts_with("._")
+        })
 }
 
 fn file() -> impl Strategy<Value = String> {

@@ -172,7 +172,7 @@ fn a_list_that_cannot_be_understood_is_refused_with_the_reason() {
     );
     refused(
         "id,handed in\n7,5th week\n",
-        "is not a time that can be read",
+        "is not a date and a time of day",
     );
 }
 
@@ -409,7 +409,7 @@ fn totals_and_formula_errors_are_ignored() {
         "Bo Email:bo@example.org",
         "Cy StudentNumber:00125",
     ];
-    assert_eq!(check(list, &expected).left_aside.len(), 2);
+    assert_eq!(check(list, &expected).left_aside, [""; 0]);
     check(
         "Username,Student number\nada,7\nTOTAL,1\n",
         &["7 StudentNumber:7 Username:ada"],
@@ -427,7 +427,7 @@ fn a_sum_of_student_numbers_is_not_a_student() {
         let roster = read(&list).unwrap();
         assert_eq!(
             (roster.people.len(), roster.left_aside.len()),
-            (3, 1),
+            (3, 0),
             "{list}"
         );
     }
@@ -496,4 +496,108 @@ fn a_due_date_after_the_assignments_own_is_an_extension() {
         // In a worksheet that is filtered to one group, every row may have the override.
         assert_eq!(extensions([18; 3]), [later; 3], "{header}");
     }
+}
+
+#[test]
+fn whatever_decides_about_lateness_is_read_or_refused() {
+    let reformatted = WORKSHEET.replace("Monday, 5 October 2026, 2:03 PM", "05/10/2026 14:03");
+    refused(
+        &reformatted,
+        "line 2: `05/10/2026 14:03` in the column `Last modified (submission)`",
+    );
+    let extension = "Extension granted until: Freedag, 9 October 2026, 2:03 PM\"";
+    let status = format!("\"Submitted for grading - {extension},");
+    refused(
+        &WORKSHEET.replace("Submitted for grading,", &status),
+        "line 3: ",
+    );
+    refused(
+        "Identifier,Status,Due date\nParticipant 1,Submitted,05/10/2026 14:03\n",
+        "in the column `Due date` can mean two different days",
+    );
+    refused(
+        "id,late\n7,a bit\n",
+        "does not say whether the submission was late",
+    );
+    assert_eq!(read("id,late\n7,3\n").unwrap().people[0].late, Some(true));
+    refused(
+        "id,handed in\n7,2026-10-05 14:03\n7,2026-10-06 14:03\n",
+        "lines 2 and 3 give different submission times",
+    );
+}
+
+#[test]
+fn a_student_is_not_taken_for_a_total_or_a_placeholder() {
+    check(
+        "name,student number\nAda,10001\nSum,10002\nTotal,2\n",
+        &["Ada StudentNumber:10001", "Sum StudentNumber:10002"],
+    );
+    check(
+        "name,username\nNan Li,nan\nSum Yi,sum\nMean,mchan\nBo,NULL\nCy,NULL\n",
+        &[
+            "Nan Li Username:nan",
+            "Sum Yi Username:sum",
+            "Mean Username:mchan",
+        ],
+    );
+    check(
+        "Student,ID,SIS Login ID,Section\n\"Student, Test\",1,tstudent,A\n",
+        &["Test Student Username:tstudent CanvasUser:1"],
+    );
+}
+
+#[test]
+fn a_folder_that_was_added_to_a_platforms_download_is_never_skipped() {
+    let files = [
+        ("Ada Example_4711_assignsubmission_file/lib.rs", ""),
+        ("Bo Sample_4712_assignsubmission_file/lib.rs", ""),
+        ("cy@example.org.zip", "PK"),
+        ("by mail/src/lib.rs", ""),
+    ];
+    attributed(&files, WORKSHEET, |attribution| {
+        assert_eq!(members(&attribution)[2], "cy@example.org.zip: Cy Person");
+        assert_eq!(attribution.unclear[0].hand_in.label, "by mail");
+    });
+}
+
+/// Matches the repositories of these names against the roster `list`.
+fn repositories(names: &[&str], list: &str) -> Attribution {
+    let paths: Vec<String> = names
+        .iter()
+        .map(|name| format!("{name}/.git/HEAD"))
+        .collect();
+    let files: Vec<(&str, &str)> = paths.iter().map(|path| (&**path, "")).collect();
+    let options = Options {
+        prefix: Some("hw1-".to_owned()),
+        ..options()
+    };
+    let download = open(&Fixture::folder(&files).path, &options).unwrap();
+    attribute(download, Some(&read(list).unwrap()))
+}
+
+#[test]
+fn the_repository_that_github_classroom_names_counts() {
+    let grades = "github_username,student_repository_name\nada,hw1-ada-1\nada-1,hw1-ada-1-1\n";
+    let found = repositories(&["hw1-ada", "hw1-ada-1", "hw1-ada-1-1"], grades);
+    assert_eq!(members(&found), ["hw1-ada-1: ada", "hw1-ada-1-1: ada-1"]);
+    assert_eq!(found.abandoned[0].path, "hw1-ada");
+
+    let found = repositories(&["hw1-ada", "hw1-ada-1-1"], grades);
+    assert_eq!(members(&found), ["hw1-ada-1-1: ada-1"]);
+    assert!(
+        found.unclear[0]
+            .why
+            .contains("`hw1-ada-1`, which is not in the download")
+    );
+    assert_eq!(found.missing, []);
+}
+
+#[test]
+fn a_numbered_repository_needs_a_decision_if_no_roster_names_it() {
+    let names = ["hw1-ada", "hw1-ada-1", "hw1-bo", "hw1-cy-2"];
+    let found = repositories(&names, "github\nada\nbo\ncy\n");
+    assert_eq!(members(&found), ["hw1-bo: bo"]);
+    let owners = found.unclear.iter().map(|it| &*it.hand_in.members[0].name);
+    assert_eq!(owners.collect::<Vec<_>>(), ["ada", "ada", "cy"]);
+    assert_eq!(found.missing, []);
 }

@@ -1,12 +1,16 @@
 //! Tests reading scores from the platforms' exports.
 
-use platforms::roster::read_scores;
+use platforms::roster::{ScoreRow, ScoreTable, ScoresError};
 
 use super::support::Fixture;
 
+fn try_read(content: &str, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
+    ScoreTable::read(&Fixture::file(content).path, header)?.column(header)
+}
+
 /// Each row as its first id and its cell, with a `?` if it is not graded yet.
 fn read(content: &str, header: &str) -> Vec<String> {
-    let rows = read_scores(&Fixture::file(content).path, header).unwrap();
+    let rows = try_read(content, header).unwrap();
     let described = rows.iter().map(|row| {
         let pending = if row.is_pending { "?" } else { "" };
         format!("{} {}{pending}", row.person.ids[0], row.text)
@@ -88,4 +92,25 @@ fn scores_are_read_from_blackboard_moodle_and_brightspace() {
     assert_eq!(read(&brightspace, header), ["001 45", "002 "]);
     let own = "username,exam\nPoints possible,60\nada,45\nClass average,45\n";
     assert_eq!(read(own, "exam"), ["ada 45"]);
+}
+
+#[test]
+fn a_decimal_comma_is_not_lost_to_the_next_column() {
+    for table in [
+        "username,exam,comment\nada,45,5\n",
+        "username,exam,comment\nada,45,5,\n",
+        "username,exam,why\nada,45,5\nbo,30,left early\n",
+        "username,exam,bonus\nada,45,5,\nbo,30,2\n",
+    ] {
+        let error = try_read(table, "exam").unwrap_err().to_string();
+        assert!(error.contains("line 2: `45,5` may be"), "{error}");
+    }
+    for (table, expected) in [
+        ("username,exam,bonus\nada,45,5\nbo,30,absent\n", "ada 45"),
+        ("username,exam,comment\nada,45.0,5\n", "ada 45.0"),
+        ("username,exam,comment\nada,\"45,5\",\n", "ada 45,5"),
+        ("username;exam;comment\nada;45;5\n", "ada 45"),
+    ] {
+        assert_eq!(read(table, "exam")[0], expected);
+    }
 }

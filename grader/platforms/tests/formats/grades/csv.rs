@@ -67,6 +67,15 @@ fn the_excel_flavour_escapes_formulas_and_numeric_ids() {
 }
 
 #[test]
+fn control_and_direction_characters_become_spaces() {
+    let name = Value::from("Ada\u{1b}[2J\u{202e}x\ry");
+    assert_eq!(
+        csv(&["name"], [[name]], Flavour::Plain),
+        b"name\nAda [2J x y\n"
+    );
+}
+
+#[test]
 fn points_are_read_with_a_dot_or_a_comma() {
     assert_eq!(
         [" 87.5", "87,5 ", "-3", "1.234,5", "", "A"].map(parse_number),
@@ -78,7 +87,7 @@ fn points_are_read_with_a_dot_or_a_comma() {
 fn every_text_comes_back_from_both_flavours() {
     let text = || {
         let special = prop::sample::select(vec![
-            "'", "=", "+", "-", "0", "1", ",", ";", "\"", "\n", "\r", "\t", " ", "ü",
+            "'", "=", "+", "-", "0", "1", ",", ";", "\"", "\n", " ", "ü",
         ]);
         prop::collection::vec(special, 0..5).prop_map(|parts| parts.concat())
     };

@@ -10,7 +10,7 @@ const FLAVOURS: [Flavour; 3] = [Flavour::Plain, Flavour::Excel, Flavour::ExcelIn
 #[test]
 fn our_own_table_guards_formulas_in_headers_and_cells_but_no_number() {
     let formulas = [
-        "=1+1", "+1+1", "-1+1", "--1", "@SUM(A1)", " =1", "\t=1", "\u{a0}=1", "＝1", "-A1",
+        "=1+1", "+1+1", "-1+1", "--1", "@SUM(A1)", " =1", "\u{a0}=1", "＝1", "-A1",
     ];
     for flavour in FLAVOURS {
         for formula in formulas {
