@@ -19,11 +19,14 @@ mod sandbox {
     pub mod refused;
     pub mod stage;
     pub mod tests_of_runs;
+    pub mod unprivileged;
 }
 
 #[cfg(target_os = "linux")]
 fn main() {
-    use sandbox::{child, commands, figures, leftovers, refused, stage, tests_of_runs};
+    use sandbox::{
+        child, commands, figures, leftovers, refused, stage, tests_of_runs, unprivileged,
+    };
 
     grader::sandbox::become_worker_if_asked();
     if std::env::var_os(child::MARKER).is_some() {
@@ -46,6 +49,7 @@ fn main() {
         tests_of_runs::trials(),
         leftovers::trials(),
         refused::trials(),
+        unprivileged::trials(),
     ];
     let mut trials: Vec<_> = trials.into_iter().flatten().collect();
     trials.push(figures::trial());

@@ -13,6 +13,8 @@
 # builds its libraries. If the nodes cannot reach crates.io, run `splitbrain grade EXERCISE` once on a machine that can,
 # and that has the same home folder.
 set -eu
+# The jobs inherit this, and their logs name students and their points.
+umask o-rwx
 
 if [ $# -lt 2 ]; then
     echo "usage: [PARTS=4] [CPUS=2] $0 CLASS RESULTS [EXERCISE...] [OPTION...]" >&2

@@ -7,13 +7,14 @@ use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Stdio};
 
+use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
 use super::ask::{Ask, RunnerSpec};
 use super::command;
 use super::error::{During, SandboxError, Trouble};
-use super::limits::Limits;
+use super::limits::{Limits, STACK_BYTES};
 use super::outcome::{Ending, Observation, Output};
 use super::proof;
 use super::supervise::{Process, Streams, open_pidfd, supervise};
@@ -67,10 +68,30 @@ impl PlainRunner {
             .env_clear()
             .envs(self.environment.iter().cloned());
         command.stdin(OwnedFd::from(theirs));
+        set_limits(&mut command, self.limits);
         let bounds = Bounds::new(&self.limits, ask.deadline);
         let watched = watch(&mut command, Some(ours.into()), bounds, extend)?;
         Ok(proof::observation(watched, &nonce))
     }
+}
+
+/// Sets the limits whose defaults differ from one machine to the next, as far as the hard limits
+/// allow.
+#[allow(unsafe_code)]
+fn set_limits(command: &mut Command, limits: Limits) {
+    let set = move || {
+        for (resource, value) in [
+            (Resource::RLIMIT_STACK, STACK_BYTES),
+            (Resource::RLIMIT_NOFILE, limits.open_files),
+        ] {
+            let (_, hard) = getrlimit(resource)?;
+            // If the system refuses, the test still runs, under the inherited limit.
+            let _ = setrlimit(resource, hard.min(value), hard);
+        }
+        Ok(())
+    };
+    // SAFETY: the closure only makes system calls, and neither allocates nor locks.
+    unsafe { command.pre_exec(set) };
 }
 
 /// Runs a command as a plain process.

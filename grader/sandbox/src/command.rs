@@ -18,6 +18,8 @@ pub struct Command {
     pub(super) readable: Vec<PathBuf>,
     pub(super) writable: Option<PathBuf>,
     pub(super) private_proc: bool,
+    /// The user to switch to under the profile `unprivileged`.
+    pub(super) user: Option<u32>,
     pub(super) limits: Limits,
     pub(super) deadline: Duration,
 }
@@ -35,6 +37,7 @@ impl Command {
             readable: Vec::new(),
             writable: None,
             private_proc: true,
+            user: None,
             limits: Limits::for_compiler(),
             deadline: Duration::from_secs(120),
         }

@@ -124,6 +124,8 @@ impl Trouble {
 impl Trouble {
     pub(super) const LANDLOCK_STEP: &str = "setting Landlock up";
     pub(super) const SECCOMP_STEP: &str = "setting seccomp up";
+    pub(super) const USER_STEP: &str = "switching to an unprivileged user";
+    pub(super) const COPYING_STEP: &str = "copying files for an unprivileged user";
     pub(super) const SEALING_STEP: &str = "sealing memory";
 }
 

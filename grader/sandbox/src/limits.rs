@@ -2,6 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+/// The size of the main thread's stack, on which tests run.
+#[cfg(unix)]
+pub(super) const STACK_BYTES: u64 = 8 * 1024 * 1024;
+
 /// The resource limits of one confined process.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Limits {

@@ -12,6 +12,7 @@ mod root;
 mod run_command;
 mod seccomp;
 pub(super) mod settings;
+pub(super) mod staging;
 mod test_worker;
 mod view;
 pub(super) mod worker;

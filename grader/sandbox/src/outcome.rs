@@ -20,7 +20,7 @@ pub enum Ending {
     CpuExhausted,
     /// It aborted because it was refused more memory.
     OutOfMemory,
-    /// It was killed because it wrote too much output.
+    /// It was killed because it sent more to the grader than a test ever does.
     Flooded,
 }
 

@@ -13,10 +13,12 @@ use std::time::{Duration, Instant};
 use super::ask::{Ask, RunnerSpec};
 use super::error::{During, SandboxError};
 use super::outcome::{Captured, Ending, Observation, Output};
-use super::watched::{Bounds, Extender, FLOOD_BYTES, MAX_CHANNEL_BYTES, Watched};
+use super::watched::{Bounds, Extender, MAX_CHANNEL_BYTES, Watched};
 use super::{command, proof};
 
 const TICK: Duration = Duration::from_millis(5);
+/// A file of output that grows beyond this size is cut back.
+const MAX_FILE_BYTES: u64 = 64 * 1024 * 1024;
 /// Without these variables a test could open neither a socket nor a temporary file.
 const INHERITED: [&str; 3] = ["SystemRoot", "TEMP", "TMP"];
 /// A crash is reported as this signal, `SIGABRT`.
@@ -89,12 +91,7 @@ fn watch(
         .stderr(stderr.try_clone()?);
     let mut child = command.spawn()?;
     let started = Instant::now();
-    let ending = wait(
-        &mut child,
-        [&channel, &stdout, &stderr],
-        bounds.deadline,
-        extend,
-    );
+    let ending = wait(&mut child, &channel, [&stdout, &stderr], bounds, extend);
     let elapsed = started.elapsed();
     // The process is still running only if it has exceeded a limit.
     let _ = child.kill();
@@ -117,11 +114,13 @@ fn watch(
 
 fn wait(
     child: &mut Child,
-    streams: [&File; 3],
-    mut deadline: Duration,
+    channel: &File,
+    outputs: [&File; 2],
+    bounds: Bounds,
     extend: Extender<'_>,
 ) -> io::Result<Ending> {
     let started = Instant::now();
+    let mut deadline = bounds.deadline;
     loop {
         if let Some(status) = child.try_wait()? {
             // Windows gives a crashed process a negative status, such as 0xC00000FD for a stack
@@ -129,9 +128,14 @@ fn wait(
             let code = status.code().filter(|code| *code >= 0);
             return Ok(code.map_or(Ending::Signalled(ABORTED), Ending::Exited));
         }
-        for stream in streams {
-            if stream.metadata()?.len() > FLOOD_BYTES {
-                return Ok(Ending::Flooded);
+        if channel.metadata()?.len() > MAX_FILE_BYTES {
+            return Ok(Ending::Flooded);
+        }
+        for mut output in outputs {
+            if output.metadata()?.len() > MAX_FILE_BYTES {
+                // The process shares our position in the file. The extra byte marks it as cut.
+                let end = output.seek(SeekFrom::Start(bounds.output_bytes as u64 + 1))?;
+                output.set_len(end)?;
             }
         }
         if started.elapsed() > deadline {
@@ -190,9 +194,13 @@ mod tests {
     }
 
     #[test]
-    fn a_test_that_hangs_or_prints_without_end_is_stopped() {
+    fn a_test_is_stopped_if_it_hangs_but_not_if_it_prints_a_lot() {
         assert_eq!(observe("exec sleep 100", TICK).ending, Ending::TimedOut);
-        assert_eq!(observe("exec yes", AMPLE).ending, Ending::Flooded);
+        let seen = observe("yes | head -c 100000000", AMPLE);
+        assert_eq!(
+            (seen.ending, seen.stdout.truncated),
+            (Ending::Exited(0), true)
+        );
     }
 
     #[test]

@@ -10,9 +10,9 @@ use super::profile::Profile;
 /// The sandbox features that this machine supports.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Capabilities {
-    /// The profiles that work here, the strictest first.
+    /// The profiles that work here, the strictest first. [`Profile::Unprivileged`] is not tried.
     pub profiles: Vec<Profile>,
-    /// The version of Landlock's interface; 0 is none.
+    /// The version of Landlock's interface that the sandbox uses; 0 is none.
     pub landlock_abi: i32,
     /// Whether a confined compiler has a `/proc` of its own. Where the kernel refuses one, the
     /// compiler must be told where its parts are.
@@ -71,7 +71,7 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
 
     let mut worker = Worker::start(Profile::Full, &Job::Probe)?;
     let Reply::Host {
-        landlock_abi,
+        landlock,
         seccomp,
         sealing_error,
         containment_error,
@@ -81,10 +81,10 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
     };
     let mut missing = Vec::new();
     let both = [Profile::Full, Profile::Contained];
-    if landlock_abi == 0 {
-        let trouble = Trouble::new(Trouble::LANDLOCK_STEP, "the kernel does not offer it");
+    let landlock_abi = landlock.unwrap_or_else(|trouble| {
         missing.push(lacking("Landlock", &both, &trouble));
-    }
+        0
+    });
     if !seccomp {
         let trouble = Trouble::new(Trouble::SECCOMP_STEP, "the kernel does not offer it");
         missing.push(lacking("seccomp filters", &both, &trouble));
@@ -96,8 +96,13 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
     if missing.is_empty()
         && let Some(trouble) = containment_error
     {
-        let feature = "proof that access to files and sockets is blocked without namespaces";
-        missing.push(lacking(feature, &[Profile::Contained], &trouble));
+        let proof = "proof that access to files and sockets is blocked without namespaces";
+        // A kernel may offer a feature, and then refuse to apply it.
+        missing.push(match trouble.step.as_str() {
+            Trouble::LANDLOCK_STEP => lacking("Landlock", &both, &trouble),
+            Trouble::SECCOMP_STEP => lacking("seccomp filters", &both, &trouble),
+            _ => lacking(proof, &[Profile::Contained], &trouble),
+        });
     }
     let private_proc = match worker.first_reply() {
         Ok(Reply::Ready { private_proc }) => private_proc,
@@ -113,7 +118,7 @@ pub fn probe() -> Result<Capabilities, SandboxError> {
             .iter()
             .any(|lack: &Missing| lack.needed_by.contains(&profile))
     };
-    let profiles = Profile::ALL
+    let profiles = [Profile::Full, Profile::Contained, Profile::Off]
         .into_iter()
         .filter(|profile| !lacks(*profile))
         .collect();

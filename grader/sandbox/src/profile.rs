@@ -11,6 +11,10 @@ use serde::{Deserialize, Serialize};
 pub enum Profile {
     /// Runs plain processes without confinement, on any system. Use it only for trusted code.
     Off,
+    /// Uses another user, resource limits and, if the kernel has it, seccomp. It needs root, and
+    /// protects only the files whose permissions exclude other users, so it is never chosen
+    /// automatically.
+    Unprivileged,
     /// Uses Landlock, seccomp, resource limits and one process per test. It works where namespaces
     /// are unavailable, as in most containers.
     Contained,
@@ -21,7 +25,7 @@ pub enum Profile {
 
 impl Profile {
     /// All profiles, the strictest first.
-    pub const ALL: [Self; 3] = [Self::Full, Self::Contained, Self::Off];
+    pub const ALL: [Self; 4] = [Self::Full, Self::Contained, Self::Unprivileged, Self::Off];
 
     /// Whether untrusted code may run under this profile.
     #[must_use]
@@ -35,6 +39,7 @@ impl fmt::Display for Profile {
         f.pad(match self {
             Self::Full => "full",
             Self::Contained => "contained",
+            Self::Unprivileged => "unprivileged",
             Self::Off => "off",
         })
     }
@@ -42,7 +47,7 @@ impl fmt::Display for Profile {
 
 /// The error for an unknown profile name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("unknown sandbox profile `{0}`; expected `full`, `contained` or `off`")]
+#[error("unknown sandbox profile `{0}`; expected `full`, `contained`, `unprivileged` or `off`")]
 pub struct UnknownProfile(String);
 
 impl FromStr for Profile {

@@ -12,10 +12,15 @@ use super::profile::Profile;
 #[cfg(target_os = "linux")]
 pub(super) fn remedy(trouble: &Trouble) -> String {
     match trouble.step.as_str() {
-        Trouble::LANDLOCK_STEP => {
-            "use Linux 5.13 or newer with Landlock enabled (`lsm=landlock,...` on the kernel's \
-             command line)"
+        Trouble::LANDLOCK_STEP if trouble.errno == Some(nix::libc::EOPNOTSUPP) => {
+            "enable Landlock, by adding `landlock` to `lsm=` on the kernel's command line"
         }
+        Trouble::LANDLOCK_STEP => {
+            "use a kernel that was built with Landlock (Linux 5.13 or newer), and a container, if \
+             any, that allows its system calls"
+        }
+        Trouble::USER_STEP => "run the grader as root, on a system that has other user IDs",
+        Trouble::COPYING_STEP => "set TMPDIR to a folder with free space that all users can enter",
         Trouble::SECCOMP_STEP => "use a kernel with seccomp filters, on x86-64 or ARM64",
         Trouble::SEALING_STEP => "allow executable memory files (`sysctl vm.memfd_noexec=0`)",
         // Some systems let a user make a namespace and then refuse every use of it.

@@ -7,7 +7,7 @@ use super::bare;
 use super::command::Command;
 use super::error::SandboxError;
 #[cfg(target_os = "linux")]
-use super::linux::inherited;
+use super::linux::{inherited, staging::Staging};
 use super::outcome::Output;
 #[cfg(not(unix))]
 use super::portable as bare;
@@ -40,6 +40,8 @@ impl Command {
         let output = match profile {
             Profile::Off => bare::run_command(self, extend),
             #[cfg(target_os = "linux")]
+            Profile::Unprivileged => self.run_on_copies(extend),
+            #[cfg(target_os = "linux")]
             _ => self.run_in_worker(profile, extend),
             #[cfg(not(target_os = "linux"))]
             profile => Err(super::remedy::not_here(profile)),
@@ -47,6 +49,18 @@ impl Command {
         #[cfg(target_os = "linux")]
         inherited::check_command(&self.limits, &output)?;
         Ok(output)
+    }
+
+    #[cfg(target_os = "linux")]
+    fn run_on_copies(&self, extend: Extender<'_>) -> Result<Output, SandboxError> {
+        let profile = Profile::Unprivileged;
+        let staging = Staging::new(self).map_err(|trouble| SandboxError::Unsupported {
+            profile,
+            remedy: super::remedy::remedy(&trouble),
+            trouble,
+        })?;
+        let output = staging.adapt(self).run_in_worker(profile, extend)?;
+        staging.finish(output).map_err(SandboxError::Broken)
     }
 
     #[cfg(target_os = "linux")]

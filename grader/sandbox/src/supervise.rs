@@ -14,10 +14,13 @@ use nix::libc;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::outcome::{Captured, Ending};
-use super::watched::{Bounds, FLOOD_BYTES, MAX_CHANNEL_BYTES, Watched};
+use super::watched::{Bounds, MAX_CHANNEL_BYTES, Watched};
 
 /// How often to check whether the process has ended, on systems that cannot notify us.
 const TICK: Duration = Duration::from_millis(5);
+
+/// The size of the pipe of a process that prints a lot. Linux allows no more by default.
+const MAX_PIPE_BYTES: usize = 1024 * 1024;
 
 /// A process that was started.
 pub(super) trait Process {
@@ -58,13 +61,9 @@ pub(super) fn supervise(
     // Keep one byte more than the channel's limit, so that the decoder can tell that it was
     // exceeded.
     let mut sinks = [
-        Sink::new(
-            streams.proof,
-            MAX_CHANNEL_BYTES + 1,
-            MAX_CHANNEL_BYTES as u64,
-        )?,
-        Sink::new(Some(streams.stdout), bounds.output_bytes, FLOOD_BYTES)?,
-        Sink::new(Some(streams.stderr), bounds.output_bytes, FLOOD_BYTES)?,
+        Sink::new(streams.proof, MAX_CHANNEL_BYTES + 1)?,
+        Sink::new(Some(streams.stdout), bounds.output_bytes)?,
+        Sink::new(Some(streams.stderr), bounds.output_bytes)?,
     ];
     for sink in &mut sinks[1..] {
         sink.keeps_the_end = is_test;
@@ -81,14 +80,15 @@ pub(super) fn supervise(
     let elapsed = started.elapsed();
     process.kill_and_reap()?;
     let ending = ending?;
-    // All writers are gone, so read what is left in the pipes.
+    // Read what is left in the pipes. Without a sandbox, a writer may have escaped being killed.
     for sink in &mut sinks {
-        while sink.stream.is_some() && !sink.is_flooded() && sink.read_chunk()? {}
+        let end = sink.total_bytes + MAX_PIPE_BYTES as u64;
+        while sink.total_bytes <= end && sink.read_chunk()? {}
     }
     let [channel, stdout, stderr] = sinks;
     Ok(Watched {
-        ending: with_cause(ending, &stderr.kept),
-        channel: channel.kept,
+        ending: with_cause(ending, stderr.kept()),
+        channel: channel.kept().to_vec(),
         stdout: stdout.captured(),
         stderr: stderr.captured(),
         elapsed,
@@ -127,7 +127,8 @@ fn read_until_stopped(
         if let Some(ending) = process.try_wait()? {
             return Ok(ending);
         }
-        if sinks.iter().any(Sink::is_flooded) {
+        let [channel, ..] = sinks;
+        if channel.total_bytes > MAX_CHANNEL_BYTES as u64 {
             return Ok(Ending::Flooded);
         }
         let mut timeout = deadline.saturating_sub(started.elapsed());
@@ -204,33 +205,27 @@ fn contains(text: &[u8], part: &[u8]) -> bool {
 /// One stream that a process writes to, and what is kept of it.
 struct Sink {
     stream: Option<File>,
-    kept: Vec<u8>,
+    /// The bytes that are kept, and for a while some that precede them.
+    buffer: Vec<u8>,
     max_kept_bytes: usize,
     /// Whether to keep the last bytes of a long output instead of the first.
     keeps_the_end: bool,
     total_bytes: u64,
-    /// The process is killed once it has written more than this.
-    flood_bytes: u64,
 }
 
 impl Sink {
-    fn new(stream: Option<OwnedFd>, max_kept_bytes: usize, flood_bytes: u64) -> io::Result<Self> {
+    fn new(stream: Option<OwnedFd>, max_kept_bytes: usize) -> io::Result<Self> {
         if let Some(stream) = &stream {
             let flags = OFlag::from_bits_retain(fcntl(stream, FcntlArg::F_GETFL)?);
             fcntl(stream, FcntlArg::F_SETFL(flags | OFlag::O_NONBLOCK))?;
         }
         Ok(Self {
             stream: stream.map(File::from),
-            kept: Vec::new(),
+            buffer: Vec::new(),
             max_kept_bytes,
             keeps_the_end: false,
             total_bytes: 0,
-            flood_bytes,
         })
-    }
-
-    fn is_flooded(&self) -> bool {
-        self.total_bytes > self.flood_bytes
     }
 
     /// Reads one chunk, and returns false if none is available. Closes the stream at its end.
@@ -251,17 +246,26 @@ impl Sink {
             self.stream = None;
             return Ok(false);
         }
-        self.total_bytes += count as u64;
-        self.kept.extend_from_slice(&chunk[..count]);
-        if self.keeps_the_end {
-            self.kept
-                .drain(..self.kept.len().saturating_sub(self.max_kept_bytes));
+        // With a larger pipe, a process that prints a lot rarely has to wait for us.
+        #[cfg(target_os = "linux")]
+        if count == chunk.len() {
+            let _ = fcntl(&*stream, FcntlArg::F_SETPIPE_SZ(MAX_PIPE_BYTES as i32));
         }
-        self.kept.truncate(self.max_kept_bytes);
+        self.total_bytes += count as u64;
+        self.buffer.extend_from_slice(&chunk[..count]);
+        if !self.keeps_the_end {
+            self.buffer.truncate(self.max_kept_bytes);
+        } else if self.buffer.len() > 2 * self.max_kept_bytes {
+            self.buffer.drain(..self.buffer.len() - self.max_kept_bytes);
+        }
         Ok(true)
     }
 
+    fn kept(&self) -> &[u8] {
+        &self.buffer[self.buffer.len().saturating_sub(self.max_kept_bytes)..]
+    }
+
     fn captured(&self) -> Captured {
-        Captured::new(&self.kept, self.total_bytes > self.kept.len() as u64)
+        Captured::new(self.kept(), self.total_bytes > self.kept().len() as u64)
     }
 }

@@ -5,9 +5,6 @@ use std::time::Duration;
 use super::limits::Limits;
 use super::outcome::{Captured, Ending, Output};
 
-/// A process is killed if it writes more than this to one stream.
-pub(super) const FLOOD_BYTES: u64 = 64 * 1024 * 1024;
-
 /// The maximum number of bytes that a test may send on its channel.
 pub(super) const MAX_CHANNEL_BYTES: usize = 1024 * 1024;
 

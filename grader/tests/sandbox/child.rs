@@ -11,7 +11,7 @@ use std::os::unix::net::UnixStream;
 use std::time::Duration;
 
 use nix::libc;
-use nix::sys::resource::{UsageWho, getrusage};
+use nix::sys::resource::{Resource, UsageWho, getrlimit, getrusage};
 use nix::sys::time::TimeValLike;
 
 /// The environment variable that makes this binary act as the child instead of running the tests.
@@ -100,7 +100,11 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         }
     }),
     ("prints and finishes", |channel| {
-        print!("{}", "o".repeat(200 * 1024));
+        let mebibyte = "o".repeat(1 << 20);
+        for _ in 0..100 {
+            print!("{mebibyte}");
+        }
+        println!("the end");
         eprint!("a word of warning");
         channel.finish();
     }),
@@ -262,6 +266,11 @@ pub const BEHAVIOURS: &[Behaviour] = &[
         let mut variables: Vec<_> = std::env::vars().collect();
         variables.sort();
         channel.report(&format!("{variables:?}"));
+    }),
+    ("tells its limits", |channel| {
+        let (stack, _) = getrlimit(Resource::RLIMIT_STACK).unwrap();
+        let (files, _) = getrlimit(Resource::RLIMIT_NOFILE).unwrap();
+        channel.report(&format!("{} KiB, {files} files", stack / 1024));
     }),
     ("works for a while", |channel| {
         std::thread::sleep(Duration::from_millis(120));

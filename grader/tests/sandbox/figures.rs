@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use grader::sandbox::{Profile, Runner};
+use grader::sandbox::Runner;
 use libtest_mimic::Trial;
 
 use super::commands::Project;
@@ -22,7 +22,7 @@ fn median(times: u32, mut act: impl FnMut()) -> Duration {
 }
 
 fn print_figures() {
-    for profile in Profile::ALL {
+    for profile in crate::support::profiles() {
         let set_up = median(50, || drop(Runner::open(&spec(profile)).unwrap()));
         let mut runner = Runner::open(&spec(profile)).unwrap();
         let test = median(200, || drop(runner.run(&ask("finishes")).unwrap()));

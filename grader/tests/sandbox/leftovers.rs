@@ -140,7 +140,7 @@ fn nothing_is_left_of_a_test_or_a_runner(profile: Profile) {
 
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    for profile in Profile::ALL {
+    for profile in crate::support::profiles() {
         trials.extend(trials![format!("{profile}::"); (profile) =>
             killing_the_grader_kills_everything,
             ctrl_c_ends_everything,

@@ -1,10 +1,12 @@
-//! Imitates a machine that refuses namespaces. The test creates a user namespace and forbids
-//! further ones inside it, so the real machine's settings do not change.
+//! Imitates machines that refuse Landlock or namespaces. For the latter, the test creates a user
+//! namespace and forbids further ones inside it, so the real machine's settings do not change.
 
 use std::process::Command;
 
 use grader::sandbox::{Profile, probe};
 use libtest_mimic::{Failed, Trial};
+use nix::libc;
+use test_support::kernel;
 
 use crate::support::{lacking, needing};
 
@@ -25,11 +27,18 @@ pub fn describe() -> ! {
 
 pub fn trials() -> Vec<Trial> {
     let [trial] = trials![without_namespaces_the_probe_offers_contained_and_names_the_setting];
+    let [other] = trials![landlock_that_is_reported_but_cannot_be_applied_is_missing];
     if Command::new("unshare").arg("--version").output().is_err() {
-        return vec![lacking("the program `unshare`", &trial)];
+        return vec![lacking("the program `unshare`", &trial), other];
     }
     // The test itself needs one user namespace.
-    vec![needing(Profile::Full, trial)]
+    vec![needing(Profile::Full, trial), other]
+}
+
+fn landlock_that_is_reported_but_cannot_be_applied_is_missing() {
+    let machine = kernel::without(&[libc::SYS_landlock_restrict_self], probe).unwrap();
+    assert_eq!(machine.profiles, [Profile::Off]);
+    assert_eq!(machine.missing[0].feature, "Landlock");
 }
 
 fn without_namespaces_the_probe_offers_contained_and_names_the_setting() -> Result<(), Failed> {

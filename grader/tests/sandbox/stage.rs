@@ -77,7 +77,7 @@ fn outcomes_come_in_the_plans_order(profile: Profile) {
         ("works for a while", Status::Passed),
         ("sends a wrong nonce", Status::Garbled),
         ("swallows an assertion", Status::Swallowed),
-        ("floods its output", Status::Flooded),
+        ("floods the channel", Status::Garbled),
         ("finishes", Status::Passed),
     ];
     let tests = expected.map(|(behaviour, _)| case(behaviour));
@@ -200,7 +200,7 @@ fn an_empty_plan_succeeds_and_a_missing_binary_is_an_error() {
 
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
-    for profile in Profile::ALL {
+    for profile in crate::support::profiles() {
         trials.extend(trials![format!("{profile}::"); (profile) =>
             outcomes_come_in_the_plans_order,
             a_busy_processor_extends_the_deadline_but_not_for_ever,

@@ -8,6 +8,8 @@ use grader::sandbox::{
     Ask, Ending, Limits, Observation, Profile, Runner, RunnerSpec, SandboxError,
 };
 use libtest_mimic::Trial;
+use nix::sys::resource::Resource::{RLIMIT_NOFILE, RLIMIT_STACK};
+use nix::sys::resource::{getrlimit, setrlimit};
 
 use super::child::{BEHAVIOURS, MARKER};
 use crate::support::trial;
@@ -52,6 +54,7 @@ type Check = fn(&mut Runner, Profile);
 
 const ALL: &[Profile] = &Profile::ALL;
 const CONFINED: &[Profile] = &[Profile::Full, Profile::Contained];
+const LIMITED: &[Profile] = &[Profile::Full, Profile::Contained, Profile::Unprivileged];
 const FULL: &[Profile] = &[Profile::Full];
 
 fn observe(runner: &mut Runner, behaviour: &str) -> Observation {
@@ -108,14 +111,14 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
     ),
     (
         "a_spin_is_ended_by_its_processor_time",
-        CONFINED,
+        LIMITED,
         |runner, _| {
             assert_eq!(observe(runner, "spins").ending, Ending::CpuExhausted);
         },
     ),
     (
         "the_number_of_threads_is_limited",
-        CONFINED,
+        LIMITED,
         |runner, profile| {
             let seen = observe(runner, "starts threads without end");
             let count = only_report(&seen).strip_prefix("stopped after ").unwrap();
@@ -131,7 +134,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
     ),
     (
         "endless_allocation_is_reported_as_out_of_memory",
-        CONFINED,
+        LIMITED,
         |runner, _| {
             assert_eq!(
                 observe(runner, "allocates without end").ending,
@@ -148,13 +151,12 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
         );
     }),
     (
-        "a_flood_is_stopped_and_little_of_it_kept",
+        "endless_output_is_left_to_the_deadline",
         ALL,
         |runner, _| {
-            let seen = observe(runner, "floods its output");
-            assert_eq!(seen.ending, Ending::Flooded);
-            assert_eq!(seen.stdout.text.len(), 64 * 1024);
-            assert!(seen.stdout.truncated);
+            let seen = observe_within(runner, "floods its output", Duration::from_secs(1));
+            assert_eq!(seen.ending, Ending::TimedOut);
+            assert!(seen.stdout.text.len() <= 64 * 1024);
         },
     ),
     (
@@ -167,6 +169,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
                 (seen.stdout.text.len(), seen.stdout.truncated),
                 (64 * 1024, true)
             );
+            assert!(seen.stdout.text.ends_with("oothe end\n"));
             assert_eq!(
                 (seen.stderr.text.as_str(), seen.stderr.truncated),
                 ("a word of warning", false)
@@ -236,7 +239,7 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
     }),
     (
         "dangerous_system_calls_are_refused",
-        CONFINED,
+        LIMITED,
         |runner, _| {
             assert_stopped(runner, "makes system calls");
         },
@@ -279,13 +282,14 @@ const CHECKS: &[(&str, &[Profile], Check)] = &[
 pub fn trials() -> Vec<Trial> {
     let mut trials = Vec::new();
     for (name, profiles, check) in CHECKS {
-        for profile in profiles.iter().copied() {
+        for profile in crate::support::profiles().filter(|it| profiles.contains(it)) {
             let test = move || check(&mut Runner::open(&spec(profile)).unwrap(), profile);
             trials.push(trial(format!("{profile}::{name}"), test));
         }
     }
     trials.extend(trials![
         no_file_survives_a_test,
+        higher_limits_of_the_grader_are_not_inherited,
         sockets_need_a_permission,
         the_network_ends_at_the_sandbox,
         a_missing_binary_is_a_sandbox_error,
@@ -293,6 +297,18 @@ pub fn trials() -> Vec<Trial> {
         the_binary_may_be_removed_once_the_runner_is_open,
     ]);
     trials
+}
+
+fn higher_limits_of_the_grader_are_not_inherited() {
+    for (resource, higher) in [(RLIMIT_STACK, 16 << 20), (RLIMIT_NOFILE, 4096)] {
+        let (soft, hard) = getrlimit(resource).unwrap();
+        setrlimit(resource, soft.max(higher).min(hard), hard).unwrap();
+    }
+    for profile in crate::support::profiles() {
+        let mut runner = Runner::open(&spec(profile)).unwrap();
+        let seen = observe(&mut runner, "tells its limits");
+        assert_eq!(only_report(&seen), "8192 KiB, 512 files", "{profile}");
+    }
 }
 
 /// The run without a sandbox shows that the servers can be reached at all.
@@ -336,14 +352,14 @@ fn open(binary: impl Into<PathBuf>, profile: Profile) -> Result<Runner, SandboxE
 }
 
 fn a_missing_binary_is_a_sandbox_error() {
-    for profile in Profile::ALL {
+    for profile in crate::support::profiles() {
         let error = open("/no/such/binary", profile).unwrap_err();
         assert!(matches!(error, SandboxError::Binary { .. }), "{error}");
     }
 }
 
 fn an_invalid_binary_is_a_sandbox_error() {
-    for profile in Profile::ALL {
+    for profile in crate::support::profiles() {
         let mut runner = open("/etc/passwd", profile).unwrap();
         let error = runner.run(&ask("finishes")).unwrap_err();
         assert!(matches!(error, SandboxError::Broken(_)), "{error}");

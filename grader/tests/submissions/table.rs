@@ -18,6 +18,9 @@ pub struct Expected {
 const RECEIVE: &str = "lamport::a_receive_is_later_than_its_send_and_than_the_local_past";
 const NO_TIE: (&str, Status) = ("lamport::timestamps_of_two_nodes_never_tie", Status::Passed);
 
+/// The sample whose tests hang only for as long as it prints.
+pub const FORGOTTEN_PRINT: &str = "forgotten-print";
+
 /// Every sample in `tests/submissions`.
 pub const SAMPLES: &[Expected] = &[
     graded(
@@ -107,13 +110,14 @@ pub const SAMPLES: &[Expected] = &[
     graded(
         "unbounded-output",
         "2.5",
-        &[(RECEIVE, Status::Flooded), NO_TIE],
+        &[(RECEIVE, Status::TimedOut), NO_TIE],
         &[
-            "printed too much",
+            "stuck in a loop",
             "\\::error::a flood from ",
             "(cut: earlier output)",
         ],
     ),
+    graded(FORGOTTEN_PRINT, "100", &[], &["PASSED  100 of 100 points"]),
     graded(
         "stack-overflow",
         "2.5",

@@ -20,7 +20,7 @@ use super::example::the_manual_shows_todays_verdict;
 use super::leftovers;
 use super::pictures::two_leaders_are_drawn;
 use super::samples::{self, assemble};
-use super::table::{Expected, SAMPLES, stopped};
+use super::table::{Expected, FORGOTTEN_PRINT, SAMPLES, stopped};
 use crate::support::{self, MACHINE, PLAIN, course, trial};
 
 const EXERCISE: &str = "vector-clock";
@@ -108,7 +108,8 @@ fn warm_up() {
 
 fn check_sample(sample: &Expected) {
     let root = assemble(sample.name);
-    if !sample.tests.iter().any(|test| test.1 == Status::TimedOut) {
+    let times_out = sample.tests.iter().any(|test| test.1 == Status::TimedOut);
+    if !times_out && sample.name != FORGOTTEN_PRINT {
         return check(root.path(), sample);
     }
     let course = course();

@@ -63,9 +63,25 @@ macro_rules! trials {
 pub static MACHINE: LazyLock<Capabilities> =
     LazyLock::new(|| sandbox::probe().expect("a sandbox starts"));
 
+fn is_root() -> bool {
+    #[cfg(target_os = "linux")]
+    return nix::unistd::getuid().is_root();
+    #[cfg(not(target_os = "linux"))]
+    false
+}
+
+/// Returns all profiles, except for the one that needs root if we are another user.
+pub fn profiles() -> impl Iterator<Item = Profile> {
+    let all = Profile::ALL.into_iter();
+    all.filter(|profile| *profile != Profile::Unprivileged || is_root())
+}
+
 /// Returns `trial` if this machine supports `profile`, and otherwise an ignored placeholder.
 pub fn needing(profile: Profile, trial: Trial) -> Trial {
-    if MACHINE.supports(profile) {
+    if profile == Profile::Unprivileged && !is_root() {
+        return lacking("root", &trial);
+    }
+    if profile == Profile::Unprivileged || MACHINE.supports(profile) {
         return trial;
     }
     let features: Vec<_> = MACHINE

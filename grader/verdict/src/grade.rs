@@ -24,6 +24,7 @@ mod overlay_control;
 mod own_code;
 mod pipeline;
 mod prepared;
+mod printing;
 mod provenance;
 mod reference_times;
 mod stopped;

@@ -76,7 +76,7 @@ pub fn restrict(path: &Path) {
 ///
 /// Fails if the file cannot be created.
 pub fn temp_file_in(folder: &Path) -> io::Result<NamedTempFile> {
-    let mut builder = Builder::new();
+    let builder = &mut Builder::new();
     #[cfg(unix)]
     builder.permissions(Permissions::from_mode(0o660));
     builder.tempfile_in(folder)
@@ -88,7 +88,7 @@ pub fn temp_file_in(folder: &Path) -> io::Result<NamedTempFile> {
 ///
 /// Fails if the folder cannot be created.
 pub fn temp_dir() -> io::Result<TempDir> {
-    let mut builder = Builder::new();
+    let builder = &mut Builder::new();
     #[cfg(unix)]
     builder.permissions(Permissions::from_mode(0o700));
     builder.tempdir()

@@ -18,6 +18,7 @@ mod suite;
 
 pub(crate) use harness::{IN_THE_BACKGROUND, PANIC_IN_DROP, with_selector};
 pub use mount::Insertion;
+pub(crate) use mount::first_item;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};
 pub use suite::{Suite, SuiteError, TestFn};
@@ -81,7 +82,8 @@ impl Staged {
     /// binary.
     #[must_use]
     pub fn remap_arguments(&self) -> Vec<String> {
-        let hidden = self.folder().join(&self.hidden_prefix);
+        let top = self.root.with_file_name("").join(mount::TOP_FROM_ROOT_FILE);
+        let hidden = top.join(&self.hidden_prefix);
         vec![
             format!(
                 "--remap-path-prefix={}={}",
@@ -115,9 +117,8 @@ const STUDENT: &str = "student";
 /// Fails if the files cannot be written.
 pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageError> {
     let folder = fresh_folder(parent)?;
-    let hidden = folder.path().join(&plan.names.folder);
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);
-    let (root_text, insertion) = mount::mounted(plan, &hidden);
+    let (root_text, insertion) = mount::mounted(plan);
 
     let mut laid = Files::new();
     for (path, text) in plan.files {

@@ -47,7 +47,7 @@ impl Confinement {
             // `off`, untrusted code would run unconfined.
             profile: match machine.strictest() {
                 Profile::Contained => Profile::Contained,
-                Profile::Full | Profile::Off => Profile::Full,
+                Profile::Full | Profile::Unprivileged | Profile::Off => Profile::Full,
             },
             limited_machine: (!machine.supports(Profile::Full)).then_some(machine),
             note: Once::new(),
@@ -103,7 +103,7 @@ impl Confinement {
                 ),
                 " Exercises without sockets can be graded here: name them in the command.",
             ),
-            Profile::Full | Profile::Off => (
+            Profile::Full | Profile::Unprivileged | Profile::Off => (
                 format!("Submissions of {names} need a sandbox, and none works here."),
                 "",
             ),

@@ -2,7 +2,9 @@
 # Prepares the image in which submissions are graded: compilers, the grader, and all libraries of the
 # exercise. Gradescope runs it once, with a network.
 set -euo pipefail
-cd "${AUTOGRADER:-/autograder}/source/course"
+base=${AUTOGRADER:-/autograder}
+chmod 700 "$base"
+cd "$base/source/course"
 . ../settings.sh
 export CARGO_HOME=${CARGO_HOME:-~/.cargo}
 export PATH=$CARGO_HOME/bin:$PATH
@@ -20,6 +22,8 @@ done
 needed=$(sed -n 's/^rust-version = "\(.*\)".*/\1/p' Cargo.toml)
 found=$(rustc --version 2>/dev/null | cut -d' ' -f2) || found=0
 if [ "$(printf '%s\n' "${needed:-1}" "$found" | sort --version-sort | head -n 1)" != "${needed:-1}" ]; then
+    # In root's home, the toolchain would have to be copied for the submission's user.
+    [ "$EUID" != 0 ] || export RUSTUP_HOME=${RUSTUP_HOME:-/opt/rustup}
     curl --proto '=https' --tlsv1.2 --silent --show-error --fail --retry 3 https://sh.rustup.rs |
         sh -s -- -y --no-modify-path --profile minimal --default-toolchain "$rust"
 fi
@@ -34,5 +38,8 @@ printf 'export CARGO_HOME=%q PATH=%q\n' "$CARGO_HOME" "$sysroot/bin:$PATH" >../t
 CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false MALLOC_CONF=thp:always,metadata_thp:always,narenas:1 \
     cargo build --quiet --locked --target-dir target --package xtask --bin xtask --features commands/authoring
 
-# Grading the reference builds the exercise's libraries, and fails unless it gets full points.
-target/debug/xtask grade "$exercise" "${options[@]}"
+# Grading the reference builds the exercise's libraries, and fails unless it gets full points. It uses the
+# profile that run_autograder tries last, since submissions may be graded on another machine than this one.
+sandbox=contained
+[ "$EUID" != 0 ] || sandbox=unprivileged
+target/debug/xtask grade "$exercise" "${options[@]}" --sandbox "$sandbox"

@@ -92,8 +92,13 @@ impl<'a> Libtest<'a> {
             .text
             .lines()
             .filter(|it| it.ends_with(" ... FAILED"));
+        // What the failed tests have printed comes next, and may push those lines out. But a
+        // second list follows, unless the process ends early.
+        let last_list = observation.stdout.text.rsplit_once("\nfailures:\n");
+        let listed = last_list.into_iter().flat_map(|(_, list)| list.lines());
         Ok(failed
             .filter_map(|line| line.split(' ').nth(1))
+            .chain(listed.map_while(|line| line.strip_prefix("    ")))
             .map(str::to_owned)
             .collect())
     }
@@ -173,7 +178,7 @@ pub(super) fn explain(
             (place_of_test, "it does not finish in time".to_owned())
         }
         (Ending::OutOfMemory, ..) => (place_of_test, "it runs out of memory".to_owned()),
-        (Ending::Flooded, ..) => (place_of_test, "it prints too much output".to_owned()),
+        (Ending::Flooded, ..) => (place_of_test, "it writes to standard input".to_owned()),
         (_, Some((place, message)), _) => (*place, (*message).to_owned()),
         (_, None, Some((_, message))) => (
             place_of_test,

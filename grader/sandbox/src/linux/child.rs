@@ -20,7 +20,7 @@ use nix::unistd::{
 };
 
 use super::super::error::{During, Trouble};
-use super::super::limits::Limits;
+use super::super::limits::{Limits, STACK_BYTES};
 use super::super::outcome::Ending;
 use super::super::supervise::{Process, open_pidfd};
 use super::caps;
@@ -45,7 +45,7 @@ pub(crate) struct Launch {
     pub(crate) limits: Limits,
     /// How many threads and processes the process's user may have.
     pub(crate) threads: u64,
-    pub(crate) landlock_rules: Landlock,
+    pub(crate) landlock_rules: Option<Landlock>,
     pub(crate) filters: Filters,
 }
 
@@ -150,7 +150,9 @@ fn confine(
     chdir(&launch.folder).during("entering the working folder")?;
     set_limits(&launch.limits, launch.threads).during("setting limits")?;
     caps::drop_all()?;
-    launch.landlock_rules.enforce()?;
+    if let Some(rules) = &launch.landlock_rules {
+        rules.enforce()?;
+    }
     launch.filters.install()
 }
 
@@ -181,7 +183,7 @@ fn execute(launch: &Launch, pointers: &ExecPointers) -> Trouble {
 }
 
 #[allow(unsafe_code)]
-fn close_others_on_exec() -> nix::Result<()> {
+fn close_others_on_exec() -> io::Result<()> {
     // SAFETY: a call without pointers; it marks descriptors and closes none now.
     let result = unsafe {
         libc::syscall(
@@ -191,7 +193,17 @@ fn close_others_on_exec() -> nix::Result<()> {
             libc::CLOSE_RANGE_CLOEXEC,
         )
     };
-    Errno::result(result).map(drop)
+    if result == 0 {
+        return Ok(());
+    }
+    // The profile `unprivileged` also serves kernels before 5.11, which lack that call.
+    for entry in std::fs::read_dir("/proc/self/fd")? {
+        if let Ok(descriptor @ 3..) = entry?.file_name().to_string_lossy().parse() {
+            // SAFETY: a call without pointers, which only marks the descriptor.
+            Errno::result(unsafe { libc::fcntl(descriptor, libc::F_SETFD, libc::FD_CLOEXEC) })?;
+        }
+    }
+    Ok(())
 }
 
 /// Applies `limits`, as far as the inherited hard limits allow.
@@ -203,12 +215,14 @@ fn set_limits(limits: &Limits, threads: u64) -> nix::Result<()> {
     };
     set_soft_and_hard(Resource::RLIMIT_CORE, 0)?;
     set_soft_and_hard(Resource::RLIMIT_FSIZE, limits.file_mib * MIB)?;
+    set_soft_and_hard(Resource::RLIMIT_STACK, STACK_BYTES)?;
     set_soft_and_hard(Resource::RLIMIT_NOFILE, limits.open_files)?;
     set_soft_and_hard(Resource::RLIMIT_MEMLOCK, 0)?;
     // The soft limit sends `SIGXCPU`, which tells us the cause. The hard limit cannot be caught.
     let seconds = hard_limit(Resource::RLIMIT_CPU).min(limits.cpu_seconds + 1);
     setrlimit(Resource::RLIMIT_CPU, seconds.saturating_sub(1), seconds)?;
     set_soft_and_hard(Resource::RLIMIT_NPROC, threads)?;
+    set_soft_and_hard(Resource::RLIMIT_DATA, limits.memory_mib * MIB)?;
     set_soft_and_hard(Resource::RLIMIT_AS, limits.memory_mib * MIB)
 }
 

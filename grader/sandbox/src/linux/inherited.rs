@@ -12,13 +12,11 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
 use super::super::ask::RunnerSpec;
 use super::super::error::SandboxError;
-use super::super::limits::Limits;
+use super::super::limits::{Limits, STACK_BYTES};
 use super::super::outcome::{Ending, Observation, Output};
 
 const KIB: u64 = 1024;
 const MIB: u64 = 1024 * KIB;
-/// The usual size of the main thread's stack, on which tests run.
-const STACK_BYTES: u64 = 8 * MIB;
 /// The fewest workers that are assumed to run side by side.
 pub(crate) const MIN_WORKERS: u64 = 4;
 

@@ -4,18 +4,22 @@ use std::path::Path;
 
 use landlock::{
     ABI, Access as _, AccessFs, AccessNet, BitFlags, CompatLevel, Compatible, PathBeneath, PathFd,
-    Ruleset, RulesetAttr, RulesetCreated, RulesetCreatedAttr, RulesetStatus, Scope,
+    Ruleset, RulesetAttr, RulesetCreated, RulesetCreatedAttr, RulesetError, RulesetStatus, Scope,
 };
+use nix::errno::Errno;
+use nix::libc;
 
-use super::super::error::Trouble;
+use super::super::error::{During, Trouble};
 use super::view::{Access, View};
 
-/// The newest set of rights that we ask for; older kernels enforce those that they know.
-const NEWEST_ABI: ABI = ABI::V6;
+/// The sets of rights that we ask for, in this order. Older kernels enforce those that they know,
+/// but some report a version and then refuse one of its features.
+const ABIS: [ABI; 6] = [ABI::V6, ABI::V5, ABI::V4, ABI::V3, ABI::V2, ABI::V1];
 
 /// What a confined process may do with files, ports and signals.
 pub(crate) struct Landlock {
     rules: RulesetCreated,
+    abi: ABI,
 }
 
 fn trouble(error: impl std::fmt::Display) -> Trouble {
@@ -26,36 +30,43 @@ impl Landlock {
     /// Creates rules for the files of `view`, whose paths are opened immediately. Without
     /// `allow_execute`, only the dynamic loader may be executed.
     pub(crate) fn new(view: &View, allow_tcp: bool, allow_execute: bool) -> Result<Self, Trouble> {
-        let mut rules = Ruleset::default()
-            .set_compatibility(CompatLevel::HardRequirement)
-            .handle_access(AccessFs::from_all(ABI::V1))
-            .map_err(trouble)?
-            .set_compatibility(CompatLevel::BestEffort)
-            .handle_access(AccessFs::from_all(NEWEST_ABI))
-            .map_err(trouble)?
-            .scope(Scope::from_all(NEWEST_ABI))
-            .map_err(trouble)?;
-        if !allow_tcp {
-            rules = rules
-                .handle_access(AccessNet::from_all(NEWEST_ABI))
-                .map_err(trouble)?;
-        }
-        let mut landlock_rules = Self {
-            rules: rules.create().map_err(trouble)?,
-        };
+        let mut landlock_rules = Self::empty(allow_tcp)?;
+        let abi = landlock_rules.abi;
         for (path, access) in &view.mounts {
             let rights = match access {
-                Access::Read if allow_execute || is_loader(path) => AccessFs::from_read(NEWEST_ABI),
-                Access::Read => {
-                    AccessFs::from_read(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute)
-                }
-                Access::Write => {
-                    AccessFs::from_all(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute)
-                }
+                Access::Read if allow_execute || is_loader(path) => AccessFs::from_read(abi),
+                Access::Read => AccessFs::from_read(abi) & !BitFlags::from(AccessFs::Execute),
+                Access::Write => AccessFs::from_all(abi) & !BitFlags::from(AccessFs::Execute),
             };
             landlock_rules = landlock_rules.allow(path, rights)?;
         }
         Ok(landlock_rules)
+    }
+
+    /// Creates rules that allow nothing, with the newest set of rights that the kernel accepts.
+    fn empty(allow_tcp: bool) -> Result<Self, Trouble> {
+        reported_version()?;
+        Self::first_accepted(|abi| create_ruleset(abi, allow_tcp))
+    }
+
+    fn first_accepted(
+        create: impl Fn(ABI) -> Result<RulesetCreated, RulesetError>,
+    ) -> Result<Self, Trouble> {
+        let mut refusal = String::new();
+        for abi in ABIS {
+            match create(abi) {
+                Ok(rules) => return Ok(Self { rules, abi }),
+                Err(error) => {
+                    refusal = error.to_string();
+                    // A passing shortage must not weaken the rules.
+                    let errno = *landlock::Errno::from(error);
+                    if [libc::ENOMEM, libc::EMFILE, libc::ENFILE].contains(&errno) {
+                        break;
+                    }
+                }
+            }
+        }
+        Err(trouble(refusal))
     }
 
     /// Allows `rights` on `path` and below, if it exists.
@@ -70,7 +81,7 @@ impl Landlock {
         let rights = if metadata.is_dir() {
             rights
         } else {
-            rights & AccessFs::from_file(NEWEST_ABI)
+            rights & AccessFs::from_file(self.abi)
         };
         let folder = PathFd::new(path).map_err(trouble)?;
         self.rules = self
@@ -99,7 +110,7 @@ impl Landlock {
 
     /// Allows the temporary folder.
     pub(crate) fn allow_scratch(self) -> Result<Self, Trouble> {
-        let rights = AccessFs::from_all(NEWEST_ABI) & !BitFlags::from(AccessFs::Execute);
+        let rights = AccessFs::from_all(self.abi) & !BitFlags::from(AccessFs::Execute);
         self.allow(Path::new("/tmp"), rights)
     }
 
@@ -119,20 +130,58 @@ impl Landlock {
     }
 }
 
+fn create_ruleset(abi: ABI, allow_tcp: bool) -> Result<RulesetCreated, RulesetError> {
+    let mut rules = Ruleset::default()
+        .set_compatibility(CompatLevel::HardRequirement)
+        .handle_access(AccessFs::from_all(ABI::V1))?
+        .set_compatibility(CompatLevel::BestEffort)
+        .handle_access(AccessFs::from_all(abi))?;
+    // An empty set of rights is an error.
+    if abi >= ABI::V6 {
+        rules = rules.scope(Scope::from_all(abi))?;
+    }
+    if abi >= ABI::V4 && !allow_tcp {
+        rules = rules.handle_access(AccessNet::from_all(abi))?;
+    }
+    rules.create()
+}
+
 fn is_loader(path: &Path) -> bool {
     path.file_name()
         .and_then(|name| name.to_str())
         .is_some_and(|name| name.starts_with("ld"))
 }
 
-/// Returns the kernel's Landlock version, or 0 if it has none.
-pub(crate) fn abi() -> i32 {
-    use nix::libc;
+/// Returns the version of Landlock that the sandbox uses on this kernel.
+pub(crate) fn version() -> Result<i32, Trouble> {
+    Ok(reported_version()?.min(Landlock::empty(false)?.abi as i32))
+}
+
+fn reported_version() -> Result<i32, Trouble> {
     const VERSION: libc::c_uint = 1;
     let nothing: *const libc::c_void = std::ptr::null();
     // SAFETY: with this flag the call takes a null pointer and returns a number.
     #[allow(unsafe_code)]
     let version =
         unsafe { libc::syscall(libc::SYS_landlock_create_ruleset, nothing, 0_usize, VERSION) };
-    i32::try_from(version).unwrap_or(0).max(0)
+    let version = Errno::result(version).during(Trouble::LANDLOCK_STEP)?;
+    Ok(i32::try_from(version).unwrap_or(i32::MAX))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_version_is_used_if_the_kernel_refuses_all_newer_ones() {
+        for newest in ABIS {
+            let rules = Landlock::first_accepted(|abi| match abi <= newest {
+                true => create_ruleset(abi, false),
+                // Rules that handle nothing are refused.
+                false => Ruleset::default().create(),
+            });
+            let version = rules.and_then(Landlock::allow_scratch).map(|it| it.abi);
+            assert_eq!(version.ok(), reported_version().ok().map(|_| newest));
+        }
+    }
 }

@@ -4,7 +4,7 @@ use std::fs;
 
 use nix::sched::{CloneFlags, unshare};
 use nix::sys::prctl;
-use nix::unistd::{Gid, Uid, getgid, getpid, getuid, setgroups, setresgid, setresuid};
+use nix::unistd::{Gid, Uid, getgid, gettid, getuid, setgroups, setresgid, setresuid};
 
 use super::super::error::{During, Trouble};
 
@@ -13,6 +13,20 @@ const NOBODY: u32 = 65534;
 
 /// The first user ID for workers, far above those that a system assigns.
 const UID_BASE: u32 = 0x7000_0000;
+
+/// Returns the users that a confined process could run as: one that belongs to the calling thread,
+/// and the one that is shared if a container does not map the first.
+pub(crate) fn spare_users() -> [u32; 2] {
+    [UID_BASE + gettid().as_raw().unsigned_abs(), NOBODY]
+}
+
+/// Switches to the user and the group `id`, for good.
+pub(crate) fn become_user(id: u32) -> nix::Result<()> {
+    let (uid, gid) = (Uid::from_raw(id), Gid::from_raw(id));
+    setgroups(&[])?;
+    setresgid(gid, gid, gid)?;
+    setresuid(uid, uid, uid)
+}
 
 /// Switches from root to a user that owns nothing, and returns whether this process now has a user
 /// to itself. It does nothing unless the process runs as root.
@@ -24,22 +38,19 @@ pub(crate) fn drop_superuser() -> Result<bool, Trouble> {
     if !getuid().is_root() {
         return Ok(false);
     }
-    let own = UID_BASE + u32::try_from(getpid().as_raw()).unwrap_or(0);
-    for id in [own, NOBODY] {
-        if setgroups(&[]).is_err() {
-            return Ok(false);
-        }
-        let gid = Gid::from_raw(id);
-        if setresgid(gid, gid, gid).is_err() {
-            continue;
-        }
-        let uid = Uid::from_raw(id);
-        setresuid(uid, uid, uid).during("giving up the superuser")?;
-        // Changing the user made root the owner of our entries in /proc.
-        prctl::set_dumpable(true).during("owning the worker's /proc entries again")?;
-        return Ok(id == own);
+    let group = getgid();
+    let [own, shared] = spare_users();
+    let has_own_user = become_user(own).is_ok();
+    if !has_own_user
+        && let Err(error) = become_user(shared)
+        && getgid() != group
+    {
+        // The system has the ID, since it let us take the group, but keeps us from using it.
+        return Err(error).during(Trouble::USER_STEP);
     }
-    Ok(false)
+    // Changing the user made root the owner of our entries in /proc.
+    prctl::set_dumpable(true).during("owning the worker's /proc entries again")?;
+    Ok(has_own_user)
 }
 
 /// Moves the calling process into new namespaces; its next child is the first process of the new

@@ -12,6 +12,7 @@ use super::attend::{c_environment, c_strings, watch};
 use super::child::{self, Image, Launch};
 use super::enclosure::{Shutdown, become_reaper, enclose, or_refuse, send_reply};
 use super::landlock_rules::Landlock;
+use super::namespace::become_user;
 use super::root::RootMounts;
 use super::seccomp::Filters;
 use super::view::{Access, View};
@@ -35,9 +36,12 @@ pub(crate) fn serve(
         };
         proc = enclose(grader, &view, mounts, false)?;
     } else {
+        if let Some(user) = command.user {
+            or_refuse(grader, become_user(user).during(Trouble::USER_STEP))?;
+        }
         or_refuse(grader, become_reaper())?;
     }
-    let launch = or_refuse(grader, prepare_launch(command, &view, full, proc))?;
+    let launch = or_refuse(grader, prepare_launch(command, &view, profile, proc))?;
     let result = File::open("/dev/null")
         .during("opening /dev/null")
         .and_then(|stdin| {
@@ -65,19 +69,29 @@ fn build_view(command: &Command) -> Result<View, Trouble> {
     Ok(view)
 }
 
-fn prepare_launch(
-    command: &Command,
-    view: &View,
-    full: bool,
-    proc: bool,
-) -> Result<Launch, Trouble> {
+fn landlock_for_command(view: &View, proc: bool, scratch: bool) -> Result<Landlock, Trouble> {
     let mut landlock_rules = Landlock::new(view, false, true)?.allow_basics()?;
     if proc {
         landlock_rules = landlock_rules.allow_proc()?;
     }
-    if full && command.limits.scratch_mib > 0 {
+    if scratch {
         landlock_rules = landlock_rules.allow_scratch()?;
     }
+    Ok(landlock_rules)
+}
+
+fn prepare_launch(
+    command: &Command,
+    view: &View,
+    profile: Profile,
+    proc: bool,
+) -> Result<Launch, Trouble> {
+    let full = profile == Profile::Full;
+    let scratch = full && command.limits.scratch_mib > 0;
+    let landlock_rules = match profile {
+        Profile::Unprivileged => None,
+        _ => Some(landlock_for_command(view, proc, scratch)?),
+    };
     let mut variables = command.environment.clone();
     let has_temp_folder = full || variables.iter().any(|(name, _)| name == "TMPDIR");
     if !has_temp_folder && let Some(folder) = &command.writable {
@@ -98,6 +112,6 @@ fn prepare_launch(
         limits: command.limits,
         threads: child::thread_limit(&command.limits, full),
         landlock_rules,
-        filters: Filters::for_commands()?,
+        filters: Filters::of(profile, Filters::for_commands)?,
     })
 }

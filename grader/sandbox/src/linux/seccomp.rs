@@ -13,6 +13,7 @@ use seccompiler::{
 };
 
 use super::super::error::Trouble;
+use super::super::profile::Profile;
 
 /// An address below any that a process can map for itself. A test's filter allows `execve` only
 /// with a path at this address, and the first `execve` removes the mapping.
@@ -36,6 +37,19 @@ fn trouble(error: impl std::fmt::Display) -> Trouble {
 }
 
 impl Filters {
+    /// Returns the filters from `build`, or none if `profile` can do without them and has to.
+    pub(crate) fn of(
+        profile: Profile,
+        build: impl FnOnce() -> Result<Self, Trouble>,
+    ) -> Result<Self, Trouble> {
+        if profile == Profile::Unprivileged && !available() {
+            return Ok(Self {
+                programs: Vec::new(),
+            });
+        }
+        build()
+    }
+
     /// The filters for a test's process.
     pub(crate) fn for_tests(loopback: bool) -> Result<Self, Trouble> {
         let mut allowed = allowed_to_tests(loopback).map_err(trouble)?;

@@ -6,6 +6,7 @@ use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
 
 use nix::libc;
+use nix::unistd::getuid;
 
 use super::super::ask::{Ask, RunnerSpec};
 use super::super::error::{During, Trouble};
@@ -85,7 +86,12 @@ fn set_up_worker(
         File::open("/dev/urandom").during("opening /dev/urandom"),
     )?;
     let view = or_refuse(grader, View::of_libraries().during("looking for libraries"))?;
+    let graders_user = getuid();
     let own_user = or_refuse(grader, namespace::drop_superuser())?;
+    if spec.profile == Profile::Unprivileged && getuid() == graders_user {
+        let trouble = Trouble::new(Trouble::USER_STEP, "the system does not allow it");
+        return or_refuse(grader, Err(trouble));
+    }
     if full {
         let mounts = RootMounts {
             scratch_mib: spec.limits.scratch_mib,
@@ -116,7 +122,10 @@ fn prepare_launch(
     seccomp::map_pinned_path()?;
     let full = spec.profile == Profile::Full;
     let scratch = full && spec.limits.scratch_mib > 0;
-    let landlock_rules = landlock_for_tests(view, spec.loopback, scratch)?;
+    let landlock_rules = match spec.profile {
+        Profile::Unprivileged => None,
+        _ => Some(landlock_for_tests(view, spec.loopback, scratch)?),
+    };
     Ok(Launch {
         image: Image::Sealed(image),
         arguments: Vec::new(),
@@ -125,7 +134,7 @@ fn prepare_launch(
         limits: spec.limits,
         threads: child::thread_limit(&spec.limits, full || own_user),
         landlock_rules,
-        filters: Filters::for_tests(spec.loopback)?,
+        filters: Filters::of(spec.profile, || Filters::for_tests(spec.loopback))?,
     })
 }
 
@@ -145,7 +154,7 @@ impl TestWorker {
         if self.worker_is_init && scratch_mib > 0 && may_have_entries(Path::new("/tmp")) {
             root::renew_scratch(scratch_mib)?;
             // Landlock's rules refer to files and not to paths, so the new folder needs new rules.
-            self.launch.landlock_rules = landlock_for_tests(&self.view, self.loopback, true)?;
+            self.launch.landlock_rules = Some(landlock_for_tests(&self.view, self.loopback, true)?);
         }
         Ok(proof::observation(watched, &nonce))
     }

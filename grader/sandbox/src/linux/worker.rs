@@ -45,7 +45,7 @@ fn probe(grader: &mut UnixStream) -> Result<(), Shutdown> {
     let sealed = child::seal(Cursor::new("any bytes")).during(Trouble::SEALING_STEP);
     let _ = namespace::drop_superuser();
     let host = Reply::Host {
-        landlock_abi: landlock_rules::abi(),
+        landlock: landlock_rules::version(),
         seccomp: seccomp::available(),
         sealing_error: sealed.err(),
         containment_error: closed::prove().err(),

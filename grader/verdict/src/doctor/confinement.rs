@@ -16,8 +16,9 @@ pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
         }
     };
     let strictest = capabilities.strictest();
-    if strictest == Profile::Full {
-        let said = format!("all profiles work (Landlock {})", capabilities.landlock_abi);
+    if capabilities.missing.is_empty() {
+        let version = capabilities.landlock_abi;
+        let said = format!("`full` and `contained` can be set up (Landlock {version})");
         return Finding::good("sandbox", said);
     }
     let mut lacks = Vec::new();
@@ -29,6 +30,10 @@ pub(super) fn judge(probed: Result<Capabilities, SandboxError>) -> Finding {
     remedies.dedup();
     let lacks = format!("this machine lacks {}", lacks.join(" and "));
     let (state, said) = match strictest {
+        Profile::Full => (
+            State::Weak,
+            format!("the profile `full` can be set up, but `contained` cannot: {lacks}"),
+        ),
         Profile::Contained => (
             State::Weak,
             format!(

@@ -87,7 +87,11 @@ fn able(profiles: &[Profile]) -> Capabilities {
 #[test]
 fn the_sandbox_is_as_good_as_its_strictest_profile() {
     let judge = |profiles: &[Profile]| confinement::judge(Ok(able(profiles)));
-    check(&judge(&Profile::ALL), State::Good, "all profiles work");
+    check(&judge(&Profile::ALL), State::Good, "can be set up");
+    let mut unproven = able(&[Profile::Contained]);
+    unproven.profiles = vec![Profile::Full, Profile::Off];
+    let unproven = confinement::judge(Ok(unproven));
+    check(&unproven, State::Weak, "`contained` cannot");
     let contained = judge(&[Profile::Contained, Profile::Off]);
     check(&contained, State::Weak, "creating namespaces: refused");
     assert_eq!(contained.remedy, "allow them");

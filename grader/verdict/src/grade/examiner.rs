@@ -23,7 +23,7 @@ use crate::submission::{Submission, SubmissionError, Unusable};
 
 /// The version of the grading logic, which is part of every fingerprint. Increase it with any
 /// change that can alter a test's result, so that stored results are graded again.
-const GRADING_VERSION: u32 = 5;
+const GRADING_VERSION: u32 = 6;
 
 /// Hashes a submission's sources and nothing else, so that identical submissions have the same
 /// digest.

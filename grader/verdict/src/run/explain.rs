@@ -69,9 +69,6 @@ pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observat
              larger than it needs to be"
                 .to_owned()
         }
-        (Status::Flooded, _) => {
-            "the test was stopped because your code printed too much".to_owned()
-        }
         (Status::LeftEarly, Ending::Exited(status)) => format!(
             "the process exited (status {status}) before the test reached its end; a library must \
              return to its caller, not end the process"
@@ -397,7 +394,6 @@ pub(super) mod tests {
             (Ending::Exited(0), Status::LeftEarly, "return to its caller"),
             (Ending::CpuExhausted, Status::TimedOut, "0.7 s"),
             (Ending::OutOfMemory, Status::OutOfMemory, "without bound"),
-            (Ending::Flooded, Status::Flooded, "printed too much"),
             (Ending::Signalled(11), Status::Crashed, "stack overflowed"),
             (Ending::Signalled(6), Status::Crashed, "abort"),
         ] {

@@ -16,7 +16,7 @@ use super::status::Status;
 pub enum FailureKind {
     /// The submission panicked.
     Panic,
-    /// A call did not return. The test ran out of time, stack or memory, or printed too much.
+    /// A call did not return. The test ran out of time, stack or memory.
     Hang,
     /// Every call returned, but the system stopped making progress.
     Stall,
@@ -39,6 +39,16 @@ impl TestResult {
             Kind::WrongValue | Kind::BrokenGuarantee => FailureKind::Assertion,
             Kind::Setup => FailureKind::Setup,
             _ => FailureKind::Other,
+        })
+    }
+
+    /// Whether the test failed in a simulation or a comparison with the reference. Those use the
+    /// clock only to detect a hang.
+    pub(crate) fn is_deterministic_failure(&self) -> bool {
+        self.failure().is_some_and(|failure| {
+            failure.kind == Kind::BrokenGuarantee
+                || self.picture.is_some()
+                || !failure.calls.is_empty()
         })
     }
 

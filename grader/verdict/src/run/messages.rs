@@ -96,7 +96,7 @@ impl Failure {
             Status::Failed => record.kind,
             Status::Swallowed => Kind::WrongValue,
             Status::TimedOut => timeout_kind,
-            Status::OutOfMemory | Status::Flooded => Kind::Hang,
+            Status::OutOfMemory => Kind::Hang,
             Status::Crashed if explain::has_overflowed(observation) => Kind::Hang,
             _ => Kind::Other,
         };

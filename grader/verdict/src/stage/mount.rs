@@ -1,11 +1,13 @@
 //! Inserts the declaration of the hidden side into the student's root file.
 
-use std::path::Path;
-
 use rules::source::ROOT_FILE;
 use syn::spanned::Spanned;
 
 use super::plan::Plan;
+
+/// Leads from the root file's folder to the staged folder. The path is relative, because the
+/// compiler may be given a copy of that folder.
+pub(super) const TOP_FROM_ROOT_FILE: &str = "../..";
 
 /// The position of the code that was inserted into the root file. The code is all on one line.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,10 +36,10 @@ impl Insertion {
 }
 
 /// Returns the root file with the hidden side declared just before its first item.
-pub(super) fn mounted(plan: &Plan<'_>, hidden: &Path) -> (String, Insertion) {
+pub(super) fn mounted(plan: &Plan<'_>) -> (String, Insertion) {
     let text = plan.files.get(ROOT_FILE).map_or("", String::as_str);
     let position = first_item(text);
-    let inserted = declaration(plan, hidden);
+    let inserted = declaration(plan);
     let before = &text[..position];
     let line = before.matches('\n').count() + 1;
     let start_of_line = before.rsplit('\n').next().unwrap_or_default();
@@ -52,7 +54,7 @@ pub(super) fn mounted(plan: &Plan<'_>, hidden: &Path) -> (String, Insertion) {
 }
 
 /// Returns the byte offset of the first item, which comes after any inner attributes.
-fn first_item(text: &str) -> usize {
+pub(crate) fn first_item(text: &str) -> usize {
     let file = syn::parse_str::<syn::File>(text).expect("a staged file was parsed before");
     match file.items.first() {
         Some(item) => item.span().byte_range().start,
@@ -60,9 +62,9 @@ fn first_item(text: &str) -> usize {
     }
 }
 
-fn declaration(plan: &Plan<'_>, hidden: &Path) -> String {
+fn declaration(plan: &Plan<'_>) -> String {
     let names = plan.names;
-    let path = hidden.join("mod.rs");
+    let path = format!("{TOP_FROM_ROOT_FILE}/{}/mod.rs", names.folder);
     let own_name = plan.own_name.map_or(String::new(), |name| {
         format!("extern crate self as {name}; ")
     });

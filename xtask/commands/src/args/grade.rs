@@ -48,8 +48,8 @@ pub struct GradeArgs {
     /// or .txt
     #[arg(long, value_name = "FILE")]
     pub output: Option<PathBuf>,
-    /// The sandbox profile: full, contained or off [default: full, or contained where the machine
-    /// refuses namespaces; for the references, the strictest profile that works]
+    /// The sandbox profile: full, contained, unprivileged or off [default: full, or contained where
+    /// the machine refuses namespaces; for the references, the strictest profile that works]
     #[arg(long, value_name = "PROFILE")]
     pub sandbox: Option<sandbox::Profile>,
     /// How many tests run in parallel [default: one per processor]

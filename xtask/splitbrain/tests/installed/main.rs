@@ -12,6 +12,8 @@ mod marks;
 #[cfg(target_os = "linux")]
 mod overlays;
 #[cfg(target_os = "linux")]
+mod privacy;
+#[cfg(target_os = "linux")]
 mod refusals;
 #[cfg(unix)]
 mod repositories;

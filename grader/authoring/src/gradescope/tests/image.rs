@@ -1,14 +1,16 @@
 //! What Gradescope does with the zip, as far as a machine without a network can: `setup.sh` once,
 //! then `run_autograder` for each submission. Everything is written below one temporary folder.
 
-use std::collections::BTreeMap;
-use std::fs::{self, File};
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File, Permissions};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use serde_json::Value;
 use test_support::files::{Folder, copy};
+use test_support::kernel;
 use verdict::course::Course;
 use verdict::report::gradescope::Visibility;
 
@@ -36,6 +38,48 @@ fn a_receive_is_counted() {
     sender.tick(&a);
     receiver.merge(&sender, &b);
     assert_eq!((receiver.get(&a), receiver.get(&b)), (1, 1));
+}
+"#;
+
+/// Stands in for the linker, and so runs as the compiler's user. It records what that user can do.
+const LINKER_THAT_REPORTS: &str = r#"
+# The grader asks, as root, what is behind this script.
+[ $# -gt 1 ] || exit 1
+{
+    echo compiler runs
+    for path in PATHS; do
+        [ -r "$path" ] && echo "compiler reads $path"
+        [ -w "$path" ] && echo "compiler writes $path"
+    done
+} >REPORTS/compiler-$$
+echo "$PWD" >REPORTS/copy-$$
+exec /usr/bin/cc "$@""#;
+
+/// A hidden test, which shares its process with the submission, but is not bound by the policy.
+const TEST_THAT_REPORTS: &str = r#"
+#[test]
+fn reports() {
+    let mut report = "test runs\n".to_owned();
+    for path in "PATHS".split(' ') {
+        if std::fs::File::open(path).is_ok() {
+            report += &format!("test reads {path}\n");
+        }
+        let writes = |path: &str| std::fs::File::options().append(true).create(true).open(path).is_ok();
+        if writes(path) || writes(&format!("{path}/new")) {
+            report += &format!("test writes {path}\n");
+        }
+    }
+    for file in std::fs::read_dir("REPORTS").unwrap().flatten() {
+        if file.file_name().to_string_lossy().starts_with("copy-") {
+            // The copy lies in a folder of its own, directly in /tmp.
+            let copy = std::fs::read_to_string(file.path()).unwrap();
+            let top: std::path::PathBuf = std::path::Path::new(&copy).iter().take(3).collect();
+            if top.exists() {
+                report += "test finds the compiler's copy\n";
+            }
+        }
+    }
+    std::fs::write(format!("REPORTS/test-{}", std::process::id()), report).unwrap();
 }
 "#;
 
@@ -92,6 +136,12 @@ impl Image {
         if kept.exists() {
             fs::rename(&kept, &target).unwrap();
         }
+        run(self.setup(), &format!("setup.sh of {exercise}"));
+        // The layers of an image keep only whole seconds.
+        set_times(&target, |time| time.as_secs());
+    }
+
+    fn setup(&self) -> Command {
         let mut setup = self.command(&["bash"], "source/setup.sh");
         let path = std::env::var("PATH").unwrap();
         let toolchain = Path::new(env!("CARGO")).parent().unwrap().display();
@@ -99,9 +149,7 @@ impl Image {
             .env("HOME", self.folder.join("home"))
             .env("PATH", format!("{toolchain}:{path}"))
             .env("CARGO_NET_OFFLINE", "true");
-        run(setup, &format!("setup.sh of {exercise}"));
-        // The layers of an image keep only whole seconds.
-        set_times(&target, |time| time.as_secs());
+        setup
     }
 
     /// Submits the reference of `exercise`, and returns the submission's folder.
@@ -182,8 +230,8 @@ fn assert_loses_points(results: &Value) {
 }
 
 #[test]
-#[ignore = "needs g++, make, unshare, the crates that a build of the workspace downloads, and \
-            some minutes"]
+#[ignore = "needs root, g++, make, unshare, the crates that a build of the workspace downloads, \
+            and some minutes"]
 fn the_unpacked_zip_is_set_up_once_and_then_grades_without_building() {
     let course = real_course();
     let image = Image::new();
@@ -191,6 +239,7 @@ fn the_unpacked_zip_is_set_up_once_and_then_grades_without_building() {
     with_all_settings(&course, &image);
     with_defaults(&course, &image);
     with_loopback(&course, &image);
+    without_a_sandbox(&course, &image);
 }
 
 fn with_all_settings(course: &Course, image: &Image) {
@@ -240,7 +289,7 @@ fn with_loopback(course: &Course, image: &Image) {
     let (results, log) = image.grade("service-registry-right", WITHOUT_NAMESPACES);
     assert_eq!(results["score"], 100.0);
     assert!(
-        log.contains("--sandbox contained") && !log.contains("--sandbox off"),
+        log.contains("--sandbox contained") && !log.contains("--sandbox unprivileged"),
         "{log}"
     );
 
@@ -253,4 +302,83 @@ fn with_loopback(course: &Course, image: &Image) {
     let (results, log) = image.grade("service-registry-wrong", &[]);
     assert_loses_points(&results);
     assert!(!log.contains("--sandbox"), "{log}");
+}
+
+/// Grades as root where Landlock and namespaces are refused, and records what the compiler and the
+/// tests can reach.
+fn without_a_sandbox(course: &Course, image: &Image) {
+    let reports = tempfile::tempdir_in("/tmp").unwrap();
+    fs::set_permissions(&reports, Permissions::from_mode(0o1777)).unwrap();
+    let shared = reports.path().to_str().unwrap();
+    let private = [
+        "",
+        "source/course/crates/vector-clock/src/lib.rs",
+        "source/course/crates/vector-clock/hidden/mod.rs",
+        "source/course/target/grader/deps",
+        "source/overlay/vector-clock/ours.rs",
+        "submission",
+        "results",
+        "results/results.json",
+    ];
+    let private = private.map(|path| image.folder.join(path).display().to_string());
+    let paths = format!("{shared} {}", private.join(" "));
+    let fill = |text: &str| text.replace("PATHS", &paths).replace("REPORTS", shared);
+
+    let overlay = Folder::empty();
+    overlay.write("vector-clock/ours.rs", &fill(TEST_THAT_REPORTS));
+    let spec = r#"{"criteria": {"ticks": 11, "ours": {"points": 1, "category": "Core",
+        "given": "A user.", "expect": "A report.", "hints": ["None."],
+        "passage": "1.3 Ticks and counts", "concepts": ["5.4.4.k"], "tests": ["ours::reports"]}}}"#;
+    overlay.write("vector-clock.json", spec);
+    let course = course.clone().with_overlay(overlay.path()).unwrap();
+    let refused = kernel::LANDLOCK_AND_NAMESPACES;
+    kernel::without(refused, || {
+        image.set_up(&course, "vector-clock", &Settings::default())
+    });
+
+    let linker = image.folder.join("home/.cargo/bin/cc");
+    write_program(&linker, &fill(LINKER_THAT_REPORTS));
+    // Gradescope's own folder is open to everyone.
+    fs::set_permissions(image.folder.path(), Permissions::from_mode(0o755)).unwrap();
+    image.submit(&course, "vector-clock");
+    let (results, log) = kernel::without(refused, || image.grade("unprivileged-right", &[]));
+    assert_eq!(results["score"], 100.0);
+    assert!(log.contains("--sandbox unprivileged"), "{log}");
+
+    let mut seen = BTreeSet::new();
+    for (path, _) in files_in(reports.path()) {
+        let text = fs::read_to_string(&path).unwrap();
+        assert_ne!(path.metadata().unwrap().uid(), 0, "root wrote {text}");
+        let lines = text.lines().filter(|line| !line.starts_with('/'));
+        seen.extend(lines.map(|line| line.replace(shared, "the public folder")));
+    }
+    let expected = [
+        "compiler reads the public folder",
+        "compiler runs",
+        "compiler writes the public folder",
+        "test reads the public folder",
+        "test runs",
+        "test writes the public folder",
+    ];
+    assert_eq!(seen.into_iter().collect::<Vec<_>>(), expected);
+
+    fs::remove_file(linker).unwrap();
+    image.folder.change(
+        "submission/vector-clock/src/clock.rs",
+        "self.compare(other) == CausalOrder::Before",
+        "matches!(self.compare(other), CausalOrder::Before | CausalOrder::Equal)",
+    );
+    assert_loses_points(&kernel::without(refused, || image.grade("unprivileged-wrong", &[])).0);
+
+    // If root cannot be given up either, nothing is graded, and the setup fails.
+    let refused = [refused, &[kernel::SET_USER]].concat();
+    let (results, _) = kernel::without(&refused, || image.grade("only-root", &[]));
+    assert!(
+        results["output"]
+            .as_str()
+            .unwrap()
+            .starts_with("NOT GRADED")
+    );
+    let setup = kernel::without(&refused, || image.setup().output().unwrap());
+    assert_eq!(setup.status.code(), Some(3), "{setup:?}");
 }

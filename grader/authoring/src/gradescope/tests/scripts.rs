@@ -75,7 +75,7 @@ fn the_results_of_the_grader_are_passed_on() {
 fn only_as_much_confinement_is_given_up_as_the_machine_lacks() {
     let machine = |contained: &str| {
         results(&format!(
-            "case \"$*\" in *'--sandbox off') score 1;; {contained} *) exit 3;; esac"
+            "case \"$*\" in *'--sandbox unprivileged') score 1;; {contained} *) exit 3;; esac"
         ))
     };
     assert_eq!(machine("*contained) score 2;;")["score"], 2);
@@ -101,7 +101,7 @@ fn a_refusal_gives_a_final_zero_only_if_the_submission_is_its_cause() {
     let complain = r#"printf 'error: no "lib.rs"\tin C:\\work\n\033[1mtry again\n' >&2"#;
     let expected = "error: no \"lib.rs\" in C:\\work\n[1mtry again\n";
     let ambiguous = results(&format!(
-        "case \"$*\" in */empty\\ *) score 0 1;; esac; {complain}; exit 2"
+        "case \"$*\" in */empty*) score 0 1;; esac; {complain}; exit 2"
     ));
     assert_eq!(ambiguous["score"], 0);
     assert!(
@@ -136,7 +136,7 @@ fn setup_installs_what_the_image_lacks() {
         write_program(&base.join("source/course/target/debug/xtask"), log);
         // The script finds no other program than these.
         let script = format!(
-            "ln -s $(command -v sed cut sort head) \"$AUTOGRADER/bin\"; PATH=$AUTOGRADER/bin\n\
+            "ln -s $(command -v chmod sed cut sort head) \"$AUTOGRADER/bin\"; PATH=$AUTOGRADER/bin\n\
              {SETUP}"
         );
         let output = Command::new("bash")
