@@ -27,6 +27,8 @@ These commands run the protocol as real processes:
                           There is no authentication or encryption.
   --data FOLDER           Where the nodes keep their files [default: .data in the package]
   --sync-delay TIME       Slow down each sync, as in `--sync-delay 5s`
+  --accept-loss           Boot a node whose file is lost, without its records. That can
+                          lose anything that the node has acknowledged.
 
 Exit codes: 0 success; 1 no response, or a failed test; 2 the arguments are wrong;
 3 a node cannot run, or the test cannot decide.";
@@ -46,6 +48,8 @@ pub struct Options {
     pub addresses: Vec<SocketAddr>,
     pub data: PathBuf,
     pub sync_delay: Option<Duration>,
+    /// Whether a node with a new file replaces its earlier one.
+    pub accepts_loss: bool,
     pub to: NodeId,
     pub request_id: Option<RequestId>,
     /// Whether `cluster` or `crash-test` has started this node, and holds its standard input open.
@@ -73,6 +77,7 @@ impl Options {
             addresses: loopback(7101, nodes)?,
             data: PathBuf::from(package).join(".data"),
             sync_delay: None,
+            accepts_loss: false,
             to: 1,
             request_id: None,
             is_supervised: false,
@@ -87,6 +92,7 @@ impl Options {
                 (Long("id"), "request") => {
                     options.request_id = Some(parser.value()?.parse()?);
                 }
+                (Long("accept-loss"), "node" | "cluster") => options.accepts_loss = true,
                 (Long("supervised"), "node") => options.is_supervised = true,
                 (Long("port" | "addresses" | "data"), "crash-test") => {
                     bail!("`crash-test` chooses its own ports and folder");
