@@ -1,8 +1,10 @@
 //! A leader that accepts orders, or a follower that replicates them.
 
+mod ancestry;
 mod order;
 mod position;
 mod rescue;
+mod snapshot;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -11,6 +13,7 @@ use std::sync::Arc;
 use change_feed::{PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager, ReplicationTiming};
 use clap::Parser;
 use node_kit::real::HttpPeers;
+use tokio::sync::Notify;
 
 pub use self::order::Order;
 use self::rescue::RescuingPeers;
@@ -29,9 +32,13 @@ const FOLLOWER_RECOVERY: &str = "\
 If the leader has lost its data too, first follow \"Recover a damaged node\" in crates/nodes/README.md.
 Then start this follower with an empty folder, and it will copy everything from the leader.";
 
+const EMPTIED: &str = "\
+is empty, but a follower of this address already has data, so this leader has stopped
+Check --data-dir, and the directory from which you have started the node. For a new cluster, stop
+the old followers first. The following steps are for a leader whose data is really lost.";
+
 const LEADER_RECOVERY: &str = "\
-Do not start a leader on an empty folder or a backup, since its followers would lose data too.
-Promote a follower instead, which loses only the writes that it had not yet fetched:
+Promote a follower, which loses only the writes that it had not yet fetched:
   1. Start any stopped follower as before, and read every follower's position at /health.
      It has the form FEED-NUMBER. If the feeds differ, the one with the highest joined_ms counts.
   2. Restart the follower with the highest position in that feed, without --leader.
@@ -126,15 +133,23 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     let peers = RescuingPeers {
         peers: HttpPeers::new(),
         config: config.clone(),
-        folder: data_dir,
+        folder: data_dir.clone(),
         store: store.clone(),
         disk,
+        last_warning: Arc::default(),
     };
     let manager = ReplicationManager::new(Arc::new(db), config);
     let manager = Arc::new(manager.with_peers(Arc::new(peers)));
+    // A promotion starts a new feed, so the old one has to be recorded before that.
+    if let Some(position) = manager.get_state().await.last_change_id {
+        ancestry::record(&*store, [position::feed(&position)])
+            .map_err(|error| format!("{}: {error}", data_dir.display()))?;
+    }
+    let emptied = Arc::new(Notify::new());
     let router = match identity {
         Identity::FeedFollower => position::router(manager.clone(), store),
-        _ => manager.router(),
+        _ => ancestry::leader_router(manager.router(), &*store, emptied.clone())
+            .map_err(|error| format!("{}: {error}", data_dir.display()))?,
     };
 
     if let Some(port) = metrics_port {
@@ -143,11 +158,14 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
     let router = identity.publish(router);
-    program::serve(listener, router, move || async move {
+    let server = program::serve(listener, router, move || async move {
         match manager.start().await {
             Ok(()) => std::future::pending().await,
             Err(error) => eprintln!("error: {error}"),
         }
-    })
-    .await
+    });
+    tokio::select! {
+        result = server => result,
+        () = emptied.notified() => Err(format!("{} {EMPTIED}\n{LEADER_RECOVERY}", data_dir.display())),
+    }
 }

@@ -16,7 +16,7 @@ use order_store::{Member, OrderConfig, ResilientOrderSystem};
 use self::seal::SealedDisk;
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
-use crate::membership::Membership;
+use crate::membership::{Membership, Recovery, Server};
 use crate::space::WatchedDisk;
 use crate::storage::KEEP_FOLDER;
 use crate::{addresses, program, storage};
@@ -31,16 +31,10 @@ There is a guide in crates/nodes/README.md."#;
 /// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
 const RECOVERY: &str = "\
 If no other node is intact, copy this folder to a safe place, delete orders.owner and orders.seal,
-and start this node first. Unless the log is unreadable, it keeps the orders that are left in it.
-Otherwise, start this node with an empty folder while all intact nodes run, and they will send it
-its orders. Do not restore a backup, because the node could then give out an order's id again.
-If several nodes are damaged, start each only once the previous one has joined the cluster. What
-only they had is lost, and the ids of lost orders may be given out again.";
-
-/// Empty nodes that meet each other before they meet an intact one found a new cluster.
-const REBUILD_PEERS: &str = "\
-Start every intact node. Then start those peers with empty folders, each only once the previous
-one has printed that it has joined the cluster.";
+and start this node again. Unless the log is unreadable, it keeps the orders that are left in it.
+Otherwise, start this node with --rejoin and an empty folder, and the others will send it its orders.
+That loses nothing unless another node is damaged too, in which case the node waits, and says what
+going on would lose. Do not restore a backup, because the node could then give out an id again.";
 
 /// One node of a system that keeps orders in three regions.
 #[derive(Parser)]
@@ -62,6 +56,8 @@ struct Arguments {
     /// The folder for this node's data, which is created if necessary.
     #[arg(long)]
     data_dir: PathBuf,
+    #[command(flatten)]
+    recovery: Recovery,
 }
 
 fn member(text: &str) -> Result<Member, String> {
@@ -86,6 +82,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         port,
         peers: mut nodes,
         data_dir,
+        recovery,
     } = arguments;
     if node_id > nodes.len() {
         return Err(format!(
@@ -117,20 +114,22 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     if folder.has_unclaimed_data() {
         identity(node_id).confirm_size(&peers).await?;
     }
-    let membership = Membership::read(&folder, node_id, nodes.len())?;
 
     let listener = program::listen(port).await?;
+    let peer_ids = (0..nodes.len()).filter(|&id| id != node_id);
+    let addresses = peer_ids.clone().zip(peers).collect();
+    let membership = Membership::open(Server::Orders, &folder, node_id, addresses, recovery)?;
     let path = folder.data_file().display();
     let (system, log) =
         open(&folder, &config, &membership).map_err(|error| match error.kind() {
             ErrorKind::InvalidData => format!("{path}: {error}\n{KEEP_FOLDER}\n{RECOVERY}"),
             _ => format!("{path}: {error}"),
         })?;
-    membership.save();
+    membership.save()?;
     folder.claim()?;
     println!("{place}, data in {}", data_dir.display());
 
-    for id in (0..nodes.len()).filter(|&id| id != node_id) {
+    for id in peer_ids {
         identity(id).expect_at(nodes[id].address.clone());
     }
     let router = if log.needs_refill() {
@@ -138,9 +137,10 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     } else {
         system.router()
     };
-    let router = identity(node_id).publish(membership.guard(router, || true));
-    let server = program::serve(listener, router, move || async move { system.run().await });
-    membership.stop_if_outnumbered(REBUILD_PEERS, server).await
+    let router = identity(node_id).publish(membership.guard(router));
+    membership
+        .serve(listener, router, move || async move { system.run().await })
+        .await
 }
 
 /// Checks the log in `folder` against its seal, and opens the node on it.

@@ -8,10 +8,6 @@ use axum::Router;
 use tokio::net::TcpListener;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
-#[doc(hidden)]
-pub use crate::compat::open_store;
-pub use crate::storage::make_folder;
-
 /// How long requests are held back for a node that blocks its thread instead of yielding.
 const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to wait for another process to release a port.

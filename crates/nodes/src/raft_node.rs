@@ -10,7 +10,7 @@ use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
 use crate::folder::{Folder, Owner};
 use crate::identity::Identity;
-use crate::membership::Membership;
+use crate::membership::{Membership, Recovery, Server};
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -22,26 +22,10 @@ const EXAMPLE: &str = r#"Example, with each command in its own terminal:
 
 There is a guide in crates/nodes/README.md."#;
 
-/// The restarts discard this node's votes and acknowledgements, which the others hold only in
-/// memory. The read then proves that a majority without it has every committed entry, and a newer
-/// term than any leader that it helped to elect. From there on, it is as if it had never run.
-///
-/// In the last resort, a bare majority runs. A leader then needs every vote, so it is the intact
-/// node with the newest log.
 const RECOVERY: &str = "\
-If the intact nodes are not a majority, save GET /api/products from each before you restart any,
-because a restarted node answers no reads without a majority.
-Do not restore a backup, which can lose acknowledged writes. To recover:
-  1. Leave all damaged nodes stopped, and restart every other node, including the leader.
-  2. If those are not a majority, the last resort loses the writes that only damaged nodes had:
-     start just enough damaged nodes with empty folders to make a majority, and no more.
-  3. Wait until a node answers GET /api/products?consistency=strong with 200.
-  4. Only then start this node with an empty folder, and any other, unless step 2 has done so.";
-
-/// The last resort of [`RECOVERY`], as seen from an intact node.
-const REBUILD_PEERS: &str = "\
-Start every intact node, and just enough of those peers with empty folders to make a majority.
-Start the others only once a node answers GET /api/products?consistency=strong with 200.";
+Do not restore a backup, which can lose acknowledged writes. Start this node with --rejoin and
+an empty folder, and it will say what else it needs. That loses nothing unless a majority of the
+nodes are damaged, in which case the node waits, and says what going on would lose.";
 
 /// One node of a cluster that keeps a product catalogue.
 #[derive(Parser)]
@@ -66,6 +50,8 @@ struct Arguments {
     /// Take a snapshot after this many events.
     #[arg(long, default_value_t = RaftConfig::default().snapshot_threshold)]
     snapshot_threshold: u64,
+    #[command(flatten)]
+    recovery: Recovery,
 }
 
 /// Runs the server with these command-line arguments, the first of which is the program's name.
@@ -79,6 +65,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         port,
         peers,
         data_dir,
+        recovery,
         ..
     } = arguments;
     let nodes = u32::try_from(peers.len() + 1).unwrap_or(u32::MAX);
@@ -109,33 +96,35 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     if folder.has_unclaimed_data() {
         identity(node_id).confirm_size(&peers).await?;
     }
-    let membership = Membership::read(&folder, node_id as usize, nodes as usize)?;
 
     let listener = program::listen(port).await?;
+    let peer_ids = (1..=nodes).filter(|&id| id != node_id);
+    let addresses = peer_ids.clone().map(|id| id as usize).zip(peers.clone());
+    let membership = Membership::open(
+        Server::Raft,
+        &folder,
+        node_id as usize,
+        addresses.collect(),
+        recovery,
+    )?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
     let (store, _) = storage::open_with_disk(folder.data_file()).map_err(explain)?;
     claim_store(&*store, node_id).map_err(explain)?;
     let node = RaftNode::open(config, store, Arc::new(membership.clone())).map_err(explain)?;
-    membership.save();
+    membership.save()?;
     folder.claim()?;
     println!(
         "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
         data_dir.display()
     );
 
-    let peer_ids = (1..=nodes).filter(|&id| id != node_id);
     for (id, address) in peer_ids.zip(peers) {
         identity(id).expect_at(address);
     }
-    // A leftover node must not recruit the empty nodes of a new cluster merely by asking for their
-    // votes. They could still elect one of their own, and overwrite its log.
-    let has_leader = {
-        let node = node.clone();
-        move || node.metrics().current_leader.is_some()
-    };
-    let router = identity(node_id).publish(membership.guard(node.router(), has_leader));
-    let server = program::serve(listener, router, move || async move { node.run().await });
-    membership.stop_if_outnumbered(REBUILD_PEERS, server).await
+    let router = identity(node_id).publish(membership.guard(node.router()));
+    membership
+        .serve(listener, router, move || async move { node.run().await })
+        .await
 }
 
 /// Records the node's id in the store itself, which may have been copied without its folder. With

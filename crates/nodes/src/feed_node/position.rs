@@ -15,8 +15,9 @@ use change_feed::ReplicationManager;
 use node_kit::{Store, StoreError, Writes};
 use serde_json::{Map, Value};
 
-/// The Unix time in milliseconds of the first snapshot from each feed, by the feed's name.
-const JOINED: &str = "splitbrain/joined";
+/// The Unix time in milliseconds of the first snapshot from each feed, by the feed's name. It is 0
+/// for a feed from which this node's data descends without such a snapshot.
+pub(super) const JOINED: &str = "splitbrain/joined";
 
 /// Records that the follower is about to install a snapshot with this position.
 pub(super) fn record_join(store: &dyn Store, position: &str) -> Result<(), StoreError> {
@@ -38,7 +39,8 @@ fn joined_ms(store: &dyn Store, position: &str) -> Result<u64, StoreError> {
     Ok(bytes.try_into().map_or(0, u64::from_be_bytes))
 }
 
-fn feed(position: &str) -> &str {
+/// Returns the first part of a position of the form `FEED-NUMBER`.
+pub(super) fn feed(position: &str) -> &str {
     position.rsplit_once('-').map_or(position, |(feed, _)| feed)
 }
 

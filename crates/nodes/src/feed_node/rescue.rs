@@ -1,53 +1,28 @@
-//! Saves the orders that a follower is about to lose to its leader's snapshot.
+//! Keeps a follower from losing orders to its leader's snapshot.
 //!
-//! The handout demands that a snapshot replaces all data, even if the operator has promoted the
-//! wrong node. So the server holds each snapshot back until those orders are in a file.
+//! The handout demands that a snapshot replaces all data, whichever node it comes from. So the
+//! server withholds the snapshot of an unrelated leader, and holds any other back until the orders
+//! that it lacks are in a file.
 
-use std::collections::BTreeMap;
-use std::error::Error;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
-use axum::body::{Body, to_bytes};
 use bytes::Bytes;
 use change_feed::{PrkDb, ReplicationConfig, ReplicationManager};
 use http::Request;
 use node_kit::real::{FileDisk, FileStore, HttpPeers};
 use node_kit::{PeerError, Peers, Reply, Store};
-use serde::Deserialize;
-use tower::ServiceExt;
 
 use super::order::Order;
-use super::position;
+use super::snapshot::{Result, SNAPSHOT_PATH, Snapshot};
+use super::{ancestry, position};
 use crate::storage;
 
-const SNAPSHOT_PATH: &str = "/replication/copy";
-
-type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>;
-
-struct Snapshot {
-    orders: BTreeMap<u64, Order>,
-    position: Option<String>,
-}
-
-impl Snapshot {
-    fn parse(bytes: &[u8]) -> Result<Self> {
-        #[derive(Deserialize)]
-        struct Line {
-            value: Option<Order>,
-            position: Option<String>,
-        }
-
-        let mut orders = BTreeMap::new();
-        let mut position = None;
-        for line in serde_json::Deserializer::from_slice(bytes).into_iter() {
-            let line: Line = line?;
-            orders.extend(line.value.map(|order| (order.id, order)));
-            position = line.position;
-        }
-        Ok(Self { orders, position })
-    }
-}
+const KEEP_OR_FOLLOW: &str = "\
+Check the leader's --data-dir. If its data is lost, promote a follower, as \"Recover a damaged node\"
+in crates/nodes/README.md describes. To follow this leader anyway, and give up this node's orders,
+move this node's folder aside, and start it with an empty one.";
 
 /// A follower's connection to its leader.
 #[derive(Clone)]
@@ -58,6 +33,8 @@ pub(super) struct RescuingPeers {
     pub(super) store: Arc<dyn Store>,
     /// The file that holds `store`.
     pub(super) disk: Arc<FileDisk>,
+    /// The follower keeps asking, but each reason for a refusal is printed only once.
+    pub(super) last_warning: Arc<Mutex<String>>,
 }
 
 impl Peers for RescuingPeers {
@@ -72,10 +49,20 @@ impl Peers for RescuingPeers {
             // The follower itself rejects anything but a snapshot.
             if response.status().is_success()
                 && let Ok(snapshot) = Snapshot::parse(response.body())
-                && let Err(error) = this.prepare_for(&snapshot).await
             {
-                let why = format!("cannot save the orders that its snapshot replaces: {error}");
-                eprintln!("warning: this node does not follow {to} yet, because it {why}");
+                let ancestors = ancestry::from_headers(response.headers());
+                let (why, advice) = match this.prepare_for(&snapshot, ancestors).await {
+                    Ok(None) => return Ok(response),
+                    Ok(Some(objection)) => (objection.to_owned(), KEEP_OR_FOLLOW),
+                    Err(error) => (
+                        format!("the orders that its snapshot replaces cannot be saved: {error}"),
+                        "The node will try again.",
+                    ),
+                };
+                this.warn(format!(
+                    "this node keeps its data, and does not follow {to}, because {why}\n{advice}"
+                ));
+                let why = format!("it is not followed, because {why}");
                 return Err(PeerError::Unknown { to, why });
             }
             Ok(response)
@@ -84,12 +71,56 @@ impl Peers for RescuingPeers {
 }
 
 impl RescuingPeers {
-    async fn prepare_for(&self, snapshot: &Snapshot) -> Result<()> {
+    fn warn(&self, warning: String) {
+        let last = self.last_warning.lock();
+        let mut last = last.unwrap_or_else(PoisonError::into_inner);
+        if *last != warning {
+            eprintln!("warning: {warning}");
+            *last = warning;
+        }
+    }
+
+    /// Gets ready to install the `snapshot` of a leader with these `ancestors`, or returns the
+    /// reason why it must not be installed. Leaders of release 0.6.0 and earlier name no ancestors.
+    async fn prepare_for(
+        &self,
+        snapshot: &Snapshot,
+        ancestors: Option<BTreeSet<String>>,
+    ) -> Result<Option<&'static str>> {
+        // The follower rejects an incomplete snapshot by itself.
+        let Some(position) = &snapshot.position else {
+            return Ok(None);
+        };
+        let own = self.own_snapshot().await?;
         let mut lines = Vec::new();
-        for (id, order) in self.own_snapshot().await?.orders {
-            if snapshot.orders.get(&id) != Some(&order) {
-                lines.push(serde_json::to_string(&order)? + "\n");
+        for (id, order) in &own.orders {
+            if snapshot.orders.get(id) != Some(order) {
+                lines.push(serde_json::to_string(order)? + "\n");
             }
+        }
+
+        let feed = position::feed(position);
+        let mut own_feeds = ancestry::read(&*self.store)?;
+        own_feeds.extend(
+            own.position
+                .as_deref()
+                .map(|it| position::feed(it).to_owned()),
+        );
+        let is_harmless = own.orders.is_empty() || (ancestors.is_none() && lines.is_empty());
+        let mut feeds = ancestors.unwrap_or_default();
+        feeds.insert(feed.to_owned());
+        let is_related = !feeds.is_disjoint(&own_feeds);
+        if !is_related && !is_harmless {
+            return Ok(Some("that leader's data does not descend from this node's"));
+        }
+        // The numbers are padded with zeros, so the positions of one feed sort like text.
+        if own
+            .position
+            .is_some_and(|own| position::feed(&own) == feed && own > *position)
+        {
+            return Ok(Some(
+                "that leader has gone back to an older copy of its data",
+            ));
         }
 
         if !lines.is_empty() {
@@ -106,15 +137,17 @@ impl RescuingPeers {
                 path.display()
             );
         }
-        if let Some(position) = &snapshot.position {
-            position::record_join(&*self.store, position)?;
+        if !is_related {
+            ancestry::forget(&*self.store)?;
         }
-        Ok(())
+        ancestry::record(&*self.store, feeds.iter().map(String::as_str))?;
+        position::record_join(&*self.store, position)?;
+        Ok(None)
     }
 
-    /// Lists the follower's orders. The store's layout is up to the student, and only a leader
-    /// lists its records, so this promotes a copy in memory. The follower is waiting for our
-    /// response, and commits nothing while the file is copied.
+    /// Returns the follower's orders and position. The store's layout is up to the student, and
+    /// only a leader lists its records, so this promotes a copy in memory. The follower is waiting
+    /// for our response, and commits nothing while the file is copied.
     async fn own_snapshot(&self) -> Result<Snapshot> {
         let copy = FileStore::on(Arc::new(storage::copy_to_memory(&*self.disk)?))?;
         let db = PrkDb::builder()
@@ -126,15 +159,13 @@ impl RescuingPeers {
             ..self.config.clone()
         };
         let leader = Arc::new(ReplicationManager::new(Arc::new(db), config));
+        let position = leader.get_state().await.last_change_id;
         leader.clone().start().await?;
-        let request = Request::get(SNAPSHOT_PATH).body(Body::empty())?;
-        let response = leader.router().oneshot(request).await?;
-        let status = response.status();
-        let body = to_bytes(response.into_body(), usize::MAX).await;
+        let snapshot = Snapshot::fetch(leader.router()).await;
         leader.stop().await;
-        if !status.is_success() {
-            return Err(format!("listing them failed with {status}").into());
-        }
-        Snapshot::parse(&body?)
+        Ok(Snapshot {
+            position,
+            ..snapshot?
+        })
     }
 }

@@ -50,14 +50,12 @@ async fn a_node_of_an_earlier_cluster_stops_and_changes_no_data() {
         trio.create(0).await;
         trio.expect_all_writes().await;
         trio.stop(2);
-        let aside = trio.data(2).with_extension("aside");
-        fs::rename(trio.data(2), &aside).unwrap();
+        let aside = trio.move_aside(2);
         fs::rename(earlier.data(2), trio.data(2)).unwrap();
         trio.expect_stop(2, "another cluster than most of its peers")
             .await;
 
-        fs::remove_dir_all(trio.data(2)).unwrap();
-        fs::rename(aside, trio.data(2)).unwrap();
+        trio.put_back(2, aside);
         trio.start(2).await;
         trio.create(2).await;
         trio.expect_all_writes().await;

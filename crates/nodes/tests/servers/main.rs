@@ -1,6 +1,7 @@
 //! Tests of the servers as real processes, with real files, on loopback.
 #![cfg(unix)]
 
+mod emptied;
 mod feed;
 mod folders;
 mod guide;

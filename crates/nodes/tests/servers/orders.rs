@@ -3,13 +3,13 @@
 use std::fs;
 
 use http::Method;
-use nodes::chaos::{Launch, Limits, Load, Regions};
+use nodes::chaos::Regions;
 use serde_json::json;
 use tokio::time::{Duration, sleep};
 
-use crate::support::{ORDER_NODE, damage, three_nodes};
+use crate::support::ORDER_NODE;
 use crate::trio::{Kind, Trio};
-use crate::wait::{eventually, response_with};
+use crate::wait::eventually;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 8)]
 async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
@@ -55,34 +55,25 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 8)]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
-    let folder = tempfile::tempdir().unwrap();
-    let launch = Launch::order_node(&[ORDER_NODE], &["eu", "us", "asia"]);
-    let (mut cluster, client) = three_nodes(launch, folder.path(), Limits::default()).await;
-    let orders = [place_order(&client).await, place_order(&client).await];
-    damage(&mut cluster, 0, "orders.wal", "an empty folder").await;
-    assert!(cluster.log(0).contains("damaged at byte"));
+    let mut trio = Trio::running(Kind::Orders).await;
+    trio.create(0).await;
+    trio.create(0).await;
+    trio.stop(0);
+    let mut log = fs::read(trio.data_file(0)).unwrap();
+    log[0] ^= 1;
+    fs::write(trio.data_file(0), log).unwrap();
+    trio.expect_refusal(0, "damaged at byte").await;
 
-    cluster.revive(0).unwrap();
-    let new = place_order(&client).await;
-    assert!(!orders.contains(&new), "{new} is among {orders:?}");
+    trio.move_aside(0);
+    trio.recover(&[0], "--rejoin").await;
+    trio.create(0).await;
 
     // With the others down, the node can answer only from its own copies.
-    cluster.kill(1).await.unwrap();
-    cluster.kill(2).await.unwrap();
-    for id in orders {
-        let path = format!("/orders/{id}");
-        let response = response_with(&[200], async || client.get(0, &path).await);
-        response.await.expect(&path);
-    }
-}
-
-async fn place_order(client: &Load) -> u64 {
-    let order = json!({ "symbol": "BTC/USD", "price": 42000, "quantity": 1 });
-    let request = async || client.ask(0, Method::POST, "/orders", None, &order).await;
-    let (_, placed) = response_with(&[201], request).await.unwrap();
-    placed["id"].as_u64().unwrap()
+    trio.stop(1);
+    trio.stop(2);
+    trio.expect_all_writes().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -10,11 +10,11 @@ use nodes::chaos::{Clients, Cluster, Judgement, Launch, Limits, Load, Scenario, 
 use serde_json::{Value, json};
 use tokio::time::{Duration, Instant};
 
-use crate::support::{RAFT_NODE, damage, silent_peers, three_nodes};
+use crate::support::{RAFT_NODE, silent_peers, three_nodes};
 use crate::trio::others;
-use crate::wait::{eventually, response_with, retry};
+use crate::wait::{response_with, retry};
 
-pub const STRONG_READ: &str = "/api/products?consistency=strong";
+const STRONG_READ: &str = "/api/products?consistency=strong";
 
 /// Starts three nodes with their data below `folder`, and waits until they accept a write.
 async fn cluster(folder: &Path, limits: Limits) -> (Cluster, Arc<Load>) {
@@ -255,38 +255,5 @@ fn a_node_that_finds_a_full_disk_at_its_first_start_starts_once_there_is_room() 
             line.contains("node 1 of 3 answers"),
             "after {blocks} blocks: {line}"
         );
-    }
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-#[ignore = "runs a real cluster for several seconds"]
-async fn the_advice_for_a_damaged_store_keeps_a_write_that_only_one_other_node_has() {
-    let folder = tempfile::tempdir().unwrap();
-    let (mut cluster, load) = cluster(folder.path(), Limits::default()).await;
-    let [behind, intact, damaged] = [0, 1, 2];
-    cluster.kill(behind).await.unwrap();
-    let id = create(&cluster, &load, "on two disks").await;
-    damage(&mut cluster, damaged, "raft.redb", "restart every other").await;
-
-    // If the emptied node returned now, it would elect the one that lacks the product. The strong
-    // read holds the operator back until the intact node is running too.
-    cluster.kill(intact).await.unwrap();
-    cluster.revive(behind).unwrap();
-    assert!(eventually(async || load.text(behind, "/metrics").await.is_ok()).await);
-    let (status, _) = load.get(behind, STRONG_READ).await;
-    assert_ne!(status, 200);
-    cluster.revive(intact).unwrap();
-    products(&load).await;
-
-    // After that read, the cluster can even lose the only node that had the product.
-    cluster.kill(intact).await.unwrap();
-    cluster.revive(damaged).unwrap();
-    create(&cluster, &load, "after the recovery").await;
-    for node in [behind, damaged] {
-        let has_product = async || {
-            let list = load.text(node, "/api/products").await;
-            list.is_ok_and(|list| list.contains(&id))
-        };
-        assert!(eventually(has_product).await, "node {node}");
     }
 }

@@ -9,9 +9,7 @@ use std::path::PathBuf;
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::raft::STRONG_READ;
 use crate::trio::{KINDS, Kind, Trio, others};
-use crate::wait::eventually;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Damage {
@@ -38,7 +36,7 @@ impl Damage {
     /// Whether the guide says that the operator has to notice this damage.
     fn is_undetectable(self, kind: Kind) -> bool {
         match self {
-            Self::EmptiedFolder | Self::OutdatedFolder => true,
+            Self::OutdatedFolder => true,
             Self::OutdatedFile => kind != Kind::Orders,
             _ => false,
         }
@@ -71,8 +69,14 @@ async fn the_guide_keeps_every_write_that_it_promises_to_keep() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
     for (kind, loss) in [
-        (Kind::Raft, "loses the writes that only damaged nodes had"),
-        (Kind::Orders, "only they had is lost"),
+        (
+            Kind::Raft,
+            "loses the acknowledged writes that only they had",
+        ),
+        (
+            Kind::Orders,
+            "loses the orders and prices that only they had",
+        ),
     ] {
         println!("{kind:?}");
         let [first, second, survivor] = [0, 1, 2];
@@ -87,12 +91,15 @@ async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
         trio.stop_all();
         for node in [first, second] {
             fs::remove_file(trio.data_file(node)).unwrap();
-            trio.expect_refusal(node, loss).await;
+            trio.expect_refusal(node, "--rejoin").await;
             fs::remove_dir_all(trio.data(node)).unwrap();
         }
 
         // The empty nodes are started too early, and found a cluster of their own.
-        found_new_cluster(&mut trio, [first, second]).await;
+        trio.start(first).await;
+        trio.start(second).await;
+        trio.expect_admission(first).await;
+        trio.expect_admission(second).await;
         trio.expect_stop(survivor, "Keep it. Stop those peers")
             .await;
         for node in [first, second] {
@@ -101,9 +108,13 @@ async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
         }
 
         trio.start(survivor).await;
-        start_first_empty_node(&mut trio, first).await;
-        trio.process(first).expect_output("has joined").await;
-        trio.start(second).await;
+        trio.restart(first, "--rejoin").await;
+        trio.restart(second, "--rejoin").await;
+        trio.process(first).expect_output(loss).await;
+        trio.process(second).expect_output(loss).await;
+
+        trio.recover(&[first, second], "--rejoin --accept-loss")
+            .await;
         trio.expect_last_write_lost(survivor).await;
         trio.create(second).await;
         trio.expect_all_writes().await;
@@ -112,7 +123,7 @@ async fn the_last_resort_loses_only_the_writes_that_the_survivor_lacks() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
-    let only_this = "delete only this file";
+    let only_this = "this file";
     let both = "delete orders.owner and orders.seal";
     for (kind, damaged, advice, deleted) in [
         (Kind::Raft, "owner", only_this, &["owner"][..]),
@@ -135,32 +146,13 @@ async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
         for extension in deleted {
             fs::remove_file(trio.data_file(0).with_extension(extension)).unwrap();
         }
-        trio.start(0).await;
-        start_first_empty_node(&mut trio, 1).await;
-        trio.expect_all_writes().await;
-        trio.start(2).await;
+        if kind == Kind::Feed {
+            trio.start_all().await;
+        } else {
+            trio.recover(&others(0), "--rejoin --accept-loss").await;
+        }
         trio.create(0).await;
         trio.expect_all_writes().await;
-    }
-}
-
-/// Starts two empty nodes, and waits until each has recorded the other as a founder.
-async fn found_new_cluster(trio: &mut Trio, nodes: [usize; 2]) {
-    for node in nodes {
-        trio.start(node).await;
-    }
-    for node in nodes {
-        let file = trio.data_file(node).with_extension("cluster");
-        let count_founders = || fs::read_to_string(&file).unwrap().matches("node").count();
-        assert!(eventually(async || count_founders() == 2).await);
-    }
-}
-
-/// Starts an empty node beside the only intact one. For Raft, the two then have to elect a leader.
-async fn start_first_empty_node(trio: &mut Trio, node: usize) {
-    trio.start(node).await;
-    if trio.kind == Kind::Raft {
-        trio.expect_read(node, STRONG_READ).await;
     }
 }
 
@@ -203,6 +195,14 @@ impl Run {
         self.inflict(damage, backup);
 
         if damage.is_undetectable(self.trio.kind) {
+            self.rebuild().await;
+        } else if damage == Damage::EmptiedFolder {
+            // The node gets every chance to do harm while the only intact copy is away.
+            self.trio.stop(self.intact);
+            self.trio.start(self.behind).await;
+            if self.trio.kind != Kind::Feed || self.trio.leader == self.victim {
+                self.trio.expect_stop(self.victim, "Check --data-dir").await;
+            }
             self.rebuild().await;
         } else if let Err(error) = self.trio.try_start(self.victim).await {
             println!("  {}", error.lines().next().unwrap_or_default());
@@ -302,27 +302,24 @@ impl Run {
 
     /// Takes the steps in "Recover a damaged node".
     async fn rebuild(&mut self) {
+        self.empty_folder();
         let trio = &mut self.trio;
-        if trio.kind == Kind::Raft {
-            trio.stop(self.intact);
-        }
-        trio.start(self.intact).await;
-        trio.start(self.behind).await;
-        match trio.kind {
-            Kind::Raft => {
-                trio.expect_read(self.behind, STRONG_READ).await;
-                // After that read, the cluster must even survive the loss of the intact node.
-                trio.stop(self.intact);
-            }
-            Kind::Feed if trio.leader == self.victim => {
+        if trio.kind == Kind::Feed {
+            trio.start(self.intact).await;
+            trio.start(self.behind).await;
+            if trio.leader == self.victim {
                 let best = trio.best_follower().await;
                 println!("  node {best} is promoted");
                 trio.promote(best).await;
             }
-            Kind::Feed | Kind::Orders => {}
+            trio.start(self.victim).await;
+        } else {
+            trio.recover(&[self.victim], "--rejoin").await;
         }
-        self.empty_folder();
-        self.trio.start(self.victim).await;
+        // A Raft cluster must survive the loss of the intact node as soon as the other is back.
+        if trio.kind == Kind::Raft {
+            trio.stop(self.intact);
+        }
         self.write(1..3).await;
     }
 }

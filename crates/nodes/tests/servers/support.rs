@@ -77,23 +77,6 @@ pub fn silent_peers() -> [String; 2] {
         .map(|it| it.local_addr().unwrap().to_string())
 }
 
-/// Corrupts a node's `file`, and checks that the node then prints `advice` when it is started.
-/// Leaves the node stopped, and its data folder removed.
-pub async fn damage(cluster: &mut Cluster, node: usize, file: &str, advice: &str) {
-    cluster.kill(node).await.unwrap();
-    let path = cluster.data(node).join(file);
-    let mut bytes = fs::read(&path).unwrap();
-    bytes[0] ^= 1;
-    fs::write(path, bytes).unwrap();
-
-    cluster.revive(node).unwrap();
-    let expected = [file, "damaged", advice];
-    let advised = eventually(async || expected.iter().all(|it| cluster.log(node).contains(it)));
-    assert!(advised.await, "{expected:?} in: {}", cluster.log(node));
-    cluster.kill(node).await.unwrap();
-    fs::remove_dir_all(cluster.data(node)).unwrap();
-}
-
 /// The ports that `prometheus.yml` scrapes: three Raft nodes, and then three feed nodes.
 pub const SCRAPED_PORTS: [u16; 6] = [8080, 8081, 8082, 8180, 8181, 8182];
 

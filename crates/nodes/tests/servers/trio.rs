@@ -64,6 +64,11 @@ impl Trio {
     pub async fn running(kind: Kind) -> Self {
         let mut trio = Self::stopped(kind);
         trio.start_all().await;
+        if kind != Kind::Feed {
+            for node in 0..3 {
+                trio.expect_admission(node).await;
+            }
+        }
         trio
     }
 
@@ -86,11 +91,25 @@ impl Trio {
         fs::rename(aside, self.data(other)).unwrap();
     }
 
+    /// Moves a node's folder aside, and returns its new path.
+    pub fn move_aside(&self, node: usize) -> PathBuf {
+        let aside = self.folder.path().join(Uuid::new_v4().to_string());
+        fs::rename(self.data(node), &aside).unwrap();
+        aside
+    }
+
+    /// Stops a node, and gives it the folder that was moved `aside`.
+    pub fn put_back(&mut self, node: usize, aside: PathBuf) {
+        self.stop(node);
+        self.move_aside(node);
+        fs::rename(aside, self.data(node)).unwrap();
+    }
+
     pub fn process(&self, node: usize) -> &Process {
         self.processes[node].as_ref().expect("the node is running")
     }
 
-    fn spawn(&self, node: usize) -> Process {
+    fn spawn(&self, node: usize, extra_flags: &str) -> Process {
         let address = |node: usize| format!("127.0.0.1:{}", self.ports[node]);
         let peers = |prefix: &str| {
             let peers = (0..self.ports.len()).filter(|&peer| peer != node);
@@ -112,14 +131,14 @@ impl Trio {
                 format!("--id=follower-{node} --leader={}", address(self.leader)),
             ),
         };
-        let flags = format!("{flags} --port={}", self.ports[node]);
-        Process::server(program, &flags, &self.data(node))
+        let flags = format!("{flags} --port={} {extra_flags}", self.ports[node]);
+        Process::server(program, flags.trim_end(), &self.data(node))
     }
 
     /// Starts a node unless it is running. Returns its output if it refuses to start.
     pub async fn try_start(&mut self, node: usize) -> Result<(), String> {
         let running = self.processes[node].take();
-        let mut process = running.unwrap_or_else(|| self.spawn(node));
+        let mut process = running.unwrap_or_else(|| self.spawn(node, ""));
         let mut has_exited = false;
         let has_decided = eventually(async || {
             has_exited = process.child.try_wait().unwrap().is_some();
@@ -135,6 +154,34 @@ impl Trio {
 
     pub async fn start(&mut self, node: usize) {
         assert_eq!(self.try_start(node).await, Ok(()), "node {node} must start");
+    }
+
+    /// Restarts a node with these additional flags.
+    pub async fn restart(&mut self, node: usize, flags: &str) {
+        self.stop(node);
+        self.processes[node] = Some(self.spawn(node, flags));
+        self.start(node).await;
+    }
+
+    /// Waits until a node that has started with an empty folder takes part in its cluster.
+    pub async fn expect_admission(&self, node: usize) {
+        self.process(node).expect_output("has joined").await;
+    }
+
+    /// Brings the `emptied` nodes back as the guide says, and restarts the others if it has to.
+    pub async fn recover(&mut self, emptied: &[usize], flags: &str) {
+        for node in 0..3 {
+            if emptied.contains(&node) {
+                self.restart(node, flags).await;
+            } else if self.kind == Kind::Raft {
+                self.restart(node, "").await;
+            } else {
+                self.start(node).await;
+            }
+        }
+        for &node in emptied {
+            self.expect_admission(node).await;
+        }
     }
 
     pub async fn start_all(&mut self) {

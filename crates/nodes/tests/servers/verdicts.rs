@@ -76,10 +76,10 @@ fn chaos_raft_fails_on_a_node_that_cannot_restart() {
 async fn the_replication_example_fails_only_if_orders_are_lost() {
     assert_eq!(replication::demo::run_with(&[FEED_NODE]).await, Ok(()));
     let result = replication::demo::run_with(&["sh", "-c", FORGET, "sh", FEED_NODE]).await;
-    assert_eq!(
-        result.unwrap_err(),
-        "follower-1 still lacks order 9 after 30 s"
-    );
+    // The emptied leader stops if a follower reaches it before the next order does.
+    let error = result.unwrap_err();
+    let expected = ["follower-1 still lacks order 14", "this leader has stopped"];
+    assert!(expected.iter().any(|it| error.contains(it)), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 8)]
