@@ -21,8 +21,6 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-          # Some tests read files of an earlier release.
-          fetch-depth: 0
       - uses: ./.github/actions/prepare
         with:
           install: build tests

@@ -28,12 +28,6 @@ pub(crate) use lectures::decks_with_previews;
 pub use links::{DeadLink, dead_links};
 pub use live::{Live, LiveError};
 
-// The former names, kept for compatibility.
-#[doc(hidden)]
-pub use BookError as BookFault;
-#[doc(hidden)]
-pub use LiveError as LiveFault;
-
 /// Why the book cannot be written.
 #[derive(Debug, thiserror::Error)]
 pub enum BookError {

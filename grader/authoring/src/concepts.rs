@@ -7,10 +7,6 @@ use rules::spec::Spec;
 use rules::text::fill;
 use verdict::course::{Course, CourseError};
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use ConceptsError as ConceptsFault;
-
 /// The width at which the table is wrapped.
 const WIDTH: usize = 80;
 

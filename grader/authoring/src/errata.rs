@@ -9,10 +9,6 @@ use serde::{Deserialize, Serialize};
 
 use verdict::course::Course;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use ErrataError as ErrataFault;
-
 /// The generated page that shows the errata of all exercises.
 pub(crate) const PAGE: &str = "spec/ERRATA.md";
 

@@ -22,10 +22,6 @@ mod syllabus;
 #[doc(inline)]
 pub use starter::marked::is_generated;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use GenerateError as GenerateFault;
-
 /// Why nothing was generated.
 #[derive(Debug, thiserror::Error)]
 pub enum GenerateError {

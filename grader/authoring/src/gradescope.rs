@@ -25,10 +25,6 @@ use scripts::{COURSE, OVERLAY};
 pub use settings::Settings;
 use workspace::Workspace;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use GradescopeError as GradescopeFault;
-
 /// What the instructor should know about a zip that was written.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -72,21 +68,14 @@ pub fn write_autograder(
     Ok(archive.summary(course))
 }
 
-/// Checks that the exercise's patches apply without the git history, which the zip lacks. If one
-/// does not, that is an error only if students' tests count.
+/// Checks that the exercise's patches apply. If one does not, that is an error only if students'
+/// tests count.
 fn check_patches(exercise: &Exercise) -> Result<(), GradescopeError> {
-    let error = match fit_patches(exercise) {
-        Err(error) => error.into(),
-        Ok(patches) => match patches.iter().find(|(_, fit)| fit.needs_history()) {
-            None => return Ok(()),
-            Some((mutant, _)) => {
-                let fault = "needs the git history, which Gradescope lacks; convert it first";
-                GradescopeError::unusable(&mutant.path, fault.to_owned())
-            }
-        },
+    let Err(error) = fit_patches(exercise) else {
+        return Ok(());
     };
     if exercise.spec.student_tests_percent.is_some() {
-        return Err(error);
+        return Err(error.into());
     }
     eprintln!("note: the autograder may be unable to name known mistakes: {error}");
     Ok(())

@@ -20,10 +20,6 @@ mod words;
 pub use starter::handout::{
     Block, Example, Handout, HandoutBreach, HandoutError, Heading, Link, Passage, Span, Table,
 };
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use HandoutError as HandoutFault;
 pub(crate) use starter::handout::{anchors, section_number};
 
 /// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a

@@ -5,14 +5,9 @@
 //! in two ways: [`splice`] makes the mutated crate, and [`fold()`] puts many mutants into one
 //! crate, where the one to run is chosen at run time. [`record()`] writes a patch from a change to
 //! the reference.
-//!
-//! Courses from release 0.1.0 have mutants in an older format: a `.rs` file with whole items
-//! instead of a diff. The module `compat` applies them, and [`convert()`] turns them into patches.
 
 mod bodies;
 mod changes;
-mod compat;
-mod convert;
 mod error;
 mod fit;
 mod fold;
@@ -34,7 +29,6 @@ mod unfinished;
 mod walk;
 
 pub use changes::Fit;
-pub use convert::{ConvertError, Converted, convert};
 pub use error::MutantError;
 pub use fit::{fit, fit_all, fit_folder, splice};
 pub use fold::fold;
@@ -52,11 +46,3 @@ pub use rewrite::with_fields;
 pub(crate) use stories::{STORIES_FILE, story_mutants};
 pub(crate) use survivor::{SURVIVORS_FILE, Survivor, SurvivorKind};
 pub(crate) use unfinished::{leave_unfinished, probe_functions};
-
-// The former names, kept for compatibility.
-#[doc(hidden)]
-pub use ConvertError as ConvertFault;
-#[doc(hidden)]
-pub use MutantError as MutantFault;
-#[doc(hidden)]
-pub use RecordError as RecordFault;

@@ -16,12 +16,6 @@ pub use error::ScaffoldError;
 pub use name::NameError;
 pub use unfilled::{MARKER, Unfilled, unfilled};
 
-// The former names, kept for compatibility.
-#[doc(hidden)]
-pub use NameError as NameFault;
-#[doc(hidden)]
-pub use ScaffoldError as ScaffoldFault;
-
 /// A newly created exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Created {

@@ -357,10 +357,9 @@ fn load_mutants(
 ) -> Vec<(Mutant, Fit)> {
     let hidden = &prepared.kit.hidden;
     let (mutants, errors) = mutant::load_folder(&prepared.kit.exercise.folder.join("mutants"));
-    report.counts.mutants = mutants.len();
+    report.counts.mutants = mutants.len() + errors.len();
     for error in &errors {
         report.breach(Law::Mutants, "mutants", error.to_string());
-        report.counts.mutants += usize::from(!matches!(error, MutantError::Letter { .. }));
         named.extend(tests_named_in(error, hidden));
     }
     for mutant in &mutants {

@@ -10,10 +10,8 @@ use std::time::Instant;
 
 mod at_home;
 mod chapters;
-mod compat;
 mod costs;
 mod course_files;
-mod deprecation;
 mod digest;
 mod essential;
 mod features;
@@ -50,7 +48,6 @@ mod variants;
 pub use crate::report::{Breach, Counts, ExerciseReport, Law, Report};
 pub use crate::under_test::Options;
 pub use at_home::{AtHome, at_home};
-pub use deprecation::deprecation_note;
 pub use features::update_features;
 pub use generated::{Generated, try_generated, try_generated_keeping_survivors, write_record};
 pub use matrix::{matrix, matrix_for_headers, matrix_of};
@@ -65,9 +62,6 @@ use opening::{open, resolve_names};
 use outcome::Observations;
 use verdict::course::{Course, CourseError};
 use verdict::parallel;
-
-#[doc(hidden)]
-pub use compat::*;
 
 /// Runs the static checks of each exercise and opens it. This happens in parallel, because applying
 /// the mutants takes a while, but the results are in the order of `names`.

@@ -12,8 +12,8 @@ use grader::grade::{self, Examiner, digest_of, note_other_version};
 use grader::run::ShortenedBecause;
 use grader::score::{Outcome, Provenance, Verdict};
 use grader::source::Files;
+use grader::student_tests::{self, TestsGrader};
 use grader::submission::{Submission, SubmissionError};
-use grader::verify::{self, TestsGrader};
 use platforms::download::HandIn;
 
 use crate::in_flight::InFlight;
@@ -328,7 +328,7 @@ impl<'a> Worker<'a> {
 
     fn tests_grader(&mut self, exercise: &Exercise) -> Result<&TestsGrader, String> {
         let order = self.context.order;
-        let options = verify::Options::once(self.tools(exercise).options.clone());
+        let options = student_tests::Options::once(self.tools(exercise).options.clone());
         let grader = self
             .tests_graders
             .entry(exercise.name.clone())

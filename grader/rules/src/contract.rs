@@ -36,10 +36,6 @@ pub use probe::{Probe, Probes, probes};
 pub(crate) use resolve::PRIMITIVES;
 pub use shadowing::{hide_shadowing_methods, shadows_trait_methods};
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use ContractError as ContractFault;
-
 /// The error for an invalid contract file. The exercise's author has to fix it, not a student.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{}:{line}: {fault}", path.display())]

@@ -7,10 +7,6 @@ use std::any::Any;
 use std::io;
 use std::thread;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use DeepStackError as DeepStackFault;
-
 /// Four times the stack that the worst accepted input needs in a debug build. This only reserves
 /// address space; memory is allocated as the stack is used.
 const STACK_BYTES: usize = 128 << 20;

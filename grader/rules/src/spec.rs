@@ -16,10 +16,6 @@ pub use model::{
     Question, Spec,
 };
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use SpecError as SpecFault;
-
 impl Spec {
     /// Reads and checks a spec.
     ///

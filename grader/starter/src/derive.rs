@@ -49,10 +49,6 @@ pub(crate) use skeleton::skeleton;
 
 use bodies::Filling;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use DeriveError as DeriveFault;
-
 /// The lints that a starter may trigger, because unwritten functions do not use their parameters.
 /// It must be free of all other warnings.
 pub const UNKEPT_LINTS: [&str; 1] = ["unused_variables"];

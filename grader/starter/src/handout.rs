@@ -12,7 +12,3 @@ pub use breach::HandoutBreach;
 pub use contents::{Block, Heading, Link, Passage, Span, Table};
 pub use document::{Handout, HandoutError, SECTIONS, anchors, section_number};
 pub use example::Example;
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use HandoutError as HandoutFault;

@@ -30,22 +30,6 @@ const HIDDEN_DECISIONS: &str = "crates/quorum/hidden/decisions.rs";
 const PUBLIC: &str = "crates/quorum/public/first_steps.rs";
 pub const HALF_IS_A_MAJORITY: &str = "crates/quorum/mutants/half-is-a-majority.patch";
 pub const WAITS_FOR_ALL: &str = "crates/quorum/mutants/decision-waits-for-all-nodes.patch";
-/// The path of a mutant in the old format, which is a Rust file instead of a patch.
-pub const RELEASED: &str = "crates/quorum/mutants/a-more-than-a-majority.rs";
-pub const RELEASED_WITHOUT_MARKER: &str = "\
-//! # Decides by more than a majority
-//!
-//! What is wrong: two of three nodes do not decide.
-//! Why people write it: a majority is mistaken for the number to exceed.
-//!
-//! Killed by: decisions::a_majority_decides
-
-mod votes {
-    pub fn is_decided(votes: usize, nodes: usize) -> bool {
-        votes > majority(nodes)
-    }
-}
-";
 /// A variant that would be right if it took more than a majority to decide.
 const VARIANT: &str = "\
 # More than a majority decides
@@ -249,15 +233,10 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
-        "a_released_mutant_that_differs_where_it_does_not_say_so",
-        &[(RELEASED, "", RELEASED_WITHOUT_MARKER)],
-        Expected::Law(3, "mutants/a-more-than-a-majority.rs"),
-        &[
-            "does not apply to the reference",
-            "a-more-than-a-majority.rs:10",
-            "votes >= majority(nodes)",
-            "MUTANT",
-        ],
+        "a_mutant_that_is_not_a_patch",
+        &[("crates/quorum/mutants/a-half.rs", "", "fn majority() {}")],
+        Expected::Law(3, "mutants"),
+        &["must be a patch", "--record NAME"],
     ),
     planted(
         "a_mutant_that_does_not_compile",

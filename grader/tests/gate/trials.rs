@@ -5,8 +5,7 @@ use libtest_mimic::Arguments;
 use test_support::files::Folder;
 
 use super::breaches::{
-    BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, Planted, RELEASED,
-    RELEASED_WITHOUT_MARKER, STRICT, WAITS_FOR_ALL,
+    BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, Planted, STRICT, WAITS_FOR_ALL,
 };
 use super::stories::stories_are_checked_in_both_directions;
 use super::students;
@@ -27,7 +26,6 @@ pub fn run() -> ! {
         a_finished_step_must_earn_its_points,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
-        a_mutant_of_the_released_form_is_still_tried,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
         a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried,
         a_complete_exercise_needs_more,
@@ -46,9 +44,8 @@ fn assert_passes(report: &Report) {
 }
 
 fn a_valid_course_passes() {
-    let (tiny, report) = tiny::original();
+    let (_, report) = tiny::original();
     assert_passes(report);
-    assert_eq!(verify::deprecation_note(&tiny.course(), report), None);
 }
 
 fn a_complete_exercise_needs_more() {
@@ -104,21 +101,6 @@ fn a_public_test_that_hangs_rejects_a_mutant() {
     assert_eq!(found, (2, 1), "{}", verify::render(&report));
 }
 
-/// Returns a valid mutant in the format of version 0.1.0.
-fn released_mutant() -> String {
-    RELEASED_WITHOUT_MARKER.replace("(nodes)\n", "(nodes) // MUTANT: more than a majority\n")
-}
-
-fn a_mutant_of_the_released_form_is_still_tried() {
-    let tiny = Tiny::with(&[(RELEASED, "", &released_mutant())]);
-    let report = tiny.verify(1);
-    assert_passes(&report);
-    let counts = &report.exercises[0].counts;
-    assert_eq!((counts.mutants, counts.killed), (3, 3));
-    let note = verify::deprecation_note(&tiny.course(), &report).expect("the form is deprecated");
-    assert!(note.contains("mutants --convert quorum`"), "{note}");
-}
-
 /// Tries the generated mutants and writes the result, which `verify` then accepts.
 fn the_result_of_generated_mutants_is_kept() {
     let tiny = Tiny::with(&[]);
@@ -151,9 +133,13 @@ fn measured_costs_are_written_and_kept_exact() {
 
     // The author decides that one mutant deserves to fail, but not the other. An instructor adds a
     // third that was never measured.
+    let added = tiny
+        .folder
+        .read(WAITS_FOR_ALL)
+        .replace("Costs: serious\n", "");
     tiny.change(&[
         (WAITS_FOR_ALL, "Costs: serious", "Costs: fails"),
-        (RELEASED, "", &released_mutant()),
+        ("crates/quorum/mutants/added.patch", "", &added),
     ]);
     assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
 }

@@ -37,10 +37,6 @@ use crate::course::Course;
 use crate::fair_time;
 use crate::stage::Staged;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use CompileError as CompileFault;
-
 /// `SIGKILL`, which the system sends to a process when it runs out of memory.
 const SIGKILL: i32 = 9;
 

@@ -11,7 +11,6 @@ mod admission;
 mod advice;
 mod batch;
 mod build_context;
-mod compat;
 mod control;
 mod debug_build;
 mod examiner;
@@ -51,9 +50,6 @@ pub use syllabus_notes::note_other_version;
 pub use verdict::{scored_anew, with_student_tests};
 
 pub use crate::run::{Case, NegativeControls};
-
-#[doc(hidden)]
-pub use compat::*;
 
 #[cfg(test)]
 mod tests;

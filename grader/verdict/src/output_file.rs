@@ -7,10 +7,6 @@ use std::path::{Path, PathBuf};
 
 use crate::private;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use OutputFileError as OutletFault;
-
 /// The maximum number of symbolic links that are followed.
 const MAX_LINKS: usize = 40;
 

@@ -9,7 +9,6 @@
 
 use std::path::{Path, PathBuf};
 
-mod compat;
 mod harness;
 mod mount;
 mod names;
@@ -24,12 +23,6 @@ pub use plan::{Plan, StagedTest};
 pub use suite::{Suite, SuiteError, TestFn};
 
 use rules::source::{Files, ROOT_FILE};
-
-// The former names, kept for compatibility.
-#[doc(hidden)]
-pub use StageError as StageFault;
-#[doc(hidden)]
-pub use SuiteError as SuiteFault;
 
 /// A submission that has been written to disk for the compiler. Dropping it deletes the folder.
 #[derive(Debug)]

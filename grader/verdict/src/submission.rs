@@ -15,7 +15,6 @@ mod archive;
 mod bounds;
 mod candidate;
 mod choice;
-mod compat;
 mod error;
 mod folder;
 mod label;
@@ -31,9 +30,6 @@ pub use bounds::{Excess, LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
 pub use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
-
-#[doc(hidden)]
-pub use compat::*;
 
 /// The sources that a student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]

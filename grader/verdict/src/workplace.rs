@@ -11,10 +11,6 @@ use std::time::{Duration, SystemTime};
 
 use crate::private;
 
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use WorkplaceError as WorkplaceFault;
-
 /// The folder that contains the folders of all runs.
 const RUNS: &str = "runs";
 /// The file that a run keeps locked while it is alive.

@@ -21,9 +21,6 @@ pub fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
     if let Some(name) = &arguments.record {
         return record(&session, arguments, name);
     }
-    if arguments.convert {
-        return convert(&session, &arguments.exercises);
-    }
     if arguments.generated {
         return try_generated(&session, arguments);
     }
@@ -235,29 +232,5 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
         return Ok(FINDINGS);
     }
     write_headers(course, &matrix)?;
-    Ok(SUCCESS)
-}
-
-fn convert(session: &Session, names: &[String]) -> Result<u8, Failure> {
-    let course = session.checkout()?;
-    let names: Vec<String> = match names {
-        [] => course.written().into_iter().map(str::to_owned).collect(),
-        names => names.to_vec(),
-    };
-    let mut count = 0;
-    for name in &names {
-        let exercise = session.exercise(name)?;
-        let reference = exercise
-            .reference()
-            .map_err(|error| session.failure(&error))?;
-        let converted = mutant::convert(&exercise.folder.join("mutants"), &reference)
-            .map_err(Failure::setup)?;
-        count += converted.len();
-    }
-    output::print(&match count {
-        0 => "nothing to convert: every mutant is a patch already\n".to_owned(),
-        1 => "converted 1 mutant to a patch\n".to_owned(),
-        count => format!("converted {count} mutants to patches\n"),
-    })?;
     Ok(SUCCESS)
 }

@@ -41,9 +41,6 @@ pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;
     output::print(&verify::render(&report))?;
-    if let Some(note) = verify::deprecation_note(session.course(), &report) {
-        eprintln!("note: {note}");
-    }
     if let Some(path) = &arguments.counts {
         write_counts(&report, path)?;
     }

@@ -110,7 +110,7 @@ fn between_versions(
     let file = tree.file(path).expect("it was put there");
     let new = Lexed::new(&file.text);
     let mut outline = Outline::default();
-    add_file(&mut outline, &file.ast, &new, path, &file.module);
+    add_file(&mut outline, &file.ast, path, &file.module);
 
     // Apart from free items and imports, the versions may differ only inside function bodies.
     let old = Side::new(old, &reference.outline, path);

@@ -4,9 +4,6 @@ use std::ops::Range;
 
 use rules::source::Edit;
 
-/// Why a patch that was applied to a reference from the git history cannot be folded.
-pub(super) const FROM_HISTORY: &str = "it was written for an earlier release";
-
 /// The edits that a mutant makes to a reference. They are valid only for the source tree that they
 /// were computed from, with or without its unit tests.
 #[derive(Debug, Clone)]
@@ -40,11 +37,6 @@ impl Fit {
     #[must_use]
     pub fn obstacle(&self) -> Option<&str> {
         self.bodies.as_ref().err().map(String::as_str)
-    }
-
-    /// Whether the mutant applies only in a checkout that has the git history.
-    pub(crate) fn needs_history(&self) -> bool {
-        self.obstacle() == Some(FROM_HISTORY)
     }
 }
 

@@ -23,26 +23,15 @@ pub enum MutantError {
         /// The path of the file.
         path: PathBuf,
     },
-    /// Two mutants in the `.rs` format start with the same letter.
+    /// The file is Rust code instead of a patch.
     #[error(
-        "{}: starts with the same letter as `{other}` (use the next free letter)",
+        "{}: a mutant must be a patch (make the mistake in the reference, run `cargo xtask mutants \
+         EXERCISE --record NAME`, and delete this file)",
         path.display()
     )]
-    Letter {
-        /// The later file.
-        path: PathBuf,
-        /// The earlier mutant.
-        other: String,
-    },
-    /// The file is not Rust.
-    #[error("{}:{line}: not valid Rust: {message} (correct the syntax)", path.display())]
-    Syntax {
+    NotAPatch {
         /// The path of the file.
         path: PathBuf,
-        /// The line, counted from 1.
-        line: usize,
-        /// What the parser expected.
-        message: String,
     },
     /// The header lacks a field, or a field's value makes no sense.
     #[error("{}:{line}: {message} ({remedy})", path.display())]
@@ -56,16 +45,6 @@ pub enum MutantError {
         /// How to fix the problem.
         remedy: String,
     },
-    /// The file has a header, and nothing below it.
-    #[error(
-        "{}: replaces and removes nothing (write the mutated items below the header, or a \
-         `Removes:` line in it)",
-        path.display()
-    )]
-    Empty {
-        /// The path of the file.
-        path: PathBuf,
-    },
 }
 
 impl MutantError {
@@ -75,10 +54,8 @@ impl MutantError {
         match self {
             Self::Unreadable { path, .. }
             | Self::Name { path }
-            | Self::Letter { path, .. }
-            | Self::Syntax { path, .. }
-            | Self::Header { path, .. }
-            | Self::Empty { path } => path,
+            | Self::NotAPatch { path }
+            | Self::Header { path, .. } => path,
         }
     }
 }

@@ -7,21 +7,18 @@ use verdict::course::CourseError;
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
-use super::compat::{match_up, released};
-use super::error::MutantError;
 use super::folder::load_folder;
 use super::misfit::Misfit;
 use super::outlined::Outlined;
 use super::patch;
-use super::read::{Mistake, Mutant};
+use super::read::Mutant;
 
 /// Matches `mutant` to the `reference`, which should still contain its unit tests, since a diff may
 /// use them as context.
 ///
 /// # Errors
 ///
-/// Returns a [`Misfit`] for each hunk that does not apply. In the `.rs` format, unknown items,
-/// unmarked changes and unnecessary markers are errors too.
+/// Returns a [`Misfit`] for each hunk that does not apply.
 pub fn fit(mutant: &Mutant, reference: &SourceTree) -> Result<Fit, Vec<Misfit>> {
     fit_one(mutant, reference, &Outlined::of_tree(reference))
 }
@@ -51,9 +48,8 @@ pub fn fit_folder(
                 exercise to see how to correct it"
             .to_owned(),
     };
-    let (mutants, mut errors) = load_folder(folder);
-    errors.retain(|error| folder.exists() && !matches!(error, MutantError::Letter { .. }));
-    if let Some(error) = errors.first() {
+    let (mutants, errors) = load_folder(folder);
+    if let Some(error) = errors.first().filter(|_| folder.exists()) {
         return Err(unusable(error.path()));
     }
     let fits = fit_all(&mutants, reference);
@@ -69,13 +65,7 @@ fn fit_one(
     reference: &SourceTree,
     outlined: &Outlined<'_>,
 ) -> Result<Fit, Vec<Misfit>> {
-    if let Some(fit) = released::fit(mutant, reference, &released::RELEASES) {
-        return Ok(fit);
-    }
-    let changes = match &mutant.mistake {
-        Mistake::Items(items) => match_up(mutant, items, outlined)?,
-        Mistake::Patch(text) => patched(mutant, text, reference)?,
-    };
+    let changes = patched(mutant, reference)?;
     Ok(Fit {
         name: mutant.name.clone(),
         bodies: bodies(outlined, &changes),
@@ -83,11 +73,7 @@ fn fit_one(
     })
 }
 
-fn patched(
-    mutant: &Mutant,
-    text: &str,
-    reference: &SourceTree,
-) -> Result<Vec<Change>, Vec<Misfit>> {
+fn patched(mutant: &Mutant, reference: &SourceTree) -> Result<Vec<Change>, Vec<Misfit>> {
     let rejected = |rejected: patch::HunkError| Misfit {
         mutant: mutant.path.display().to_string(),
         line: rejected.line,
@@ -99,7 +85,8 @@ fn patched(
             mutant.name
         ),
     };
-    patch::changes(text, reference).map_err(|hunks| hunks.into_iter().map(rejected).collect())
+    patch::changes(&mutant.patch, reference)
+        .map_err(|hunks| hunks.into_iter().map(rejected).collect())
 }
 
 /// Returns the files of `tree` with the changes of `fit` applied.
@@ -110,16 +97,25 @@ fn patched(
 #[must_use]
 pub fn splice(tree: &SourceTree, fit: &Fit) -> Files {
     let mut files = tree.texts();
-    // An earlier release may have had more files.
-    for change in &fit.changes {
-        files.entry(change.path.clone()).or_default();
-    }
     for (path, text) in &mut files {
         let changes = fit.changes.iter().filter(|change| change.path == *path);
         let edits: Vec<Edit> = changes.map(|change| change.edit.clone()).collect();
         *text = apply(text, edits);
     }
     files
+}
+
+/// Returns the fit of a mutant `a-b` that turns the `reference` into the `mutated` files.
+#[cfg(test)]
+pub(super) fn fit_to(reference: &SourceTree, mutated: &Files) -> Fit {
+    let versions = reference.texts().into_iter().map(|(path, old)| {
+        let new = mutated[&path].clone();
+        (path, (old, new))
+    });
+    let diff = patch::between(&versions.collect());
+    let text = format!("# T\n\nWhat is wrong: w\nWhy people write it: y\n\n{diff}");
+    let mutant = Mutant::parse(Path::new("a-b.patch"), &text).unwrap();
+    fit(&mutant, reference).unwrap()
 }
 
 #[cfg(test)]

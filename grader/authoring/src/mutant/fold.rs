@@ -82,34 +82,29 @@ impl Function<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
     use std::process::Command;
 
     use super::{fold, number_at_line};
     use crate::fixtures::{library, run};
-    use crate::mutant::{Fit, Mutant, fit};
+    use crate::mutant::Fit;
+    use crate::mutant::fit::fit_to;
     use rules::source::SourceTree;
     use test_support::files::Folder;
 
-    fn fitted(items: &str, tree: &SourceTree) -> Fit {
-        let text = format!(
-            "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n\n\
-             {items}"
-        );
-        let mutant = Mutant::parse(Path::new("a-b.rs"), &text).unwrap();
-        fit(&mutant, tree).unwrap_or_else(|misfits| panic!("{misfits:#?}"))
+    fn fitted(mutated: &str, tree: &SourceTree) -> Fit {
+        fit_to(tree, &library(mutated).texts())
     }
 
     #[test]
     fn every_mutant_of_a_function_becomes_an_arm_and_the_reference_the_last() {
         let tree = library("/// Doc.\npub fn f() -> u64 {\n    // why\n    1\n}\n");
-        let two = fitted("pub fn f() -> u64 {\n    2 // MUTANT\n}\n", &tree);
-        let three = fitted("pub fn f() -> u64 {\n    3 // MUTANT\n}\n", &tree);
+        let two = fitted("/// Doc.\npub fn f() -> u64 {\n    2\n}\n", &tree);
+        let three = fitted("/// Doc.\npub fn f() -> u64 {\n    3\n}\n", &tree);
         let folded = fold(&tree, &[(2, &two), (3, &three)], "crate::m()");
         assert_eq!(
             folded["src/lib.rs"],
-            "/// Doc.\npub fn f() -> u64 { match crate::m() {\n2 => {\n    2 // MUTANT\n}\n\
-             3 => {\n    3 // MUTANT\n}\n_ => {\n    // why\n    1\n} } }\n"
+            "/// Doc.\npub fn f() -> u64 { match crate::m() {\n2 => {\n    2\n}\n\
+             3 => {\n    3\n}\n_ => {\n    // why\n    1\n} } }\n"
         );
 
         let owners = [2, 4, 7, 11].map(|line| number_at_line(&folded["src/lib.rs"], line));
@@ -120,7 +115,7 @@ mod tests {
     #[should_panic(expected = "a-b cannot be folded: `f` is a const fn")]
     fn a_const_fn_is_not_folded() {
         let tree = library("pub const fn f() -> u64 {\n    1\n}\n");
-        let fit = fitted("pub const fn f() -> u64 {\n    2 // MUTANT\n}\n", &tree);
+        let fit = fitted("pub const fn f() -> u64 {\n    2\n}\n", &tree);
         let _ = fold(&tree, &[(1, &fit)], "0");
     }
 
@@ -184,55 +179,63 @@ impl Iterator for S {
 "#;
 
     const MUTATED: &str = r#"
+use std::cell::RefCell;
+use std::error::Error;
+use std::future::Future;
+use std::pin::Pin;
+
 pub fn boxed(text: &str) -> Result<u64, Box<dyn Error>> {
-    if text.is_empty() { // MUTANT
-        return Err("empty".into()); // MUTANT
+    if text.is_empty() {
+        return Err("empty".into());
     }
-    Err(help(text))? // MUTANT
+    Err(help(text))?
 }
 
-fn help(text: &str) -> String { // MUTANT
-    text.to_owned() // MUTANT
+fn help(text: &str) -> String {
+    text.to_owned()
 }
 
 pub fn tail(cell: RefCell<Vec<u64>>) -> usize {
-    cell.borrow().len() + 1 // MUTANT
+    cell.borrow().len() + 1
 }
 
 pub fn never() -> ! {
-    loop {} // MUTANT
+    loop {}
 }
 
 pub fn closure(by: u64) -> Box<dyn Fn(u64) -> u64> {
-    Box::new(move |x| x - by) // MUTANT
+    Box::new(move |x| x - by)
 }
 
 pub async fn later(text: String) -> Option<usize> {
-    std::future::ready(()).await; // MUTANT
-    None // MUTANT
+    std::future::ready(()).await;
+    None
 }
 
 pub fn pinned<'a>(text: &'a str) -> Pin<Box<dyn Future<Output = usize> + Send + 'a>> {
-    Box::pin(async move { text.len() + 1 }) // MUTANT
+    Box::pin(async move { text.len() + 1 })
 }
 
 pub fn slice(v: &Vec<u8>) -> &[u8] {
     fn whole(v: &[u8]) -> &[u8] {
-        &v[1..] // MUTANT
+        &v[1..]
     }
     whole(v)
 }
 
+pub struct S(pub u64);
+
 impl S {
     pub fn take(mut self, by: u64) -> Self {
-        self.0 = by; // MUTANT
+        self.0 = by;
         self
     }
 }
 
 impl Iterator for S {
+    type Item = u64;
+
     fn next(&mut self) -> Option<Self::Item> {
-        // MUTANT: never ends
         Some(self.0)
     }
 }

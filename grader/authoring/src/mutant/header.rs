@@ -1,4 +1,4 @@
-//! Parses a mutant's header: the lines above a patch's diff, or the `//!` lines of a `.rs` file.
+//! Parses a mutant's header: the lines above its diff.
 
 use serde::{Deserialize, Serialize};
 use similar::get_close_matches;
@@ -13,7 +13,6 @@ pub(super) struct Header {
     pub(super) dies_by: DiesBy,
     pub(super) costs: Option<Cost>,
     pub(super) breaks: Option<String>,
-    pub(super) removes: Vec<Removal>,
 }
 
 /// The kinds of test failure that count as killing a mutant.
@@ -56,13 +55,6 @@ impl Cost {
     }
 }
 
-/// One `Removes:` line of a header.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct Removal {
-    pub(super) line: usize,
-    pub(super) item: String,
-}
-
 /// What is wrong with a header, and where.
 #[derive(Debug)]
 pub(super) struct ParseError {
@@ -77,12 +69,9 @@ const REASON: &str = "Why people write it";
 const RIGHT: &str = "Why it is right";
 pub(super) const KILLED_BY: &str = "Killed by";
 pub(super) const DIES_BY: &str = "Dies by";
-const REMOVES: &str = "Removes";
 pub(super) const COSTS: &str = "Costs";
 const BREAKS: &str = "Breaks";
-const KEYS: [&str; 8] = [
-    WRONG, REASON, RIGHT, KILLED_BY, DIES_BY, BREAKS, COSTS, REMOVES,
-];
+const KEYS: [&str; 7] = [WRONG, REASON, RIGHT, KILLED_BY, DIES_BY, BREAKS, COSTS];
 
 /// A key's value with the line where it starts. Continued lines are joined by a space.
 struct Field {
@@ -149,20 +138,12 @@ pub(super) fn read(text: &str) -> Result<Header, ParseError> {
         dies_by: optional(&fields, DIES_BY)?.map_or(Ok(DiesBy::Assertion), dies_by)?,
         costs: optional(&fields, COSTS)?.map(costs).transpose()?,
         breaks: optional(&fields, BREAKS)?.map(|field| field.value.clone()),
-        removes: removes(&fields)?,
     })
 }
 
-/// The lines of the header at the start of `text`, without the marks of a comment.
+/// The lines of the header at the start of `text`.
 pub(super) fn lines(text: &str) -> impl Iterator<Item = &str> {
-    let is_comment = text.starts_with("//!");
-    text.lines().map_while(move |line| {
-        if is_comment {
-            line.strip_prefix("//!")
-        } else {
-            (!starts_diff(line)).then_some(line)
-        }
-    })
+    text.lines().take_while(|line| !starts_diff(line))
 }
 
 /// Whether a line ends the header of a patch.
@@ -174,8 +155,7 @@ pub(super) fn starts_diff(line: &str) -> bool {
 
 /// The header of a patch, as it is written.
 pub(super) fn above_diff(text: &str) -> String {
-    let header = text.lines().take_while(|line| !starts_diff(line));
-    header.flat_map(|line| [line, "\n"]).collect()
+    lines(text).flat_map(|line| [line, "\n"]).collect()
 }
 
 /// Splits a line into a known key and its value.
@@ -256,23 +236,6 @@ fn costs(field: &Field) -> Result<Cost, ParseError> {
     cost.ok_or_else(|| parse_error(field.line, format!("unknown cost `{word}`"), remedy))
 }
 
-fn removes(fields: &[Field]) -> Result<Vec<Removal>, ParseError> {
-    let lines = fields.iter().filter(|field| field.key == REMOVES);
-    lines
-        .map(|field| {
-            let item = field.value.trim_matches('`').to_owned();
-            if item.is_empty() {
-                let remedy = "name one, such as `impl Drop for Lock`, on the same line";
-                return Err(parse_error(field.line, "`Removes` names no item", remedy));
-            }
-            Ok(Removal {
-                line: field.line,
-                item,
-            })
-        })
-        .collect()
-}
-
 fn missing(what: &str, example: &str) -> ParseError {
     parse_error(
         1,
@@ -293,10 +256,9 @@ fn parse_error(line: usize, message: impl Into<String>, remedy: impl Into<String
 mod tests {
     use super::{Cost, DiesBy, read};
 
-    const WHOLE: &str = "//! # Merges without the tick\n//!\n//! What is wrong: the receive\n\
-        //! is no event.\n//! Why people write it: it reads well.\n//!\n\
-        //! Killed by: merge::a_test,\n//! merge::another\n//! Dies by: panic\n//! Costs: fails\n\
-        //! Removes: impl Drop for X\n//! Removes: X::f\n\nfn f() {}\n";
+    const WHOLE: &str = "# Merges without the tick\n\nWhat is wrong: the receive\n\
+        is no event.\nWhy people write it: it reads well.\n\n\
+        Killed by: merge::a_test,\nmerge::another\nDies by: panic\nCosts: fails\n";
 
     fn check_refused(header: &str, line: usize, message: &str) {
         let parse_error = read(header).err().expect("the header is wrong");
@@ -315,20 +277,12 @@ mod tests {
         assert_eq!(header.killed_by, ["merge::a_test", "merge::another"]);
         assert_eq!(header.dies_by, DiesBy::Panic);
         assert_eq!(header.costs, Some(Cost::Fails));
-        let removed: Vec<_> = header
-            .removes
-            .iter()
-            .map(|removal| removal.item.as_str())
-            .collect();
-        assert_eq!(removed, ["impl Drop for X", "X::f"]);
     }
 
     #[test]
     fn the_header_of_a_patch_ends_where_its_diff_begins() {
-        let text = WHOLE.replace("//! ", "").replace("//!", "");
-        let (fields, _) = text.split_once("\n\nfn").unwrap();
         for diff in ["--- a/src/lib.rs\n", "diff --git a/x b/x\n"] {
-            let header = read(&format!("{fields}\n\n{diff}Costs: slight\n"))
+            let header = read(&format!("{WHOLE}\n{diff}Costs: slight\n"))
                 .ok()
                 .unwrap();
             assert_eq!(header.costs, Some(Cost::Fails));
@@ -344,7 +298,7 @@ mod tests {
 
     #[test]
     fn what_is_missing_or_misspelt_is_named() {
-        check_refused("//! What is wrong: x\n", 1, "the header lacks a title");
+        check_refused("What is wrong: x\n", 1, "the header lacks a title");
         check_refused(
             &WHOLE.replace("What is wrong", "Wrong"),
             3,
@@ -362,6 +316,6 @@ mod tests {
             7,
             "`merge::an other` is not the name of a test",
         );
-        check_refused("//! # T\n//! stray\n", 2, "`stray` belongs to no field");
+        check_refused("# T\nstray\n", 2, "`stray` belongs to no field");
     }
 }

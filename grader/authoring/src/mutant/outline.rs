@@ -38,14 +38,6 @@ pub(super) struct Slot {
     pub(super) file: String,
     /// The item's bytes, including its attributes and documentation.
     pub(super) whole: Range<usize>,
-    /// The item's bytes from its first attribute that is not documentation.
-    pub(super) attributed: Range<usize>,
-    /// The item's bytes after all attributes and documentation.
-    pub(super) code: Range<usize>,
-    /// Whether it has attributes other than documentation.
-    pub(super) has_attributes: bool,
-    /// Whether its attributes must be compared too, as with the derives of a type.
-    pub(super) compares_attributes: bool,
     pub(super) function: Option<Function>,
     /// Whether the item can be copied into several function bodies without changing its meaning.
     /// That is not true of a new type or a static.
@@ -60,25 +52,11 @@ pub(super) struct Function {
     pub(super) obstacle: Option<&'static str>,
 }
 
-/// An `impl` or a trait.
-#[derive(Debug, Clone)]
-pub(super) struct Block {
-    pub(super) module: Vec<String>,
-    pub(super) scope: Scope,
-    pub(super) file: String,
-    pub(super) whole: Range<usize>,
-    /// The range from the keyword `impl` or `trait` to the opening brace.
-    pub(super) header: Range<usize>,
-    /// The offset of the closing brace.
-    pub(super) close: usize,
-}
-
-/// A module, and where an item can be added to it.
+/// A module, and the file that it is in.
 #[derive(Debug, Clone)]
 pub(super) struct Module {
     pub(super) path: Vec<String>,
     pub(super) file: String,
-    pub(super) end: usize,
 }
 
 /// A `use` declaration, leaf by leaf.
@@ -90,15 +68,12 @@ pub(super) struct Import {
     pub(super) leaves: Vec<(String, String)>,
 }
 
-/// All items, blocks, modules and imports of a crate.
+/// All items, modules and imports of a crate.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outline {
     pub(super) slots: Vec<Slot>,
-    pub(super) blocks: Vec<Block>,
     pub(super) modules: Vec<Module>,
     pub(super) imports: Vec<Import>,
-    /// Items that have no key, such as macro calls.
-    pub(super) nameless: Vec<Range<usize>>,
 }
 
 impl Key {
@@ -129,20 +104,6 @@ impl fmt::Display for Key {
                 write!(f, "<{of} as {of_trait}>::{}", self.name)
             }
             Scope::Trait(name) => write!(f, "{name}::{}", self.name),
-        }
-    }
-}
-
-impl fmt::Display for Scope {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Free => f.write_str("the module"),
-            Self::Impl { of_trait: None, of } => write!(f, "impl {of}"),
-            Self::Impl {
-                of_trait: Some(of_trait),
-                of,
-            } => write!(f, "impl {of_trait} for {of}"),
-            Self::Trait(name) => write!(f, "trait {name}"),
         }
     }
 }

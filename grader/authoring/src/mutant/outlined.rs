@@ -20,7 +20,7 @@ impl<'a> Outlined<'a> {
         let mut outline = Outline::default();
         for file in tree.files() {
             let tokens = Lexed::new(&file.text);
-            add_file(&mut outline, &file.ast, &tokens, &file.path, &file.module);
+            add_file(&mut outline, &file.ast, &file.path, &file.module);
             lexed.insert(file.path.as_str(), tokens);
         }
         Self { lexed, outline }

@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use super::error::MutantError;
-use super::header::{self, Cost, DiesBy, Removal};
-use super::name::{is_name, letter_of};
+use super::header::{self, Cost, DiesBy};
+use super::name::is_name;
 use super::patch;
 
 /// A parsed mutant that has not been applied to a reference yet.
@@ -30,25 +30,8 @@ pub struct Mutant {
     pub(super) breaks: Option<String>,
     /// Whether it is a correct variant from the folder `honest`.
     pub(super) is_right: bool,
-    pub(super) mistake: Mistake,
-}
-
-/// What a mutant's file says below its header.
-#[derive(Debug, Clone)]
-pub(super) enum Mistake {
-    /// A unified diff, with the header above it, so that its lines keep their numbers.
-    Patch(String),
-    /// The `.rs` format of release 0.1.0.
-    Items(Items),
-}
-
-/// Whole items that replace those of the reference.
-#[derive(Debug, Clone)]
-pub(super) struct Items {
-    /// What the mutant leaves out of the reference.
-    pub(super) removes: Vec<Removal>,
-    pub(super) text: String,
-    pub(super) ast: syn::File,
+    /// The whole file: a unified diff, with the header above it.
+    pub(super) patch: String,
 }
 
 impl Mutant {
@@ -71,11 +54,15 @@ impl Mutant {
     ///
     /// Fails if the file name, the header or the change is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, MutantError> {
-        let is_patch = is_patch(path);
+        if path.extension().is_some_and(|end| end == "rs") {
+            return Err(MutantError::NotAPatch {
+                path: path.to_owned(),
+            });
+        }
         let name = path
             .file_stem()
             .and_then(|stem| stem.to_str())
-            .filter(|stem| is_name(stem) && (is_patch || letter_of(stem).is_some()))
+            .filter(|stem| is_name(stem))
             .ok_or_else(|| MutantError::Name {
                 path: path.to_owned(),
             })?;
@@ -85,26 +72,8 @@ impl Mutant {
             message: error.message,
             remedy: error.remedy,
         };
-        let (header, mistake) = if is_patch {
-            patch::check(text).map_err(refused)?;
-            let header = header::read(text).map_err(refused)?;
-            (header, Mistake::Patch(text.to_owned()))
-        } else {
-            let ast = rules::source::parse_file(text).map_err(|error| MutantError::Syntax {
-                path: path.to_owned(),
-                line: error.span().start().line,
-                message: error.to_string(),
-            })?;
-            let header = header::read(text).map_err(refused)?;
-            if ast.items.is_empty() && header.removes.is_empty() {
-                return Err(MutantError::Empty {
-                    path: path.to_owned(),
-                });
-            }
-            let removes = header.removes.clone();
-            let text = text.to_owned();
-            (header, Mistake::Items(Items { removes, text, ast }))
-        };
+        patch::check(text).map_err(refused)?;
+        let header = header::read(text).map_err(refused)?;
         Ok(Self {
             name: name.to_owned(),
             path: path.to_owned(),
@@ -116,16 +85,8 @@ impl Mutant {
             costs: header.costs,
             breaks: header.breaks,
             is_right: header.is_right,
-            mistake,
+            patch: text.to_owned(),
         })
-    }
-
-    /// The whole text of a patch.
-    pub(super) fn patch(&self) -> Option<&str> {
-        match &self.mistake {
-            Mistake::Patch(text) => Some(text),
-            Mistake::Items(_) => None,
-        }
     }
 
     /// Whether this is a correct variant of the reference, which must pass every test.
@@ -148,11 +109,6 @@ impl Mutant {
     }
 }
 
-/// Whether the file is a patch, by its name.
-pub(super) fn is_patch(path: &Path) -> bool {
-    path.extension().is_some_and(|end| end == "patch")
-}
-
 #[cfg(test)]
 mod tests {
     use std::path::Path;
@@ -161,11 +117,6 @@ mod tests {
 
     const FIELDS: &str = "# T\n\nWhat is wrong: w\nWhy people write it: y\n\nKilled by: a::b\n";
     const DIFF: &str = "--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -1 +1 @@\n-a\n+b\n";
-
-    /// Returns the header in the `.rs` format.
-    fn as_comments() -> String {
-        FIELDS.lines().map(|line| format!("//! {line}\n")).collect()
-    }
 
     #[test]
     fn a_patch_is_read_with_its_header() {
@@ -193,23 +144,5 @@ mod tests {
             let error = Mutant::parse(Path::new(&format!("{wrong}.patch")), &text).unwrap_err();
             assert!(matches!(error, MutantError::Name { .. }), "{wrong}");
         }
-    }
-
-    #[test]
-    fn a_syntax_fault_in_the_rs_format_names_file_and_line() {
-        let text = format!("{}\nfn f( {{}}\n", as_comments());
-        let error = Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap_err();
-        assert!(
-            error
-                .to_string()
-                .starts_with("mutants/a-b.rs:8: not valid Rust"),
-            "{error}"
-        );
-    }
-
-    #[test]
-    fn a_mutant_in_the_rs_format_that_changes_nothing_is_refused() {
-        let error = Mutant::parse(Path::new("a-b.rs"), &as_comments()).unwrap_err();
-        assert!(matches!(error, MutantError::Empty { .. }));
     }
 }

@@ -30,7 +30,7 @@ pub fn reanchor(folder: &Path, reference: &SourceTree) -> std::io::Result<Vec<Pa
 
 /// Returns the patch with current line numbers and context, if that differs from its text.
 fn anchored(mutant: &Mutant, reference: &SourceTree) -> Option<String> {
-    let text = mutant.patch()?;
+    let text = &mutant.patch;
     let changes = patch::changes(text, reference).ok()?;
     let mut edits: BTreeMap<String, Vec<_>> = BTreeMap::new();
     for change in changes {
@@ -43,7 +43,7 @@ fn anchored(mutant: &Mutant, reference: &SourceTree) -> Option<String> {
     };
     let diff = patch::between(&edits.into_iter().filter_map(version).collect());
     let anchored = above_diff(text) + &diff;
-    (anchored != text).then_some(anchored)
+    (anchored != *text).then_some(anchored)
 }
 
 #[cfg(test)]

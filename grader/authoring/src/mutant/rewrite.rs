@@ -11,15 +11,13 @@ const WIDTH: usize = 100;
 /// or else at the end of the header.
 #[must_use]
 pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cost) -> String {
-    let mark = if text.starts_with("//!") { "//! " } else { "" };
-
     // Copy the header without the old fields and their continuation lines.
     let mut header: Vec<&str> = Vec::new();
     let mut place = None;
     let mut is_dropped = false;
     let length = lines(text).count();
-    for (line, bare) in text.lines().zip(lines(text)) {
-        let bare = bare.trim();
+    for line in lines(text) {
+        let bare = line.trim();
         if bare.is_empty() {
             is_dropped = false;
         } else if let Some((key, _)) = known_key(bare) {
@@ -35,15 +33,10 @@ pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cos
     // Insert the new fields before the blank line that ends a patch's header.
     let end = header.iter().rposition(|line| !line.trim().is_empty());
     let end = end.map_or(0, |last| last + 1);
-    let fields = fields(mark, killed_by, dies_by, costs);
+    let fields = fields(killed_by, dies_by, costs);
     let mut new: Vec<&str> = fields.iter().map(String::as_str).collect();
     let place = place.unwrap_or_else(|| {
-        if header[..end]
-            .last()
-            .is_some_and(|line| line.trim() != "//!")
-        {
-            new.insert(0, mark.trim_end());
-        }
+        new.insert(0, "");
         end
     });
     header.splice(place..place, new);
@@ -56,16 +49,15 @@ pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cos
     out
 }
 
-fn fields(mark: &str, killed_by: &[String], dies_by: DiesBy, costs: Cost) -> Vec<String> {
+fn fields(killed_by: &[String], dies_by: DiesBy, costs: Cost) -> Vec<String> {
     let named = format!("{KILLED_BY}: {}", killed_by.join(", "));
-    let lines = fill(named.split(' '), WIDTH - mark.len());
-    let mut fields: Vec<String> = lines.iter().map(|line| format!("{mark}{line}")).collect();
+    let mut fields = fill(named.split(' '), WIDTH);
     match dies_by {
         DiesBy::Assertion => {}
-        DiesBy::Panic => fields.push(format!("{mark}{DIES_BY}: panic")),
-        DiesBy::Timeout => fields.push(format!("{mark}{DIES_BY}: timeout")),
+        DiesBy::Panic => fields.push(format!("{DIES_BY}: panic")),
+        DiesBy::Timeout => fields.push(format!("{DIES_BY}: timeout")),
     }
-    fields.push(format!("{mark}{COSTS}: {}", costs.word()));
+    fields.push(format!("{COSTS}: {}", costs.word()));
     fields
 }
 
@@ -75,24 +67,11 @@ mod tests {
 
     #[test]
     fn new_fields_take_the_place_of_the_old_ones() {
-        let text = "//! # T\n//!\n//! What is wrong: w\n//!\n//! Killed by: a::b,\n//! a::c\n\
-                    //! Costs: slight\n//! Removes: X::f\n\nfn f() {}\n";
+        let text = "# T\n\nKilled by: a::b,\na::c\nCosts: slight\nBreaks: a rule\n";
         let tests = ["a::d".to_owned()];
         assert_eq!(
             with_fields(text, &tests, DiesBy::Panic, Cost::Fails),
-            "//! # T\n//!\n//! What is wrong: w\n//!\n//! Killed by: a::d\n//! Dies by: panic\n\
-             //! Costs: fails\n//! Removes: X::f\n\nfn f() {}\n"
-        );
-    }
-
-    #[test]
-    fn a_header_without_them_gets_them_at_its_end() {
-        let text = "//! # T\n//! What is wrong: w\n\nfn f() {}\n";
-        let tests = ["a::d".to_owned()];
-        assert_eq!(
-            with_fields(text, &tests, DiesBy::Assertion, Cost::Slight),
-            "//! # T\n//! What is wrong: w\n//!\n//! Killed by: a::d\n//! Costs: slight\n\nfn f() \
-             {}\n"
+            "# T\n\nKilled by: a::d\nDies by: panic\nCosts: fails\nBreaks: a rule\n"
         );
     }
 

@@ -4,39 +4,24 @@ use quote::ToTokens;
 use rules::source::{self, imports};
 use syn::spanned::Spanned;
 
-use super::outline::{Block, Function, Import, Key, Kind, Module, Outline, Scope, Slot};
-use crate::lexed::Lexed;
+use super::outline::{Function, Import, Key, Kind, Module, Outline, Scope, Slot};
 use crate::syntax::{child, mentions_impl};
 
 /// Takes the items of one file apart and adds them to `outline`.
-pub(super) fn add_file(
-    outline: &mut Outline,
-    ast: &syn::File,
-    lexed: &Lexed<'_>,
-    file: &str,
-    module: &[String],
-) {
-    let end = lexed.text().len();
+pub(super) fn add_file(outline: &mut Outline, ast: &syn::File, file: &str, module: &[String]) {
     outline.modules.push(Module {
         path: module.to_vec(),
         file: file.to_owned(),
-        end,
     });
-    Walk {
-        outline,
-        lexed,
-        file,
-    }
-    .add_items(&ast.items, module);
+    Walk { outline, file }.add_items(&ast.items, module);
 }
 
-struct Walk<'w, 't> {
+struct Walk<'w> {
     outline: &'w mut Outline,
-    lexed: &'w Lexed<'t>,
     file: &'w str,
 }
 
-impl Walk<'_, '_> {
+impl Walk<'_> {
     fn add_items(&mut self, items: &[syn::Item], module: &[String]) {
         for item in items {
             self.add_item(item, module);
@@ -49,46 +34,40 @@ impl Walk<'_, '_> {
         match item {
             Item::Fn(item) => {
                 let function = Some(function_of(&item.sig, &item.block, &item.attrs));
-                self.add_slot(item, &item.attrs, free(Kind::Value, &item.sig.ident))
+                self.add_slot(item, free(Kind::Value, &item.sig.ident))
                     .function = function;
             }
             Item::Const(i) => {
-                self.add_slot(i, &i.attrs, free(Kind::Value, &i.ident));
+                self.add_slot(i, free(Kind::Value, &i.ident));
             }
             Item::Static(i) => {
-                self.add_slot(i, &i.attrs, free(Kind::Value, &i.ident))
-                    .can_be_copied = false;
+                self.add_slot(i, free(Kind::Value, &i.ident)).can_be_copied = false;
             }
             Item::Type(i) => {
-                self.add_slot(i, &i.attrs, free(Kind::Type, &i.ident));
+                self.add_slot(i, free(Kind::Type, &i.ident));
             }
-            Item::Struct(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
-            Item::Enum(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
-            Item::Union(i) => self.add_data_type(i, &i.attrs, free(Kind::Type, &i.ident)),
+            Item::Struct(i) => self.add_data_type(i, free(Kind::Type, &i.ident)),
+            Item::Enum(i) => self.add_data_type(i, free(Kind::Type, &i.ident)),
+            Item::Union(i) => self.add_data_type(i, free(Kind::Type, &i.ident)),
             Item::Trait(i) => self.add_trait(i, module),
             Item::Impl(i) => self.add_impl(i, module),
             Item::Use(i) => self.add_import(i, module),
             Item::Mod(i) => self.add_module(i, module),
             Item::Macro(syn::ItemMacro {
-                ident: Some(ident),
-                attrs,
-                ..
+                ident: Some(ident), ..
             }) => {
-                self.add_slot(item, attrs, free(Kind::Macro, ident))
-                    .can_be_copied = false;
+                self.add_slot(item, free(Kind::Macro, ident)).can_be_copied = false;
             }
-            _ => self.outline.nameless.push(item.span().byte_range()),
+            _ => {}
         }
     }
 
-    fn add_data_type(&mut self, item: &impl ToTokens, attributes: &[syn::Attribute], key: Key) {
-        let slot = self.add_slot(item, attributes, key);
-        slot.compares_attributes = true;
-        slot.can_be_copied = false;
+    fn add_data_type(&mut self, item: &impl ToTokens, key: Key) {
+        self.add_slot(item, key).can_be_copied = false;
     }
 
     fn add_module(&mut self, item: &syn::ItemMod, module: &[String]) {
-        let Some((brace, items)) = &item.content else {
+        let Some((_, items)) = &item.content else {
             return;
         };
         if item
@@ -99,78 +78,52 @@ impl Walk<'_, '_> {
             return;
         }
         let path = child(module, &item.ident);
-        let end = brace.span.close().byte_range().start;
         self.outline.modules.push(Module {
             path: path.clone(),
             file: self.file.to_owned(),
-            end,
         });
         self.add_items(items, &path);
     }
 
     fn add_impl(&mut self, item: &syn::ItemImpl, module: &[String]) {
         let scope = scope_of(item);
-        let start = self.code_start(item, &item.attrs);
-        self.add_block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::ImplItem::Fn(f) => {
                     let function = Some(function_of(&f.sig, &f.block, &f.attrs));
-                    self.add_slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
-                        .function = function;
+                    self.add_slot(f, key(Kind::Value, &f.sig.ident)).function = function;
                 }
                 syn::ImplItem::Const(c) => {
-                    self.add_slot(c, &c.attrs, key(Kind::Value, &c.ident));
+                    self.add_slot(c, key(Kind::Value, &c.ident));
                 }
                 syn::ImplItem::Type(t) => {
-                    self.add_slot(t, &t.attrs, key(Kind::Type, &t.ident));
+                    self.add_slot(t, key(Kind::Type, &t.ident));
                 }
-                other => self.outline.nameless.push(other.span().byte_range()),
+                _ => {}
             }
         }
     }
 
     fn add_trait(&mut self, item: &syn::ItemTrait, module: &[String]) {
         let scope = Scope::Trait(item.ident.to_string());
-        let start = self.code_start(item, &item.attrs);
-        self.add_block(item, start, &item.brace_token, scope.clone(), module);
         for member in &item.items {
             let key = |kind, name: &syn::Ident| key_of(module, &scope, kind, name);
             match member {
                 syn::TraitItem::Fn(f) => {
                     let body = f.default.as_ref();
                     let function = body.map(|body| function_of(&f.sig, body, &f.attrs));
-                    self.add_slot(f, &f.attrs, key(Kind::Value, &f.sig.ident))
-                        .function = function;
+                    self.add_slot(f, key(Kind::Value, &f.sig.ident)).function = function;
                 }
                 syn::TraitItem::Const(c) => {
-                    self.add_slot(c, &c.attrs, key(Kind::Value, &c.ident));
+                    self.add_slot(c, key(Kind::Value, &c.ident));
                 }
                 syn::TraitItem::Type(t) => {
-                    self.add_slot(t, &t.attrs, key(Kind::Type, &t.ident));
+                    self.add_slot(t, key(Kind::Type, &t.ident));
                 }
-                other => self.outline.nameless.push(other.span().byte_range()),
+                _ => {}
             }
         }
-    }
-
-    fn add_block(
-        &mut self,
-        item: &impl ToTokens,
-        start: usize,
-        brace: &syn::token::Brace,
-        scope: Scope,
-        module: &[String],
-    ) {
-        self.outline.blocks.push(Block {
-            module: module.to_vec(),
-            scope,
-            file: self.file.to_owned(),
-            whole: item.span().byte_range(),
-            header: start..brace.span.open().byte_range().start,
-            close: brace.span.close().byte_range().start,
-        });
     }
 
     fn add_import(&mut self, item: &syn::ItemUse, module: &[String]) {
@@ -183,28 +136,11 @@ impl Walk<'_, '_> {
         });
     }
 
-    fn add_slot(
-        &mut self,
-        item: &impl ToTokens,
-        attributes: &[syn::Attribute],
-        key: Key,
-    ) -> &mut Slot {
-        let whole = item.span().byte_range();
-        let code = self.code_start(item, attributes)..whole.end;
-        let mut real = attributes.iter().filter(|attribute| {
-            matches!(attribute.style, syn::AttrStyle::Outer) && !attribute.path().is_ident("doc")
-        });
-        let first = real
-            .next()
-            .map(|attribute| attribute.span().byte_range().start);
+    fn add_slot(&mut self, item: &impl ToTokens, key: Key) -> &mut Slot {
         self.outline.slots.push(Slot {
             key,
             file: self.file.to_owned(),
-            attributed: first.unwrap_or(code.start)..whole.end,
-            whole,
-            code,
-            has_attributes: first.is_some(),
-            compares_attributes: false,
+            whole: item.span().byte_range(),
             function: None,
             can_be_copied: true,
         });
@@ -212,18 +148,6 @@ impl Walk<'_, '_> {
             .slots
             .last_mut()
             .expect("it was pushed just now")
-    }
-
-    /// Returns the offset of an item's first token after its attributes.
-    fn code_start(&self, item: &impl ToTokens, attributes: &[syn::Attribute]) -> usize {
-        let start = item.span().byte_range().start;
-        attributes
-            .iter()
-            .filter(|attribute| matches!(attribute.style, syn::AttrStyle::Outer))
-            .map(|attribute| attribute.span().byte_range().end)
-            .max()
-            .and_then(|end| self.lexed.next_token(end))
-            .unwrap_or(start)
     }
 }
 
@@ -263,7 +187,7 @@ fn leaf(import: &source::Import) -> (String, String) {
 }
 
 /// The scope that an `impl` header names.
-pub(super) fn scope_of(item: &syn::ItemImpl) -> Scope {
+fn scope_of(item: &syn::ItemImpl) -> Scope {
     Scope::Impl {
         of_trait: item.trait_.as_ref().map(|(path, _)| short_path(path)),
         of: short_type(&item.self_ty),

@@ -300,7 +300,7 @@ impl Update<'_> {
     }
 }
 
-/// Moves the patches to their current lines, and fails if any would not apply in a shallow clone.
+/// Moves the patches to their current lines, and fails if any does not apply.
 fn refresh_patches(exercise: &Exercise) -> StepResult {
     let reference = exercise.reference().map_err(Failure::finding)?;
     let mut problems = Vec::new();
@@ -310,16 +310,9 @@ fn refresh_patches(exercise: &Exercise) -> StepResult {
         if folder.exists() {
             problems.extend(errors.iter().map(ToString::to_string));
         }
-        for (mutant, fit) in mutants.iter().zip(mutant::fit_all(&mutants, &reference)) {
-            match fit {
-                Ok(fit) if fit.needs_history() => problems.push(format!(
-                    "{}: applies only with the git history; convert it as the note says",
-                    mutant.path.display()
-                )),
-                Ok(_) => {}
-                Err(misfits) => problems.extend(misfits.iter().map(ToString::to_string)),
-            }
-        }
+        let fits = mutant::fit_all(&mutants, &reference).into_iter();
+        let misfits = fits.filter_map(Result::err).flatten();
+        problems.extend(misfits.map(|misfit| misfit.to_string()));
     }
     if !problems.is_empty() {
         return Err(Failure::finding(problems.join("\n")));

@@ -95,7 +95,7 @@ pub(super) fn simulation_package(exercise: &Exercise) -> Option<String> {
 
 /// Reads the exercise's mutants. For a patch, only the added lines are returned.
 fn mutants(exercise: &Exercise) -> Result<Files, ExportError> {
-    let mut files = files_in(exercise, "mutants", "rs")?;
+    let mut files = Files::new();
     for (path, text) in files_in(exercise, "mutants", "patch")? {
         let added = text.lines().filter_map(|line| line.strip_prefix('+'));
         files.insert(path, added.flat_map(|line| [line, "\n"]).collect());

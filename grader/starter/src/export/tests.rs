@@ -4,7 +4,7 @@ use std::process::Command;
 use course::Course;
 use test_support::files::Folder;
 
-use super::{ExportError, Files, destination, export, select_exercises, update, workspace};
+use super::{ExportError, Files, destination, export, renew, select_exercises, workspace};
 use crate::fixtures::{run, write};
 
 mod links;
@@ -121,7 +121,6 @@ fn course() -> (Folder, Course) {
         ),
         ("crates/quorum/hidden/mod.rs", "mod votes;\n"),
         ("crates/quorum/hidden/votes.rs", "#[test]\nfn half() {}\n"),
-        ("crates/quorum/mutants/a-half.rs", "//! # Half\n"),
     ]);
     let course = Course::find(folder.path()).unwrap();
     (folder, course)
@@ -469,7 +468,7 @@ fn an_export_over_a_students_work_renews_all_but_that_work() {
         (".gitignore", "/notes\n"),
     ];
     own.iter().for_each(|(path, text)| write(&to, path, text));
-    let (_, unchanged) = update(&course, &[], &to).unwrap();
+    let (_, unchanged) = renew(&course, &[], &to).unwrap();
     assert_eq!(unchanged.changed_contracts, [""; 0]);
 
     folder.write("crates/quorum/README.md", "# Majorities, corrected\n");
@@ -477,7 +476,7 @@ fn an_export_over_a_students_work_renews_all_but_that_work() {
         "spec/quorum.contract.rs",
         "pub fn majority(members: usize) -> usize;\n",
     );
-    let (_, changed) = update(&course, &[], &to).unwrap();
+    let (_, changed) = renew(&course, &[], &to).unwrap();
     assert_eq!(changed.changed_contracts, ["quorum"]);
     let read = |path| std::fs::read_to_string(to.join(path)).unwrap();
     assert_eq!(read("crates/quorum/README.md"), "# Majorities, corrected\n");

@@ -68,14 +68,6 @@ impl Suite {
     /// - a test in `mod.rs` or in an inline module
     /// - any use of `#[should_panic]`, `#[ignore]` or `proptest!`
     pub fn read(files: &Files, folder: &std::path::Path) -> Result<Self, Vec<SuiteError>> {
-        Self::read_by(Author::Ours, files, folder)
-    }
-
-    pub(super) fn read_by(
-        author: Author,
-        files: &Files,
-        folder: &std::path::Path,
-    ) -> Result<Self, Vec<SuiteError>> {
         let mut suite = Self {
             files: Files::new(),
             tests: Vec::new(),
@@ -84,7 +76,6 @@ impl Suite {
         let mut declared = BTreeSet::from([String::new()]);
         for (path, text) in files {
             let mut reader = Reader {
-                author,
                 file: folder.join(path),
                 folder: path.rsplit_once('/').map_or("", |(folder, _)| folder),
                 module: module_of(path),
@@ -184,15 +175,7 @@ fn module_of(path: &str) -> String {
         .replace('/', "::")
 }
 
-/// Who wrote a suite.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Author {
-    Ours,
-    Student,
-}
-
 struct Reader<'a> {
-    author: Author,
     file: PathBuf,
     /// The file's folder within the suite, to which the paths of included files are relative.
     folder: &'a str,
@@ -309,9 +292,7 @@ impl<'ast> Visit<'ast> for Reader<'_> {
     fn visit_use_glob(&mut self, glob: &'ast syn::UseGlob) {
         let message =
             "a glob import could bring in one of the student's items; import each item by name";
-        if self.author == Author::Ours {
-            self.report(glob.span(), message);
-        }
+        self.report(glob.span(), message);
     }
 
     fn visit_attribute(&mut self, attribute: &'ast syn::Attribute) {
@@ -341,11 +322,7 @@ impl<'ast> Visit<'ast> for Reader<'_> {
             files.for_each(|file| self.include(&file));
         }
         if is_named("proptest") {
-            let remedy = match self.author {
-                Author::Ours => "call `testbed::property`",
-                Author::Student => "write a plain #[test] with a loop over its values",
-            };
-            let message = format!("`proptest!` hides the test from the grader; {remedy}");
+            let message = "`proptest!` hides the test from the grader; call `testbed::property`";
             self.report(call.span(), message);
         }
     }

@@ -155,15 +155,6 @@ fn the_stage_is_gone_when_it_is_dropped() {
 }
 
 #[test]
-fn only_a_student_may_use_glob_imports() {
-    let text = "use crate::*;\n#[test]\nfn a() {}\n";
-    let files = files(&[("mod.rs", "mod order;\n"), ("order.rs", text)]);
-    let suite = Suite::of_student(&files, Path::new("tests")).unwrap();
-    assert_eq!(suite.names().collect::<Vec<_>>(), ["order::a"]);
-    assert!(Suite::read(&files, Path::new("tests")).is_err());
-}
-
-#[test]
 fn a_file_whose_name_ends_in_mod_keeps_its_whole_name() {
     let test = "#[test] fn a() {}";
     let files = files(&[

@@ -48,24 +48,21 @@ pub struct MutantsArgs {
     pub write: bool,
     /// Save the uncommitted change to the reference as a mutant with this name, restore the
     /// reference, and record which tests fail on the mutant
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["write", "convert"])]
+    #[arg(long, value_name = "NAME", conflicts_with = "write")]
     pub record: Option<String>,
-    /// Convert the `.rs` mutants of release 0.1.0 to patches
-    #[arg(long, conflicts_with = "write")]
-    pub convert: bool,
     /// Make small automatic changes to every function of the reference, and list those that pass
     /// all hidden tests
-    #[arg(long, conflicts_with_all = ["write", "record", "convert"])]
+    #[arg(long, conflicts_with_all = ["write", "record"])]
     pub generated: bool,
     /// How many tests run in parallel [default: one per processor]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
     /// Print the message of each hidden test on one mutant, as a student would read it
-    #[arg(long, conflicts_with_all = ["write", "record", "convert", "generated"])]
+    #[arg(long, conflicts_with_all = ["write", "record", "generated"])]
     pub messages: bool,
     /// Show which mutants the public tests and the stories reject; with --write, record the stories
     /// again
-    #[arg(long, conflicts_with_all = ["messages", "record", "convert", "generated"])]
+    #[arg(long, conflicts_with_all = ["messages", "record", "generated"])]
     pub public: bool,
     /// With --generated, do not try the recorded survivors again
     #[arg(long, requires = "generated")]

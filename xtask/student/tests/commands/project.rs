@@ -116,7 +116,7 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     cargo("update --workspace --offline");
     own.commit();
 
-    authoring::export::update(&course, &["consistent-hash".to_owned()], class.root()).unwrap();
+    authoring::export::renew(&course, &["consistent-hash".to_owned()], class.root()).unwrap();
     class.commit();
     own.git("tag before");
     for way in ["--rebase", "--no-rebase"] {

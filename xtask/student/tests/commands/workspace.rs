@@ -128,7 +128,7 @@ impl Workspace {
     }
 
     pub fn try_update(&self) -> Result<(), authoring::export::ExportError> {
-        authoring::export::update(&self.course(), &[], &self.root()).map(drop)
+        authoring::export::renew(&self.course(), &[], &self.root()).map(drop)
     }
 
     /// Makes it a learner's workspace, which runs `program` for a grade.

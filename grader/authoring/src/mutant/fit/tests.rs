@@ -1,11 +1,11 @@
-//! Mutants of a small reference, those that fit and those that do not.
+//! Mutants of a small reference, those that can be folded and those that cannot.
 
 use std::path::Path;
 
 use rules::source::SourceTree;
 
-use super::{fit, splice};
-use crate::fixtures::{assert_messages, tree};
+use super::{fit, fit_to, splice};
+use crate::fixtures::tree;
 use crate::mutant::Mutant;
 
 const ROOT: &str = "\
@@ -53,172 +53,51 @@ fn reference() -> SourceTree {
     tree(&[("src/lib.rs", ROOT), ("src/wire.rs", WIRE)])
 }
 
-fn mutant(header: &str, items: &str) -> Mutant {
-    let text = format!(
-        "//! # T\n//! What is wrong: w\n//! Why people write it: y\n//! Killed by: a::b\n\
-         {header}\n{items}"
-    );
-    Mutant::parse(Path::new("mutants/a-b.rs"), &text).unwrap()
-}
-
-/// Asserts that the mutant replaces `from` with `to`, and whether it changes only function bodies.
-fn check_fits(header: &str, items: &str, from: &str, to: &str, body_only: bool) {
+/// Returns whether a patch that replaces `from` with `to` changes only function bodies, after
+/// checking that it has this effect.
+fn is_body_only(from: &str, to: &str) -> bool {
     let tree = reference();
-    let fitted = fit(&mutant(header, items), &tree).unwrap_or_else(|m| panic!("{m:#?}"));
-    assert_eq!(fitted.is_body_only(), body_only, "{:?}", fitted.obstacle());
-    let spliced = splice(&tree, &fitted);
-    let whole = format!("{ROOT}{WIRE}").replacen(from, to, 1);
-    assert_eq!(
-        format!("{}{}", spliced["src/lib.rs"], spliced["src/wire.rs"]),
-        whole
-    );
-}
+    let mut expected = tree.texts();
+    let text = expected.values_mut().find(|text| text.contains(from));
+    let text = text.expect("the reference has these lines");
+    *text = text.replacen(from, to, 1);
 
-fn check_misfits(header: &str, items: &str, expect: &[&str]) {
-    let misfits = fit(&mutant(header, items), &reference()).expect_err("it must not fit");
-    assert_messages(&misfits, expect);
+    let fitted = fit_to(&tree, &expected);
+    assert_eq!(splice(&tree, &fitted), expected);
+    fitted.is_body_only()
 }
 
 #[test]
-fn a_method_keeps_the_reference_s_documentation_and_attributes() {
-    check_fits(
-        "",
-        "impl<T: Clone> Clock<T> {\n    pub fn tick(&mut self, by: u64) -> u64 {\n        let \
-         next = self.last(); // MUTANT: by what\n        self.push(next);\n        next\n    }\n\
-         }\n",
-        "// A comment.\n        let next = self.last() + by;",
-        "let next = self.last(); // MUTANT: by what",
-        true,
-    );
+fn a_change_to_a_body_can_be_folded_wherever_the_function_is() {
+    for (from, to) in [
+        ("self.last() + by", "self.last()"),
+        ("        1\n", "        2\n"),
+        ("    4\n", "    9\n"),
+        ("        5\n", "        6\n"),
+    ] {
+        assert!(is_body_only(from, to), "{from}");
+    }
 }
 
 #[test]
-fn an_item_of_another_file_or_an_inline_module_is_found() {
-    check_fits(
-        "",
-        "mod wire {\n    pub fn read() -> u64 {\n    9 // MUTANT\n}\n}\n",
-        "    4",
-        "    9 // MUTANT",
-        true,
-    );
-    check_fits(
-        "",
-        "mod wire { mod frame {\npub fn end() -> u64 {\n        6 // MUTANT\n    }\n} }\n",
-        "        5",
-        "        6 // MUTANT",
-        true,
-    );
+fn a_change_to_a_type_or_a_const_fn_fits_but_cannot_be_folded() {
+    for (from, to) in [
+        (", PartialEq", ""),
+        ("        0\n", "        7\n"),
+        (
+            "impl<T> Drop for Clock<T> {\n    fn drop(&mut self) {}\n}\n",
+            "",
+        ),
+    ] {
+        assert!(!is_body_only(from, to), "{from}");
+    }
 }
 
 #[test]
-fn a_default_method_of_a_trait_is_replaced_alone() {
-    check_fits(
-        "",
-        "pub trait Store {\n    fn get(&self) -> u64 {\n        2 // MUTANT\n    }\n}\n",
-        "        1\n",
-        "        2 // MUTANT\n",
-        true,
-    );
-}
-
-#[test]
-fn types_and_const_fns_fit_but_not_into_one_binary() {
-    check_fits(
-        "",
-        "#[derive(Debug, Clone)] // MUTANT: never equal\npub struct Clock<T> {\n    entries: \
-         Vec<T>,\n}\n",
-        "#[derive(Debug, Clone, PartialEq)]\npub struct Clock<T> {\n    /// The entries.\n",
-        "#[derive(Debug, Clone)] // MUTANT: never equal\npub struct Clock<T> {\n",
-        false,
-    );
-}
-
-#[test]
-fn an_item_is_removed() {
-    let gone = "impl<T> Drop for Clock<T> {\n    fn drop(&mut self) {}\n}\n";
-    check_fits("//! Removes: impl Drop for Clock<T>", "", gone, "", false);
-    check_misfits(
-        "//! Removes: impl Drop for Lock",
-        "",
-        &["the reference has no `impl Drop for Lock`"],
-    );
-    check_fits("//! Removes: impl Drop for Clock", "", gone, "", false);
-    check_misfits("//! Removes: tick", "", &["the reference has no `tick`"]);
-}
-
-#[test]
-fn added_helpers_and_imports_go_into_the_body_when_they_can() {
-    let tree = reference();
-    let items = "mod wire {\nuse std::fmt::Debug; // MUTANT\npub fn read() -> u64 {\n    help() \
-                 // MUTANT\n}\nfn help() -> u64 { 3 } // MUTANT\n}\n";
-    let fitted = fit(&mutant("", items), &tree).unwrap();
-    assert!(fitted.is_body_only(), "{:?}", fitted.obstacle());
-    let text = &splice(&tree, &fitted)["src/wire.rs"];
-    assert!(
-        text.ends_with("fn help() -> u64 { 3 }\n\nuse std::fmt::Debug;\n"),
-        "{text}"
-    );
-}
-
-#[test]
-fn a_header_that_differs_is_reported() {
-    let items = "impl<T> Clock<T> {\n    const fn zero() -> u64 {\n        1 // MUTANT\n    }\n}\n";
-    check_misfits(
-        "",
-        items,
-        &["a-b.rs:6: impl Clock<T>: the reference writes `impl<T: Clone> Clock<T>`"],
-    );
-}
-
-#[test]
-fn an_unknown_item_is_reported_with_the_nearest_name() {
-    check_misfits(
-        "",
-        "mod wire { fn raed() -> u64 { 4 } }\n",
-        &["the nearest is `wire::read`"],
-    );
-    check_misfits(
-        "",
-        "impl Drop for Clok<T> { fn drop(&mut self) {} }\n",
-        &["the nearest is `impl Drop for Clock<T>`"],
-    );
-}
-
-#[test]
-fn a_mutant_that_equals_the_reference_is_reported() {
-    check_misfits(
-        "",
-        "mod wire {\npub fn read() -> u64 {\n    4\n}\n}\n",
-        &["does not differ"],
-    );
-    check_misfits(
-        "",
-        "mod wire {\npub fn read() -> u64 {\n    4 // MUTANT\n}\n}\n",
-        &["the marked line does not differ"],
-    );
-}
-
-#[test]
-fn a_marker_outside_every_item_is_reported() {
-    let items = "mod wire { // MUTANT\npub fn read() -> u64 {\n    5 // MUTANT\n}\n}\n";
-    check_misfits("", items, &["belongs to no item"]);
-}
-
-#[test]
-fn an_import_that_is_there_is_needless_and_one_of_the_same_name_collides() {
-    let body = "mod wire {\npub fn read() -> u64 {\n    5 // MUTANT\n}\n}\n";
-    check_fits(
-        "",
-        &format!("use std::collections::HashMap;\n{body}"),
-        "    4",
-        "    5 // MUTANT",
-        true,
-    );
-    check_misfits(
-        "",
-        &format!("use other::HashMap; // MUTANT\n{body}"),
-        &["means something else by `HashMap`"],
-    );
+fn added_helpers_and_imports_go_into_the_body() {
+    let with_helper =
+        "use std::fmt::Debug;\nfn help() -> u64 { 3 }\npub fn read() -> u64 {\n    help()";
+    assert!(is_body_only("pub fn read() -> u64 {\n    4", with_helper));
 }
 
 #[test]
