@@ -20,6 +20,8 @@ pub struct Exercise {
     pub folder: PathBuf,
     /// The exercise's spec, which comes from the overlay if that has one.
     pub spec: Spec,
+    /// The names in an instructor's spec that match no test, and keep it from grading.
+    pub(super) unknown_tests: Vec<String>,
     /// The course's `spec` folder.
     pub(super) spec_folder: PathBuf,
     /// The folder with an instructor's own tests and specs.

@@ -37,13 +37,14 @@ impl<'a> Inheritance<'a> {
     }
 
     /// Returns `own`, which has only the instructor's lists of tests and essential rules, with the
-    /// course's added and every test listed by its full name. A name that looks like a mistake is
-    /// left as it is, so that `Exercise::check_tests` refuses it.
-    pub(super) fn complete(&self, mut own: Spec) -> Spec {
+    /// course's added and every test listed by its full name. Also returns the names in it that
+    /// look like mistakes, and are not in the new spec.
+    pub(super) fn complete(&self, mut own: Spec) -> (Spec, Vec<String>) {
         own.essential_rules = self.essential_rules(&own);
+        let written = own.criteria.clone();
         own.criteria = self.assign_tests(&own);
         self.assign_remaining_tests(&mut own);
-        self.fill_empty_criteria(&mut own);
+        self.fill_empty_criteria(&mut own, &written);
         self.inherit_timeouts(&mut own);
 
         // A stricter pass mark must not give unsafe code more points.
@@ -51,7 +52,15 @@ impl<'a> Inheritance<'a> {
         if own.essential_cap.is_none() && cap < own.max_points_with_broken_rule() {
             own.essential_cap = Some(cap);
         }
-        own
+
+        // Stored results are scored with this spec too, and would all fail a test that never ran.
+        let of_criteria = own.criteria.iter_mut().map(|it| &mut it.tests);
+        let of_rules = own.essential_rules.iter_mut().map(|it| &mut it.tests);
+        let mut mistakes = Vec::new();
+        for tests in of_criteria.chain(of_rules) {
+            mistakes.extend(tests.extract_if(.., |test| !self.hidden.contains(test)));
+        }
+        (own, mistakes)
     }
 
     /// Returns the course's essential rules, followed by those that `own` adds.
@@ -170,18 +179,24 @@ impl<'a> Inheritance<'a> {
         own.criteria.push(criterion);
     }
 
-    /// Gives a criterion that is left without tests those that it has in the course, although other
-    /// criteria have them too.
-    fn fill_empty_criteria(&self, own: &mut Spec) {
+    /// Gives a criterion that is left without tests those that it has in the course, or else those
+    /// of the files that it named as `written`. Other criteria have these tests too.
+    fn fill_empty_criteria(&self, own: &mut Spec, written: &[Criterion]) {
+        let assigned = own.clone();
+        for (criterion, written) in own.criteria.iter_mut().zip(written) {
+            if criterion.points == 0 || !criterion.tests.is_empty() {
+                continue;
+            }
+            let mut tests = self.hidden.to_vec();
+            tests.retain(|test| match self.namesake(criterion) {
+                Some(namesake) => namesake.tests.contains(test),
+                None => written.tests.iter().any(|it| covers(file_of(it), test)),
+            });
+            tests.retain(|test| !assigned.leaves_out(test));
+            criterion.tests = tests;
+        }
         own.criteria
             .retain(|criterion| criterion.points > 0 || !criterion.tests.is_empty());
-        let assigned = own.clone();
-        for criterion in graded(own).filter(|it| it.tests.is_empty()) {
-            if let Some(namesake) = self.namesake(criterion) {
-                let tests = namesake.tests.iter().cloned();
-                criterion.tests = tests.filter(|test| !assigned.leaves_out(test)).collect();
-            }
-        }
     }
 
     /// Lets a criterion without a time limit of its own have the longer one that the course gives

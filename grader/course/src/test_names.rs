@@ -35,7 +35,12 @@ impl Exercise {
 
         let named = spec.tests();
         let essential = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
-        let mut all_named = named.iter().copied().chain(essential.map(String::as_str));
+        let mut all_named = self
+            .unknown_tests
+            .iter()
+            .chain(essential)
+            .map(String::as_str)
+            .chain(named.iter().copied());
         if let Some(test) = all_named.find(|test| !existing.contains(test)) {
             let files = existing.iter().map(|test| file_of(test));
             let hint = match nearest(test, existing.iter().copied().chain(files)) {

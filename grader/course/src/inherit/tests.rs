@@ -145,6 +145,18 @@ fn a_removed_test_or_file_is_skipped() {
 }
 
 #[test]
+fn an_own_criterion_whose_test_was_removed_shares_the_rest_of_its_file() {
+    let mut added = json!(spec_of_course().criteria[0]);
+    added["name"] = json!("bonus");
+    added["points"] = json!(2);
+    added["tests"] = json!(["merging::a_removed_test"]);
+    let spec = apply(&json!({"criteria": [{"name": "ticks", "points": 10}, added]})).unwrap();
+    let merging = &spec_of_course().criteria[1].tests;
+    assert_eq!(spec.criteria[1].tests, *merging);
+    assert_eq!(spec.criteria.last().unwrap().tests, *merging);
+}
+
+#[test]
 fn a_mistyped_name_or_a_missing_test_of_the_instructor_is_refused() {
     for (name, expected) in [
         ("zero_entires", "did you mean `zero_entries`?"),
@@ -164,6 +176,17 @@ fn a_mistyped_name_or_a_missing_test_of_the_instructor_is_refused() {
     }
     let elsewhere = json!({"essential_rules": [{"rule": "Ours.", "tests": ["elsewhere"]}]});
     assert!(apply(&elsewhere).unwrap_err().contains("`elsewhere`"));
+}
+
+/// Release 0.6.0 graded with such a spec, so a gradebook may remember one.
+#[test]
+fn a_mistyped_file_costs_stored_results_nothing() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("vector-clock.json");
+    let spec = json!({"criteria": {"ticks": {"tests": ["ticks", "zero_entires"]}}});
+    std::fs::write(&file, spec.to_string()).unwrap();
+    let course = course().with_spec(&file, &[]).unwrap();
+    assert_eq!(course.spec_of("vector-clock"), Ok(spec_of_course()));
 }
 
 #[test]
@@ -202,7 +225,8 @@ fn a_released_spec_keeps_its_points_and_gets_todays_essential_tests() {
         let written = course.course_spec_of(&today.name).unwrap();
         let own = short_spec::load(&file, &written).unwrap();
         let mut exercise = today.clone();
-        exercise.spec = Inheritance::new(&written, hidden, &BTreeSet::new()).complete(own);
+        (exercise.spec, exercise.unknown_tests) =
+            Inheritance::new(&written, hidden, &BTreeSet::new()).complete(own);
 
         let existing = hidden.iter().map(String::as_str).collect();
         assert_eq!(exercise.mismatch(&existing), None, "{path}");
