@@ -4,10 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use gradebook::rules::Conditions;
-use gradebook::{
-    Attempt, Directory, Enrolment, Gradebook, GradebookError, Rules, Student, StudentKey,
-};
-use jiff::Timestamp;
+use gradebook::{Attempt, Directory, Enrolment, Rules, Student, StudentKey};
+use jiff::{Timestamp, Zoned};
 use platforms::person::IdKind;
 
 /// Tracks the late days that students have used. Visit the exercises in [`Deadlines::order`].
@@ -47,15 +45,19 @@ impl<'a> Deadlines<'a> {
         (due.is_none(), due)
     }
 
-    /// Returns the conditions for a student, including the extensions of the groups that made
-    /// their `attempts`.
-    pub(crate) fn conditions(
-        &self,
-        exercise: &str,
-        student: &Student,
-        enrolment: Option<&Enrolment>,
-        attempts: &[Attempt],
-    ) -> Conditions {
+    /// Returns an exercise's deadline without extensions.
+    pub(crate) fn of_class(&self, exercise: &str) -> Option<Zoned> {
+        self.rules.due(exercise)
+    }
+
+    /// Returns the names under which a student can have an extension, including those of the groups
+    /// that made their `attempts`.
+    pub(crate) fn names<'n>(
+        &'n self,
+        student: &'n Student,
+        enrolment: Option<&'n Enrolment>,
+        attempts: &'n [Attempt],
+    ) -> Vec<&'n str> {
         let mut ids = Vec::new();
         for id in student.ids() {
             // An extension for the group `7` is not meant for participant 7.
@@ -67,7 +69,19 @@ impl<'a> Deadlines<'a> {
         ids.extend(attempts.iter().filter_map(|it| it.group.as_deref()));
         ids.extend(enrolment.and_then(|enrolment| enrolment.group.as_deref()));
         ids.extend(self.names.get(&student.key).into_iter().flatten());
-        let mut conditions = self.rules.conditions(exercise, &ids);
+        ids
+    }
+
+    /// Returns the conditions for a student, with their extensions and remaining late days.
+    pub(crate) fn conditions(
+        &self,
+        exercise: &str,
+        student: &Student,
+        enrolment: Option<&Enrolment>,
+        attempts: &[Attempt],
+    ) -> Conditions {
+        let names = self.names(student, enrolment, attempts);
+        let mut conditions = self.rules.conditions(exercise, &names);
         let used = self.late_days_used.get(&student.key).copied();
         conditions.late_days = conditions
             .late_days
@@ -89,28 +103,4 @@ pub(crate) fn share_extension(attempts: &mut [Attempt], enrolment: Option<&Enrol
     for attempt in attempts {
         attempt.extended_until = attempt.extended_until.max(granted);
     }
-}
-
-/// Describes the extensions whose id matches neither a group nor exactly one student.
-pub(crate) fn unmatched_extensions(
-    gradebook: &Gradebook,
-    rules: &Rules,
-) -> Result<Vec<String>, GradebookError> {
-    if rules.students_with_extensions().next().is_none() {
-        return Ok(Vec::new());
-    }
-    let students = gradebook.students()?;
-    let directory = Directory::with_groups(&students, &gradebook.groups()?);
-    let mut unmatched = Vec::new();
-    for name in rules.students_with_extensions() {
-        if directory.is_group(name) {
-            continue;
-        }
-        match directory.find(name) {
-            Ok(_) => {}
-            Err(GradebookError::Unknown(name)) => unmatched.push(name),
-            Err(error) => unmatched.push(error.to_string()),
-        }
-    }
-    Ok(unmatched)
 }

@@ -32,6 +32,15 @@ pub enum ClassError {
          such as `vector-clock`"
     )]
     UnknownExercises(String),
+    /// The deadlines cannot be compared with the submissions' times without knowing the zone of the
+    /// class. The field is the computer's zone, if it has a name.
+    #[error(
+        "which submissions are late depends on the time zone of the class, but class.toml names \
+         none; write `time-zone = \"{}\"` at its top, {}",
+        .0.as_deref().unwrap_or("Europe/Berlin"),
+        if .0.is_some() { "if this computer's zone is the right one" } else { "with your own zone" }
+    )]
+    NeedsZone(Option<String>),
     /// The submissions cannot be unpacked into a temporary folder.
     #[error("the submissions cannot be unpacked: {0}; free some disk space")]
     Scratch(std::io::Error),

@@ -20,12 +20,12 @@ use platforms::table::Table;
 use self::earlier::Earlier;
 use self::edits::Edits;
 use self::stamp::Audience;
+use crate::doubt::Kind;
 use crate::message::one_line;
+use crate::people::{display_name, key};
 use crate::reasons;
 use crate::run::Run;
 use crate::standings::{Absent, Entry, Standings};
-use crate::summary;
-use crate::tables::key;
 
 const MARKDOWN: &str = "feedback.md";
 const PAGE: &str = "feedback.html";
@@ -146,7 +146,7 @@ pub(crate) fn write<E: From<FeedbackError>>(
             continue;
         }
         if layout == Layout::Moodle && is_team_work {
-            without_folder.push(summary::display_name(person));
+            without_folder.push(display_name(person));
         } else {
             let parts = parts(&by_student, load_details, key, None)?;
             audiences.push(audience(&parts));
@@ -266,7 +266,7 @@ fn for_members(
         });
         return each.collect();
     }
-    differing.extend(people.iter().map(|person| summary::display_name(person)));
+    differing.extend(people.iter().map(|person| display_name(person)));
     let shared = files(&parts_by_member[0], Reader::Group);
     for_all(&shared)
 }
@@ -314,8 +314,16 @@ impl Part<'_> {
         }
     }
 
+    /// Returns why the student's points are open, if they are.
+    fn doubt(&self) -> Option<Kind> {
+        self.standings().open.get(&self.student().key).copied()
+    }
+
     /// Formats the grade on the platform's scale, as in "17.5 of 20 points: passed".
     fn grade(&self) -> String {
+        if let Some(doubt) = self.doubt() {
+            return format!("not final yet, because {}", doubt.reason());
+        }
         let (grade, passed) = match self {
             Self::Tested(_, entry) => (entry.grade, entry.standing.passed),
             Self::Corrected(_, absent) => (absent.grade.unwrap_or_default(), absent.passed),
@@ -327,6 +335,7 @@ impl Part<'_> {
 
     fn reasons(&self) -> Vec<String> {
         match self {
+            _ if self.doubt().is_some() => Vec::new(),
             Self::Tested(_, entry) => reasons::all(entry),
             Self::Corrected(_, absent) => {
                 absent.correction.iter().map(reasons::correction).collect()
@@ -339,7 +348,8 @@ impl Part<'_> {
         match self {
             _ if reader == Reader::Group => Some("Test results of your group's latest hand-in"),
             Self::Tested(_, entry)
-                if entry.standing.latest.verdict.points != Some(entry.standing.points) =>
+                if self.doubt().is_some()
+                    || entry.standing.latest.verdict.points != Some(entry.standing.points) =>
             {
                 Some("Test results of your latest hand-in")
             }

@@ -40,7 +40,9 @@ pub struct Order<'a> {
 }
 
 impl<'a> Order<'a> {
-    pub(crate) fn as_class(&self) -> Class<'a> {
+    /// Returns the inputs that are needed to find the submissions.
+    #[must_use]
+    pub fn as_class(&self) -> Class<'a> {
         Class {
             course: self.course,
             exercises: self.exercises,

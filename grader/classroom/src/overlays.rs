@@ -67,6 +67,16 @@ impl OverlayError {
     }
 }
 
+/// A spec, an overlay or a version that the instructor has chosen, but that an exercise was not
+/// graded with.
+#[derive(Debug, Clone)]
+pub struct NotApplied {
+    /// The exercise's package.
+    pub exercise: String,
+    /// What differs, and how to apply it.
+    pub advice: String,
+}
+
 /// The overlays of one run. It must outlive the courses that it returns, which may read its
 /// temporary files.
 #[derive(Debug)]
@@ -74,7 +84,7 @@ pub struct Overlays {
     course: Course,
     choices: BTreeMap<String, Choice>,
     copies: Vec<TempDir>,
-    unapplied: Vec<String>,
+    unapplied: Vec<NotApplied>,
 }
 
 #[derive(Debug)]
@@ -203,13 +213,12 @@ impl Overlays {
         Ok(())
     }
 
-    /// Returns a warning for each graded exercise whose spec or overlay has been changed since.
-    #[doc(hidden)]
+    /// Returns the graded exercises whose spec or overlay has been changed since.
     #[must_use]
-    pub fn changed_since_grading(&self) -> Vec<String> {
+    pub fn changed_since_grading(&self) -> Vec<NotApplied> {
         let choices = self.choices.iter();
         choices
-            .filter_map(|(name, choice)| warning(name, choice, &choice.remembered, false))
+            .filter_map(|(name, choice)| not_applied(name, choice, &choice.remembered, false))
             .collect()
     }
 
@@ -252,9 +261,10 @@ impl Overlays {
             .clone();
             overlay.is_used = was_used || has_worked && (is_graded || choice.has_attempts);
 
-            let warning = warning(name, choice, &overlay, is_graded);
-            self.unapplied.extend(warning.clone());
-            notes.extend(warning.or_else(|| note(name, choice, &overlay, is_graded)));
+            match not_applied(name, choice, &overlay, is_graded) {
+                Some(unapplied) => self.unapplied.push(unapplied),
+                None => notes.extend(note(name, choice, &overlay, is_graded)),
+            }
             if is_graded
                 && choice
                     .from_shards
@@ -277,10 +287,9 @@ impl Overlays {
         Ok((apply(&course, overlays.iter(), &mut self.copies)?, notes))
     }
 
-    /// Returns the notes of [`remember`](Self::remember) that warn of an edited overlay or spec
-    /// which has not been applied.
+    /// Returns the edited overlays and specs that [`remember`](Self::remember) has not applied.
     #[must_use]
-    pub fn unapplied(&self) -> &[String] {
+    pub fn unapplied(&self) -> &[NotApplied] {
         &self.unapplied
     }
 }
@@ -418,12 +427,24 @@ fn kind_of(path: &Path) -> &'static str {
     if path.is_file() { "spec" } else { "overlay" }
 }
 
-/// Returns a warning if the instructor's files differ from the `overlay` that now applies.
-fn warning(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
+/// Checks whether the instructor's files differ from the `overlay` that now applies.
+fn not_applied(
+    name: &str,
+    choice: &Choice,
+    overlay: &Overlay,
+    is_graded: bool,
+) -> Option<NotApplied> {
+    Some(NotApplied {
+        advice: advice(name, choice, overlay, is_graded)?,
+        exercise: name.to_owned(),
+    })
+}
+
+fn advice(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> Option<String> {
     if let Some(spec) = &choice.of_class {
         if spec_text(&spec.files) != spec_text(&overlay.files) {
             let has_grades = overlay.is_used || choice.has_attempts || is_graded;
-            return has_grades.then(|| warning_on_class_spec(name, spec, overlay));
+            return has_grades.then(|| advice_on_class_spec(name, spec, overlay));
         }
         if !has_tests(overlay) && !choice.named.as_ref().is_some_and(has_tests) {
             return None;
@@ -445,7 +466,7 @@ fn warning(name: &str, choice: &Choice, overlay: &Overlay, is_graded: bool) -> O
     })
 }
 
-fn warning_on_class_spec(name: &str, spec: &Overlay, overlay: &Overlay) -> String {
+fn advice_on_class_spec(name: &str, spec: &Overlay, overlay: &Overlay) -> String {
     let advice = if has_tests(overlay) {
         let folder = path_of(overlay);
         format!(

@@ -2,41 +2,15 @@
 
 use std::collections::BTreeSet;
 
-use gradebook::{Gradebook, GradebookError, StudentKey, Ungraded};
-use grader::report::html;
+use gradebook::{Gradebook, GradebookError, Student, StudentKey, Ungraded};
 use grader::score::{Outcome, Row, Status, Verdict};
 use jiff::{Timestamp, Zoned};
-use platforms::person::Person;
 
-use crate::page::{self, Overview, REPORT_HEADING};
+use crate::doubt::Kind;
+use crate::page::{self, Overview};
+use crate::people::key;
 use crate::reasons;
-use crate::run::Question;
 use crate::standings::{Absent, Entry, Standings};
-use crate::tables::key;
-
-/// Builds the data for the class page. `open` lists the unresolved questions about the exercise
-/// `asked`.
-///
-/// # Errors
-///
-/// The gradebook cannot be read.
-pub fn overview(
-    title: &str,
-    gradebook: &Gradebook,
-    standings: &[Standings],
-    asked: &str,
-    open: &[Question],
-) -> Result<Overview, GradebookError> {
-    let exercises = standings.iter().map(|results| {
-        let entries = results.entries.iter().map(|entry| {
-            let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
-            Ok((entry.clone(), report))
-        });
-        exercise(results, entries)
-    });
-    let exercises = exercises.collect::<Result<_, _>>()?;
-    from_exercises(title, gradebook, standings, exercises, asked, open)
-}
 
 /// Completes an overview from its `exercises`, which must be in the same order as `standings`.
 pub(crate) fn from_exercises(
@@ -44,20 +18,7 @@ pub(crate) fn from_exercises(
     gradebook: &Gradebook,
     standings: &[Standings],
     mut exercises: Vec<page::Exercise>,
-    asked: &str,
-    open: &[Question],
 ) -> Result<Overview, GradebookError> {
-    let index = standings
-        .iter()
-        .position(|results| results.exercise.name == asked);
-    if let Some(index) = index {
-        for question in open {
-            for person in &question.people {
-                add_undecided(&mut exercises[index], person, &question.text);
-            }
-        }
-    }
-
     let mut students = gradebook.students()?;
     let elsewhere = add_ungraded(gradebook, standings, &mut exercises)?;
     let mut leavers = gradebook.leavers()?;
@@ -98,23 +59,26 @@ fn add_ungraded(
             .filter(|absent| absent.correction.is_none())
         {
             let student = &absent.student;
-            let remark = match ungraded.get(&student.key) {
-                Some(Ungraded::OtherShard) if !graded.contains(&student.key) => {
+            let open = results.open.get(&student.key);
+            let remark = match (open, ungraded.get(&student.key)) {
+                (Some(Kind::OtherShard), _) if !graded.contains(&student.key) => {
                     elsewhere.insert(student.key);
                     continue;
                 }
-                Some(Ungraded::OtherShard) => "Another shard grades this submission.",
-                Some(Ungraded::LeftAside) => {
+                (Some(&kind), Some((_, detail))) if !detail.is_empty() => {
+                    format!("The points are open, because {}: {detail}", kind.reason())
+                }
+                (Some(&kind), _) => open_remark(kind),
+                (None, Some((Ungraded::LeftAside, _))) => {
                     "This submission is a draft or contains only text, so it is not graded."
+                        .to_owned()
                 }
-                Some(Ungraded::GradedAsOtherVersion) => {
-                    "This submission was graded with the other version of the exercise, so it \
-                     does not count until you grade it again."
-                }
-                Some(_) => "The last run gave no verdict; its output says why.",
-                None => continue,
+                (None, _) => continue,
             };
-            add_undecided(exercise, &student.person, remark);
+            exercise.hand_ins.push(page::HandIn {
+                remarks: vec![remark],
+                ..page::HandIn::without_verdict(key(&student.person))
+            });
         }
     }
     Ok(elsewhere)
@@ -140,7 +104,8 @@ pub(crate) fn exercise(
         last = last.max(provenance.and_then(|provenance| provenance.graded_at.parse().ok()));
         submissions.push(graded_submission(standings, &entry, report));
     }
-    submissions.extend(standings.absent.iter().filter_map(correction_only));
+    let absent = standings.absent.iter();
+    submissions.extend(absent.filter_map(|absent| correction_only(standings, absent)));
 
     Ok(page::Exercise {
         id: spec.id.clone(),
@@ -156,21 +121,17 @@ pub(crate) fn exercise(
     })
 }
 
-/// Adds a submission without a verdict, unless the student has an earlier one that still counts.
-fn add_undecided(exercise: &mut page::Exercise, person: &Person, why: &str) {
-    let mut submission = page::HandIn::without_verdict(key(person));
-    submission.remarks.push(why.to_owned());
-    if exercise
-        .hand_ins
-        .iter()
-        .all(|known| known.student != submission.student)
-    {
-        exercise.hand_ins.push(submission);
-    }
+fn open_remark(doubt: Kind) -> String {
+    format!("The points are open, because {}.", doubt.reason())
+}
+
+fn remarks(standings: &Standings, student: &Student) -> Vec<String> {
+    let doubt = standings.open.get(&student.key).copied();
+    doubt.map(open_remark).into_iter().collect()
 }
 
 /// Returns the page's entry for a student who has a correction but no submission.
-fn correction_only(absent: &Absent) -> Option<page::HandIn> {
+fn correction_only(standings: &Standings, absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
     Some(page::HandIn {
         points: absent.grade,
@@ -179,6 +140,7 @@ fn correction_only(absent: &Absent) -> Option<page::HandIn> {
             before: None,
             reason: correction.reason.clone(),
         }),
+        remarks: remarks(standings, &absent.student),
         ..page::HandIn::without_verdict(key(&absent.student.person))
     })
 }
@@ -202,7 +164,7 @@ fn graded_submission(standings: &Standings, entry: &Entry, report: String) -> pa
                 before,
                 reason: correction.reason.clone(),
             }),
-        remarks: Vec::new(),
+        remarks: remarks(standings, &entry.student),
         seconds: verdict.times.total_ms / 1000.0,
         report,
     }

@@ -1,4 +1,4 @@
-//! Merges several rosters into one.
+//! Merges several rosters into one, and names their people in the output.
 
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
@@ -6,6 +6,31 @@ use std::path::PathBuf;
 use jiff::tz::TimeZone;
 use platforms::person::{Id, IdKind, Person};
 use platforms::roster::{Enrolled, Roster, RosterError};
+
+use crate::message::truncate;
+
+/// Returns the best id for identifying a person in output files, or their name if they have no id.
+pub(crate) fn key(person: &Person) -> String {
+    let best = person.ids.iter().min_by_key(|id| id.kind);
+    best.map_or_else(|| person.name.clone(), |id| id.text.clone())
+}
+
+/// Returns a person's name, with an id to tell namesakes apart.
+#[must_use]
+pub fn display_name(person: &Person) -> String {
+    let id = truncate(&key(person));
+    match truncate(&person.name).as_str() {
+        "" => id,
+        name if is_anonymous(person) => name.to_owned(),
+        name => format!("{name} ({id})"),
+    }
+}
+
+/// Whether Moodle hides the name, which is then a word and the participant's number.
+fn is_anonymous(person: &Person) -> bool {
+    let number = person.id(IdKind::MoodleParticipant);
+    number.is_some_and(|number| number.text == key(person) && person.name.ends_with(&number.text))
+}
 
 /// Reads the `files` and [merges](merge) them.
 pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster>, RosterError> {
@@ -29,6 +54,7 @@ pub(crate) fn merge(rosters: Vec<Roster>) -> Option<Roster> {
     }
     for list in rosters {
         merged.left_aside.extend(list.left_aside);
+        merged.times_have_zone |= list.times_have_zone;
         for enrolled in list.people {
             let found = find_person(&enrolled.person, &merged.people, &by_id);
             let at = found.unwrap_or(merged.people.len());
@@ -101,6 +127,7 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
     known.handed_in_at = known.handed_in_at.max(other.handed_in_at);
     known.extended_until = known.extended_until.max(other.extended_until);
     known.is_draft |= other.is_draft;
+    known.has_submitted |= other.has_submitted;
 }
 
 #[cfg(test)]

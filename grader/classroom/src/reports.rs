@@ -1,5 +1,5 @@
-//! Writes the files that contain every report. Verdicts are loaded one at a time, so the standings
-//! need only [`Detail::Points`](crate::Detail::Points), and a large class need not fit in memory.
+//! Writes the files that contain every report. Verdicts are loaded one at a time, so a large class
+//! need not fit in memory.
 
 use std::io::{self, Write};
 use std::path::Path;
@@ -10,9 +10,9 @@ use platforms::feedback::FeedbackError;
 use platforms::note::Note;
 
 use crate::page::{self, Overview, REPORT_HEADING};
-use crate::run::{Question, Run};
+use crate::run::Run;
 use crate::standings::{Entry, Standings};
-use crate::{feedback, overview, tables};
+use crate::{feedback, overview, people};
 
 /// Starts a report's placeholder in the page. Users' text cannot contain it, because `<` is
 /// escaped.
@@ -39,18 +39,13 @@ pub struct Reports<'a> {
 }
 
 impl Reports<'_> {
-    /// Works like [`overview`](crate::overview()), with placeholders for
-    /// [`write_page`](Self::write_page) instead of reports.
+    /// Builds the data for the class page, with placeholders that [`write_page`](Self::write_page)
+    /// replaces with the reports.
     ///
     /// # Errors
     ///
     /// The gradebook cannot be read.
-    pub fn overview(
-        &self,
-        title: &str,
-        asked: &str,
-        open: &[Question],
-    ) -> Result<Overview, GradebookError> {
+    pub fn overview(&self, title: &str) -> Result<Overview, GradebookError> {
         let exercises = self
             .standings
             .iter()
@@ -63,14 +58,7 @@ impl Reports<'_> {
                 overview::exercise(results, entries)
             });
         let exercises = exercises.collect::<Result<_, _>>()?;
-        overview::from_exercises(
-            title,
-            self.gradebook,
-            self.standings,
-            exercises,
-            asked,
-            open,
-        )
+        overview::from_exercises(title, self.gradebook, self.standings, exercises)
     }
 
     /// Writes the page of an [`overview`](Self::overview), with its reports.
@@ -115,7 +103,7 @@ impl Reports<'_> {
         ))
     }
 
-    /// Writes what [`tables::junit`] returns.
+    /// Writes all students' test results as `JUnit` XML.
     ///
     /// # Errors
     ///
@@ -127,14 +115,15 @@ impl Reports<'_> {
                 let entry = self
                     .with_details(results, entry)
                     .map_err(io::Error::other)?;
-                let key = tables::key(&entry.student.person);
+                let key = people::key(&entry.student.person);
                 to.write_all(junit::suite(&key, &entry.standing.attempt.verdict).as_bytes())?;
             }
         }
         to.write_all(junit::AFTER_SUITES.as_bytes())
     }
 
-    /// Works like [`write_feedback`](crate::write_feedback).
+    /// Writes all feedback to a folder or zip in the layout that the platform imports. If one of the
+    /// `lists` is Moodle's worksheet, it supplies the folder names.
     ///
     /// # Errors
     ///

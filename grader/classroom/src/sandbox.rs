@@ -2,7 +2,7 @@
 
 use grader::course::Exercise;
 
-/// Decides for [`run_in`](crate::run_in) whether the order's profile is strict enough.
+/// Decides whether the order's profile is strict enough.
 pub trait Sandbox: Sync {
     /// Whether students' code for this exercise may run.
     fn permits(&self, exercise: &Exercise) -> bool;
@@ -13,17 +13,7 @@ pub trait Sandbox: Sync {
 
 /// Some submissions have no stored result, and the [`Sandbox`] does not permit their exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Refused {
     /// Their exercises, sorted by name.
     pub exercises: Vec<String>,
-}
-
-/// Permits every exercise, for callers that have already chosen a suitable profile.
-pub(crate) struct AsOrdered;
-
-impl Sandbox for AsOrdered {
-    fn permits(&self, _: &Exercise) -> bool {
-        true
-    }
 }

@@ -13,6 +13,7 @@ use grader::grade::scored_anew;
 use grader::score::{Outcome, Points, Verdict};
 
 use crate::deadlines::{Deadlines, share_extension};
+use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
 
 /// The results of the whole class in one exercise.
@@ -26,11 +27,21 @@ pub struct Standings {
     pub entries: Vec<Entry>,
     /// The students without an attempt who are on the roster or have a correction, sorted by name.
     pub absent: Vec<Absent>,
+    /// The students whose points are open, each with the reason. See [`mark_open`](Self::mark_open).
+    pub open: BTreeMap<StudentKey, Kind>,
     /// The changes in points since the last run.
     pub changes: Vec<Change>,
 }
 
 impl Standings {
+    /// Fills in [`open`](Self::open) from the `doubts`.
+    pub fn mark_open(&mut self, doubts: &Doubts) {
+        let present = self.entries.iter().map(|entry| entry.student.key);
+        let students = present.chain(self.absent.iter().map(|absent| absent.student.key));
+        let open = students.filter_map(|key| Some((key, doubts.about(&self.exercise.name, key)?)));
+        self.open = open.collect();
+    }
+
     /// Returns the students who have a correction, with or without an attempt.
     pub(crate) fn corrections(&self) -> impl Iterator<Item = (&Student, &Correction)> {
         let entries = self
@@ -57,7 +68,11 @@ pub struct Entry {
 
 impl Entry {
     /// Returns a copy with the full verdicts from the gradebook.
-    pub(crate) fn with_details(
+    ///
+    /// # Errors
+    ///
+    /// The gradebook cannot be read.
+    pub fn with_details(
         &self,
         gradebook: &Gradebook,
         exercise: &Exercise,
@@ -86,32 +101,6 @@ pub struct Absent {
     pub passed: bool,
 }
 
-/// How much of each verdict the standings hold.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Detail {
-    /// The full verdict.
-    Reports,
-    /// What the summary, the tables of grades and [`Reports`](crate::Reports) need: see
-    /// [`Verdict::drop_details`].
-    Points,
-}
-
-/// Computes the standings in `exercises`, and stores the points so that the next call can report
-/// changes.
-///
-/// # Errors
-///
-/// The gradebook cannot be read or written.
-pub fn standings(
-    gradebook: &mut Gradebook,
-    rules: &Rules,
-    exercises: &[Exercise],
-) -> Result<Vec<Standings>, GradebookError> {
-    let excused = BTreeSet::new();
-    let standings = compute(gradebook, rules, exercises, Detail::Reports, &excused)?;
-    record_points(gradebook, standings)
-}
-
 /// Stores the points of `standings`, and fills in which have changed.
 fn record_points(
     gradebook: &mut Gradebook,
@@ -137,7 +126,6 @@ fn compute(
     gradebook: &Gradebook,
     rules: &Rules,
     exercises: &[Exercise],
-    detail: Detail,
     excused: &BTreeSet<(StudentKey, String)>,
 ) -> Result<Vec<Standings>, GradebookError> {
     let mut students = gradebook.students()?;
@@ -158,7 +146,6 @@ fn compute(
             &students,
             &corrections,
             &deadlines,
-            detail,
         )?;
         for entry in &entries {
             if !excused.contains(&(entry.student.key, exercise.name.clone())) {
@@ -178,6 +165,7 @@ fn compute(
         all.push(Standings {
             exercise: exercise.clone(),
             scale,
+            open: BTreeMap::new(),
             changes: Vec::new(),
             entries,
             absent,
@@ -192,7 +180,9 @@ fn compute(
     Ok(all)
 }
 
-/// Computes the standings in every exercise of the course that the gradebook has records for.
+/// Computes the standings in every exercise of the course that the gradebook has records for, and
+/// stores the points so that the next call can report changes. The verdicts have
+/// [no details](Verdict::drop_details), so that a large class fits in memory.
 ///
 /// # Errors
 ///
@@ -202,46 +192,36 @@ pub fn all_standings(
     rules: &Rules,
     course: &Course,
 ) -> Result<Vec<Standings>, ClassError> {
-    all_standings_with(gradebook, rules, course, Detail::Reports)
-}
-
-/// Works like [`all_standings`], with as much of each verdict as is needed.
-///
-/// # Errors
-///
-/// The same as for [`all_standings`].
-pub fn all_standings_with(
-    gradebook: &mut Gradebook,
-    rules: &Rules,
-    course: &Course,
-    detail: Detail,
-) -> Result<Vec<Standings>, ClassError> {
     let attempted = gradebook.exercises()?;
     let written = course.written().into_iter();
     let known = written.filter(|name| attempted.iter().any(|other| other == name));
     let exercises: Vec<Exercise> = known
         .map(|name| course.exercise(name))
         .collect::<Result<_, _>>()?;
-    // An invalid scheme does not stop grading. `ineffective_settings` reports it.
+    let excused = excused(rules, course, &gradebook.students()?);
+    let standings = compute(gradebook, rules, &exercises, &excused)?;
+    Ok(record_points(gradebook, standings)?)
+}
+
+/// Returns the students whom the rules excuse, each with an exercise or column. An invalid scheme or
+/// an unknown id excuses no one, and is reported by a [`Review`](crate::Review).
+pub(crate) fn excused(
+    rules: &Rules,
+    course: &Course,
+    students: &[Student],
+) -> BTreeSet<(StudentKey, String)> {
     let mut excused = BTreeSet::new();
-    if let Some(weighting) = rules
-        .scheme()
-        .and_then(|scheme| scheme.resolve(course).ok())
-    {
-        let students = gradebook.students()?;
-        let directory = Directory::new(&students);
-        for excuse in &weighting.scheme.excused {
-            if let Ok(student) = directory.find(&excuse.student) {
-                excused.extend(
-                    weighting
-                        .excused_by(excuse)
-                        .map(|item| (student.key, item.to_owned())),
-                );
-            }
+    let Some(Ok(weighting)) = rules.scheme().map(|scheme| scheme.resolve(course)) else {
+        return excused;
+    };
+    let directory = Directory::new(students);
+    for excuse in &weighting.scheme.excused {
+        if let Ok(student) = directory.find(&excuse.student) {
+            let items = weighting.excused_by(excuse);
+            excused.extend(items.map(|item| (student.key, item.to_owned())));
         }
     }
-    let standings = compute(gradebook, rules, &exercises, detail, &excused)?;
-    Ok(record_points(gradebook, standings)?)
+    excused
 }
 
 /// Removes the students who have [`left`](Gradebook::leavers), for use in class statistics.
@@ -291,7 +271,6 @@ fn entries(
     students: &[Student],
     corrections: &BTreeMap<StudentKey, Correction>,
     deadlines: &Deadlines<'_>,
-    detail: Detail,
 ) -> Result<Vec<Entry>, GradebookError> {
     let enrolments = gradebook.enrolments(&exercise.name)?;
     let scale = rules.scale(&exercise.name);
@@ -300,11 +279,7 @@ fn entries(
         let mut attempts = gradebook.attempts_of(&exercise.name, student.key)?;
         for attempt in &mut attempts {
             attempt.verdict = current_verdict(exercise, &attempt.verdict);
-            // Format 1 stored no digest of the tests, so the summary needs their names from the
-            // details.
-            if detail == Detail::Points && attempt.tests.is_some() {
-                attempt.verdict.drop_details();
-            }
+            attempt.verdict.drop_details();
         }
 
         let enrolment = enrolments.get(&student.key);
@@ -331,7 +306,7 @@ pub(crate) fn rescored(exercise: &Exercise, verdict: &Verdict) -> Option<Verdict
 }
 
 /// Returns whether `verdict` names exactly the tests that the exercise has now.
-pub(crate) fn has_current_tests(exercise: &Exercise, verdict: &Verdict) -> bool {
+fn has_current_tests(exercise: &Exercise, verdict: &Verdict) -> bool {
     let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     let names: BTreeSet<&str> = tests.map(|test| test.name.as_str()).collect();
     names == exercise.spec.tests()

@@ -1,14 +1,10 @@
-//! Writes grades into a platform's worksheet, or as CSV or `JUnit` XML.
+//! Writes grades into a platform's worksheet, or as CSV.
 
-mod compat;
-
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
-use grader::report::junit;
 use grader::score::{Outcome, Points, StudentTests, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -20,12 +16,6 @@ use platforms::table::{Table, TableError};
 use crate::message::one_line;
 use crate::reasons;
 use crate::standings::{Absent, Entry, Standings};
-
-pub use compat::fill_grades;
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use GradesError as GradesFault;
 
 /// The id columns of the CSV table.
 pub(crate) const IDS: [(&str, IdKind); 4] = [
@@ -255,40 +245,20 @@ fn comment(entry: &Entry) -> String {
 
 /// Returns a table with a row for each student and exercise. Times are in UTC, except that the
 /// Excel flavours use `zone`.
-#[must_use]
-pub fn csv(standings: &[Standings], flavour: Flavour, zone: &TimeZone) -> Vec<u8> {
-    let ungraded = vec![BTreeMap::new(); standings.len()];
-    csv_with(standings, &ungraded, &BTreeSet::new(), flavour, zone)
-}
-
-/// Works like [`csv()`], but distinguishes ungraded submissions from missing ones. If any student
-/// has left the course, an extra column says who is on the roster.
+///
+/// Points that are open appear only in the extra column `so far`, so that they cannot be imported
+/// by accident. If any student has left the course, another column says who is on the roster.
 ///
 /// # Errors
 ///
 /// The gradebook cannot be read.
-pub fn csv_of_gradebook(
+pub fn csv(
     gradebook: &Gradebook,
     standings: &[Standings],
     flavour: Flavour,
     zone: &TimeZone,
 ) -> Result<Vec<u8>, GradebookError> {
-    let ungraded = standings
-        .iter()
-        .map(|results| gradebook.ungraded(&results.exercise.name));
-    let ungraded: Vec<_> = ungraded.collect::<Result<_, _>>()?;
     let leavers = gradebook.leavers()?;
-    Ok(csv_with(standings, &ungraded, &leavers, flavour, zone))
-}
-
-/// Formats the grades as CSV. `ungraded` has a map for each of the `standings`.
-fn csv_with(
-    standings: &[Standings],
-    ungraded: &[BTreeMap<StudentKey, Ungraded>],
-    leavers: &BTreeSet<StudentKey>,
-    flavour: Flavour,
-    zone: &TimeZone,
-) -> Vec<u8> {
     let time = |time: Timestamp| match flavour {
         Flavour::Plain => time.to_string(),
         Flavour::Excel | Flavour::ExcelInEnglish => {
@@ -300,6 +270,7 @@ fn csv_with(
     let has_tests = standings
         .iter()
         .any(|results| results.exercise.spec.student_tests_percent.is_some());
+    let has_open = standings.iter().any(|results| !results.open.is_empty());
     let has_leavers = !leavers.is_empty();
     let ids = IDS.iter().map(|(name, _)| *name);
     let columns: Vec<&str> = ["name"]
@@ -320,31 +291,64 @@ fn csv_with(
         ])
         .chain(has_tests.then_some("own tests of 100"))
         .chain(has_leavers.then_some("on the roster"))
+        .chain(
+            has_open
+                .then_some(["so far", "open because"])
+                .into_iter()
+                .flatten(),
+        )
         .collect();
 
     let mut rows = Vec::new();
-    let mut add = |mut row: Vec<Value>, tests: Option<StudentTests>, student: &Student| {
+    let mut add = |results: &Standings, student: &Student, result: Cells| {
+        let open = results.open.get(&student.key);
+        let points = result.points.map(f64::from);
+        let settled = |value: Value| {
+            if open.is_some() {
+                Value::Nothing
+            } else {
+                value
+            }
+        };
+        let mut row = identity_cells(&student.person);
+        row.extend([
+            results.exercise.name.as_str().into(),
+            settled(result.grade.into()),
+            results.scale.maximum.into(),
+            settled(points.into()),
+            settled(yes_or_no(result.passed)),
+            result.outcome.into(),
+            (result.attempts as f64).into(),
+            result.handed_in_at.map(time).into(),
+            result.late.into(),
+            result.correction.into(),
+            result.label.into(),
+        ]);
         if has_tests {
-            row.push(tests.map(|tests| f64::from(tests.score)).into());
+            row.push(result.tests.map(|tests| f64::from(tests.score)).into());
         }
         if has_leavers {
             row.push(yes_or_no(!leavers.contains(&student.key)));
+        }
+        if has_open {
+            row.push(open.and(points).into());
+            row.push(open.map(|kind| kind.reason()).into());
         }
         rows.push(row);
     };
     for results in standings {
         for entry in &results.entries {
-            let tests = entry.standing.attempt.verdict.student_tests;
-            add(graded_row(results, entry, &time), tests, &entry.student);
+            add(results, &entry.student, Cells::of_entry(entry));
         }
     }
-    for (results, ungraded) in standings.iter().zip(ungraded) {
+    for results in standings {
+        let ungraded = gradebook.ungraded(&results.exercise.name)?;
         for absent in &results.absent {
-            let reason = ungraded.get(&absent.student.key).copied();
-            add(absent_row(results, absent, reason), None, &absent.student);
+            let reason = ungraded.get(&absent.student.key).map(|(reason, _)| *reason);
+            add(results, &absent.student, Cells::of_absent(absent, reason));
         }
     }
-    grades::csv(&columns, rows, flavour)
+    Ok(grades::csv(&columns, rows, flavour))
 }
 
 fn yes_or_no(is_true: bool) -> Value {
@@ -361,82 +365,59 @@ fn identity_cells(person: &Person) -> Vec<Value> {
         .collect()
 }
 
-/// A row without a verdict.
-fn absent_row(standings: &Standings, absent: &Absent, reason: Option<Ungraded>) -> Vec<Value> {
-    let is_open =
-        reason.is_some_and(|reason| reason != Ungraded::LeftAside) && absent.correction.is_none();
-    let correction = absent.correction.as_ref();
-    let points = correction.map(|correction| f64::from(correction.points));
-    let mut row = identity_cells(&absent.student.person);
-    row.extend::<[Value; 11]>([
-        standings.exercise.name.as_str().into(),
-        absent.grade.into(),
-        standings.scale.maximum.into(),
-        points.into(),
-        (!is_open).then_some(yes_or_no(absent.passed)).into(),
-        reason.map_or("nothing handed in", Ungraded::outcome).into(),
-        0.0.into(),
-        Value::Nothing,
-        Value::Nothing,
-        correction
-            .map(|correction| correction.reason.clone())
-            .into(),
-        Value::Nothing,
-    ]);
-    row
+/// What the CSV table says about one student's result.
+#[derive(Default)]
+struct Cells {
+    grade: Option<f64>,
+    points: Option<Points>,
+    passed: bool,
+    outcome: String,
+    attempts: usize,
+    handed_in_at: Option<Timestamp>,
+    late: Option<String>,
+    correction: Option<String>,
+    label: Option<String>,
+    tests: Option<StudentTests>,
 }
 
-fn graded_row(
-    standings: &Standings,
-    entry: &Entry,
-    time: &dyn Fn(Timestamp) -> String,
-) -> Vec<Value> {
-    let standing = &entry.standing;
-    let verdict = &standing.attempt.verdict;
-    let mut row = identity_cells(&entry.student.person);
-    let late = match standing.lateness {
-        Lateness::TimeUnknown => Some("time unknown".to_owned()),
-        _ => reasons::lateness(entry),
-    };
-    row.extend::<[Value; 11]>([
-        standings.exercise.name.as_str().into(),
-        entry.grade.into(),
-        standings.scale.maximum.into(),
-        f64::from(standing.points).into(),
-        yes_or_no(standing.passed),
-        outcome_name(verdict).into(),
-        (standing.attempts as f64).into(),
-        standing.attempt.handed_in_at.map(time).into(),
-        late.into(),
-        standing
-            .correction
-            .as_ref()
-            .map(|correction| correction.reason.clone())
-            .into(),
-        verdict.submission.as_str().into(),
-    ]);
-    row
+impl Cells {
+    fn of_absent(absent: &Absent, reason: Option<Ungraded>) -> Self {
+        let correction = absent.correction.as_ref();
+        Self {
+            grade: absent.grade,
+            points: correction.map(|correction| correction.points),
+            passed: absent.passed,
+            outcome: reason
+                .map_or("nothing handed in", Ungraded::outcome)
+                .to_owned(),
+            correction: correction.map(|correction| correction.reason.clone()),
+            ..Self::default()
+        }
+    }
+
+    fn of_entry(entry: &Entry) -> Self {
+        let standing = &entry.standing;
+        let verdict = &standing.attempt.verdict;
+        Self {
+            grade: Some(entry.grade),
+            points: Some(standing.points),
+            passed: standing.passed,
+            outcome: outcome_name(verdict),
+            attempts: standing.attempts,
+            handed_in_at: standing.attempt.handed_in_at,
+            late: match standing.lateness {
+                Lateness::TimeUnknown => Some("time unknown".to_owned()),
+                _ => reasons::lateness(entry),
+            },
+            correction: standing.correction.as_ref().map(|it| it.reason.clone()),
+            label: Some(verdict.submission.clone()),
+            tests: verdict.student_tests,
+        }
+    }
 }
 
 /// Returns the outcome's name in JSON reports.
 fn outcome_name(verdict: &Verdict) -> String {
     let word = serde_json::to_value(verdict.outcome).expect("an outcome is a word");
     word.as_str().unwrap_or_default().to_owned()
-}
-
-/// Returns all students' test results as `JUnit` XML.
-#[must_use]
-pub fn junit(standings: &[Standings]) -> String {
-    let entries = standings.iter().flat_map(|results| &results.entries);
-    let keyed: Vec<(String, &Verdict)> = entries
-        .map(|entry| (key(&entry.student.person), &entry.standing.attempt.verdict))
-        .collect();
-    junit::of_class(keyed.iter().map(|(key, verdict)| (key.as_str(), *verdict)))
-}
-
-/// Returns the best id for identifying a person in output files, or their name if they have no id.
-#[must_use]
-pub fn key(person: &Person) -> String {
-    let best = person.ids.iter().min_by_key(|id| id.kind);
-    best.map_or_else(|| person.name.clone(), |id| id.text.clone())
 }

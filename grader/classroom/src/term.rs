@@ -1,23 +1,19 @@
 //! Computes the final marks of a class from the gradebook, the marking scheme and external results.
 
-mod canvas;
 mod columns;
 mod exercises;
 mod explanation;
 mod finality;
-mod graded;
-mod late_days;
 mod output;
-mod platform;
 #[cfg(test)]
 mod tests;
 mod worksheets;
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
-use gradebook::{Contradiction, Directory, Gradebook, GradebookError, Rules, Student, StudentKey};
+use gradebook::{Contradiction, Gradebook, GradebookError, Rules, Student};
 use grader::course::Course;
 use platforms::person::Person;
 use platforms::roster::{Roster, ScoresError};
@@ -25,20 +21,15 @@ use platforms::table::TableError;
 
 use self::columns::Tables;
 use self::exercises::Exercises;
-use crate::deadlines::unmatched_extensions;
+use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
-use crate::people;
-use crate::settings::ineffective_settings;
-use crate::summary::display_name;
-use crate::versions;
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use TermError as TermFault;
+use crate::overlays::NotApplied;
+use crate::people::{self, display_name};
+use crate::review::Records;
+use crate::zone;
 
 /// An error that prevents computing any marks.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum TermError {
     /// The gradebook, the course or a roster cannot be used.
     #[error(transparent)]
@@ -111,142 +102,116 @@ impl From<Score> for Cell {
     }
 }
 
-/// The headings under "Needs your attention", most urgent first.
+/// The headings of the information that asks for no action, in the order of the summary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
-    NotGraded,
-    Open,
-    NotDue,
-    OldDownload,
-    NewExtension,
-    OldGradebook,
-    AwaitsCanvas,
-    MixedVersions,
-    UnmatchedExtensions,
-    IneffectiveSettings,
-    OtherOnPlatform,
-    LateWithoutPenalty,
-    UnknownIds,
-    UndatedDownload,
     Missing,
     BelowMinimum,
     LateDaysMoved,
     Left,
     NotInScheme,
+    UnknownIds,
+    UndatedDownload,
+    Redundant,
 }
 
-#[derive(Debug, Default)]
-struct Notes(BTreeMap<Topic, Vec<String>>);
+/// What the summary says besides the statistics.
+#[derive(Debug)]
+struct Notes {
+    doubts: Doubts,
+    information: BTreeMap<Topic, Vec<String>>,
+}
 
 impl Notes {
     fn add(&mut self, topic: Topic, line: String) {
-        self.0.entry(topic).or_default().push(line);
+        self.information.entry(topic).or_default().push(line);
     }
 
     /// Adds a line that is the same for many students, unless the topic has it already.
     fn add_once(&mut self, topic: Topic, line: String) {
-        let lines = self.0.entry(topic).or_default();
+        let lines = self.information.entry(topic).or_default();
         if !lines.contains(&line) {
             lines.push(line);
         }
     }
 }
 
-/// The inputs that exercises and columns share.
-struct Sources<'a> {
-    /// All students, including those who have left, sorted by name.
-    students: &'a [Student],
-    excused: &'a BTreeSet<(StudentKey, &'a str)>,
-    rules: &'a Rules,
-    rules_path: &'a Path,
-}
-
-impl Sources<'_> {
-    /// The students whose mark depends on `item`.
-    fn concerned<'s>(&'s self, item: &'s str) -> impl Iterator<Item = &'s Student> {
-        let students = self.students.iter();
-        students.filter(move |student| {
-            student.is_listed && !self.excused.contains(&(student.key, item))
-        })
-    }
+/// The inputs of the final marks, besides the gradebook.
+#[derive(Debug, Clone, Copy)]
+pub struct Inputs<'a> {
+    /// The course, with the versions and overlays that the exercises were graded with.
+    pub course: &'a Course,
+    /// The rules, which contain the marking scheme.
+    pub rules: &'a Rules,
+    /// The file of the rules.
+    pub rules_path: &'a Path,
+    /// The paths of the rosters. Without any, the gradebook's students are the class.
+    pub rosters: &'a [PathBuf],
+    /// What to do if a roster contradicts the gradebook.
+    pub contradiction: Contradiction,
+    /// The instructor's specs and overlays that differ from those in `course`.
+    pub not_applied: &'a [NotApplied],
 }
 
 impl<'a> Term<'a> {
-    /// Computes the marks according to `rules`, which were read from `rules_path`. Without
-    /// `rosters`, it uses the gradebook's latest roster. Nothing is graded, and the rosters are
-    /// stored only if all input is accepted.
+    /// Computes the marks. Nothing is graded, and the rosters are stored only if all input is
+    /// accepted.
     ///
     /// # Errors
     ///
-    /// Fails if `rules` has no valid `[final]` section, or if the gradebook, a roster or a table of
-    /// results cannot be used.
-    pub fn new(
-        gradebook: &mut Gradebook,
-        course: &Course,
-        rules: &'a Rules,
-        rules_path: &Path,
-        rosters: &[PathBuf],
-        contradiction: Contradiction,
-    ) -> Result<Self, TermError> {
+    /// Fails if the rules have no valid `[final]` section or name an unknown student, or if the
+    /// gradebook, a roster or a table of results cannot be used.
+    pub fn new(gradebook: &mut Gradebook, inputs: Inputs<'a>) -> Result<Self, TermError> {
         gradebook.all_or_nothing(|gradebook| {
-            let rosters = enter_rosters(gradebook, rules, rosters, contradiction)?;
-            Self::compute(gradebook, course, rules, rules_path, &rosters)
+            zone::remember(gradebook, inputs.rules)?;
+            let rosters = enter_rosters(gradebook, inputs)?;
+            Self::compute(gradebook, inputs, &rosters)
         })?
     }
 
-    /// Adds `warnings` about settings that have no effect to the summary.
-    #[doc(hidden)]
-    pub fn add_ineffective_settings(&mut self, warnings: Vec<String>) {
-        for line in warnings {
-            self.notes.add(Topic::IneffectiveSettings, line);
-        }
-    }
-
     fn compute(
-        gradebook: &Gradebook,
-        course: &Course,
-        rules: &'a Rules,
-        rules_path: &Path,
+        gradebook: &mut Gradebook,
+        inputs: Inputs<'a>,
         rosters: &[Roster],
     ) -> Result<Self, TermError> {
-        let in_rules = |error: String| TermError::input(rules_path, error);
+        let Inputs { course, rules, .. } = inputs;
+        let in_rules = |error: String| TermError::input(inputs.rules_path, error);
         let scheme = rules
             .scheme()
             .ok_or_else(|| in_rules(NO_SCHEME.to_owned()))?;
         let weighting = scheme.resolve(course).map_err(in_rules)?;
         crate::order::check_names(rules, course)?;
 
-        // Work out who is in the class, and what they are excused from.
-        let mut students = gradebook.students()?;
-        students.sort_by_cached_key(|student| student.person.name.to_lowercase());
-        let leavers = gradebook.leavers()?;
-        if students.iter().any(|student| {
-            !student.is_listed && student.is_named() && !leavers.contains(&student.key)
-        }) {
-            let error = "the last roster hides the students' names; use --roster to pass a \
-                         roster that shows them";
-            return Err(TermError::input(gradebook.path(), error));
-        }
-        let directory = Directory::new(&students);
-        let mut excused = BTreeSet::new();
-        for excuse in &scheme.excused {
-            let student = directory.find(&excuse.student);
-            let key = student
-                .map_err(|error| in_rules(format!("[[final.excused]]: {error}")))?
-                .key;
-            excused.extend(weighting.excused_by(excuse).map(|item| (key, item)));
-        }
-        let sources = Sources {
-            students: &students,
-            excused: &excused,
+        let mut records = Records::read(
+            gradebook,
+            course,
             rules,
-            rules_path,
-        };
+            Some(&weighting),
+            rosters,
+            inputs.not_applied,
+        )?;
+        worksheets::apply(rosters, &records.students, &mut records.graded);
+        check_identified(gradebook, &records.students)?;
+        if let Some(error) = records.settings.error_for_final_marks() {
+            return Err(in_rules(error.to_owned()));
+        }
 
-        let mut notes = Notes::default();
+        let review = records.review(|name| weighting.has_item(name));
+        review.store(gradebook)?;
+        let mut notes = Notes {
+            doubts: review.doubts,
+            information: BTreeMap::from([(Topic::Redundant, review.redundant)]),
+        };
+        let unused = records
+            .graded
+            .iter()
+            .filter(|it| !weighting.has_item(it.name));
+        for exercise in unused {
+            notes.add(Topic::NotInScheme, exercise.name.to_owned());
+        }
+
         let mut columns = BTreeMap::new();
-        // Read the tables first, so that a bad one is rejected before the slow reading of attempts.
-        let mut tables = Tables::new(&sources);
+        let mut tables = Tables::new(&records, inputs.rules_path);
         for group in &weighting.groups {
             for item in &group.items {
                 if let Some(column) = scheme.columns.get(&item.name) {
@@ -255,21 +220,11 @@ impl<'a> Term<'a> {
                 }
             }
         }
-        let exercises =
-            Exercises::new(gradebook, course, &weighting, &sources, rosters, &mut notes)?;
-        for id in unmatched_extensions(gradebook, rules)? {
-            notes.add(Topic::UnmatchedExtensions, id);
-        }
-        for line in versions::warnings(gradebook, rules, course)? {
-            notes.add(Topic::MixedVersions, line);
-        }
-        for line in ineffective_settings(gradebook, rules, course)? {
-            notes.add(Topic::IneffectiveSettings, line);
-        }
 
         // Compute each student's mark.
+        let exercises = Exercises::new(&records, &weighting);
         let mut rows = Vec::new();
-        for student in &students {
+        for student in &records.students {
             if !student.is_listed {
                 notes.add(Topic::Left, display_name(&student.person));
                 continue;
@@ -303,6 +258,24 @@ impl<'a> Term<'a> {
     pub fn is_complete(&self) -> bool {
         self.rows.iter().all(|row| row.mark.is_final)
     }
+
+    /// Returns the doubts that keep marks open, or that otherwise need attention.
+    #[must_use]
+    pub fn doubts(&self) -> &Doubts {
+        &self.notes.doubts
+    }
+}
+
+/// Fails if the last roster was anonymous, so that it is unknown who is in the class.
+fn check_identified(gradebook: &Gradebook, students: &[Student]) -> Result<(), TermError> {
+    let leavers = gradebook.leavers()?;
+    let is_hidden = |it: &Student| !it.is_listed && it.is_named() && !leavers.contains(&it.key);
+    if students.iter().any(is_hidden) {
+        let error = "the last roster hides the students' names; use --roster to pass a roster \
+                     that shows them";
+        return Err(TermError::input(gradebook.path(), error));
+    }
+    Ok(())
 }
 
 const NO_SCHEME: &str = "there is no scheme for the final mark. To use the scheme of a course \
@@ -351,27 +324,22 @@ impl Row {
         }
         let is_open = self.cells.values().any(|cell| cell.score.is_open());
         if self.mark.exact.is_none() && !is_open {
-            notes.add(
-                Topic::Open,
-                format!("{name} is excused from everything that counts"),
-            );
+            notes
+                .doubts
+                .add(Kind::NothingCounts, "", "", [self.student.key]);
         }
     }
 }
 
 /// Reads the `rosters` and, if there are any, stores them as the class's latest roster.
-fn enter_rosters(
-    gradebook: &mut Gradebook,
-    rules: &Rules,
-    rosters: &[PathBuf],
-    contradiction: Contradiction,
-) -> Result<Vec<Roster>, TermError> {
-    let parsed = people::read(rosters, &rules.zone()).map_err(ClassError::from)?;
+fn enter_rosters(gradebook: &mut Gradebook, inputs: Inputs<'_>) -> Result<Vec<Roster>, TermError> {
+    let rosters = inputs.rosters;
+    let parsed = people::read(rosters, &inputs.rules.zone()).map_err(ClassError::from)?;
     let Some(roster) = people::merge(parsed.clone()) else {
         return Ok(parsed);
     };
     let people: Vec<Person> = roster.people.into_iter().map(|row| row.person).collect();
-    let entered = gradebook.enter(&[], Some(&people), contradiction)?;
+    let entered = gradebook.enter(&[], Some(&people), inputs.contradiction)?;
     match entered.unclear.first() {
         Some((person, why)) => Err(TermError::input(
             &rosters[0],

@@ -1,17 +1,17 @@
 //! Fills grades into a platform's file without overwriting what an instructor entered there.
 
-use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::cell::LazyCell;
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
-use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::standing::Lateness;
-use gradebook::{Correction, Rules, Standing, StudentKey};
+use gradebook::{Gradebook, GradebookError, Rules, Standing, StudentKey};
 use grader::score::Points;
 use jiff::Timestamp;
-use platforms::download::Platform;
 use platforms::grades::{self, Filled, Grade, Records, Timing};
+use platforms::table::Table;
 
+use crate::doubt::Kind;
 use crate::standings::Standings;
 use crate::tables::{GradesError, GradesFile};
 
@@ -43,121 +43,82 @@ pub(crate) fn saved_at(file: &Path) -> Timestamp {
     time.unwrap_or_else(Timestamp::now)
 }
 
-/// A platform's file, ready to upload.
-#[derive(Debug)]
-#[non_exhaustive]
-pub struct Upload {
-    /// The new contents of the file, with notes for the instructor.
-    pub filled: Filled,
-    /// The platform's name.
-    pub platform: &'static str,
-    /// The platform that the file is for.
-    #[doc(hidden)]
-    pub destination: Platform,
-    /// The grades that were entered on the platform and are left unchanged, on its scale.
-    kept: BTreeMap<StudentKey, f64>,
-    /// The maximum of that scale.
-    maximum: f64,
+/// Fills the grades into a platform's `file`, replacing only values that `records` shows to be ours
+/// and leaving out the students whose points are open. The new values are added to `records`, which
+/// the caller must store in the gradebook before writing the file.
+///
+/// # Errors
+///
+/// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
+/// several exercises.
+pub fn fill_grades(
+    file: &Path,
+    column: Option<&str>,
+    standings: &[Standings],
+    rules: &Rules,
+    overwrite: &Overwrite,
+    records: &mut Records,
+) -> Result<Filled, GradesError> {
+    let grades_file = GradesFile::read(file, column, standings, rules)?;
+    let rows = grades_file.rows();
+
+    // `update` identifies a student by their index in `rows`.
+    let grades = rows.iter().map(|row| Grade {
+        timing: row.standing.map_or(Timing::NotLate, timing),
+        // `update` itself compares a grade with the platform's, and may be told to overwrite that.
+        is_open: (standings[0].open.get(&row.student)).is_some_and(|it| *it != Kind::OnPlatform),
+        ..row.grade.clone()
+    });
+    let grades: Vec<Grade> = grades.collect();
+    let filled = grades::update(
+        grades_file.table.clone(),
+        grades_file.column.as_ref(),
+        saved_at(file),
+        &grades,
+        grades_file.scale.maximum,
+        &|index| overwrite.includes(rows[index].student),
+        records,
+    );
+    let mut filled = filled.map_err(|error| grades_file.wrap_error(error))?;
+    filled.notes.extend(grades_file.note_on_maximum());
+    Ok(filled)
 }
 
-impl Upload {
-    /// Fills in the grades, replacing only values that `records` shows to be ours. The new values
-    /// are added to `records`, which the caller must store in the gradebook before writing the
-    /// file.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
-    /// several exercises.
-    pub fn new(
-        file: &Path,
-        column: Option<&str>,
-        standings: &[Standings],
-        rules: &Rules,
-        overwrite: &Overwrite,
-        records: &mut Records,
-    ) -> Result<Self, GradesError> {
-        let grades_file = GradesFile::read(file, column, standings, rules)?;
-        let rows = grades_file.rows();
-
-        // `update` identifies a student by their index in `rows`.
-        let grades = rows.iter().map(|row| Grade {
-            timing: row.standing.map_or(Timing::NotLate, timing),
-            ..row.grade.clone()
-        });
-        let grades: Vec<Grade> = grades.collect();
-        let updated = grades::update(
-            grades_file.table.clone(),
-            grades_file.column.as_ref(),
-            saved_at(file),
-            &grades,
-            grades_file.scale.maximum,
-            &|index| overwrite.includes(rows[index].student),
-            records,
-        );
-        let mut updated = updated.map_err(|error| grades_file.wrap_error(error))?;
-        updated.filled.notes.extend(grades_file.note_on_maximum());
-        let kept = updated
-            .kept
-            .iter()
-            .map(|(&index, &points)| (rows[index].student, points));
-        Ok(Self {
-            kept: kept.collect(),
-            maximum: grades_file.scale.maximum,
-            filled: updated.filled,
-            platform: updated.platform,
-            destination: updated.destination,
-        })
-    }
-
-    /// Returns the `standings` with each grade that was kept on the platform applied as a
-    /// correction, so that feedback agrees with the platform.
-    #[must_use]
-    pub fn shown<'a>(&self, standings: &'a [Standings]) -> Cow<'a, [Standings]> {
-        if self.kept.is_empty() {
-            return Cow::Borrowed(standings);
-        }
-        let mut standings = standings.to_vec();
-        for results in &mut standings {
-            // The standings do not know the maximum of a worksheet that served only as a roster.
-            let scale = results.scale;
-            let rescale = |grade: f64| {
-                if scale.maximum == self.maximum {
-                    grade
-                } else {
-                    scale.of(grade / self.maximum * COURSE_MAXIMUM)
-                }
-            };
-            let passing_score = results.exercise.spec.passing_score;
-            let correction_to = |grade: f64| Correction {
-                points: Points::from(grade / self.maximum * COURSE_MAXIMUM),
-                reason: format!("this is the grade in {}", self.platform),
-                // This correction is never stored, and feedback does not show its time.
-                made_at: Timestamp::UNIX_EPOCH,
-            };
-            for entry in &mut results.entries {
-                if let Some(&grade) = self.kept.get(&entry.student.key) {
-                    let correction = correction_to(grade);
-                    entry.grade = rescale(grade);
-                    entry.standing.passed = correction.points.reaches(passing_score);
-                    entry.standing.points = correction.points;
-                    entry.standing.correction = Some(correction);
-                }
-            }
-            // A student without a submission gets feedback only if they have a correction.
-            for absent in &mut results.absent {
-                if absent.correction.is_some()
-                    && let Some(&grade) = self.kept.get(&absent.student.key)
-                {
-                    let correction = correction_to(grade);
-                    absent.grade = Some(rescale(grade));
-                    absent.passed = correction.points.reaches(passing_score);
-                    absent.correction = Some(correction);
-                }
+/// Stores what these `files` show for the grades that earlier runs have written into a platform's
+/// files: changes by hand, excuses, and Canvas's late penalties. Other files are ignored.
+///
+/// # Errors
+///
+/// The gradebook cannot be used.
+pub fn note_exports<'a>(
+    gradebook: &mut Gradebook,
+    files: impl IntoIterator<Item = &'a PathBuf>,
+) -> Result<(), GradebookError> {
+    let exercises = gradebook.exercises()?;
+    // A pipe can be read only once, and is needed as the roster.
+    for file in files.into_iter().filter(|file| file.is_file()) {
+        let table = LazyCell::new(|| Table::read(file));
+        let mut changed = Vec::new();
+        for exercise in &exercises {
+            let before = gradebook.upload_records(exercise)?;
+            let mut records = before.clone();
+            if !before.is_empty()
+                && let Ok(table) = &*table
+                && grades::note_scores(table, saved_at(file), &mut records)
+            {
+                records.retain(|key, record| before[key] != *record);
+                changed.push((exercise, records));
             }
         }
-        Cow::Owned(standings)
+        // A worksheet holds one assignment, which only its participant numbers identify.
+        if changed.len() > 1 && table.as_ref().is_ok_and(grades::is_worksheet) {
+            continue;
+        }
+        for (exercise, records) in changed {
+            gradebook.keep_upload_records(exercise, &records)?;
+        }
     }
+    Ok(())
 }
 
 /// Returns whether the student was late, and if so, whether our grade already includes a penalty.

@@ -35,6 +35,8 @@ pub(crate) struct Context<'a> {
     pub(crate) provenance: Provenance,
     /// The folder into which uploads are unpacked.
     pub(crate) scratch: &'a Path,
+    /// Whether the submissions' times name their zone.
+    pub(crate) has_zone: bool,
 }
 
 /// The result of grading one upload.
@@ -196,7 +198,7 @@ impl<'a> Worker<'a> {
                     is_for_other_version: false,
                 };
                 self.gradebook()
-                    .keep_result_as(&fingerprint, &verdict, graded_as)?;
+                    .keep_result(&fingerprint, &verdict, graded_as)?;
             }
             // The gradebook has the full verdict by now, so free the memory of its details.
             verdict.criteria = Vec::new();
@@ -207,14 +209,24 @@ impl<'a> Worker<'a> {
             exercise: exercise.name.clone(),
             content,
             fingerprint,
-            tests: self.tools(exercise).examiner.tests_fingerprint(exercise),
+            tests: self.identify_tests(exercise),
             handed_in_at: upload.handed_in_at,
+            has_zone: self.context.has_zone,
             late: upload.late,
             extended_until: upload.extended_until,
             group: group(upload),
             verdict,
         };
         Ok(Some((attempt, origin)))
+    }
+
+    /// Returns a text that changes whenever the exercise's tests or their random inputs do.
+    fn identify_tests(&mut self, exercise: &Exercise) -> Option<String> {
+        let tests = self.tools(exercise).examiner.tests_fingerprint(exercise)?;
+        Some(match self.context.order.course.seed_for(&exercise.name) {
+            Some(seed) => format!("{tests} {seed}"),
+            None => tests,
+        })
     }
 
     /// Looks up or computes the verdict for these sources. Returns `None` if it is not cached and
@@ -317,7 +329,7 @@ impl<'a> Worker<'a> {
         };
         if !verdict.outcome.is_our_fault() {
             self.gradebook()
-                .keep_result_as(&fingerprint, &verdict, graded_as)?;
+                .keep_result(&fingerprint, &verdict, graded_as)?;
         }
         Ok(Some(Graded {
             verdict,

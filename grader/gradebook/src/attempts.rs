@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use grader::score::Verdict;
 use jiff::Timestamp;
-use rusqlite::{Connection, OptionalExtension, Row, params};
+use rusqlite::{Connection, Row, params};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
@@ -22,10 +22,12 @@ pub struct HandedIn {
     pub content: String,
     /// The key under which the result is cached.
     pub fingerprint: String,
-    /// A digest of the hidden tests, if the exercise could be graded.
+    /// Identifies the hidden tests and the instructor's seed, if the exercise could be graded.
     pub tests: Option<String>,
     /// When it was submitted, if the platform says so.
     pub handed_in_at: Option<Timestamp>,
+    /// Whether that time named its zone.
+    pub has_zone: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
     /// The end of the extension that was granted on the platform.
@@ -47,6 +49,8 @@ pub struct Attempt {
     pub handed_in_at: Option<Timestamp>,
     /// All times at which this code was submitted, earliest first.
     pub times: Vec<Timestamp>,
+    /// Whether its time already belonged to other code of the student, and so may be too early.
+    pub is_time_reused: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
     /// Whether it was in the last download that had this student.
@@ -55,7 +59,7 @@ pub struct Attempt {
     pub extended_until: Option<Timestamp>,
     /// The name of the group, for a group submission.
     pub group: Option<String>,
-    /// A digest of the tests that ran, if that is known.
+    /// Identifies the tests that ran, if that is known.
     pub tests: Option<String>,
     /// The verdict, with the weights that applied when it was graded.
     pub verdict: Verdict,
@@ -182,6 +186,17 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
+    /// Returns the [`tests`](Attempt::tests) with which an exercise was last graded.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    pub fn latest_tests(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
+        let sql = "SELECT tests FROM latest_tests WHERE exercise = ?";
+        let mut tests: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
+        Ok(tests.pop())
+    }
+
     /// Returns when the `student` or the `group` last submitted new code for an exercise.
     pub(crate) fn last_submission_by(
         &self,
@@ -200,7 +215,6 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    #[doc(hidden)]
     pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {
         self.exists("SELECT 1 FROM attempt WHERE label = ?", label)
     }
@@ -230,6 +244,7 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
         number: row.get("number")?,
         handed_in_at: times.first().copied(),
         times,
+        is_time_reused: row.get("is_time_reused")?,
         late: row.get("late")?,
         is_current: row.get("is_current")?,
         extended_until: extended_until.and_then(|time| time.parse().ok()),
@@ -240,7 +255,7 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
 }
 
 /// Returns an attempt's submission times in order. Format 1 stored only the `first`.
-fn parse_times(first: Option<String>, all: &str) -> Vec<Timestamp> {
+pub(crate) fn parse_times(first: Option<String>, all: &str) -> Vec<Timestamp> {
     let all: Vec<Timestamp> = serde_json::from_str(all).unwrap_or_default();
     let first = first.and_then(|time| time.parse().ok());
     let times: BTreeSet<Timestamp> = all.into_iter().chain(first).collect();
@@ -286,66 +301,125 @@ fn keep_enrolment(tx: &Connection, student: StudentKey, exercise: &str) -> rusql
     Ok(())
 }
 
+/// What is stored about one of a student's attempts, as far as a new download can change it.
+#[derive(Default)]
+struct Stored {
+    content: String,
+    number: u32,
+    label: String,
+    folder: Option<String>,
+    times: Vec<Timestamp>,
+    has_zone: bool,
+    is_time_reused: bool,
+    late: Option<bool>,
+}
+
+impl Stored {
+    fn read_all(
+        tx: &Connection,
+        student: StudentKey,
+        exercise: &str,
+    ) -> rusqlite::Result<Vec<Self>> {
+        let sql = "SELECT * FROM attempt WHERE student = ? AND +exercise = ?";
+        let mut query = tx.prepare_cached(sql)?;
+        let attempts = query.query_map(params![student, exercise], |row| {
+            Ok(Self {
+                content: row.get("content")?,
+                number: row.get("number")?,
+                label: row.get("label")?,
+                folder: row.get("folder")?,
+                times: parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?),
+                has_zone: row.get("has_zone")?,
+                is_time_reused: row.get("is_time_reused")?,
+                late: row.get("late")?,
+            })
+        })?;
+        attempts.collect()
+    }
+
+    /// Adds the time of a `submission` of this code. `others` are the student's other attempts.
+    ///
+    /// Two versions of the code cannot have been submitted at the same moment. If they seem to
+    /// have been, the table of times does not belong to the download.
+    fn add_time(&mut self, submission: &HandedIn, others: &[Self]) {
+        let Some(time) = submission.handed_in_at else {
+            return;
+        };
+        if self.times.contains(&time) {
+            return;
+        }
+        let is_taken = others.iter().any(|other| {
+            other.times.contains(&time) && !is_other_choice(other, &submission.verdict)
+        });
+        if self.times.is_empty() || self.is_time_reused && !is_taken {
+            self.times = vec![time];
+            self.is_time_reused = is_taken;
+        } else if !is_taken {
+            self.times.push(time);
+            self.times.sort();
+        }
+        self.has_zone = submission.has_zone;
+    }
+}
+
+/// Returns whether the two versions come from different folders of a submission, as they do when
+/// the instructor changes an entry under `[choose]`.
+fn is_other_choice(stored: &Stored, verdict: &Verdict) -> bool {
+    let folders = stored.folder.as_ref().zip(verdict.folder.as_ref());
+    stored.label == verdict.submission && folders.is_some_and(|(stored, new)| stored != new)
+}
+
 fn store_attempt(
     tx: &Connection,
     student: StudentKey,
     submission: &HandedIn,
 ) -> rusqlite::Result<()> {
-    let known: Option<(u32, Vec<Timestamp>, Option<bool>)> = tx
-        .prepare_cached(
-            "SELECT number, handed_in_at, times, late FROM attempt \
-             WHERE student = ? AND exercise = ? AND content = ?",
-        )?
-        .query_row(
-            params![student, submission.exercise, submission.content],
-            |row| {
-                let times = parse_times(row.get(1)?, &row.get::<_, String>(2)?);
-                Ok((row.get(0)?, times, row.get(3)?))
-            },
-        )
-        .optional()?;
-    let (number, before, was_late) = match known {
-        Some(known) => known,
-        None => {
-            let last: u32 = tx.query_row(
-                "SELECT coalesce(max(number), 0) FROM attempt WHERE student = ? AND exercise = ?",
-                params![student, submission.exercise],
-                |row| row.get(0),
-            )?;
-            (last + 1, Vec::new(), None)
-        }
+    let mut others = Stored::read_all(tx, student, &submission.exercise)?;
+    let mut attempt = match others
+        .iter()
+        .position(|it| it.content == submission.content)
+    {
+        Some(known) => others.swap_remove(known),
+        None => Stored {
+            number: others.iter().map(|it| it.number).max().unwrap_or(0) + 1,
+            ..Stored::default()
+        },
     };
-
-    let times: BTreeSet<Timestamp> = before.into_iter().chain(submission.handed_in_at).collect();
+    attempt.add_time(submission, &others);
     // Without times, only the platform's flag shows that the same code was once submitted on time.
-    let was_on_time = times.is_empty() && was_late == Some(false);
-    let late = if was_on_time {
-        was_late
-    } else {
-        submission.late
-    };
+    let was_on_time = attempt.times.is_empty() && attempt.late == Some(false);
+    if !was_on_time {
+        attempt.late = submission.late;
+    }
 
     let verdict = &submission.verdict;
     tx.prepare_cached(
         "INSERT OR REPLACE INTO attempt (student, exercise, content, number, fingerprint, label, \
          folder, ignored, handed_in_at, late, is_current, times, handed_in_by, extended_until, \
-         tests) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 1, ?, ?, ?, ?)",
+         tests, has_zone, is_time_reused) \
+         VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 1, ?, ?, ?, ?, ?, ?)",
     )?
     .execute(params![
         student,
         submission.exercise,
         submission.content,
-        number,
+        attempt.number,
         submission.fingerprint,
         verdict.submission,
         verdict.folder,
         serde_json::to_string(&verdict.ignored).expect("texts are JSON"),
-        times.first().map(ToString::to_string),
-        late,
-        serde_json::to_string(&times).expect("times are JSON"),
+        attempt.times.first().map(ToString::to_string),
+        attempt.late,
+        serde_json::to_string(&attempt.times).expect("times are JSON"),
         submission.group,
         submission.extended_until.map(|time| time.to_string()),
         submission.tests,
+        attempt.has_zone,
+        attempt.is_time_reused,
     ])?;
+    if let Some(tests) = &submission.tests {
+        tx.prepare_cached("INSERT OR REPLACE INTO latest_tests (exercise, tests) VALUES (?, ?)")?
+            .execute([&submission.exercise, tests])?;
+    }
     Ok(())
 }

@@ -1,28 +1,55 @@
-//! Stores the points with which an instructor overrides the tests.
+//! Stores the points with which an instructor overrides the tests, and what those points replaced.
 
 use std::collections::BTreeMap;
 
 use grader::score::Points;
 use jiff::Timestamp;
-use rusqlite::params;
+use rusqlite::types::{FromSql, FromSqlResult, ToSqlOutput, ValueRef};
+use rusqlite::{ToSql, params};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 
 /// Points that an instructor has set by hand. They apply until they are withdrawn.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Correction {
     /// The points out of 100. No late penalty is deducted from them.
     pub points: Points,
     /// The reason, which the student sees in their feedback.
     pub reason: String,
-    /// When the correction was made.
-    pub made_at: Timestamp,
+    /// The points that the student had earned when the correction was made. If these are unknown,
+    /// they are those of the attempts up to `last_attempt`.
+    pub replaced: Option<Points>,
+    /// The number of the student's last attempt at that time, or 0 if there was none.
+    pub last_attempt: u32,
+    /// The differing grade that the platform showed at that time, which the correction overrules.
+    pub on_platform: Option<PlatformGrade>,
+}
+
+/// What a learning platform shows for a student.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum PlatformGrade {
+    /// A grade, converted to points out of 100.
+    Points(Points),
+    /// The student is excused.
+    Excused,
+}
+
+/// A student's result in one exercise, as the last command computed it. A new correction starts
+/// from this, because it is what the instructor has seen.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Reported {
+    /// The points that count, or `None` if there are none or they are in doubt.
+    pub points: Option<Points>,
+    /// The points from the tests after any late penalty, whether or not there is a correction.
+    pub earned: Option<Points>,
+    /// The differing grade that the platform shows.
+    pub on_platform: Option<PlatformGrade>,
 }
 
 impl Gradebook {
-    /// Sets the student's points for `exercise`, overriding all present and future test results.
+    /// Sets the student's points for `exercise`, overriding the test results.
     ///
     /// # Errors
     ///
@@ -31,22 +58,27 @@ impl Gradebook {
         &mut self,
         student: StudentKey,
         exercise: &str,
-        correction: &Correction,
+        points: Points,
+        reason: &str,
     ) -> Result<(), GradebookError> {
+        let points = f64::from(points);
         self.transaction(|tx| {
             tx.execute(
-                "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at) \
-                 VALUES (?, ?, ?, ?, ?)",
-                params![
-                    student,
-                    exercise,
-                    f64::from(correction.points),
-                    correction.reason,
-                    correction.made_at.to_string(),
-                ],
-            )
-        })?;
-        Ok(())
+                "INSERT INTO reported (student, exercise, points) VALUES (?, ?, ?) \
+                 ON CONFLICT DO UPDATE SET points = excluded.points",
+                params![student, exercise, points],
+            )?;
+            tx.execute(
+                "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at, \
+                 replaced, on_platform, last_attempt) \
+                 SELECT student, exercise, points, ?3, ?4, earned, on_platform, ( \
+                     SELECT coalesce(max(number), 0) FROM attempt \
+                     WHERE student = ?1 AND exercise = ?2) \
+                 FROM reported WHERE student = ?1 AND exercise = ?2",
+                params![student, exercise, reason, Timestamp::now().to_string()],
+            )?;
+            Ok(())
+        })
     }
 
     /// Removes a correction so that the tests count again. Returns whether there was one.
@@ -59,13 +91,19 @@ impl Gradebook {
         student: StudentKey,
         exercise: &str,
     ) -> Result<bool, GradebookError> {
-        let removed = self.transaction(|tx| {
-            tx.execute(
+        if !self.corrections(exercise)?.contains_key(&student) {
+            return Ok(false);
+        }
+        self.transaction(|tx| {
+            // The correction may have hidden a doubt, so the points are unknown until the next run.
+            for sql in [
                 "DELETE FROM correction WHERE student = ? AND exercise = ?",
-                params![student, exercise],
-            )
-        })?;
-        Ok(removed > 0)
+                "UPDATE reported SET points = NULL WHERE student = ? AND exercise = ?",
+            ] {
+                tx.execute(sql, params![student, exercise])?;
+            }
+            Ok(true)
+        })
     }
 
     /// Returns the corrections for an exercise, by student.
@@ -77,15 +115,98 @@ impl Gradebook {
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Correction>, GradebookError> {
-        let sql = "SELECT student, points, reason, made_at FROM correction WHERE exercise = ?";
+        let sql = "SELECT * FROM correction WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
-            let made_at: String = row.get(3)?;
             let correction = Correction {
-                points: Points::from(row.get::<_, f64>(1)?),
-                reason: row.get(2)?,
-                made_at: made_at.parse().unwrap_or_default(),
+                points: Points::from(row.get::<_, f64>("points")?),
+                reason: row.get("reason")?,
+                replaced: row.get::<_, Option<f64>>("replaced")?.map(Points::from),
+                last_attempt: row.get("last_attempt")?,
+                on_platform: row.get("on_platform")?,
             };
-            Ok((row.get(0)?, correction))
+            Ok((row.get("student")?, correction))
         })
+    }
+
+    /// Stores the points that a correction replaced, once they are known.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    pub fn keep_replaced(
+        &mut self,
+        student: StudentKey,
+        exercise: &str,
+        replaced: Points,
+    ) -> Result<(), GradebookError> {
+        let sql = "UPDATE correction SET replaced = ? WHERE student = ? AND exercise = ?";
+        let values = params![f64::from(replaced), student, exercise];
+        self.transaction(|tx| tx.execute(sql, values).map(drop))
+    }
+
+    /// Returns each student's result in an exercise, as the last command computed it.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    pub fn reported(
+        &self,
+        exercise: &str,
+    ) -> Result<BTreeMap<StudentKey, Reported>, GradebookError> {
+        let sql = "SELECT * FROM reported WHERE exercise = ?";
+        self.select(sql, [exercise], |row| {
+            let reported = Reported {
+                points: row.get::<_, Option<f64>>("points")?.map(Points::from),
+                earned: row.get::<_, Option<f64>>("earned")?.map(Points::from),
+                on_platform: row.get("on_platform")?,
+            };
+            Ok((row.get("student")?, reported))
+        })
+    }
+
+    /// Stores these students' results for [`reported`](Self::reported).
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    pub fn keep_reported(
+        &mut self,
+        exercise: &str,
+        results: &BTreeMap<StudentKey, Reported>,
+    ) -> Result<(), GradebookError> {
+        self.transaction(|tx| {
+            let mut insert = tx.prepare_cached(
+                "INSERT OR REPLACE INTO reported (student, exercise, points, earned, on_platform) \
+                 VALUES (?, ?, ?, ?, ?)",
+            )?;
+            for (student, result) in results {
+                insert.execute(params![
+                    student,
+                    exercise,
+                    result.points.map(f64::from),
+                    result.earned.map(f64::from),
+                    result.on_platform,
+                ])?;
+            }
+            Ok(())
+        })
+    }
+}
+
+impl ToSql for PlatformGrade {
+    fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
+        Ok(match self {
+            Self::Points(points) => f64::from(*points).into(),
+            Self::Excused => "excused".into(),
+        })
+    }
+}
+
+impl FromSql for PlatformGrade {
+    fn column_result(value: ValueRef<'_>) -> FromSqlResult<Self> {
+        match value {
+            ValueRef::Text(b"excused") => Ok(Self::Excused),
+            number => Ok(Self::Points(f64::column_result(number)?.into())),
+        }
     }
 }

@@ -9,6 +9,7 @@ use crate::attempts::{HandedIn, record};
 use crate::error::GradebookError;
 use crate::identity::{Contradiction, StudentKey};
 use crate::people::enrol;
+use crate::sections::{self, Coverage};
 use crate::store::Gradebook;
 
 /// One submission of a download.
@@ -63,6 +64,7 @@ fn enter(
     let unknown = unknown.filter(|(_, owners)| owners.is_empty());
     let members = unknown.flat_map(|(delivery, _)| delivery.members);
     let people: Vec<&Person> = members.chain(others.unwrap_or_default()).collect();
+    let before = sections::members(tx)?;
     let enrolled = enrol(tx, &people, contradiction)?;
 
     let mut entered = Entered::default();
@@ -111,15 +113,10 @@ fn enter(
 
     // Record who is on the roster now.
     if others.is_some() {
-        // A person whose ids are unclear may be any student, so no student has left until that is
-        // settled.
-        if entered.unclear.is_empty() {
-            tx.execute("UPDATE student SET is_listed = 0", [])?;
-        }
-        for student in enrolled.iter().flatten() {
-            tx.prepare_cached("UPDATE student SET is_listed = 1 WHERE id = ?")?
-                .execute([student])?;
-        }
+        let owners = entered.owners.iter().flatten();
+        let roster = enrolled.iter().flatten().chain(owners).copied().collect();
+        let coverage = Coverage::new(contradiction, !entered.unclear.is_empty());
+        sections::enter(tx, &roster, &(&roster - &before), coverage)?;
     }
     Ok(entered)
 }
@@ -248,8 +245,9 @@ fn transfer_corrections(
 ) -> rusqlite::Result<()> {
     for owner in owners {
         tx.execute(
-            "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at) \
-             SELECT ?, exercise, points, reason, made_at FROM correction WHERE student = ?",
+            "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at, \
+             replaced, on_platform, last_attempt) SELECT ?, exercise, points, reason, made_at, \
+             replaced, on_platform, last_attempt FROM correction WHERE student = ?",
             params![owner, nameless],
         )?;
     }

@@ -1,5 +1,5 @@
 //! Stores when each exercise was last downloaded, and the extensions on its roster. Together they
-//! show whether a submission may still be missing. Format 4 introduced these tables.
+//! show whether a submission may still be missing.
 
 use std::collections::BTreeMap;
 
@@ -12,16 +12,18 @@ use crate::store::Gradebook;
 
 /// What the roster of an exercise says about one student's deadline.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Enrolment {
     /// The student's group, which may have an extension.
     pub group: Option<String>,
     /// The end of the extension that was granted on the platform.
     pub extended_until: Option<Timestamp>,
+    /// The time of the newest download that was graded with the student on the roster.
+    pub downloaded_at: Option<Timestamp>,
 }
 
 impl Gradebook {
-    /// Returns the time of the newest download that was graded for an exercise.
+    /// Returns the time of the newest download of an exercise that covers every student, because it
+    /// was graded without a roster.
     ///
     /// # Errors
     ///
@@ -44,7 +46,7 @@ impl Gradebook {
         Ok(times.iter().filter_map(|time| time.parse().ok()).max())
     }
 
-    /// Returns the enrolments of the students who have a group or an extension in an exercise.
+    /// Returns the students' enrolments in an exercise.
     ///
     /// # Errors
     ///
@@ -53,14 +55,18 @@ impl Gradebook {
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookError> {
-        let sql = "SELECT student, group_name, extended_until FROM enrolment WHERE exercise = ?";
+        let sql = "SELECT * FROM enrolment WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
-            let time: Option<String> = row.get(2)?;
-            let enrolment = Enrolment {
-                group: row.get(1)?,
-                extended_until: time.and_then(|time| time.parse().ok()),
+            let time = |column| -> rusqlite::Result<Option<Timestamp>> {
+                let text: Option<String> = row.get(column)?;
+                Ok(text.and_then(|text| text.parse().ok()))
             };
-            Ok((row.get(0)?, enrolment))
+            let enrolment = Enrolment {
+                group: row.get("group_name")?,
+                extended_until: time("extended_until")?,
+                downloaded_at: time("downloaded_at")?,
+            };
+            Ok((row.get("student")?, enrolment))
         })
     }
 
@@ -75,8 +81,7 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
-    /// Records that a download from `saved_at` was graded, and replaces the given students'
-    /// `enrolments`.
+    /// Records that a download from `saved_at` was graded without a roster.
     ///
     /// # Errors
     ///
@@ -85,29 +90,36 @@ impl Gradebook {
         &mut self,
         exercise: &str,
         saved_at: Timestamp,
+    ) -> Result<(), GradebookError> {
+        let earlier = self.downloaded_at(exercise)?;
+        let newest = earlier.map_or(saved_at, |earlier| earlier.max(saved_at));
+        let sql = "INSERT OR REPLACE INTO download (exercise, saved_at) VALUES (?, ?)";
+        self.transaction(|tx| tx.execute(sql, [exercise, &newest.to_string()]).map(drop))
+    }
+
+    /// Replaces the given students' `enrolments` in an exercise.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    pub fn keep_enrolments(
+        &mut self,
+        exercise: &str,
         enrolments: &BTreeMap<StudentKey, Enrolment>,
     ) -> Result<(), GradebookError> {
-        let newest = self
-            .downloaded_at(exercise)?
-            .unwrap_or(saved_at)
-            .max(saved_at);
         self.transaction(|tx| {
-            tx.execute(
-                "INSERT OR REPLACE INTO download (exercise, saved_at) VALUES (?, ?)",
-                params![exercise, newest.to_string()],
-            )?;
-            let mut delete =
-                tx.prepare("DELETE FROM enrolment WHERE student = ? AND exercise = ?")?;
             let mut insert = tx.prepare(
-                "INSERT INTO enrolment (student, exercise, group_name, extended_until) VALUES \
-                 (?, ?, ?, ?)",
+                "INSERT OR REPLACE INTO enrolment (student, exercise, group_name, extended_until, \
+                 downloaded_at) VALUES (?, ?, ?, ?, ?)",
             )?;
             for (student, enrolment) in enrolments {
-                delete.execute(params![student, exercise])?;
-                if *enrolment != Enrolment::default() {
-                    let time = enrolment.extended_until.map(|time| time.to_string());
-                    insert.execute(params![student, exercise, enrolment.group, time])?;
-                }
+                insert.execute(params![
+                    student,
+                    exercise,
+                    enrolment.group,
+                    enrolment.extended_until.map(|time| time.to_string()),
+                    enrolment.downloaded_at.map(|time| time.to_string()),
+                ])?;
             }
             Ok(())
         })

@@ -23,7 +23,7 @@ pub struct Student {
     pub person: Person,
     /// The student's ids from earlier rosters, unless another student has taken them over.
     pub former: Vec<Id>,
-    /// Whether they are on the latest roster.
+    /// Whether they are on the latest roster of their section.
     pub is_listed: bool,
 }
 

@@ -7,10 +7,67 @@ use platforms::note::excerpt;
 
 /// A setting that looks mistyped or has no effect. It is displayed with the cause and with advice.
 #[derive(Debug, Clone, PartialEq)]
-#[non_exhaustive]
 pub struct Ineffective {
     pub(crate) section: Section,
     pub(crate) cause: Cause,
+}
+
+/// Whose points would change if an [`Ineffective`] setting were what its author probably meant.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Reach {
+    /// The setting is only redundant.
+    Nothing,
+    /// The late or missing work of the student or group whom an extension names.
+    Holder {
+        /// The name in the extension.
+        name: String,
+        /// The exercise, or `None` for all.
+        exercise: Option<String>,
+    },
+    /// The late work in this exercise, or in all.
+    LateWork(Option<String>),
+    /// The late work that lacked free late days, because earlier exercises had used them.
+    LateDays,
+    /// All work in this exercise, or in all.
+    AllWork(Option<String>),
+    /// The final marks, but no exercise's points.
+    FinalMarks,
+}
+
+impl Ineffective {
+    /// Returns whose points the setting could change.
+    #[must_use]
+    pub fn reach(&self) -> Reach {
+        match (&self.section, &self.cause) {
+            (Section::TopLevel(_) | Section::Choice(_), _)
+            | (
+                _,
+                Cause::Superseded { .. }
+                | Cause::AllItemsAreBest
+                | Cause::MinimumIsZero
+                | Cause::MinimumBelowPass
+                | Cause::BlanksInBonus
+                | Cause::AlreadyExcused,
+            ) => Reach::Nothing,
+            (
+                Section::Extension {
+                    student, exercise, ..
+                },
+                _,
+            ) => Reach::Holder {
+                name: student.clone(),
+                exercise: exercise.clone(),
+            },
+            (Section::Scale(exercise), _) => Reach::AllWork(Some(exercise.clone())),
+            (Section::Late { exercise }, Cause::NoDeadline) => Reach::AllWork(exercise.clone()),
+            (Section::Late { exercise }, _) => Reach::LateWork(exercise.clone()),
+            (Section::LateDays, _) => Reach::LateWork(None),
+            (
+                Section::Final | Section::Group(_) | Section::Column(_) | Section::Excuse { .. },
+                _,
+            ) => Reach::FinalMarks,
+        }
+    }
 }
 
 /// The part of the file that contains a setting.
@@ -29,6 +86,7 @@ pub(crate) enum Section {
     },
     Extension {
         student: String,
+        exercise: Option<String>,
         until: Zoned,
     },
     Final,
@@ -109,7 +167,7 @@ impl fmt::Display for Section {
             Self::Late {
                 exercise: Some(name),
             } => write!(f, "[exercises.{name}.late]"),
-            Self::Extension { student, until } => {
+            Self::Extension { student, until, .. } => {
                 write!(
                     f,
                     "the extension for `{}` until {}",

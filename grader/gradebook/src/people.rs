@@ -53,7 +53,7 @@ impl Gradebook {
     }
 }
 
-fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Student>> {
+pub(crate) fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Student>> {
     let mut query = connection.prepare_cached(
         "SELECT s.id, s.name, s.is_listed, i.kind, i.text, i.is_current \
          FROM student s LEFT JOIN student_id i ON i.student = s.id \
@@ -212,6 +212,7 @@ fn merge(tx: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Resul
         "grade",
         "ungraded",
         "enrolment",
+        "reported",
     ] {
         tx.execute(
             &format!("UPDATE OR IGNORE {table} SET student = ? WHERE student = ?"),

@@ -37,7 +37,6 @@ impl Gradebook {
     /// # Errors
     ///
     /// The file cannot be read.
-    #[doc(hidden)]
     pub fn distrust_results_of(&mut self, student: StudentKey) -> Result<(), GradebookError> {
         let sql = "SELECT fingerprint FROM attempt WHERE student = ?";
         let fingerprints: Vec<String> = self.select(sql, [student], |row| row.get(0))?;
@@ -54,26 +53,12 @@ impl Gradebook {
         self.exists("SELECT 1 FROM result WHERE exercise = ?", exercise)
     }
 
-    /// Caches a verdict on a full exercise, unless the fingerprint already has one.
+    /// Caches a verdict, unless the fingerprint already has one.
     ///
     /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_result(
-        &mut self,
-        fingerprint: &str,
-        verdict: &Verdict,
-    ) -> Result<(), GradebookError> {
-        self.keep_result_as(fingerprint, verdict, GradedAs::default())
-    }
-
-    /// Works like [`keep_result`](Self::keep_result) for either version of an exercise.
-    ///
-    /// # Errors
-    ///
-    /// The file cannot be written.
-    #[doc(hidden)]
-    pub fn keep_result_as(
         &mut self,
         fingerprint: &str,
         verdict: &Verdict,

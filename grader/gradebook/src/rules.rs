@@ -20,10 +20,7 @@ pub use file::{Counting, Late};
 use file::{Extension, File, Terms, check};
 
 use crate::scheme::Scheme;
-
-// The former name, kept for compatibility.
-#[doc(hidden)]
-pub use RulesError as RulesFault;
+use crate::zone::TimeKinds;
 
 /// The points of every exercise before they are put on the platform's scale.
 pub const COURSE_MAXIMUM: f64 = 100.0;
@@ -45,8 +42,10 @@ pub struct Rules {
     choices: BTreeMap<String, String>,
     /// Days that each student may be late without a penalty, in all exercises together.
     late_days: u32,
-    /// The zone of times that have no offset. `None` means the system's zone.
+    /// The zone that the file names for times that have none.
     zone: Option<TimeZone>,
+    /// The zone to use if the file names none. `None` means the computer's.
+    default_zone: Option<TimeZone>,
     scheme: Option<Scheme>,
 }
 
@@ -126,6 +125,7 @@ impl Rules {
                 maximum: file.maximum,
                 step: file.step,
                 late: file.late,
+                assume_on_time: file.assume_on_time,
                 spec: None,
                 syllabus: file.syllabus,
             },
@@ -134,6 +134,7 @@ impl Rules {
             choices: file.choose,
             late_days: file.late_days.unwrap_or_default(),
             zone: zone.transpose()?,
+            default_zone: None,
             scheme: file.scheme,
         };
 
@@ -141,12 +142,26 @@ impl Rules {
         for (name, terms) in &rules.exercises {
             check(terms, &format!("[exercises.{name}]"))?;
         }
-        let terms = rules.exercises.values().chain([&rules.common]);
-        let dues = terms.filter_map(|terms| terms.due.as_ref());
-        for due in dues.chain(rules.extensions.iter().map(|extension| &extension.due)) {
+        for due in rules.deadlines() {
             rules.resolve_time(due)?;
         }
         Ok(rules)
+    }
+
+    /// Returns all deadlines in the file, including those of extensions.
+    fn deadlines(&self) -> impl Iterator<Item = &toml::value::Datetime> {
+        let terms = self.exercises.values().chain([&self.common]);
+        let dues = terms.filter_map(|terms| terms.due.as_ref());
+        dues.chain(self.extensions.iter().map(|extension| &extension.due))
+    }
+
+    /// Returns which kinds of time the deadlines are.
+    #[must_use]
+    pub fn kinds_of_deadline(&self) -> TimeKinds {
+        TimeKinds {
+            local: self.deadlines().any(|due| due.offset.is_none()),
+            zoned: self.deadlines().any(|due| due.offset.is_some()),
+        }
     }
 
     /// Returns the exercises that the file mentions but that are not `known`.
@@ -171,7 +186,6 @@ impl Rules {
 
     /// Returns the versions that the rules choose. The top-level setting applies only to those
     /// exercises of the `course` that have two.
-    #[doc(hidden)]
     #[must_use]
     pub fn versions(&self, course: &Course) -> Versions {
         let with_two = course.syllabus_exercises().into_iter();
@@ -186,7 +200,6 @@ impl Rules {
 
     /// Returns the path of each spec that the rules name, by exercise. `path` is the rules' own
     /// file, since the paths in it start from its folder.
-    #[doc(hidden)]
     #[must_use]
     pub fn specs(&self, path: &Path) -> BTreeMap<String, PathBuf> {
         let folder = path.with_file_name("");
@@ -201,6 +214,20 @@ impl Rules {
         self.extensions
             .iter()
             .map(|extension| extension.student.as_str())
+    }
+
+    /// Returns whether an extension for the student id or group `name` applies to `exercise`.
+    #[must_use]
+    pub fn is_extended(&self, name: &str, exercise: &str) -> bool {
+        let places = self.extensions_of.get(&name.trim().to_lowercase());
+        let mut extensions = places.into_iter().flatten();
+        extensions.any(|&index| self.extensions[index].covers(exercise))
+    }
+
+    /// Returns whether a submission counts as it is when its time is unknown or in doubt.
+    #[must_use]
+    pub fn assumes_on_time(&self, exercise: &str) -> bool {
+        self.setting(exercise, |terms| terms.assume_on_time) == Some(true)
     }
 
     /// Returns the conditions in `exercise` for the student with these `ids`.
@@ -250,7 +277,6 @@ impl Rules {
     }
 
     /// Returns the names of the submissions that are listed under `[choose]`.
-    #[doc(hidden)]
     pub fn submissions_with_choices(&self) -> impl Iterator<Item = &str> {
         self.choices.keys().map(String::as_str)
     }
@@ -259,6 +285,15 @@ impl Rules {
     #[must_use]
     pub fn has_maximum(&self, exercise: &str) -> bool {
         self.setting(exercise, |terms| terms.maximum).is_some()
+    }
+
+    /// Returns the `maximum` that an exercise inherits from the top of the file, if it does.
+    #[must_use]
+    pub fn inherited_maximum(&self, exercise: &str) -> Option<f64> {
+        match self.exercises.get(exercise).and_then(|terms| terms.maximum) {
+            Some(_) => None,
+            None => self.common.maximum,
+        }
     }
 
     /// Returns the exercise's value for a setting, falling back to the default for the class.
@@ -286,7 +321,21 @@ impl Rules {
     /// Returns the time zone of the class.
     #[must_use]
     pub fn zone(&self) -> TimeZone {
-        self.zone.clone().unwrap_or_else(TimeZone::system)
+        let zone = self.zone.as_ref().or(self.default_zone.as_ref());
+        zone.cloned().unwrap_or_else(TimeZone::system)
+    }
+
+    /// Returns whether the file names a time zone.
+    #[must_use]
+    pub fn names_zone(&self) -> bool {
+        self.zone.is_some()
+    }
+
+    /// Sets the time zone to use if the file names none.
+    #[must_use]
+    pub fn or_zone(mut self, zone: TimeZone) -> Self {
+        self.default_zone = Some(zone);
+        self
     }
 
     /// Resolves a time from the file. A date without a time means the end of that day.
@@ -314,7 +363,8 @@ impl Rules {
 }
 
 /// Moves a deadline to the end of its minute, because a student's clock shows 23:59 until then.
-pub(crate) fn end_of_minute(due: &Zoned) -> Zoned {
+#[must_use]
+pub fn end_of_minute(due: &Zoned) -> Zoned {
     match due.second() {
         0 => due.saturating_add(59.seconds()),
         _ => due.clone(),

@@ -192,4 +192,68 @@ UPDATE result SET is_syllabus = 1
     AND (exercise IN (SELECT exercise FROM version)
         OR fingerprint NOT IN (SELECT fingerprint FROM attempt));
 ",
+    "
+-- The students of a section were last seen on one roster. A student who has left is in none.
+ALTER TABLE student ADD COLUMN section INTEGER DEFAULT 0;
+UPDATE student SET section = NULL WHERE NOT is_listed;
+
+-- The newest download that was graded with this student on the roster. From now on, the table
+-- `download` has only the downloads that were graded without a roster, which cover everyone.
+ALTER TABLE enrolment ADD COLUMN downloaded_at TEXT;
+
+-- What the run said about the submission.
+ALTER TABLE ungraded ADD COLUMN detail TEXT NOT NULL DEFAULT '';
+
+-- The zone in which times without one are read, and whether there is no need to ask for it.
+CREATE TABLE time_zone (
+    id         INTEGER PRIMARY KEY CHECK (id = 1),
+    name       TEXT,
+    is_settled INTEGER NOT NULL
+) STRICT;
+INSERT INTO time_zone SELECT 1, NULL, 1 FROM attempt LIMIT 1;
+
+-- Whether the times named their zone. Moodle's never do.
+ALTER TABLE attempt ADD COLUMN has_zone INTEGER NOT NULL DEFAULT 0;
+UPDATE attempt SET has_zone = NOT instr(label, '_assignsubmission_');
+-- Whether the code came with a time that other code of the student already had.
+ALTER TABLE attempt ADD COLUMN is_time_reused INTEGER NOT NULL DEFAULT 0;
+-- Whether a later attempt had already replaced this one before format 8. If this one was graded with
+-- the exercise's other version, it then raises no doubt.
+ALTER TABLE attempt ADD COLUMN was_replaced INTEGER NOT NULL DEFAULT 0;
+UPDATE attempt SET was_replaced = NOT is_current;
+
+-- The tests with which an exercise was last graded. Here and in `attempt`, the digest of the tests
+-- is followed by the instructor's seed, if there is one.
+CREATE TABLE latest_tests (
+    exercise TEXT PRIMARY KEY,
+    tests    TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+UPDATE attempt SET tests = tests || ' ' || seed.text FROM seed WHERE seed.exercise = attempt.exercise;
+INSERT INTO latest_tests SELECT exercise, tests FROM (
+    SELECT attempt.exercise, tests, max(graded_at) FROM attempt JOIN result USING (fingerprint)
+    WHERE is_current AND tests IS NOT NULL AND outcome = 'graded' GROUP BY attempt.exercise
+);
+
+-- Each student's result as the last command computed it: the points that count unless they are in
+-- doubt, the points without a correction, and the platform's differing points or 'excused'.
+CREATE TABLE reported (
+    student     INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+    exercise    TEXT NOT NULL,
+    points      REAL,
+    earned      REAL,
+    on_platform ANY,
+    PRIMARY KEY (student, exercise)
+) STRICT, WITHOUT ROWID;
+INSERT INTO reported (student, exercise, points) SELECT student, exercise, points FROM grade;
+REPLACE INTO reported (student, exercise, points) SELECT student, exercise, points FROM correction;
+
+-- What a correction replaced. If `replaced` is unknown, it follows from the attempts up to the last.
+ALTER TABLE correction ADD COLUMN replaced REAL;
+ALTER TABLE correction ADD COLUMN on_platform ANY;
+ALTER TABLE correction ADD COLUMN last_attempt INTEGER NOT NULL DEFAULT 0;
+UPDATE correction SET last_attempt = (
+    SELECT coalesce(max(number), 0) FROM attempt
+    WHERE attempt.student = correction.student AND attempt.exercise = correction.exercise
+);
+",
 ];

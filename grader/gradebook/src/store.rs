@@ -1,6 +1,7 @@
 //! Opens and migrates the SQLite file, and provides transactions and queries to the other modules.
 
 use std::collections::BTreeSet;
+use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -21,10 +22,15 @@ pub struct Gradebook {
     path: PathBuf,
     /// The fingerprints whose results must not be reused until they have been replaced.
     pub(crate) distrusted: BTreeSet<String>,
+    /// Whether the transaction that converts an older format is still open.
+    is_converting: bool,
 }
 
 impl Gradebook {
-    /// Opens the gradebook at `path`. A missing file is created, and an older format is migrated.
+    /// Opens the gradebook at `path`. A missing file is created.
+    ///
+    /// An older format is converted, but the file keeps that format until the first change
+    /// succeeds. A command that is refused, or that only reads, therefore leaves it as it was.
     ///
     /// # Errors
     ///
@@ -33,7 +39,7 @@ impl Gradebook {
     pub fn open(path: &Path) -> Result<Self, GradebookError> {
         let to_error = |error| classify_error(path, error);
         create_if_missing(path);
-        let mut connection = Connection::open(path).map_err(to_error)?;
+        let connection = Connection::open(path).map_err(to_error)?;
         connection.busy_timeout(BUSY_TIMEOUT).map_err(to_error)?;
 
         // Leave the file untouched unless it is empty or a gradebook that this release can read.
@@ -61,12 +67,26 @@ impl Gradebook {
         connection
             .pragma_update(None, "foreign_keys", true)
             .map_err(to_error)?;
-        migrate(&mut connection).map_err(to_error)?;
-        Ok(Self {
+        if version < VERSION {
+            begin_migration(&connection).map_err(to_error)?;
+        }
+        let mut gradebook = Self {
             connection,
             path: path.to_owned(),
             distrusted: BTreeSet::new(),
-        })
+            is_converting: version < VERSION,
+        };
+        if version == 0 {
+            gradebook.finish_conversion()?;
+        }
+        Ok(gradebook)
+    }
+
+    fn finish_conversion(&mut self) -> Result<(), GradebookError> {
+        if std::mem::take(&mut self.is_converting) {
+            self.execute("COMMIT")?;
+        }
+        Ok(())
     }
 
     /// Returns the path of the file.
@@ -95,9 +115,12 @@ impl Gradebook {
             ]
         };
         self.execute(begin)?;
+        // Changes inside `work` must not commit the conversion.
+        let is_converting = std::mem::take(&mut self.is_converting);
         let done = work(self);
+        self.is_converting = is_converting;
         let kept = if done.is_ok() {
-            self.execute(keep)
+            self.execute(keep).and_then(|()| self.finish_conversion())
         } else {
             Ok(())
         };
@@ -106,6 +129,18 @@ impl Gradebook {
             self.execute(undo)?;
         }
         kept.map(|()| done)
+    }
+
+    /// Runs `work`, and then undoes its changes.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    pub fn try_out<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> Result<T, GradebookError> {
+        let undone: Result<Infallible, T> =
+            self.all_or_nothing(|gradebook| Err(work(gradebook)))?;
+        let Err(result) = undone;
+        Ok(result)
     }
 
     fn execute(&self, sql: &str) -> Result<(), GradebookError> {
@@ -128,7 +163,9 @@ impl Gradebook {
             let tx = self.connection.savepoint();
             tx.and_then(|tx| work(&tx).and_then(|done| tx.commit().map(|()| done)))
         };
-        done.map_err(|error| self.wrap_error(error))
+        let done = done.map_err(|error| self.wrap_error(error))?;
+        self.finish_conversion()?;
+        Ok(done)
     }
 
     /// Runs a query, and collects the results of calling `read` on each row.
@@ -193,20 +230,17 @@ fn restrict(path: &Path) {
     }
 }
 
-/// Runs all pending migrations in one transaction.
-fn migrate(connection: &mut Connection) -> rusqlite::Result<()> {
-    let tx = connection.transaction_with_behavior(TransactionBehavior::Immediate)?;
+/// Runs all pending migrations in one transaction, which it leaves open.
+fn begin_migration(connection: &Connection) -> rusqlite::Result<()> {
+    connection.execute_batch("BEGIN IMMEDIATE")?;
     // Read again: another program may have migrated in the meantime.
-    let version: i64 = tx.pragma_query_value(None, "user_version", |row| row.get(0))?;
+    let version: i64 = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let applied = usize::try_from(version).unwrap_or_default();
     for migration in MIGRATIONS.iter().skip(applied) {
-        tx.execute_batch(migration)?;
+        connection.execute_batch(migration)?;
     }
-    if applied < MIGRATIONS.len() {
-        tx.pragma_update(None, "application_id", APPLICATION_ID)?;
-        tx.pragma_update(None, "user_version", VERSION)?;
-    }
-    tx.commit()
+    connection.pragma_update(None, "application_id", APPLICATION_ID)?;
+    connection.pragma_update(None, "user_version", version.max(VERSION))
 }
 
 fn classify_error(path: &Path, error: rusqlite::Error) -> GradebookError {

@@ -8,8 +8,8 @@ use platforms::person::{IdKind, Person};
 use crate::rules::Counting;
 use crate::standing::{Lateness, standing};
 use crate::{
-    Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookError, HandedIn, Rules,
-    Standing, StudentKey,
+    Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookError, GradedAs, HandedIn,
+    Rules, Standing, StudentKey,
 };
 
 fn verdict(points: f64, label: &str) -> Verdict {
@@ -42,6 +42,7 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
         fingerprint: format!("result of {content}"),
         tests: None,
         handed_in_at: time.map(|time| time.parse().unwrap()),
+        has_zone: true,
         late: None,
         extended_until: None,
         group: None,
@@ -132,7 +133,9 @@ fn the_same_code_does_not_become_late_by_being_submitted_again() {
 fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
     let mut first = new_gradebook();
     let mut second = new_gradebook();
-    first.keep_result("f", &verdict(33.33, "ada")).unwrap();
+    first
+        .keep_result("f", &verdict(33.33, "ada"), GradedAs::default())
+        .unwrap();
     assert_eq!(second.result("f").unwrap(), None);
     assert_eq!(second.take_results_of(&first).unwrap(), 1);
     assert_eq!(second.result("f").unwrap(), Some(verdict(33.33, "ada")));
@@ -150,7 +153,8 @@ fn a_distrusted_result_counts_until_it_is_replaced() {
     assert_eq!(points(&book), Some(Points::from(69.0)));
 
     let again = verdict(100.0, "a");
-    book.keep_result("result of a", &again).unwrap();
+    book.keep_result("result of a", &again, GradedAs::default())
+        .unwrap();
     assert_eq!(book.result("result of a").unwrap(), Some(again));
     assert_eq!(points(&book), Some(Points::from(100.0)));
 }
@@ -227,6 +231,7 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
         handed_in_at: time.map(|time| time.parse().unwrap()),
         times: time.iter().map(|time| time.parse().unwrap()).collect(),
         late: None,
+        is_time_reused: false,
         is_current: true,
         tests: None,
         extended_until: None,
@@ -359,8 +364,7 @@ fn a_correction_counts_whatever_the_tests_and_the_deadline_say() {
     let late = [attempt(1, 20.0, Some("2026-10-09T10:00:00Z"))];
     let correction = Correction {
         points: Points::from(75.0),
-        reason: "the network was down".to_owned(),
-        made_at: Timestamp::UNIX_EPOCH,
+        ..Correction::default()
     };
     let conditions = rules.conditions("vector-clock", &[]);
     let standing = standing(&late, &conditions, Some(&correction)).unwrap();
@@ -455,11 +459,12 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         let version = (number >= 5).then_some(grader::version::Version::Syllabus);
         assert_eq!(book.versions().unwrap().remove("leases"), version);
         let reason = (number >= 6).then_some(crate::Ungraded::ForOtherVersion);
-        assert_eq!(book.ungraded("quorum").unwrap().remove(&ada.key), reason);
+        let ungraded = book.ungraded("quorum").unwrap().remove(&ada.key);
+        assert_eq!(ungraded.map(|(reason, _)| reason), reason);
         if number >= 6 {
             // Of Ada's two attempts, only the second was graded with the class's version.
             assert_eq!(book.attempts_of("leases", ada.key).unwrap()[0].number, 2);
-            assert_eq!(book.count_other_version("leases").unwrap(), 1);
+            assert_eq!(book.ungraded("leases").unwrap(), BTreeMap::new());
         }
         // From the third format on, it says what was uploaded, and with which overlay.
         let has_records = number >= 2;
@@ -576,12 +581,9 @@ fn a_roster_replaces_the_placeholders_of_earlier_runs() {
     )];
 
     let key = deliver(&mut book, "ada", "first", &nameless)[0];
-    let correction = Correction {
-        points: Points::from(75.0),
-        reason: "oral exam".to_owned(),
-        made_at: Timestamp::UNIX_EPOCH,
-    };
-    book.correct(key, "quorum", &correction).unwrap();
+    book.correct(key, "quorum", 75.0.into(), "oral exam")
+        .unwrap();
+    let correction = book.corrections("quorum").unwrap()[&key].clone();
     let key = deliver(&mut book, "ada", "second", &ada)[0];
     assert_eq!(held(&book), [("Ada Example".to_owned(), 1)]);
     assert_eq!(book.corrections("quorum").unwrap()[&key], correction);
@@ -772,13 +774,12 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
 }
 
 #[test]
-fn only_a_group_that_has_submitted_is_found_by_its_name() {
+fn only_a_submission_of_several_students_makes_a_group() {
     let mut book = new_gradebook();
     let people = ["ada", "bob", "cy"].map(|name| Person::new(name, [(IdKind::Username, name)]));
     deliver(&mut book, "Owls", "first", &people[..2]);
     deliver(&mut book, "cy", "second", &people[2..]);
-    assert!(book.has_group(" owls ").unwrap());
-    assert!(!book.has_group("cy").unwrap());
+    assert_eq!(book.groups().unwrap(), ["Owls"]);
 }
 
 /// Every release changes all fingerprints, because they cover the workspace's version.

@@ -24,7 +24,6 @@ pub struct GradedAs {
     pub is_for_other_version: bool,
 }
 
-#[doc(hidden)]
 impl Gradebook {
     /// Returns the version that the class takes, for each exercise whose version was ever chosen.
     ///
@@ -48,29 +47,16 @@ impl Gradebook {
         self.transaction(|tx| tx.execute(sql, params![exercise, is_syllabus]).map(drop))
     }
 
-    /// Counts the attempts at an exercise that were graded with its other version.
-    ///
-    /// # Errors
-    ///
-    /// The file cannot be read.
-    pub fn count_other_version(&self, exercise: &str) -> Result<usize, GradebookError> {
-        let sql = format!(
-            "SELECT 1 FROM attempt JOIN result USING (fingerprint) \
-             WHERE attempt.exercise = ?1 AND NOT {COUNTS}"
-        );
-        let attempts: Vec<bool> = self.select(&sql, [exercise], |row| row.get(0))?;
-        Ok(attempts.len())
-    }
-
-    /// Returns the students whose latest submission was graded with the other version, or was
-    /// written for it.
+    /// Returns the students with an attempt that was graded with the other version, or whose latest
+    /// submission was written for it.
     pub(crate) fn with_other_version(
         &self,
         exercise: &str,
     ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookError> {
         let sql = format!(
-            "SELECT student, max(is_current AND NOT {COUNTS}) OR NOT max({COUNTS}) AS is_hidden \
-             FROM attempt JOIN result USING (fingerprint) WHERE attempt.exercise = ?1 \
+            "SELECT student, NOT min({COUNTS} OR was_replaced) OR NOT max({COUNTS}) \
+             AS is_hidden FROM attempt JOIN result USING (fingerprint) \
+             WHERE attempt.exercise = ?1 \
              GROUP BY student HAVING is_hidden OR max(is_current AND is_for_other_version)"
         );
         self.select(&sql, [exercise], |row| {

@@ -23,11 +23,12 @@ use entry::Entry;
 pub use error::FillError;
 pub use gradebook::Assignment;
 pub(crate) use moodle::add_participant_numbers;
+pub use moodle::is_worksheet;
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
 #[doc(hidden)]
 pub use update::canvas_user;
-pub use update::{Kept, Record, Records, Sent, Timing, Updated, note_scores, update};
+pub use update::{Kept, Record, Records, Sent, Timing, note_scores, update};
 
 pub use crate::note::Note;
 use crate::person::Person;
@@ -43,6 +44,8 @@ pub struct Grade {
     pub points: Option<f64>,
     /// Whether the submission was late. This shows which scores Canvas's late policy has lowered.
     pub timing: Timing,
+    /// Whether the points are in doubt, in which case [`update()`] leaves the row out.
+    pub is_open: bool,
     /// A comment in plain text, for platforms that import comments. `None` keeps the existing one.
     pub comment: Option<String>,
 }

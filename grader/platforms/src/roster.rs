@@ -36,6 +36,8 @@ pub struct Roster {
     pub people: Vec<Enrolled>,
     /// A message for each row that was skipped because it has no id. Totals are not listed.
     pub left_aside: Vec<String>,
+    /// Whether the submission times name their zone.
+    pub times_have_zone: bool,
     /// Moodle's word for "Participant" in the roster's language.
     participant: Option<String>,
 }
@@ -57,6 +59,8 @@ pub struct Enrolled {
     pub extended_until: Option<Timestamp>,
     /// Whether what they uploaded is a draft, which was never submitted.
     pub is_draft: bool,
+    /// Whether the roster says that they have submitted something.
+    pub has_submitted: bool,
 }
 
 impl Roster {

@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    Class, ClassError, Concerns, Intake, Order, OverlayError, Overlays, Part, Progress, Run,
-    Sandbox, Standings, without_leavers,
+    Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Review, Run, Sandbox,
+    Standings, without_leavers,
 };
 use commands::Confinement;
 use commands::args::GradeArgs;
@@ -16,11 +16,13 @@ use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
-use gradebook::{Gradebook, Rules};
+use gradebook::{Gradebook, Rules, StoredZone};
 use grader::course::{Course, Exercise};
 use grader::grade::Options;
 
-use crate::class_files::{beside, name_legacy_encodings, read_rules, rules_path};
+use crate::class_files::{
+    beside, gradebook_failure, name_legacy_encodings, open_gradebook, read_rules, rules_path,
+};
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
 use crate::{retest, specs, upload, versions};
@@ -85,6 +87,8 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     name_legacy_encodings(flags.roster.iter().chain(&flags.grades))?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
+    let zone = stored_zone(&gradebook_path)?;
+    let rules = classroom::with_zone(rules, &zone);
     let gradebooks = [&gradebook_path].into_iter().chain(&flags.results_of);
     let session = Session::new(host)?
         .with_diagnosis(!arguments.no_diagnosis)
@@ -98,8 +102,14 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     };
     let maximum = request.maximum_of_grades()?;
     let intake = request.read_download()?;
+    classroom::check_zone(&request.rules, &zone, intake.kinds_of_time()).map_err(failure)?;
     let class_specs = request.class_specs(&rules_path)?;
-    let (gradebook, mut overlays, seeds) = request.open_gradebook(&gradebook_path)?;
+    let shards: Vec<Gradebook> = flags
+        .results_of
+        .iter()
+        .map(|path| open_shard(path))
+        .collect::<Result<_, _>>()?;
+    let (mut gradebook, mut overlays, seeds) = request.open_gradebook(&gradebook_path, &shards)?;
     overlays
         .add_class_specs(&class_specs)
         .map_err(overlay_failure)?;
@@ -107,11 +117,25 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     files.reads_course(&course);
     files.check()?;
 
+    if flags.grades.is_some() {
+        let named = request.named_exercises();
+        let check = |book: &Gradebook| upload::check(flags, &named, &request.rules, maximum, book);
+        intake
+            .rehearse(&mut gradebook, check)
+            .map_err(gradebook_failure)??;
+    }
+
     // Grade the submissions that have no stored result.
     let machine = Machine(Confinement::new(arguments.sandbox)?);
+    for shard in shards {
+        gradebook
+            .take_results_of(&shard)
+            .map_err(gradebook_failure)?;
+    }
     install_interrupt_handler();
     let began = Instant::now();
-    let (run, mut gradebook) = request.grade_submissions(&machine, &course, intake, gradebook)?;
+    let (run, mut gradebook) =
+        request.grade_submissions(&machine, &course, intake, gradebook, maximum)?;
 
     // Turn the results into grades, on the platform's scale if we know it.
     if let (Some(maximum), [exercise]) = (maximum, run.exercises.as_slice()) {
@@ -119,32 +143,45 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
     let rules = &request.rules;
     let mut remembered = seeds.remember(&run, &course, &mut gradebook)?;
+    remembered.extend(seeds.discarded_shards(&run));
     remembered.extend(versions::remember(&run, &course, &mut gradebook)?);
-    let (course, mut overlay_notes) = overlays
+    let (course, overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
-    let all =
-        classroom::all_standings_with(&mut gradebook, rules, &course, classroom::Detail::Points)
-            .map_err(failure)?;
-    let standings = standings_of_run(&all, &run);
-    let leavers = gradebook.leavers().map_err(Failure::setup)?;
-    let current = without_leavers(&all, &leavers);
+    let mut all = classroom::all_standings(&mut gradebook, rules, &course).map_err(failure)?;
+
+    // Find the doubts. The upload leaves their students out, and may itself raise or settle some.
+    let mut not_applied = overlays.unapplied().to_vec();
+    not_applied.extend(specs::unused(&course, rules, &rules_path, &gradebook)?);
+    let review = |all: &mut [Standings], gradebook: &Gradebook| {
+        let review =
+            Review::after(&run, gradebook, &course, rules, &not_applied).map_err(failure)?;
+        for standings in all {
+            standings.mark_open(&review.doubts);
+        }
+        Ok::<_, Failure>(review)
+    };
+    classroom::note_exports(&mut gradebook, &flags.roster).map_err(Failure::setup)?;
+    let mut upload = None;
+    if let Some(file) = &flags.grades {
+        review(&mut all, &gradebook)?;
+        let standings = standings_of_run(&all, &run);
+        upload = Some(upload::fill(
+            file,
+            flags,
+            &standings,
+            rules,
+            &mut gradebook,
+        )?);
+    }
+    let review = review(&mut all, &gradebook)?;
+    review.store(&mut gradebook).map_err(Failure::setup)?;
 
     // Print the summary, which covers only the students who are still enrolled.
-    let mut concerns = Concerns::find(&run, &gradebook, rules, &course).map_err(Failure::setup)?;
-    let ineffective = &mut concerns.ineffective;
-    ineffective.extend(overlay_notes.extract_if(.., |note| overlays.unapplied().contains(note)));
-    let graded: Vec<String> = run.exercises.iter().map(|it| it.name.clone()).collect();
-    ineffective.extend(specs::unused(&course, &rules_path, &graded));
-    ineffective.extend(seeds.discarded_shards(&run));
-    output::print(&classroom::summary_with_concerns(
-        &run,
-        &without_leavers(&standings, &leavers),
-        &current,
-        began.elapsed(),
-        concerns,
-    ))?;
-    output::print(&classroom::note_on_leavers(&gradebook).map_err(Failure::setup)?)?;
+    let leavers = gradebook.leavers().map_err(Failure::setup)?;
+    let current = without_leavers(&all, &leavers);
+    let summary = classroom::summary(&run, &gradebook, &current, &review, began.elapsed());
+    output::print(&summary.map_err(Failure::setup)?)?;
     let spec_notes = run.exercises.iter().flat_map(Exercise::notes_on_spec);
     for note in overlay_notes
         .into_iter()
@@ -155,23 +192,28 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
 
     // Write the output files.
-    let overwrite = upload::students_to_overwrite(flags, &gradebook)?;
-    let upload = upload::prepare(flags, &standings, rules, &overwrite, &mut gradebook)?;
     let notes = outputs.write(&Results {
         upload: upload.as_ref(),
         title: &format!("{}: {}", request.session.course().title(), name_of(class)),
         run: &run,
-        standings: &standings,
+        standings: &standings_of_run(&all, &run),
         all: &all,
         current: &current,
         gradebook: &gradebook,
         rules,
     })?;
     output::print(&notes)?;
-    Ok(exit_code(&run))
+    Ok(exit_code(&run, &review))
 }
 
 impl Request<'_> {
+    /// Returns the packages of the exercises that the command line names.
+    fn named_exercises(&self) -> Vec<&str> {
+        let course = self.session.course();
+        let named = self.arguments.exercises.iter();
+        named.flat_map(|name| course.package_of(name)).collect()
+    }
+
     /// Reads the maximum points from the file of `--grades`. Fails if that file cannot take grades,
     /// or if neither it nor the rules have a maximum.
     fn maximum_of_grades(&self) -> Result<Option<f64>, Failure> {
@@ -179,11 +221,9 @@ impl Request<'_> {
         let Some(file) = &flags.grades else {
             return Ok(None);
         };
-        let course = self.session.course();
-        let named = self.arguments.exercises.iter();
-        let mut exercises: Vec<&str> = named.flat_map(|name| course.package_of(name)).collect();
+        let mut exercises = self.named_exercises();
         if exercises.is_empty() {
-            exercises = course.written();
+            exercises = self.session.course().written();
         }
         let is_required = !exercises.iter().any(|name| self.rules.has_maximum(name));
         classroom::tables::maximum_in(file, flags.column.as_deref(), is_required)
@@ -219,28 +259,22 @@ impl Request<'_> {
         Ok(specs)
     }
 
-    /// Opens the gradebook, chooses the overlays and seeds, and merges in the shards' results.
-    fn open_gradebook(&self, path: &Path) -> Result<(Gradebook, Overlays, Seeds), Failure> {
-        let shard_paths = &self.arguments.whole_class.results_of;
-        let shards: Vec<Gradebook> = shard_paths
-            .iter()
-            .map(|path| open_shard(path))
-            .collect::<Result<_, _>>()?;
-        let mut gradebook = Gradebook::open(path).map_err(Failure::usage)?;
-
+    /// Opens the gradebook, and chooses the overlays and seeds.
+    fn open_gradebook(
+        &self,
+        path: &Path,
+        shards: &[Gradebook],
+    ) -> Result<(Gradebook, Overlays, Seeds), Failure> {
+        let mut gradebook = open_gradebook(path)?;
         let overlays = Overlays::choose(
             self.session.course(),
             &self.arguments.exercises,
             self.arguments.overlay_or_spec(),
             &gradebook,
-            &shards,
+            shards,
         )
         .map_err(overlay_failure)?;
-        let seeds = Seeds::choose(self.session.course(), self.arguments, &gradebook, &shards)?;
-
-        for shard in shards {
-            gradebook.take_results_of(&shard).map_err(Failure::usage)?;
-        }
+        let seeds = Seeds::choose(self.session.course(), self.arguments, &gradebook, shards)?;
         retest::prepare(&self.arguments.whole_class, &mut gradebook)?;
         Ok((gradebook, overlays, seeds))
     }
@@ -252,6 +286,7 @@ impl Request<'_> {
         course: &Course,
         intake: Intake,
         gradebook: Gradebook,
+        maximum: Option<f64>,
     ) -> Result<(Run, Gradebook), Failure> {
         let flags = &self.arguments.whole_class;
         let gradebook = Mutex::new(gradebook);
@@ -261,9 +296,10 @@ impl Request<'_> {
             let show = |progress: Progress| line.show(progress);
             let check = |run: &Run, gradebook: &Gradebook| {
                 retest::check(flags, run, gradebook).map_err(RunError)?;
-                upload::check(flags, run, gradebook).map_err(RunError)
+                let graded: Vec<&str> = run.exercises.iter().map(|it| it.name.as_str()).collect();
+                upload::check(flags, &graded, &self.rules, maximum, gradebook).map_err(RunError)
             };
-            classroom::run_checked(machine, &order, intake, &gradebook, &show, check)
+            classroom::run(machine, &order, intake, &gradebook, &show, check)
         });
         let gradebook = gradebook
             .into_inner()
@@ -310,11 +346,7 @@ impl Request<'_> {
 
 /// Selects the standings of the exercises that `run` has graded.
 fn standings_of_run<'a>(all: &'a [Standings], run: &Run) -> Cow<'a, [Standings]> {
-    let is_graded = |standings: &Standings| {
-        run.exercises
-            .iter()
-            .any(|exercise| exercise.name == standings.exercise.name)
-    };
+    let is_graded = |standings: &Standings| run.has_graded(&standings.exercise.name);
     if all.iter().all(is_graded) {
         Cow::Borrowed(all)
     } else {
@@ -343,14 +375,22 @@ fn open_shard(path: &Path) -> Result<Gradebook, Failure> {
             path.display()
         )));
     }
-    Gradebook::open(path).map_err(Failure::usage)
+    open_gradebook(path)
 }
 
-/// A run succeeds if every submission has a verdict, even a failing one.
-fn exit_code(run: &Run) -> u8 {
+/// Returns the time zone that the gradebook remembers, without creating a gradebook.
+fn stored_zone(path: &Path) -> Result<StoredZone, Failure> {
+    if !path.is_file() {
+        return Ok(StoredZone::default());
+    }
+    open_gradebook(path)?.zone().map_err(gradebook_failure)
+}
+
+/// A run succeeds if no points are in doubt, even if students have failed.
+fn exit_code(run: &Run, review: &Review) -> u8 {
     if !run.faults.is_empty() {
         SETUP_FAULT
-    } else if !run.questions.is_empty() {
+    } else if review.doubts.need_attention(run.is_shard) {
         FINDINGS
     } else {
         SUCCESS

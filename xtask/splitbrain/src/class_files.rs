@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use classroom::ClassError;
 use commands::exit::Failure;
 use commands::{output, rules_file};
-use gradebook::Rules;
+use gradebook::{Gradebook, GradebookError, Rules};
 use platforms::note::excerpt;
 use platforms::table::{Encoding, text_of};
 
@@ -81,6 +82,29 @@ pub fn column_files(rules: &Rules, rules_path: &Path) -> Vec<PathBuf> {
 
 pub fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
     named.map_or_else(|| beside(class, rules_file::NAME), Path::to_owned)
+}
+
+/// Opens the gradebook at `path`, or creates it.
+pub fn open_gradebook(path: &Path) -> Result<Gradebook, Failure> {
+    // SQLite cannot open a file in a folder that does not exist, which is the command's mistake.
+    let has_folder = path.with_file_name(".").is_dir() && !path.is_dir();
+    Gradebook::open(path).map_err(|error| {
+        if has_folder {
+            gradebook_failure(error)
+        } else {
+            Failure::usage(error)
+        }
+    })
+}
+
+/// Blames an error of the gradebook on the command or on the machine.
+pub fn gradebook_failure(error: GradebookError) -> Failure {
+    let error = ClassError::Gradebook(error);
+    if error.is_usage() {
+        Failure::usage(error)
+    } else {
+        Failure::setup(error)
+    }
 }
 
 /// Returns the path of the file `name` in the folder that contains `class`.

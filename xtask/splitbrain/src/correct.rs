@@ -2,13 +2,17 @@
 
 use std::path::Path;
 
-use commands::args::CorrectArgs;
+use classroom::{display_name, one_line};
+use commands::args::{CorrectArgs, NewPoints};
 use commands::exit::{Failure, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
-use gradebook::{Correction, Gradebook, Student};
-use jiff::Timestamp;
+use gradebook::Gradebook;
+use gradebook::rules::COURSE_MAXIMUM;
+use grader::score::Points;
+
+use crate::class_files::open_gradebook;
 
 /// Enters the correction, or withdraws it if no points are given.
 pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
@@ -22,20 +26,27 @@ pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
         .student(&arguments.student)
         .map_err(Failure::usage)?;
 
-    let name = name_or_id(&student);
+    let name = one_line(&display_name(&student.person));
     let message = match (arguments.points, &arguments.reason) {
-        (Some(points), Some(reason)) => {
-            let correction = Correction {
-                points: points.into(),
-                reason: reason.trim().to_owned(),
-                made_at: Timestamp::now(),
+        (Some(new), Some(reason)) => {
+            let reported = gradebook.reported(exercise).map_err(Failure::setup)?;
+            let before = reported.get(&student.key).and_then(|it| it.points);
+            let points = match (new, before) {
+                (NewPoints::Exactly(points), _) => Points::from(points),
+                (NewPoints::ChangedBy(change), Some(before)) => {
+                    Points::from((f64::from(before) + change).clamp(0.0, COURSE_MAXIMUM))
+                }
+                (NewPoints::ChangedBy(_), None) => {
+                    return Err(Failure::usage(format!(
+                        "{name} has no settled points for `{exercise}` to change; grade the class \
+                         and settle what it lists, or give the new points without a sign"
+                    )));
+                }
             };
-            let corrected = gradebook.correct(student.key, exercise, &correction);
+            let corrected = gradebook.correct(student.key, exercise, points, reason.trim());
             corrected.map_err(Failure::setup)?;
-            format!(
-                "{name} now has {points} of 100 points for `{exercise}`, regardless of the test \
-                 results"
-            )
+            let before = before.map_or(String::new(), |before| format!(" instead of {before}"));
+            format!("{name} now has {points} of 100 points for `{exercise}`{before}")
         }
         _ => {
             let existed = gradebook
@@ -66,16 +77,5 @@ pub fn open_existing_gradebook(path: &Path) -> Result<Gradebook, Failure> {
             path.display()
         )));
     }
-    Gradebook::open(path).map_err(Failure::usage)
-}
-
-fn name_or_id(student: &Student) -> String {
-    match student.person.name.as_str() {
-        "" => student
-            .person
-            .ids
-            .first()
-            .map_or(String::new(), ToString::to_string),
-        name => name.to_owned(),
-    }
+    open_gradebook(path)
 }

@@ -3,14 +3,13 @@
 use std::path::Path;
 
 use classroom::Overlays;
-use classroom::term::{Term, TermError};
+use classroom::term::{Inputs, Term, TermError};
 use commands::args::ClassArgs;
 use commands::exit::{FINDINGS, Failure, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
-use gradebook::{Contradiction, Gradebook, Rules};
-use grader::course::Course;
+use gradebook::{Contradiction, Gradebook, TimeKinds};
 use grader::output_file::Outlet;
 use platforms::grades::Filled;
 
@@ -30,6 +29,9 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     let mut gradebook = correct::open_existing_gradebook(&gradebook_path)?;
     let rules = read_rules(arguments.rules.as_deref(), &gradebook_path)?;
     let rules_path = rules_path(arguments.rules.as_deref(), &gradebook_path);
+    let zone = gradebook.zone().map_err(Failure::setup)?;
+    let rules = classroom::with_zone(rules, &zone);
+    classroom::check_zone(&rules, &zone, TimeKinds::default()).map_err(class::failure)?;
     let tables = arguments.roster.iter().chain(&arguments.grades).cloned();
     name_legacy_encodings(tables.chain(column_files(&rules, &rules_path)))?;
 
@@ -39,7 +41,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;
 
-    // A spec that has changed since then is reported, and is applied only by grading again.
+    // A spec that has changed since then keeps marks open, and is applied only by grading again.
     let class_specs = specs::named_in(&rules, &rules_path, &course)?;
     let of_rules = session.course().clone().without_versions();
     versions::recall(
@@ -52,10 +54,8 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         .add_class_specs(&class_specs)
         .map_err(overlay_failure)?;
     let graded = gradebook.exercises().map_err(Failure::setup)?;
-    let mut unnamed = graded.clone();
-    unnamed.retain(|name| !class_specs.contains_key(name));
-    let mut warnings = overlays.changed_since_grading();
-    warnings.extend(specs::unused(&course, &rules_path, &unnamed));
+    let mut not_applied = overlays.changed_since_grading();
+    not_applied.extend(specs::unused(&course, &rules, &rules_path, &gradebook)?);
 
     let mut files = file_roles(arguments, &gradebook_path, &rules_path, &rules);
     files.reads_course(&course);
@@ -64,14 +64,23 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
 
     // Store the roster and the upload records only if every file is accepted.
     let upload = open_optional(arguments.grades.as_deref().map(graded_copy_path))?;
-    let (mut term, filled) = gradebook
-        .all_or_nothing(|gradebook| {
-            compute_marks(arguments, gradebook, &course, &rules, &rules_path)
-        })
+    let inputs = Inputs {
+        course: &course,
+        rules: &rules,
+        rules_path: &rules_path,
+        rosters: &arguments.roster,
+        contradiction: if arguments.trust_roster {
+            Contradiction::TrustTheList
+        } else {
+            Contradiction::Ask
+        },
+        not_applied: &not_applied,
+    };
+    let (term, filled) = gradebook
+        .all_or_nothing(|gradebook| compute_marks(arguments, gradebook, inputs))
         .map_err(|error| class::failure(error.into()))??;
 
     // Write the files, and then print the summary.
-    term.add_ineffective_settings(warnings);
     let mut message = term.summary();
     let exercises = graded.iter().flat_map(|name| course.exercise(name));
     for note in exercises.flat_map(|exercise| exercise.notes_on_spec()) {
@@ -88,10 +97,10 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
         .write_bytes(&term.csv(flavour(arguments)))
         .map_err(Failure::setup)?;
     output::print(&message)?;
-    Ok(if term.is_complete() {
-        SUCCESS
-    } else {
+    Ok(if term.doubts().need_attention(false) {
         FINDINGS
+    } else {
+        SUCCESS
     })
 }
 
@@ -99,23 +108,12 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
 fn compute_marks<'a>(
     arguments: &ClassArgs,
     gradebook: &mut Gradebook,
-    course: &Course,
-    rules: &'a Rules,
-    rules_path: &Path,
+    inputs: Inputs<'a>,
 ) -> Result<(Term<'a>, Option<Filled>), Failure> {
-    // Any of these files may be a Canvas export that shows what its late policy has deducted.
-    for export in arguments.roster.iter().chain(&arguments.grades) {
-        Term::note_scores(gradebook, export).map_err(failure)?;
-    }
-
-    let contradiction = if arguments.trust_roster {
-        Contradiction::TrustTheList
-    } else {
-        Contradiction::Ask
-    };
-    let rosters = &arguments.roster;
-    let term =
-        Term::new(gradebook, course, rules, rules_path, rosters, contradiction).map_err(failure)?;
+    // Any of these files may show what has become of the exercises' grades on the platform.
+    let exports = arguments.roster.iter().chain(&arguments.grades);
+    classroom::note_exports(gradebook, exports).map_err(Failure::setup)?;
+    let term = Term::new(gradebook, inputs).map_err(failure)?;
 
     let filled = match &arguments.grades {
         Some(file) => Some(fill(&term, file, arguments, gradebook)?),

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 
 use classroom::similar::{self, Similarity};
 use classroom::tables::GradesError;
-use classroom::{Reports, Run, Standings, Upload, tables};
+use classroom::{Reports, Run, Standings, tables};
 use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use commands::file_roles::FileRoles;
 use gradebook::{Gradebook, Rules};
 use grader::output_file::Outlet;
-use platforms::grades::{Flavour, Note};
+use platforms::grades::{Filled, Flavour, Note};
 
 use crate::class_files::column_files;
 
@@ -43,8 +43,8 @@ pub struct Results<'a> {
     pub current: &'a [Standings],
     pub gradebook: &'a Gradebook,
     pub rules: &'a Rules,
-    /// See [`crate::upload::prepare`].
-    pub upload: Option<&'a Result<Upload, GradesError>>,
+    /// See [`crate::upload::fill`].
+    pub upload: Option<&'a Result<Filled, GradesError>>,
 }
 
 impl<'a> Outputs<'a> {
@@ -72,15 +72,11 @@ impl<'a> Outputs<'a> {
         let mut message = String::new();
 
         if let Some(OutputFile { path, outlet }) = &self.html {
-            let asked = match results.run.exercises.as_slice() {
-                [one] => one.name.as_str(),
-                _ => "",
-            };
             let enrolled = Reports {
                 gradebook,
                 standings: results.current,
             };
-            let overview = enrolled.overview(results.title, asked, &results.run.questions);
+            let overview = enrolled.overview(results.title);
             let mut overview = overview.map_err(Failure::setup)?;
             overview.without_names = self.arguments.without_names;
             overview.similar.clone_from(&self.similar);
@@ -92,8 +88,7 @@ impl<'a> Outputs<'a> {
 
         if let Some(OutputFile { path, outlet }) = &self.csv {
             let flavour = flavour(self.arguments);
-            let table =
-                tables::csv_of_gradebook(gradebook, results.all, flavour, &results.rules.zone());
+            let table = tables::csv(gradebook, results.all, flavour, &results.rules.zone());
             let table = table.map_err(Failure::setup)?;
             outlet.write_bytes(&table).map_err(Failure::setup)?;
             report_file(&mut message, path, "a table of all grades", &[]);
@@ -109,22 +104,13 @@ impl<'a> Outputs<'a> {
         if let Some(folder) = &self.arguments.feedback {
             let rosters = self.arguments.roster.iter().chain(&self.arguments.grades);
             let rosters: Vec<&PathBuf> = rosters.collect();
-            // If the platform keeps a grade that was entered by hand, the feedback must show that.
-            let shown = match results.upload {
-                Some(Ok(upload)) => upload.shown(standings),
-                _ => standings.into(),
-            };
-            let reports = Reports {
-                gradebook,
-                standings: &shown,
-            };
             let notes = reports.write_feedback(results.run, &rosters, folder);
             let notes = notes.map_err(Failure::setup)?;
             report_file(&mut message, folder, "feedback for every student", &notes);
         }
 
         if let (Some(upload), Some(OutputFile { path, outlet })) = (results.upload, &self.graded) {
-            let filled = &upload.as_ref().map_err(Failure::usage)?.filled;
+            let filled = upload.as_ref().map_err(Failure::usage)?;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
             let what = format!("{} grades, ready to upload", filled.filled);
             report_file(&mut message, path, &what, &filled.notes);

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use classroom::NotApplied;
 use commands::exit::Failure;
-use gradebook::Rules;
+use gradebook::{Gradebook, Rules};
 use grader::course::Course;
 
 /// Returns the specs that the rules at `path` name, by exercise.
@@ -17,19 +18,32 @@ pub fn named_in(
     Ok(rules.specs(path))
 }
 
-/// Warns of each spec beside the rules that is meant for one of the `graded` exercises, but that
-/// neither the rules nor a flag has named.
-pub fn unused(course: &Course, rules_path: &Path, graded: &[String]) -> Vec<String> {
+/// Finds each spec beside the rules that is meant for a graded exercise, but that neither the rules
+/// nor a flag has named.
+pub fn unused(
+    course: &Course,
+    rules: &Rules,
+    rules_path: &Path,
+    gradebook: &Gradebook,
+) -> Result<Vec<NotApplied>, Failure> {
     let folder = rules_path.with_file_name("");
-    let warning = |name: &String| {
-        let file = course.unused_spec_in(&folder, name)?;
-        Some(format!(
+    let named = rules.specs(rules_path);
+    let graded = gradebook.exercises().map_err(Failure::setup)?;
+    let unnamed = graded.into_iter().filter(|name| !named.contains_key(name));
+    let unused = unnamed.filter_map(|name| {
+        let file = course.unused_spec_in(&folder, &name)?;
+        let advice = format!(
             "`{name}` is graded with the course's spec, and not with {}. To use that file, add \
-             `spec = {:?}` under [exercises.{name}] in {}, and grade `{name}` again.",
+             `spec = {:?}` under [exercises.{name}] in {}, and grade `{name}` again. Otherwise, \
+             move it to another folder.",
             file.display(),
             file.strip_prefix(&folder).unwrap_or(&file),
             rules_path.display()
-        ))
-    };
-    graded.iter().filter_map(warning).collect()
+        );
+        Some(NotApplied {
+            exercise: name,
+            advice,
+        })
+    });
+    Ok(unused.collect())
 }

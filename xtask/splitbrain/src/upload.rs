@@ -3,12 +3,11 @@
 use std::path::Path;
 
 use classroom::tables::GradesError;
-use classroom::{Overwrite, Run, Standings, Upload};
+use classroom::{Overwrite, Standings};
 use commands::args::ClassArgs;
 use commands::exit::Failure;
 use gradebook::{Directory, Gradebook, Rules};
-use platforms::download::Platform;
-use platforms::grades::Records;
+use platforms::grades::Filled;
 
 /// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
 pub fn students_to_overwrite(
@@ -29,56 +28,53 @@ pub fn students_to_overwrite(
     Ok(Overwrite::Students(students))
 }
 
-/// Checks the flags that can only be validated once the submissions and students are known.
-pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<(), Failure> {
+/// Checks the flags of an upload against the `exercises` that are graded, the `maximum` in its file,
+/// and the students in the gradebook.
+pub fn check(
+    arguments: &ClassArgs,
+    exercises: &[&str],
+    rules: &Rules,
+    maximum: Option<f64>,
+    gradebook: &Gradebook,
+) -> Result<(), Failure> {
     let Some(file) = &arguments.grades else {
         return Ok(());
     };
-    if run.exercises.len() > 1 {
-        let names = run.exercises.iter().map(|exercise| exercise.name.as_str());
+    if exercises.iter().any(|name| *name != exercises[0]) {
         return Err(Failure::usage(GradesError::SeveralExercises {
             path: file.clone(),
-            exercises: names.collect::<Vec<_>>().join(", "),
+            exercises: exercises.join(", "),
         }));
+    }
+    if let (Some(name), Some(theirs)) = (exercises.first(), maximum)
+        && let Some(ours) = rules.inherited_maximum(name).filter(|ours| *ours != theirs)
+    {
+        return Err(Failure::usage(format!(
+            "{} gives {theirs} points for `{name}`, but the `maximum` at the top of class.toml is \
+             {ours}; write the one that you mean under [exercises.{name}]",
+            file.display()
+        )));
     }
     students_to_overwrite(arguments, gradebook).map(drop)
 }
 
-/// Fills in the file of `--grades`. The inner error says why that file cannot take the grades.
-///
-/// Without that flag, a Moodle worksheet among the rosters is filled in instead, so that the
-/// feedback can show the grades that stay in Moodle. Nothing is recorded in that case.
-pub fn prepare(
+/// Fills in the `file` of `--grades`. The inner error says why it cannot take the grades.
+pub fn fill(
+    file: &Path,
     arguments: &ClassArgs,
     standings: &[Standings],
     rules: &Rules,
-    overwrite: &Overwrite,
     gradebook: &mut Gradebook,
-) -> Result<Option<Result<Upload, GradesError>>, Failure> {
+) -> Result<Result<Filled, GradesError>, Failure> {
+    let overwrite = students_to_overwrite(arguments, gradebook)?;
     let exercise = standings.first().map_or("", |one| &one.exercise.name);
-    let mut records: Records = gradebook.upload_records(exercise).map_err(Failure::setup)?;
-    let fill = |file: &Path, column: Option<&str>, records: &mut Records| {
-        Upload::new(file, column, standings, rules, overwrite, records)
-    };
-
-    let Some(file) = &arguments.grades else {
-        if arguments.feedback.is_none() || records.is_empty() {
-            return Ok(None);
-        }
-        // A roster that cannot take grades is only a list of participants.
-        let worksheet = arguments
-            .roster
-            .iter()
-            .filter_map(|roster| fill(roster, None, &mut records.clone()).ok())
-            .find(|upload| upload.destination == Platform::Moodle);
-        return Ok(worksheet.map(Ok));
-    };
-
-    let upload = fill(file, arguments.column.as_deref(), &mut records);
-    if upload.is_ok() {
+    let mut records = gradebook.upload_records(exercise).map_err(Failure::setup)?;
+    let column = arguments.column.as_deref();
+    let filled = classroom::fill_grades(file, column, standings, rules, &overwrite, &mut records);
+    if filled.is_ok() {
         gradebook
             .keep_upload_records(exercise, &records)
             .map_err(Failure::setup)?;
     }
-    Ok(Some(upload))
+    Ok(filled)
 }

@@ -10,7 +10,7 @@ use gradebook::{Gradebook, Rules};
 use grader::course::Course;
 use grader::version::Version;
 
-use crate::class_files::{beside, read_rules, rules_path};
+use crate::class_files::{beside, open_gradebook, read_rules, rules_path};
 
 /// Adds the versions of a class. Those of `--syllabus` and the `rules` must agree, and take
 /// precedence over those of the `gradebooks`, which need not exist.
@@ -25,7 +25,7 @@ pub fn choose<'a>(
     let with_rules = course.with_class_versions(rules_path, &versions);
     let mut course = with_rules.map_err(Failure::usage)?;
     for path in gradebooks.into_iter().filter(|path| path.is_file()) {
-        course = recall(course, &Gradebook::open(path).map_err(Failure::usage)?)?;
+        course = recall(course, &open_gradebook(path)?)?;
     }
     Ok(course)
 }

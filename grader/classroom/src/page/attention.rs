@@ -68,7 +68,7 @@ pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup 
             }
             @if !remarked.is_empty() {
                 details.group open[remarked.len() <= MAX_SHOWN] {
-                    summary { h3 { "No verdict yet, or a remark: " (remarked.len()) } }
+                    summary { h3 { "Open or not graded: " (remarked.len()) } }
                     ul { @for item in &remarked {
                         li {
                             (item.link(overview)) ": "

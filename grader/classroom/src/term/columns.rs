@@ -10,8 +10,10 @@ use platforms::number::Number;
 use platforms::person::Id;
 use platforms::roster::{ScoreRow, ScoreTable};
 
-use super::{Cell, Notes, Sources, TermError, Topic};
-use crate::summary::display_name;
+use super::{Cell, Notes, TermError, Topic};
+use crate::doubt::Kind;
+use crate::people::display_name;
+use crate::review::Records;
 
 /// The parsed contents of a cell.
 #[derive(Debug, Clone, PartialEq)]
@@ -25,7 +27,8 @@ enum Value {
 
 /// The files of the columns. Each is read once, however many columns it has.
 pub(super) struct Tables<'a> {
-    sources: &'a Sources<'a>,
+    records: &'a Records<'a>,
+    rules_path: &'a Path,
     by_id: HashMap<Id, Vec<&'a Student>>,
     files: HashMap<PathBuf, File<'a>>,
 }
@@ -37,15 +40,16 @@ struct File<'a> {
 }
 
 impl<'a> Tables<'a> {
-    pub(super) fn new(sources: &'a Sources<'a>) -> Self {
+    pub(super) fn new(records: &'a Records<'a>, rules_path: &'a Path) -> Self {
         let mut by_id: HashMap<Id, Vec<&Student>> = HashMap::new();
-        for student in sources.students {
+        for student in &records.students {
             for id in student.ids() {
                 by_id.entry(id.without_zeros()).or_default().push(student);
             }
         }
         Self {
-            sources,
+            records,
+            rules_path,
             by_id,
             files: HashMap::new(),
         }
@@ -59,18 +63,24 @@ impl<'a> Tables<'a> {
         is_bonus: bool,
         notes: &mut Notes,
     ) -> Result<BTreeMap<StudentKey, Cell>, TermError> {
-        let sources = self.sources;
+        let records = self.records;
+        let is_excused = |key| records.excused.contains(&(key, name.to_owned()));
+        let students = records.students.iter();
+        let concerned = students.filter(|it| it.is_listed && !is_excused(it.key));
+        let concerned: Vec<StudentKey> = concerned.map(|student| student.key).collect();
         let mut all_open = |why: String| {
-            notes.add(Topic::NotGraded, format!("{name}: {why}"));
-            let students = sources.concerned(name);
-            Ok(students
-                .map(|student| (student.key, Score::Open.into()))
+            notes
+                .doubts
+                .add(Kind::NotGraded, name, &why, concerned.iter().copied());
+            Ok(concerned
+                .iter()
+                .map(|&key| (key, Score::Open.into()))
                 .collect())
         };
         let Some(file) = &column.file else {
             return all_open(format!("add `file` to [final.columns.{name}]"));
         };
-        let path = sources.rules_path.with_file_name("").join(file);
+        let path = self.rules_path.with_file_name("").join(file);
         let (rows, owners) = self.read(&path, column.header.as_deref().unwrap_or(name))?;
         if rows.iter().all(|row| row.text == "N/A") {
             return all_open(format!(
@@ -80,19 +90,32 @@ impl<'a> Tables<'a> {
             ));
         }
 
-        let values = parse_rows(&path, &rows, owners, column, notes)?;
+        let Parsed { values, unmatched } = parse_rows(&path, &rows, owners, column)?;
         let file = file.display();
+        // A row with a mistyped id may belong to any student without a result.
+        let lacking = concerned
+            .iter()
+            .copied()
+            .filter(|it| !values.contains_key(it));
+        for row in &unmatched {
+            if lacking.clone().next().is_some() {
+                notes
+                    .doubts
+                    .add(Kind::UnknownResult, name, row, lacking.clone());
+            } else {
+                notes.add(Topic::UnknownIds, row.clone());
+            }
+        }
+
         let mut cells = BTreeMap::new();
-        for student in sources.concerned(name) {
-            let results = values.get(&student.key).map_or(&[][..], Vec::as_slice);
+        for &student in &concerned {
+            let results = values.get(&student).map_or(&[][..], Vec::as_slice);
             let mut open = |why: String| {
-                notes.add(
-                    Topic::Open,
-                    format!("{}, {name}: {why}", display_name(&student.person)),
-                );
+                notes.doubts.add(Kind::NoResult, name, &why, [student]);
                 Cell::from(Score::Open)
             };
             let cell = match results.first() {
+                None if !unmatched.is_empty() => Score::Open.into(),
                 None if column.blank_is_missing || is_bonus => Score::Missing.into(),
                 None => open(format!(
                     "{file} has no result; write the points, `absent` or `excused`"
@@ -117,7 +140,7 @@ impl<'a> Tables<'a> {
                     remarks: Vec::new(),
                 },
             };
-            cells.insert(student.key, cell);
+            cells.insert(student, cell);
         }
         Ok(cells)
     }
@@ -177,15 +200,22 @@ impl<'a> Tables<'a> {
     }
 }
 
-/// Parses the rows, and returns each student's values with their line numbers.
+/// The results in one column.
+struct Parsed {
+    /// Each student's values, with their line numbers.
+    values: BTreeMap<StudentKey, Vec<(usize, Value)>>,
+    /// A description of each row whose id matches no student.
+    unmatched: Vec<String>,
+}
+
 fn parse_rows(
     path: &Path,
     rows: &[ScoreRow],
     owners: &[Option<&Student>],
     column: &Column,
-    notes: &mut Notes,
-) -> Result<BTreeMap<StudentKey, Vec<(usize, Value)>>, TermError> {
+) -> Result<Parsed, TermError> {
     let mut values = BTreeMap::<_, Vec<_>>::new();
+    let mut unmatched = Vec::new();
     for (row, owner) in rows.iter().zip(owners) {
         let line = row.line;
         let value = parse_cell(row, column);
@@ -204,12 +234,12 @@ fn parse_rows(
                     path.display(),
                     excerpt(&row.text)
                 );
-                notes.add(Topic::UnknownIds, text);
+                unmatched.push(text);
             }
             _ => {}
         }
     }
-    Ok(values)
+    Ok(Parsed { values, unmatched })
 }
 
 /// Parses a cell, and returns `None` if it is blank. Moodle exports a blank as a dash, and Canvas

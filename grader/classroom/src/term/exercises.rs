@@ -2,99 +2,52 @@
 
 use std::collections::BTreeMap;
 
-use gradebook::rules::{COURSE_MAXIMUM, Counting};
+use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::scheme::{Mark, Score, Weighting};
 use gradebook::standing::Lateness;
-use gradebook::{Attempt, Directory, Gradebook, Standing, Student, Ungraded};
-use grader::course::Course;
+use gradebook::{PlatformGrade, Standing, Student, Ungraded};
 use grader::score::{Outcome, Points};
-use platforms::roster::Roster;
 
-use super::canvas::Penalty;
-use super::finality::{Doubt, Finality};
-use super::graded::Graded;
-use super::late_days::{self, Choice, Counted, Work, rank};
-use super::{Cell, Notes, Sources, Topic, worksheets};
-use crate::deadlines::{Deadlines, share_extension};
-use crate::error::ClassError;
-use crate::summary::display_name;
+use super::finality::Finality;
+use super::{Cell, Notes, Topic};
+use crate::doubt::Kind;
+use crate::graded::{Download, Penalty};
+use crate::late_days::{self, Choice, Counted, Work, rank};
+use crate::people::display_name;
+use crate::review::{Case, Records};
 
 /// A student's cells, by the item's name. An item that the student is excused from has no cell.
 type Cells = BTreeMap<String, Cell>;
 
 pub(super) struct Exercises<'a> {
-    sources: &'a Sources<'a>,
+    records: &'a Records<'a>,
     weighting: &'a Weighting<'a>,
-    deadlines: Deadlines<'a>,
     finality: Finality<'a>,
-    /// The exercises that are in the gradebook or in the scheme, in the order in which they take
-    /// late days.
-    graded: Vec<Graded<'a>>,
-}
-
-/// One student in one exercise.
-struct Case<'a> {
-    graded: &'a Graded<'a>,
-    student: &'a Student,
-    work: &'a Work<'a>,
-    counted: &'a Counted,
 }
 
 impl<'a> Exercises<'a> {
-    pub(super) fn new(
-        gradebook: &Gradebook,
-        course: &'a Course,
-        weighting: &'a Weighting<'a>,
-        sources: &'a Sources<'a>,
-        rosters: &[Roster],
-        notes: &mut Notes,
-    ) -> Result<Self, ClassError> {
-        let directory = Directory::with_groups(sources.students, &gradebook.groups()?);
-        let deadlines = Deadlines::new(sources.rules, &directory);
-        let attempted = gradebook.exercises()?;
-        let mut graded = Vec::new();
-        for name in course.written() {
-            if !weighting.items().any(|item| item.name == name) {
-                if !attempted.iter().any(|other| other == name) {
-                    continue;
-                }
-                notes.add(Topic::NotInScheme, name.to_owned());
-            }
-            graded.push(Graded::read(gradebook, course, name)?);
-        }
-        graded.sort_by_key(|exercise| deadlines.order(exercise.name));
-        worksheets::apply(rosters, sources.students, &mut graded);
-        Ok(Self {
-            sources,
+    pub(super) fn new(records: &'a Records<'a>, weighting: &'a Weighting<'a>) -> Self {
+        Self {
+            records,
             weighting,
-            deadlines,
-            finality: Finality::new(sources.rules, sources.students, &directory),
-            graded,
-        })
+            finality: Finality::new(records),
+        }
     }
 
-    /// Returns the student's cells in the `columns`, together with those in the exercises.
+    /// Returns the student's cells in the `columns`, together with those in the exercises. Adds the
+    /// doubts that concern only the final mark to the `notes`.
     pub(super) fn cells(&self, student: &Student, columns: &Cells, notes: &mut Notes) -> Cells {
-        let is_excused = |name| self.sources.excused.contains(&(student.key, name));
-        let graded: Vec<_> = self
-            .graded
-            .iter()
-            .filter(|exercise| !is_excused(exercise.name))
-            .collect();
-        let work: Vec<_> = graded
-            .iter()
-            .map(|exercise| self.work(exercise, student))
-            .collect();
-        let cells_for = |work: &[Work<'_>], counted: &[Counted], notes: &mut Notes| {
+        let rules = self.records.rules;
+        let (graded, work) = self.records.work_of(student);
+        let counts = |case: &Case<'_>| self.weighting.has_item(case.graded.name);
+        let cells_for = |work: &[Work<'_>], counted: &[Counted]| {
             let mut cells = columns.clone();
-            for case in self.cases(student, &graded, work, counted) {
-                cells.insert(case.graded.name.to_owned(), self.cell(&case, notes));
+            for case in Case::all(rules, student, &graded, work, counted).filter(counts) {
+                cells.insert(case.graded.name.to_owned(), cell(&case));
             }
             cells
         };
-        let mark = |work: &[Work<'_>], counted: &[Counted]| {
-            self.mark(&cells_for(work, counted, &mut Notes::default()))
-        };
+        let mark = |work: &[Work<'_>], counted: &[Counted]| self.mark(&cells_for(work, counted));
         let best = |work: &[Work<'_>], in_order: &[Counted]| {
             late_days::best(work, in_order, self.weighting, |counted| {
                 mark(work, counted)
@@ -104,15 +57,16 @@ impl<'a> Exercises<'a> {
         let in_order = late_days::in_order(&work);
         let moved = best(&work, &in_order);
         let counted = moved.as_ref().unwrap_or(&in_order);
-        let mut cells = cells_for(&work, counted, notes);
+        let mut cells = cells_for(&work, counted);
 
         // Late days that are spent already could still move to a new submission, if that gave a
         // better mark. To find out, add a perfect attempt at the earliest possible time.
         let has_used_days = in_order.iter().any(|counted| counted.late_days() > 0);
         let could_use_more_days = |case: &Case<'_>| {
-            let finality = &self.finality;
-            let (start, end) =
-                finality.period_with_all_late_days(case.graded, student.key, case.work)?;
+            if !has_used_days || case.work.correction.is_some() {
+                return None;
+            }
+            let (start, end) = self.finality.period_with_all_late_days(case)?;
             let mut imagined_work = work.clone();
             let mut perfect = imagined_work
                 .iter()
@@ -134,31 +88,35 @@ impl<'a> Exercises<'a> {
                 &best(&imagined_work, &in_order).unwrap_or(in_order),
             );
             (rank(imagined_mark) > rank(mark(&work, counted)))
-                .then(|| finality.still_open(case.graded, end))
+                .then(|| self.finality.still_open(case, end))
         };
 
-        // Report moved late days, points that can still change, and differences from the platform.
-        let usual_cases = self.cases(student, &graded, &work, &in_order);
-        for (case, actual) in usual_cases.zip(self.cases(student, &graded, &work, counted)) {
-            let cell = cells.get_mut(case.graded.name);
-            let cell = cell.expect("each exercise of the scheme has a cell");
+        let usual_cases = Case::all(rules, student, &graded, &work, &in_order);
+        let actual_cases = Case::all(rules, student, &graded, &work, counted);
+        for (case, actual) in usual_cases.zip(actual_cases).filter(|(it, _)| counts(it)) {
+            let exercise = case.graded.name;
             let points = actual.counted.points;
             let usual = case.counted.points;
             if points != usual {
-                let text = format!("{points} instead of {usual}");
-                case.note(notes, Topic::LateDaysMoved, &text);
+                let name = display_name(&student.person);
+                let line = format!("{name}, {exercise}: {points} instead of {usual}");
+                notes.add(Topic::LateDaysMoved, line);
             }
-            if cell.score != Score::Open && case.work.correction.is_none() {
-                let mut doubt = self.finality.doubt(case.graded, student.key, case.counted);
-                if has_used_days && doubt.as_ref().is_none_or(|doubt| doubt.remark.is_none()) {
-                    doubt = could_use_more_days(&case).or(doubt);
-                }
-                if let Some(doubt) = doubt {
-                    case.report(doubt, cell, notes);
-                }
+
+            // Only the first of these is reported, and none if there is a doubt already.
+            if notes.doubts.about(exercise, student.key).is_none()
+                && let Some((kind, detail)) = not_graded(&case)
+                    .or_else(|| on_platform(&case))
+                    .or_else(|| revived_attempt(&actual))
+                    .or_else(|| self.finality.doubt(&case, notes))
+                    .or_else(|| could_use_more_days(&case))
+            {
+                notes.doubts.add(kind, exercise, &detail, [student.key]);
             }
-            if let Some(line) = case.graded.platform.difference(student, &cell.score) {
-                case.note(notes, Topic::OtherOnPlatform, &line);
+            if let Some(kind) = notes.doubts.about(exercise, student.key) {
+                let cell = cells.get_mut(exercise);
+                cell.expect("each exercise of the scheme has a cell")
+                    .open(kind);
             }
         }
         cells
@@ -169,193 +127,104 @@ impl<'a> Exercises<'a> {
         self.weighting
             .mark(|name| score(name).unwrap_or(Score::Excused))
     }
+}
 
-    fn work<'g>(&self, graded: &'g Graded<'_>, student: &Student) -> Work<'g> {
-        let attempts = graded.attempts.get(&student.key);
-        let mut attempts = attempts.cloned().unwrap_or_default();
-        let enrolment = graded.enrolments.get(&student.key);
-        share_extension(&mut attempts, enrolment);
-        Work {
-            exercise: graded.name,
-            conditions: (self.deadlines).conditions(graded.name, student, enrolment, &attempts),
-            correction: graded.corrections.get(&student.key),
-            attempts,
-        }
+/// Detects an exercise that has not been graded, or not for the student's section.
+fn not_graded(case: &Case<'_>) -> Option<(Kind, String)> {
+    if case.points().is_some() {
+        return None;
     }
-
-    /// Returns the student's cases in the exercises of the scheme. The three slices have the same
-    /// order.
-    fn cases<'c>(
-        &'c self,
-        student: &'c Student,
-        graded: &'c [&'c Graded<'c>],
-        work: &'c [Work<'c>],
-        counted: &'c [Counted],
-    ) -> impl Iterator<Item = Case<'c>> {
-        let all = graded.iter().zip(work).zip(counted);
-        let cases = all.map(move |((graded, work), counted)| Case {
-            graded,
-            student,
-            work,
-            counted,
-        });
-        cases.filter(|case| {
-            self.weighting
-                .items()
-                .any(|item| item.name == case.graded.name)
-        })
-    }
-
-    /// Returns the cell for what the student has submitted so far.
-    fn cell(&self, case: &Case<'_>, notes: &mut Notes) -> Cell {
-        let mut ungraded = case.graded.ungraded.get(&case.student.key);
-        // With full points, the version of a submission cannot have cost anything.
-        ungraded.take_if(|reason| {
-            reason.is_other_version() && case.counted.points == Points::from(COURSE_MAXIMUM)
-        });
-        match (case.work.correction, ungraded, &case.counted.standing) {
-            (Some(correction), ..) if case.counted.points < correction.points => {
-                Cell::earned(case.counted.points).with_remark(&format!(
-                    "corrected to {}, but its late days are worth more in later exercises",
-                    correction.points
-                ))
-            }
-            (Some(correction), ..) => Cell::earned(correction.points).with_remark("corrected"),
-            (_, Some(reason), _) if *reason != Ungraded::LeftAside => {
-                let text = format!("{}; grade it again, or use `correct`", reason.outcome());
-                case.note(notes, Topic::Open, &text);
-                Score::Open.into()
-            }
-            (.., Some(standing)) => {
-                let cell = self.submission_cell(standing, case, notes);
-                match case.counted.choice {
-                    Choice::Only(_) => cell.with_remark(&format!(
-                        "attempt {} counts, which saves late days for later exercises",
-                        standing.attempt.number
-                    )),
-                    Choice::WithoutLateDays => {
-                        cell.with_remark("the late days are saved for later exercises")
-                    }
-                    Choice::All | Choice::Nothing => cell,
-                }
-            }
-            _ if case.counted.choice == Choice::Nothing => Cell::earned(Points::ZERO)
-                .with_remark("left out, because its late days are worth more in later exercises"),
-            _ if case.graded.attempts.is_empty() => {
-                let advice =
-                    "grade it, or remove it from the scheme if no student has submitted it";
-                notes.add_once(Topic::NotGraded, format!("{}: {advice}", case.graded.name));
-                Score::Open.into()
-            }
-            (_, Some(reason), _) => Cell::from(Score::Missing).with_remark(reason.outcome()),
-            _ => Score::Missing.into(),
+    let advice = match case.graded.download(case.student) {
+        _ if case.graded.attempts.is_empty() => {
+            "grade it, or remove it from the scheme if no student has submitted it"
         }
-    }
+        Download::Never => "grade it with a --roster that lists them, or excuse them",
+        _ => return None,
+    };
+    Some((Kind::NotGraded, advice.to_owned()))
+}
 
-    fn submission_cell(&self, standing: &Standing, case: &Case<'_>, notes: &mut Notes) -> Cell {
-        let verdict = &standing.attempt.verdict;
-        let cell = Cell::earned(standing.points);
-        // A penalty cannot take more points than the tests gave.
-        let earned = verdict.points.unwrap_or_default();
-        match standing.lateness {
-            Lateness::Late(..) if verdict.outcome != Outcome::Graded => {
-                cell.with_remark("the submission could not be tested")
-            }
-            Lateness::Late(_, cost) if cost.min(earned) > Points::ZERO => {
-                cell.with_remark(&format!("after a late penalty of {}", cost.min(earned)))
-            }
-            Lateness::Closed(_) => cell.with_remark("handed in after closing"),
-            _ if standing.latest.late == Some(true) && standing.points > Points::ZERO => {
-                self.late_submission_cell(standing, case, notes)
-            }
-            _ => cell,
+/// Detects an excuse that only the platform has, or a penalty that Canvas may still deduct.
+fn on_platform(case: &Case<'_>) -> Option<(Kind, String)> {
+    let (kind, detail) = match case.canvas_penalty() {
+        _ if case.on_platform() == Some(PlatformGrade::Excused) => (Kind::ExcusedOnPlatform, ""),
+        _ if case.work.conditions.late.is_some() => return None,
+        Some(Penalty::Unseen) => (Kind::AwaitsCanvas, "no export has shown the grade yet"),
+        Some(Penalty::Outdated) => (
+            Kind::AwaitsCanvas,
+            "the grade has changed; write it again with --grades and --overwrite",
+        ),
+        _ => return None,
+    };
+    Some((kind, detail.to_owned()))
+}
+
+/// Detects an outdated attempt that counts only because late days have moved.
+fn revived_attempt(case: &Case<'_>) -> Option<(Kind, String)> {
+    match (case.counted.choice, &case.counted.standing) {
+        (Choice::Only(_), Some(standing)) if case.graded.is_outdated(&standing.attempt) => {
+            Some(Case::describe_old_tests(&standing.attempt))
         }
-    }
-
-    /// Returns the cell for a submission that the platform calls late, and from which the rules
-    /// have deducted nothing.
-    fn late_submission_cell(
-        &self,
-        standing: &Standing,
-        case: &Case<'_>,
-        notes: &mut Notes,
-    ) -> Cell {
-        let points = standing.points;
-        let rules = self.sources.rules;
-        let exercise = case.graded.name;
-        let conditions = &case.work.conditions;
-        let has_own_rules = conditions.late.is_some();
-        // With a known submission time, the rules have already decided that there is no penalty.
-        let is_judged = matches!(standing.lateness, Lateness::InTime | Lateness::Late(..));
-        // If the best attempt counts, a late attempt cannot cost the points of an attempt that was
-        // on time.
-        let is_safe = |attempt: &&Attempt| {
-            conditions.attempt == Counting::Best && attempt.late == Some(false)
-        };
-        let on_time = case.work.attempts.iter().filter(is_safe);
-        let on_time = on_time.filter_map(|attempt| attempt.verdict.points).max();
-        if is_judged && has_own_rules || on_time >= Some(points) {
-            return Cell::earned(points);
-        }
-
-        let penalty = (case.graded.platform).penalty(case.student, points, rules, exercise);
-        let (topic, what_to_do) = match penalty {
-            Some(Penalty::Leaves(left)) => {
-                let cost = Points::from(f64::from(points) - f64::from(left));
-                return match on_time.filter(|on_time| *on_time >= left) {
-                    Some(on_time) => {
-                        Cell::earned(on_time).with_remark("the attempt that was on time counts")
-                    }
-                    None => Cell::earned(left)
-                        .with_remark(&format!("after a late penalty of {cost} in Canvas")),
-                };
-            }
-            Some(Penalty::Zero) => (
-                Topic::Open,
-                "the submission was late, and Canvas shows 0 points; use `correct` to enter the \
-                 points that should count",
-            ),
-            Some(Penalty::Unseen) if !has_own_rules => {
-                (Topic::AwaitsCanvas, "no export has shown the grade yet")
-            }
-            Some(Penalty::Outdated) if !has_own_rules => (
-                Topic::AwaitsCanvas,
-                "the grade has changed; write it again with --grades and --overwrite",
-            ),
-            _ => {
-                if !is_judged && penalty != Some(Penalty::None) {
-                    case.note(
-                        notes,
-                        Topic::LateWithoutPenalty,
-                        &format!("{points} of 100"),
-                    );
-                }
-                return Cell::earned(points);
-            }
-        };
-        case.note(notes, topic, what_to_do);
-        Cell::from(Score::Provisional(points.into())).with_remark("before any late penalty")
+        _ => None,
     }
 }
 
-impl Case<'_> {
-    fn note(&self, notes: &mut Notes, topic: Topic, text: &str) {
-        let name = display_name(&self.student.person);
-        notes.add(topic, format!("{name}, {}: {text}", self.graded.name));
+/// Returns the cell for what the student has submitted so far.
+fn cell(case: &Case<'_>) -> Cell {
+    let counted = case.counted;
+    match (case.work.correction, &counted.standing) {
+        (Some(correction), _) if counted.points < correction.points => Cell::earned(counted.points)
+            .with_remark(&format!(
+                "corrected to {}, but its late days are worth more in later exercises",
+                correction.points
+            )),
+        (Some(correction), _) => Cell::earned(correction.points).with_remark("corrected"),
+        (None, Some(standing)) => {
+            let cell = submission_cell(standing, case);
+            match counted.choice {
+                Choice::Only(_) => cell.with_remark(&format!(
+                    "attempt {} counts, which saves late days for later exercises",
+                    standing.attempt.number
+                )),
+                Choice::WithoutLateDays => {
+                    cell.with_remark("the late days are saved for later exercises")
+                }
+                Choice::All | Choice::Nothing => cell,
+            }
+        }
+        _ if counted.choice == Choice::Nothing => Cell::earned(Points::ZERO)
+            .with_remark("left out, because its late days are worth more in later exercises"),
+        _ if case.graded.attempts.is_empty() => Score::Open.into(),
+        _ => match case.graded.ungraded.get(&case.student.key) {
+            Some((reason @ Ungraded::LeftAside, _)) => {
+                Cell::from(Score::Missing).with_remark(reason.outcome())
+            }
+            _ => Score::Missing.into(),
+        },
     }
+}
 
-    /// Adds the `doubt` to the notes, and keeps the `cell` open if the doubt calls for that.
-    fn report(&self, doubt: Doubt, cell: &mut Cell, notes: &mut Notes) {
-        let Some(remark) = doubt.remark else {
-            let line = format!("{}: {}", self.graded.name, doubt.text);
-            return notes.add_once(doubt.topic, line);
-        };
-        self.note(notes, doubt.topic, &doubt.text);
-        cell.score = match cell.score.clone() {
-            Score::Earned(percent) | Score::Provisional(percent) => Score::Provisional(percent),
-            _ => Score::Open,
-        };
-        cell.remarks.push(remark);
+fn submission_cell(standing: &Standing, case: &Case<'_>) -> Cell {
+    let verdict = &standing.attempt.verdict;
+    let cell = Cell::earned(case.points().unwrap_or_default());
+    // A penalty cannot take more points than the tests gave.
+    let earned = verdict.points.unwrap_or_default();
+    match (standing.lateness, case.canvas_penalty()) {
+        (Lateness::Late(..), _) if verdict.outcome != Outcome::Graded => {
+            cell.with_remark("the submission could not be tested")
+        }
+        (Lateness::Late(_, cost), _) if cost.min(earned) > Points::ZERO => {
+            cell.with_remark(&format!("after a late penalty of {}", cost.min(earned)))
+        }
+        (Lateness::Closed(_), _) => cell.with_remark("handed in after closing"),
+        (_, Some(Penalty::Leaves(left))) if case.on_time_points() >= Some(left) => {
+            cell.with_remark("the attempt that was on time counts")
+        }
+        (_, Some(Penalty::Leaves(left))) => {
+            let cost = Points::from(f64::from(standing.points) - f64::from(left));
+            cell.with_remark(&format!("after a late penalty of {cost} in Canvas"))
+        }
+        _ => cell,
     }
 }
 
@@ -367,5 +236,17 @@ impl Cell {
     fn with_remark(mut self, remark: &str) -> Self {
         self.remarks.push(remark.to_owned());
         self
+    }
+
+    /// Keeps the cell open because of a doubt. Any points still count towards the mark so far.
+    fn open(&mut self, doubt: Kind) {
+        self.score = match self.score.clone() {
+            Score::Earned(percent) | Score::Provisional(percent) => Score::Provisional(percent),
+            _ => Score::Open,
+        };
+        if doubt != Kind::NotGraded {
+            self.remarks
+                .push(format!("open, because {}", doubt.reason()));
+        }
     }
 }

@@ -1,24 +1,15 @@
-//! Decides whether a student's points for an exercise can still change.
+//! Decides whether a new submission can still change a student's points for an exercise.
 
-use gradebook::rules::{COURSE_MAXIMUM, Conditions, Counting};
+use gradebook::rules::Conditions;
 use gradebook::standing::{Lateness, open_until};
-use gradebook::{Directory, Rules, Student, StudentKey};
-use grader::score::Points;
+use gradebook::{Directory, Rules, Student};
 use jiff::Timestamp;
 use platforms::person::IdKind;
 
-use super::Topic;
-use super::graded::{Download, Graded};
-use super::late_days::{Counted, Work};
-
-/// A reason why a student's points may still change.
-pub(super) struct Doubt {
-    pub(super) topic: Topic,
-    /// The line for the instructor.
-    pub(super) text: String,
-    /// The remark in the student's explanation, if the doubt keeps the mark open.
-    pub(super) remark: Option<String>,
-}
+use super::{Notes, Topic};
+use crate::doubt::Kind;
+use crate::graded::Download;
+use crate::review::{Case, Records};
 
 /// The facts that apply to all students and exercises.
 pub(super) struct Finality<'a> {
@@ -31,35 +22,34 @@ pub(super) struct Finality<'a> {
 }
 
 impl<'a> Finality<'a> {
-    pub(super) fn new(rules: &'a Rules, students: &[Student], directory: &Directory<'_>) -> Self {
-        let mut ids = students.iter().flat_map(Student::ids);
-        let names = rules.students_with_extensions();
+    pub(super) fn new(records: &Records<'a>) -> Self {
+        let directory = Directory::with_groups(&records.students, &records.groups);
+        let mut ids = records.students.iter().flat_map(Student::ids);
+        let names = records.rules.students_with_extensions();
         Self {
-            rules,
+            rules: records.rules,
             now: Timestamp::now(),
             is_on_moodle: ids.any(|id| id.kind == IdKind::MoodleParticipant),
             extended_groups: names.filter(|name| directory.find(name).is_err()).collect(),
         }
     }
 
-    /// Returns why the points that are `counted` for a student may not be final.
-    pub(super) fn doubt(
-        &self,
-        graded: &Graded<'_>,
-        student: StudentKey,
-        counted: &Counted,
-    ) -> Option<Doubt> {
-        let conditions = &counted.conditions;
-        let standing = counted.standing.as_ref();
+    /// Returns why the gradebook may lack a submission that changes the student's points.
+    pub(super) fn doubt(&self, case: &Case<'_>, notes: &mut Notes) -> Option<(Kind, String)> {
+        if case.work.correction.is_some() {
+            return None;
+        }
+        let graded = case.graded;
+        let student = case.student.key;
+        let conditions = &case.counted.conditions;
+        let standing = case.counted.standing.as_ref();
         let points = standing.map(|standing| standing.points);
         let extension = graded.extended_until(student);
         let end = open_until(conditions, extension, points);
         if let Some(end) = end.filter(|end| *end > self.now) {
-            return Some(self.still_open(graded, end));
+            return Some(self.still_open(case, end));
         }
 
-        let can_change =
-            conditions.attempt == Counting::Last || counted.points < Points::from(COURSE_MAXIMUM);
         let is_late = standing.is_some_and(|standing| {
             let both = [standing.lateness, standing.latest_lateness];
             both.iter()
@@ -72,25 +62,25 @@ impl<'a> Finality<'a> {
         let new_extension = graded.shown.new_extensions.get(&student).copied();
         if let Some(time) = new_extension.filter(|time| Some(*time) > deadline) {
             let end = open_until(conditions, new_extension, points);
-            if is_late || end > Some(self.complete_until(graded)) {
-                let text = format!("extension until {}", self.format_time(time));
-                return Some(Doubt::regrade(Topic::NewExtension, text));
+            if is_late || end > Some(self.complete_until(case)) {
+                let detail = format!("extension until {}", self.format_time(time));
+                return Some((Kind::NewExtension, detail));
             }
         }
 
         // Check that the last download is recent enough.
-        let unrecorded = |text: &str| Some(Doubt::regrade(Topic::OldGradebook, text.to_owned()));
-        let (last_submission, graded_at) = match graded.download {
-            Download::SavedAt(time) => {
-                let end = end.filter(|end| *end > time);
-                return end.map(|end| self.still_open(graded, end));
+        let unrecorded = |detail: &str| Some((Kind::OldGradebook, detail.to_owned()));
+        let (last_submission, graded_at) = match graded.download(case.student) {
+            Download::SavedAt(_) | Download::Never => {
+                let end = end.filter(|end| *end > self.complete_until(case));
+                return end.map(|end| self.still_open(case, end));
             }
             Download::Incomplete
                 if standing.is_some_and(|standing| standing.latest.late == Some(true)) =>
             {
                 return unrecorded("the platform may have deducted a late penalty");
             }
-            _ if !can_change => return None,
+            _ if !case.can_change() => return None,
             Download::Incomplete => return unrecorded("a submission may have had no verdict"),
             Download::Undated {
                 last_submission,
@@ -122,11 +112,9 @@ impl<'a> Finality<'a> {
             let end = self.format_time(end);
             return unrecorded(&format!("open until {end}, and the download may be older"));
         }
-        Some(Doubt {
-            topic: Topic::UndatedDownload,
-            text: format!("graded {}", self.format_time(graded_at)),
-            remark: None,
-        })
+        let line = format!("{}: graded {}", graded.name, self.format_time(graded_at));
+        notes.add_once(Topic::UndatedDownload, line);
+        None
     }
 
     /// Returns the earliest time at which a submission could be absent from the gradebook, and the
@@ -134,59 +122,47 @@ impl<'a> Finality<'a> {
     /// Returns `None` if that period is over by then.
     pub(super) fn period_with_all_late_days(
         &self,
-        graded: &Graded<'_>,
-        student: StudentKey,
-        work: &Work<'_>,
+        case: &Case<'_>,
     ) -> Option<(Timestamp, Timestamp)> {
-        let start = match graded.download {
+        let start = match case.graded.download(case.student) {
             Download::Undated { graded_at, .. } => graded_at,
-            _ => self.complete_until(graded),
+            _ => self.complete_until(case),
         };
-        let end = open_until(&work.conditions, graded.extended_until(student), None)?;
+        let extension = case.graded.extended_until(case.student.key);
+        let end = open_until(&case.work.conditions, extension, None)?;
         (end > start).then_some((start, end))
     }
 
     /// Describes points that a submission can change until `end`, which is after the last download.
-    pub(super) fn still_open(&self, graded: &Graded<'_>, end: Timestamp) -> Doubt {
+    pub(super) fn still_open(&self, case: &Case<'_>, end: Timestamp) -> (Kind, String) {
         let until = format!("until {}", self.format_time(end));
-        match graded.download {
-            _ if end > self.now => Doubt {
-                topic: Topic::NotDue,
-                remark: Some(format!("open {until}")),
-                text: until,
-            },
-            Download::SavedAt(time) => Doubt {
-                topic: Topic::OldDownload,
-                text: format!("open {until}, downloaded {}", self.format_time(time)),
-                remark: Some(format!("as of {}", self.format_time(time))),
-            },
-            _ => Doubt::regrade(Topic::OldGradebook, format!("open {until}")),
+        match case.graded.download(case.student) {
+            _ if end > self.now => (Kind::NotDue, until),
+            Download::SavedAt(time) => {
+                let time = self.format_time(time);
+                (
+                    Kind::OldDownload,
+                    format!("open {until}, downloaded {time}"),
+                )
+            }
+            Download::Never => (Kind::OldDownload, format!("open {until}")),
+            _ => (Kind::OldGradebook, format!("open {until}")),
         }
     }
 
-    /// Returns the time up to which the gradebook certainly has all submissions for an exercise.
-    fn complete_until(&self, graded: &Graded<'_>) -> Timestamp {
-        match graded.download {
+    /// Returns the time up to which the gradebook certainly has all of the student's submissions.
+    fn complete_until(&self, case: &Case<'_>) -> Timestamp {
+        match case.graded.download(case.student) {
             Download::SavedAt(time) => time.min(self.now),
             Download::Undated {
                 last_submission, ..
             } => last_submission,
-            Download::Incomplete => Timestamp::MIN,
+            Download::Never | Download::Incomplete => Timestamp::MIN,
         }
     }
 
     fn format_time(&self, time: Timestamp) -> String {
         let time = time.to_zoned(self.rules.zone());
         time.strftime("%Y-%m-%d %H:%M").to_string()
-    }
-}
-
-impl Doubt {
-    fn regrade(topic: Topic, text: String) -> Self {
-        Self {
-            topic,
-            text,
-            remark: Some("to be graded again".to_owned()),
-        }
     }
 }

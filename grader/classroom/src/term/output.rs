@@ -9,12 +9,12 @@ use platforms::table::Table;
 
 use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
+use crate::message::{Group, information};
 use crate::page::stats::median;
-use crate::settings;
-use crate::summary::{Group, attention, display_name};
+use crate::people::display_name;
+use crate::summary::REDUNDANT;
 use crate::tables::IDS;
 use crate::upload::{Overwrite, saved_at};
-use crate::versions;
 
 const PLATFORM_MARK: &str = "platform mark";
 
@@ -182,8 +182,8 @@ impl Term<'_> {
         notes
     }
 
-    /// Fills the final marks into one assignment of a platform's file, as [`Upload`](crate::Upload)
-    /// does with grades.
+    /// Fills the final marks into one assignment of a platform's file, as
+    /// [`fill_grades`](crate::fill_grades) does with grades.
     ///
     /// # Errors
     ///
@@ -215,6 +215,7 @@ impl Term<'_> {
         let grades = self.rows.iter().map(|row| Grade {
             person: row.student.person.clone(),
             points: row.platform_mark(),
+            is_open: !row.mark.is_final,
             ..Grade::default()
         });
         let grades: Vec<Grade> = grades.collect();
@@ -228,10 +229,10 @@ impl Term<'_> {
             &is_overwritten,
             records,
         );
-        Ok(updated.map_err(in_file)?.filled)
+        updated.map_err(in_file)
     }
 
-    /// Returns the statistics of the class, followed by everything that needs attention.
+    /// Returns the statistics of the class, followed by the doubts and plain information.
     #[must_use]
     pub fn summary(&self) -> String {
         let scheme = self.weighting.scheme;
@@ -259,34 +260,19 @@ impl Term<'_> {
             text += &format!("\n\n{}", counts.collect::<String>());
         }
 
-        let groups = self.notes.0.iter().map(|(topic, lines)| Group {
+        let students: Vec<_> = self.rows.iter().map(|row| row.student.clone()).collect();
+        let doubts = self.notes.doubts.text(&students, false);
+        let groups = self.notes.information.iter().map(|(topic, lines)| Group {
             heading: topic.heading(),
             lines: lines.clone(),
         });
-        format!("{text}\n\n{}", attention(groups.collect()))
+        format!("{text}\n\n{doubts}{}", information(groups))
     }
 }
 
 impl Topic {
     fn heading(self) -> &'static str {
         match self {
-            Self::NotGraded => "no final marks: these items are not graded yet",
-            Self::Open => "no final mark: your decision is needed",
-            Self::NotDue => "no final mark: a submission can still change the points",
-            Self::OldDownload => {
-                "no final mark: a submission made after the last download may change the points; \
-                 download the exercise and grade it again"
-            }
-            Self::NewExtension => {
-                "no final mark: the roster shows an extension that the gradebook has not \
-                 recorded; download the exercise again, and grade it with this worksheet as \
-                 --roster"
-            }
-            Self::OldGradebook => {
-                "no final mark: an earlier version of Splitbrain graded the exercise, and did \
-                 not record all that a mark depends on; download the exercise and its roster, \
-                 and grade it again, or use `correct`"
-            }
             Self::UndatedDownload => {
                 "an earlier version of Splitbrain did not record when you downloaded these \
                  exercises, so the time of grading counts; if students could still submit after \
@@ -296,24 +282,10 @@ impl Topic {
                 "these exercises count with other points than their grades show, because the \
                  student's late days give a better mark that way"
             }
-            Self::AwaitsCanvas => {
-                "no final mark: Canvas's late policy may deduct points; upload the grades, \
-                 export Canvas's gradebook again, and pass it with --roster"
+            Self::Redundant => REDUNDANT,
+            Self::UnknownIds => {
+                "results whose id matches no student, although every student has one"
             }
-            Self::UnmatchedExtensions => {
-                "these extensions in the rules do not match exactly one student; check their ids"
-            }
-            Self::MixedVersions => versions::HEADING,
-            Self::IneffectiveSettings => settings::HEADING,
-            Self::LateWithoutPenalty => {
-                "these late submissions count in full; to deduct points, set [late] and `due` \
-                 and pass a roster with submission times, or use `correct`"
-            }
-            Self::OtherOnPlatform => {
-                "the platform shows a different grade, which the final mark ignores; to count \
-                 it, use `correct` or [[final.excused]]"
-            }
-            Self::UnknownIds => "these results do not count, because their id matches no student",
             Self::Missing => "missing work that counts as 0",
             Self::BelowMinimum => {
                 "these students are below a group's `at-least`, so they get the lowest letter"

@@ -11,12 +11,12 @@ use std::path::{Path, PathBuf};
 
 use gradebook::{Contradiction, Gradebook, Rules};
 use grader::course::Course;
-use platforms::grades::{Flavour, Records};
+use platforms::grades::Flavour;
 use platforms::table::Table;
 use tempfile::TempDir;
 
-use super::Term;
-use crate::{Overlays, Overwrite, Upload};
+use super::{Inputs, Term, TermError};
+use crate::{Overlays, Overwrite};
 
 const PACKAGE: &str = env!("CARGO_MANIFEST_DIR");
 
@@ -31,12 +31,29 @@ fn open(sql: &str) -> (Gradebook, Course, TempDir) {
     (Gradebook::open(&path).unwrap(), course, folder)
 }
 
+fn term<'a>(
+    gradebook: &mut Gradebook,
+    course: &'a Course,
+    rules: &'a Rules,
+    rules_path: &'a Path,
+    rosters: &'a [PathBuf],
+) -> Result<Term<'a>, TermError> {
+    let inputs = Inputs {
+        course,
+        rules,
+        rules_path,
+        rosters,
+        contradiction: Contradiction::Ask,
+        not_applied: &[],
+    };
+    Term::new(gradebook, inputs)
+}
+
 /// Returns the table of marks and the summary for the gradebook that `sql` creates.
 fn stored_term(sql: &str, rules_path: &Path, rosters: &[PathBuf]) -> (String, String) {
     let (mut gradebook, course, _folder) = open(sql);
     let rules = Rules::read(rules_path).unwrap();
-    let ask = Contradiction::Ask;
-    let term = Term::new(&mut gradebook, &course, &rules, rules_path, rosters, ask).unwrap();
+    let term = term(&mut gradebook, &course, &rules, rules_path, rosters).unwrap();
     let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
     (table, term.summary())
 }
@@ -69,8 +86,7 @@ fn a_term_of_format_5_with_a_short_spec_gives_the_same_table_as_in_its_release()
     let with_copy = overlays.course().unwrap();
     let with_file = course.with_spec(&files.join("quorum.json"), &[]).unwrap();
     for course in [with_copy, with_file] {
-        let ask = Contradiction::Ask;
-        let term = Term::new(&mut gradebook, &course, &rules, &rules_path, &[], ask).unwrap();
+        let term = term(&mut gradebook, &course, &rules, &rules_path, &[]).unwrap();
         let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
         assert_eq!(table, include_str!("tests/format-5/marks.csv"));
     }
@@ -105,8 +121,7 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     let (mut gradebook, course, folder) = open(include_str!("tests/gradebook.sql"));
     let rules_path = files.join("class.toml");
     let rules = Rules::read(&rules_path).unwrap();
-    let ask = Contradiction::Ask;
-    let term = Term::new(&mut gradebook, &course, &rules, &rules_path, &[], ask).unwrap();
+    let term = term(&mut gradebook, &course, &rules, &rules_path, &[]).unwrap();
     assert!(term.is_complete());
     let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
     let rows: Vec<&str> = table.lines().collect();
@@ -135,25 +150,4 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
         .unwrap();
     let expected = export.replace(",91", ",87").replace(",55", ",49");
     assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
-}
-
-#[test]
-fn a_grade_that_stays_in_moodle_is_read_on_the_scale_of_the_worksheet() {
-    let (mut gradebook, course, folder) = open(include_str!("tests/format-4/gradebook.sql"));
-    let worksheet = include_str!("tests/format-4/worksheet.csv")
-        .replace("100.00", "20.00")
-        .replace("3 days late,,", "3 days late,17.00,");
-    let path = folder.path().join("worksheet.csv");
-    std::fs::write(&path, worksheet).unwrap();
-    let rules = Rules::default();
-    let exercises = [course.exercise("quorum").unwrap()];
-    let standings = crate::standings(&mut gradebook, &rules, &exercises).unwrap();
-
-    let overwrite = Overwrite::Students(BTreeSet::new());
-    let mut records = Records::default();
-    let upload = Upload::new(&path, None, &standings, &rules, &overwrite, &mut records).unwrap();
-    let shown = upload.shown(&standings);
-    let ada = &shown[0].entries[0];
-    assert_eq!((ada.grade, shown[0].scale.maximum), (85.0, 100.0));
-    assert!(ada.standing.passed);
 }

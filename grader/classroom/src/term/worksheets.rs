@@ -11,7 +11,7 @@ use jiff::Timestamp;
 use platforms::person::IdKind;
 use platforms::roster::{Enrolled, Roster};
 
-use super::graded::Graded;
+use crate::graded::Graded;
 use crate::intake::Keys;
 
 /// The rows of a worksheet, by student.

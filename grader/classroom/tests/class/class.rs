@@ -3,16 +3,18 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex};
+use std::time::Duration;
 
 use classroom::simulation::{self, Expectations, ExpectedHandIn, Plan, Platform};
-use classroom::{Order, Part, Run, Standings, summary, tables, write_feedback};
-use gradebook::{Correction, Gradebook, Rules};
+use classroom::{
+    ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings, summary, tables,
+};
+use gradebook::{Gradebook, Rules};
 use grader::compile::Recipe;
-use grader::course::Course;
+use grader::course::{Course, Exercise};
 use grader::grade::Options;
 use grader::sandbox::Profile;
 use grader::score::Verdict;
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use platforms::grades::Flavour;
 use platforms::table::Table;
@@ -141,12 +143,8 @@ impl Class {
     pub fn correct(&self, id: &str, points: f64, reason: &str) {
         let mut book = self.gradebook();
         let student = book.student(id).unwrap();
-        let correction = Correction {
-            points: points.into(),
-            reason: reason.to_owned(),
-            made_at: Timestamp::UNIX_EPOCH,
-        };
-        book.correct(student.key, EXERCISE, &correction).unwrap();
+        book.correct(student.key, EXERCISE, points.into(), reason)
+            .unwrap();
     }
 
     /// Grades the class with rosters that have these contents.
@@ -157,12 +155,30 @@ impl Class {
             self.write(&name, text);
             files.push(self.path(&name));
         }
-        let (run, standings) = grade(self.folder.path(), &files, GRADEBOOK, &self.rules);
+        let (run, mut standings) = grade(self.folder.path(), &files, GRADEBOOK, &self.rules);
+        let gradebook = &self.gradebook();
+        let review = Review::after(&run, gradebook, &self.course(), &self.rules, &[]).unwrap();
+        for results in &mut standings {
+            results.mark_open(&review.doubts);
+        }
+
         let feedback = tempfile::tempdir().unwrap();
-        write_feedback(&run, &standings, &files, feedback.path()).unwrap();
-        let table = tables::csv(&standings, Flavour::Plain, &TimeZone::UTC);
+        let reports = Reports {
+            gradebook,
+            standings: &standings,
+        };
+        reports
+            .write_feedback(&run, &files, feedback.path())
+            .unwrap();
+        let table = tables::csv(gradebook, &standings, Flavour::Plain, &TimeZone::UTC).unwrap();
+        let summary = summary(&run, gradebook, &standings, &review, Duration::ZERO).unwrap();
+        for results in &mut standings {
+            for entry in &mut results.entries {
+                *entry = entry.with_details(gradebook, &results.exercise).unwrap();
+            }
+        }
         Graded {
-            summary: summary(&run, &standings, &standings, std::time::Duration::ZERO),
+            summary,
             table: Table::from_bytes(&table).unwrap(),
             feedback: read_feedback(feedback.path()),
             run,
@@ -206,6 +222,15 @@ fn read_feedback(folder: &Path) -> BTreeMap<String, String> {
     files.collect()
 }
 
+/// Permits every exercise, because the submissions are our own code.
+struct Trusting;
+
+impl Sandbox for Trusting {
+    fn permits(&self, _: &Exercise) -> bool {
+        true
+    }
+}
+
 /// Grades the class in `folder`. It needs no [`Class`], so that a child process can call it.
 pub fn grade(
     folder: &Path,
@@ -225,7 +250,6 @@ pub fn grade(
         part: Part::ALL,
         limit: None,
         options: Options {
-            // The submissions are our own code, so they need no sandbox.
             profile: Profile::Off,
             jobs: 2,
             seed: course.seed().to_owned(),
@@ -234,9 +258,14 @@ pub fn grade(
         },
     };
     let gradebook = Mutex::new(Gradebook::open(&folder.join(book)).expect("it can be opened"));
-    let run = classroom::run(&order, &gradebook, &|_| ()).expect("the class can be graded");
-    let mut gradebook = gradebook.into_inner().expect("nobody panicked");
-    let standings = classroom::standings(&mut gradebook, rules, &run.exercises);
+    let intake = Intake::read(&order.as_class()).expect("the class can be read");
+    let accept = |_: &Run, _: &Gradebook| Ok::<_, ClassError>(());
+    let run = classroom::run(&Trusting, &order, intake, &gradebook, &|_| (), accept);
+    let run = run
+        .expect("the class can be graded")
+        .expect("nothing is refused");
+    let mut gradebook = gradebook.into_inner().expect("no worker panicked");
+    let standings = classroom::all_standings(&mut gradebook, rules, &course);
     (run, standings.expect("the gradebook can be read"))
 }
 

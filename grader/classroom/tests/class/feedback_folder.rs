@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::Path;
 
-use classroom::write_feedback;
+use classroom::Reports;
 use libtest_mimic::Trial;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
@@ -30,7 +30,13 @@ fn write(class: &Class, lists: &[&str]) -> (Vec<String>, String) {
     let graded = class.grade(lists);
     let no_lists: [&Path; 0] = [];
     let folder = class.path(FOLDER);
-    let notes = write_feedback(&graded.run, &graded.standings, &no_lists, &folder).unwrap();
+    let reports = Reports {
+        gradebook: &class.gradebook(),
+        standings: &graded.standings,
+    };
+    let notes = reports
+        .write_feedback(&graded.run, &no_lists, &folder)
+        .unwrap();
     let entries = fs::read_dir(folder).unwrap();
     let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let mut names: Vec<String> = names.collect();
@@ -73,7 +79,13 @@ fn an_edited_zip_is_saved_before_it_loses_anything() {
     let path = class.path("feedback.zip");
     let write = || {
         let graded = class.grade(&["username\nada\n"]);
-        write_feedback(&graded.run, &graded.standings, &[] as &[&Path], &path).unwrap();
+        let reports = Reports {
+            gradebook: &class.gradebook(),
+            standings: &graded.standings,
+        };
+        reports
+            .write_feedback(&graded.run, &[] as &[&Path], &path)
+            .unwrap();
     };
     let markdown = "ada/feedback.md";
     let edit = |name: &str| {

@@ -1,6 +1,6 @@
 //! A class whose mistakes the mutants explain, or only resemble.
 
-use classroom::{Detail, Reports};
+use classroom::Reports;
 use gradebook::Rules;
 use grader::course::Course;
 use grader::report::{Format, Style, render};
@@ -102,13 +102,12 @@ fn in_every_format(verdict: &Verdict) {
 
 fn page(class: &Class, course: &Course) -> String {
     let mut book = class.gradebook();
-    let standings =
-        classroom::all_standings_with(&mut book, &Rules::default(), course, Detail::Points);
+    let standings = classroom::all_standings(&mut book, &Rules::default(), course);
     let reports = Reports {
         gradebook: &book,
         standings: &standings.expect("it can be read"),
     };
-    let overview = reports.overview("", "", &[]).expect("it can be read");
+    let overview = reports.overview("").expect("it can be read");
     let mut page = Vec::new();
     reports.write_page(&overview, &mut page).expect("it fits");
     String::from_utf8(page).expect("it is text")

@@ -158,7 +158,7 @@ fn points_from_earlier_tests_are_named() {
     class.remove("ada");
     class.hand_in("ada", Version::Worse);
     let graded = class.grade(&[LIST]);
-    let told = "Ada Example (ada@example.org), quorum: grade `ada` again with";
+    let told = "Ada Example (ada@example.org), quorum: attempt 1, `ada`";
     assert!(graded.summary.contains(told), "{}", graded.summary);
     assert!(!graded.summary.contains("Bob Sample"), "{}", graded.summary);
 }

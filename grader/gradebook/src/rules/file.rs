@@ -22,6 +22,7 @@ pub(super) struct File {
     pub(super) maximum: Option<f64>,
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
+    pub(super) assume_on_time: Option<bool>,
     pub(super) syllabus: Option<bool>,
     #[serde(default, deserialize_with = "whole_number::deserialize")]
     pub(super) late_days: Option<u32>,
@@ -44,6 +45,8 @@ pub(super) struct Terms {
     pub(super) maximum: Option<f64>,
     pub(super) step: Option<f64>,
     pub(super) late: Option<Late>,
+    /// Whether a submission counts as it is when its time is unknown or in doubt.
+    pub(super) assume_on_time: Option<bool>,
     /// The instructor's spec, relative to the file's folder. It has no default.
     pub(super) spec: Option<PathBuf>,
     /// Whether the class takes the exercise's syllabus version.
@@ -77,6 +80,14 @@ pub struct Late {
     /// How long after the deadline submissions are still accepted.
     #[serde(deserialize_with = "closing_time")]
     pub closes_after: Option<SignedDuration>,
+}
+
+impl Late {
+    /// Returns whether being late can cost points.
+    #[must_use]
+    pub fn has_penalty(&self) -> bool {
+        self.per_day > 0.0 || self.closes_after.is_some()
+    }
 }
 
 /// A later deadline for one student.

@@ -22,7 +22,6 @@ impl Rules {
     /// # Errors
     ///
     /// The gradebook cannot be read.
-    #[doc(hidden)]
     pub fn ineffective_settings(
         &self,
         planned: &[&str],

@@ -6,7 +6,6 @@ use super::{Exact, Group, Rounding, Scheme, Weighting};
 
 /// A student's result in one exercise or column.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Score {
     /// A result, in per cent; it may be 0.
     Earned(Exact),
@@ -30,7 +29,6 @@ impl Score {
 
 /// A student's mark, with the intermediate results.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Mark {
     /// The result of each group, in the order of [`Weighting::groups`].
     pub groups: Vec<GroupResult>,
@@ -51,7 +49,6 @@ pub struct Mark {
 
 /// A student's result in one group.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct GroupResult {
     /// The weighted average of the items that count; none if all are excused or open.
     pub percent: Option<Exact>,

@@ -309,6 +309,12 @@ impl Weighting<'_> {
         self.groups.iter().flat_map(|group| &group.items)
     }
 
+    /// Returns whether any group has the exercise or column `name`.
+    #[must_use]
+    pub fn has_item(&self, name: &str) -> bool {
+        self.items().any(|item| item.name == name)
+    }
+
     /// The names of the items that `excuse` covers.
     pub fn excused_by<'a>(&'a self, excuse: &'a Excuse) -> impl Iterator<Item = &'a str> {
         self.groups.iter().flat_map(|group| {

@@ -30,12 +30,6 @@ pub(super) fn is_header(headers: &[String]) -> bool {
     section(headers).is_some()
 }
 
-/// Selects the gradebook's header row. Returns `None` if the table is not a Canvas gradebook.
-pub(super) fn select_header(table: Table) -> Option<Table> {
-    let table = table.header_where(is_header);
-    is_header(table.headers()).then_some(table)
-}
-
 /// Returns the index of the column "Section", if these are the headers of a Canvas gradebook.
 fn section(headers: &[String]) -> Option<usize> {
     let begins = |names: &[&str]| {

@@ -42,7 +42,8 @@ struct RowOutcome {
 }
 
 /// Checks whether the table is an intact worksheet, even one for an assignment without points.
-pub(super) fn is_worksheet(table: &Table) -> bool {
+#[must_use]
+pub fn is_worksheet(table: &Table) -> bool {
     matches!(
         Columns::find(&select_header(table.clone())),
         Ok(_) | Err(FillError::Words { .. } | FillError::NoGrades)

@@ -25,27 +25,11 @@ pub use self::sent::note_scores;
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
 use super::{Assignment, FillError, Filled, Grade, number};
-use crate::download::Platform;
 use crate::note::{Namesakes, Note};
 use crate::table::Table;
 
 /// The upload records of one exercise. Each key identifies a platform, an assignment and a student.
 pub type Records = BTreeMap<String, Record>;
-
-/// The result of [`update()`].
-#[derive(Debug, Clone)]
-#[non_exhaustive]
-pub struct Updated {
-    /// The file to upload, with notes for the instructor.
-    pub filled: Filled,
-    /// The platform's name.
-    pub platform: &'static str,
-    /// The platform that the file is for.
-    #[doc(hidden)]
-    pub destination: Platform,
-    /// The points that stay on the platform instead of ours, keyed by the index of our grade.
-    pub kept: BTreeMap<usize, f64>,
-}
 
 /// Works like [`fill`](super::fill), but preserves and reports any grade or comment that `records`
 /// does not show to be ours. Everything written is added to `records`, which the caller must store
@@ -66,7 +50,7 @@ pub fn update(
     maximum: f64,
     overwrite: &dyn Fn(usize) -> bool,
     records: &mut Records,
-) -> Result<Updated, FillError> {
+) -> Result<Filled, FillError> {
     let mut form = Form::read(table, column)?;
     let students = 0..form.people.len();
     let shown: Vec<Shown> = students
@@ -74,7 +58,6 @@ pub fn update(
         .collect();
     let (grade_of_student, mut to_fill) = match_rows(&form, grades);
 
-    let mut kept = BTreeMap::new();
     let mut is_repeated = false;
     let mut remarks: BTreeMap<Remark, Vec<String>> = BTreeMap::new();
     let namesakes = Namesakes::among(grades.iter().map(|grade| &grade.person));
@@ -83,6 +66,11 @@ pub fn update(
             skip_row(&mut form, student, records);
             continue;
         };
+
+        if grades[index].is_open {
+            form.leave_out(student);
+            continue;
+        }
 
         // Decide what to do with the row, and record the decision for the next run.
         let grade = Grade {
@@ -123,17 +111,13 @@ pub fn update(
             let line = describe(remark, &name, shown, grade.points);
             remarks.entry(remark).or_default().push(line);
         }
-        if let Some(points) = plan.kept {
-            kept.insert(index, points);
-        }
         is_repeated |= plan.is_repeated;
 
         to_fill.extend(apply_plan(&mut form, student, shown, &plan, grade));
     }
 
     // Write the file, and turn the remarks into notes.
-    let destination = form.platform();
-    let platform = destination.name();
+    let platform = form.platform().name();
     let is_worksheet = form.conventions.is_worksheet;
     let mut filled = form.fill(&to_fill)?;
     if is_repeated {
@@ -143,12 +127,7 @@ pub fn update(
     for (remark, people) in remarks {
         Note::add(&mut filled.notes, explain(remark, platform), people);
     }
-    Ok(Updated {
-        filled,
-        platform,
-        destination,
-        kept,
-    })
+    Ok(filled)
 }
 
 /// Handles a row that gets no grade from us, and records whether its student is excused.

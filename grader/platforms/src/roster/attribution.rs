@@ -35,6 +35,8 @@ pub struct Unclear {
     pub hand_in: HandIn,
     /// The reason, in one line.
     pub why: String,
+    /// Whether its authors are known, although it cannot be graded for them.
+    pub has_known_authors: bool,
 }
 
 /// Determines the students of each submission. They are matched by id, and never by name.
@@ -45,7 +47,11 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
         for hand_in in download.hand_ins {
             match check_has_members(&hand_in) {
                 Ok(()) => attribution.hand_ins.push(hand_in),
-                Err(why) => attribution.unclear.push(Unclear { hand_in, why }),
+                Err(why) => attribution.unclear.push(Unclear {
+                    hand_in,
+                    why,
+                    has_known_authors: false,
+                }),
             }
         }
         settle_repeated(&mut attribution);
@@ -65,7 +71,11 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
             Some(Doubtful::Undecided { owners, why }) => {
                 present.extend(&owners);
                 let hand_in = with_members(hand_in, roster, &owners, Vec::new());
-                attribution.unclear.push(Unclear { hand_in, why });
+                attribution.unclear.push(Unclear {
+                    hand_in,
+                    why,
+                    has_known_authors: true,
+                });
                 continue;
             }
             None => {}
@@ -74,7 +84,11 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
         let (members, unknown) = match lookup.members(&hand_in) {
             Ok(found) => found,
             Err(why) => {
-                attribution.unclear.push(Unclear { hand_in, why });
+                attribution.unclear.push(Unclear {
+                    hand_in,
+                    why,
+                    has_known_authors: false,
+                });
                 continue;
             }
         };
@@ -192,7 +206,11 @@ fn settle_repeated(attribution: &mut Attribution) {
     let hand_ins = std::mem::take(&mut attribution.hand_ins);
     for (at, hand_in) in hand_ins.into_iter().enumerate() {
         match unclear.remove(&at) {
-            Some(why) => attribution.unclear.push(Unclear { hand_in, why }),
+            Some(why) => attribution.unclear.push(Unclear {
+                hand_in,
+                why,
+                has_known_authors: true,
+            }),
             None => attribution.hand_ins.push(hand_in),
         }
     }

@@ -138,6 +138,15 @@ pub(super) fn says_reopened(text: &str) -> bool {
     begins_with_any(text, &WORDS)
 }
 
+/// Whether a row of Moodle's worksheet shows a submission. In any language, its `time` does, unless
+/// the `status` calls it a draft or a reopened attempt.
+pub(super) fn says_submitted(status: &str, time: Option<&str>) -> bool {
+    let has_time = time.is_some_and(|time| !is_placeholder(time));
+    let is_unsubmitted =
+        says_draft(status) || says_reopened(status) || begins_with_any(status, &["no submission"]);
+    begins_with_any(status, &["submitted"]) || has_time && !is_unsubmitted
+}
+
 fn begins_with_any(text: &str, words: &[&str]) -> bool {
     let text = text.trim().to_lowercase();
     words.iter().any(|word| text.starts_with(word))

@@ -2,10 +2,10 @@
 
 use std::collections::HashMap;
 
-use jiff::tz::TimeZone;
+use jiff::tz::{TimeZone, offset};
 
 use super::cells::{
-    clean, extended_until, is_placeholder, says_draft, says_late, status_says_late,
+    clean, extended_until, is_placeholder, says_draft, says_late, says_submitted, status_says_late,
     strip_zero_fraction,
 };
 use super::columns::{Column, find, kind_name};
@@ -27,7 +27,11 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
 
     // A column called "Submitted" may contain just yes or no.
     let has_digits = |at: &usize| table.cells(*at).any(|cell| cell.contains(char::is_numeric));
-    let times = worksheet::read_times(table, submitted.filter(has_digits), zone)?;
+    let read_times = |zone| worksheet::read_times(table, submitted.filter(has_digits), zone);
+    let times = read_times(zone)?;
+    // No class has this zone, so reading in it moves exactly those times that name none.
+    let elsewhere = TimeZone::fixed(offset(-23));
+    let are_local = read_times(&elsewhere).is_ok_and(|moved| moved != times);
 
     // Only Moodle's worksheet has a status and due dates that we understand.
     let mut status = None;
@@ -39,6 +43,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
 
     let mut roster = Roster {
         participant: layout.participant.clone(),
+        times_have_zone: times.iter().any(Option::is_some) && !are_local,
         ..Roster::default()
     };
     let mut seen: HashMap<Id, usize> = HashMap::new();
@@ -103,6 +108,15 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
             handed_in_at,
             extended_until: extension.max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
+            has_submitted: match status {
+                Some(_) => says_submitted(text(status), submitted.map(|at| &row[at])),
+                // Both columns spell "yes" in the same ways.
+                None => {
+                    handed_in_at.is_some()
+                        || is_late == Some(true)
+                        || says_late(text(submitted)) == Some(true)
+                }
+            },
         };
 
         if let Some(first) = register_ids(&enrolled, &mut seen, &roster, &lines, row.line())? {
@@ -133,6 +147,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
 fn merge_rows(known: &mut Enrolled, again: Enrolled) {
     known.repository = known.repository.take().or(again.repository);
     known.late = known.late.or(again.late);
+    known.has_submitted |= again.has_submitted;
     known.handed_in_at = known.handed_in_at.or(again.handed_in_at);
     known.extended_until = known.extended_until.max(again.extended_until);
 }

@@ -91,7 +91,7 @@ fn describe(name: &str, text: &mut String) {
         &|_| false,
         &mut records,
     );
-    match updated.map(|updated| updated.filled) {
+    match updated {
         Ok(filled) => {
             writeln!(text, "{} grades", filled.filled).unwrap();
             for note in filled.notes {

@@ -11,14 +11,15 @@ pub struct CorrectArgs {
     pub student: String,
     /// The exercise, by package name or number
     pub exercise: String,
-    /// The new points, from 0 to 100
+    /// The new points, from 0 to 100, or a change such as +2 or -5
     #[arg(
-        value_parser = points,
+        value_parser = new_points,
+        allow_negative_numbers = true,
         requires = "reason",
         required_unless_present = "withdraw",
         conflicts_with = "withdraw"
     )]
-    pub points: Option<f64>,
+    pub points: Option<NewPoints>,
     /// The reason, which the student can read
     #[arg(long, value_name = "TEXT", conflicts_with = "withdraw")]
     pub reason: Option<String>,
@@ -30,7 +31,27 @@ pub struct CorrectArgs {
     pub gradebook: PathBuf,
 }
 
-pub(crate) fn points(text: &str) -> Result<f64, String> {
+/// The points that `correct` gives.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum NewPoints {
+    /// These points replace the student's.
+    Exactly(f64),
+    /// These points are added to the student's. They may be negative.
+    ChangedBy(f64),
+}
+
+fn new_points(text: &str) -> Result<NewPoints, String> {
+    let text = text.trim();
+    if let Some(more) = text.strip_prefix('+') {
+        points(more).map(NewPoints::ChangedBy)
+    } else if let Some(fewer) = text.strip_prefix('-') {
+        points(fewer).map(|fewer| NewPoints::ChangedBy(-fewer))
+    } else {
+        points(text).map(NewPoints::Exactly)
+    }
+}
+
+fn points(text: &str) -> Result<f64, String> {
     // Half of the world writes 87,5.
     let points = text.replace(',', ".").parse::<f64>();
     points

@@ -100,7 +100,8 @@ pub struct ClassArgs {
     /// The list of participants, as the platform exports it; may be given more than once
     #[arg(long, value_name = "FILE", requires = "class_or_final")]
     pub roster: Vec<PathBuf>,
-    /// Trust the list of participants where its ids contradict the gradebook
+    /// Trust the list of participants where it contradicts the gradebook, and take it for the whole
+    /// class instead of one section
     #[arg(long, requires = "roster")]
     pub trust_roster: bool,
     /// The file that stores all attempts and grades [default: gradebook.db beside the class]

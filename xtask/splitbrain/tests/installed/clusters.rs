@@ -70,7 +70,7 @@ fn slurm_grades_and_merges_whatever_the_paths_and_the_cluster_are_called() {
         check(&command.output().unwrap(), 0, "123");
         assert_eq!(school.points(&format!("{results}/grades.csv")), POINTS);
         let merged = school.read(&format!("{results}/merged.txt"));
-        assert!(merged.contains("your decision is needed"), "{merged}");
+        assert!(merged.contains("a submission has no verdict"), "{merged}");
     }
 }
 

@@ -5,6 +5,8 @@ mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;
 #[cfg(target_os = "linux")]
+mod doubts;
+#[cfg(target_os = "linux")]
 mod guesses;
 #[cfg(target_os = "linux")]
 mod input;
@@ -23,6 +25,8 @@ mod round_trip;
 mod rubrics;
 #[cfg(target_os = "linux")]
 mod school;
+#[cfg(target_os = "linux")]
+mod settings;
 #[cfg(target_os = "linux")]
 mod syllabus;
 #[cfg(target_os = "linux")]

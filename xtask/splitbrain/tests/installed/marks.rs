@@ -44,18 +44,22 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
         (
             "due = 2099-01-10".to_owned(),
             ["", "", ""],
-            "Ada (ada), quorum: until 2099-01-10 23:59",
+            "Ada (ada), Bob (bob), quorum: until 2099-01-10 23:59",
         ),
         (
             format!("{due}\nlate.closes-after = '7d'"),
             ["", "", ""],
-            "can still change the points (3)",
+            "can still change the points",
         ),
-        (format!("{due}\nlate.per-day = 100"), ["0", "0", ""], "(1)"),
+        (
+            format!("{due}\nlate.per-day = 100"),
+            ["0", "0", ""],
+            "2 of 3",
+        ),
         (
             format!("{due}\nlate.per-day = 100\nlate-days = 5"),
             ["", "", ""],
-            "(3)",
+            "0 of 3",
         ),
         (
             extension("bob"),
@@ -67,11 +71,6 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
             ["0", "", ""],
             "Bob (bob), quorum: until 2099-01-10",
         ),
-        (
-            extension("bbo"),
-            ["0", "0", ""],
-            "exactly one student; check their ids (1)\n    bbo",
-        ),
     ] {
         school.write("class.toml", &format!("{rules}\n{SCHEME}"));
         school.marks("", 1, says);
@@ -82,7 +81,12 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
     school.succeed("grade quorum --class hw --roster list.csv");
     school.marks("", 1, "(cy), quorum: until 2099-12-1");
     school.succeed("correct cy quorum 50 --reason oral");
-    school.marks("", 0, "3 of 3 students");
+    school.expect_marks("", "0 ? 50", "(bob), quorum: until 2099-01-10");
+
+    // Once the time has passed, a new download settles the rest.
+    school.write("class.toml", &format!("{due}\n{SCHEME}"));
+    school.succeed("grade quorum --class hw --roster list.csv");
+    school.expect_marks("", "0 0 50", "");
 }
 
 #[test]
@@ -96,7 +100,7 @@ fn a_download_from_before_the_deadline_makes_no_mark_final() {
     let pack = "grade quorum --class hw --feedback hw.zip --gradebook other.db";
     school.succeed(pack);
     for (age, code, says) in [
-        (6, 1, "download the exercise and grade it again (2)"),
+        (6, 1, "ada (ada), bob (bob), quorum: open until"),
         (1, 0, "2 of 2 students"),
         (6, 0, "2 of 2 students"),
     ] {
@@ -125,11 +129,7 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
     export("", "");
     let grade = "grade quorum --class hw --roster canvas.csv";
     school.succeed(grade);
-    school.marks(
-        "",
-        0,
-        "or use `correct` (1)\n    Ada (ada), quorum: 100 of 100",
-    );
+    school.marks("", 0, "Nothing needs your attention");
 
     school.succeed(&format!("{grade} --grades canvas.csv"));
     school.marks(
@@ -169,7 +169,7 @@ fn a_student_below_a_hurdle_does_not_pass_on_the_platform_and_a_bonus_comes_on_t
     let summary = school.marks(
         "--grades canvas.csv --column 56 --overwrite cy",
         0,
-        "attention\n  these students are below a group's `at-least`, so they get the lowest \
+        "information\n  these students are below a group's `at-least`, so they get the lowest \
          letter (1)\n    Ada (ada): exam; the platform gets 49\n",
     );
     assert!(

@@ -37,8 +37,17 @@ fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it(
     weigh(&school, "ours", "leases", 20);
     weigh(&school, "ours", "quorum", 35);
     let differs = "differs from what `quorum` was graded with";
-    school.grade("--class hw2", differs, &["ada 30", "ada 20"]);
-    school.grade("--class hw2 --overlay ours", differs, &["ada 30", "ada 20"]);
+    for overlay in ["", " --overlay ours"] {
+        school.check(
+            &format!("grade --class hw2 --csv all.csv{overlay}"),
+            1,
+            differs,
+        );
+        assert_eq!(
+            school.rows("all.csv", &["points of 100", "so far"]),
+            [",30", "20,"]
+        );
+    }
 
     std::fs::rename(school.path("ours"), school.path("moved")).unwrap();
     school.check("correct ada leases 90 --reason oral", 0, "90 of 100");
@@ -71,7 +80,7 @@ fn a_single_spec_does_not_replace_an_overlay_with_tests() {
 
     // The rules cannot drop the tests either, but they can name the overlay's own spec.
     school.write("class.toml", "exercises.quorum.spec = 'quorum.json'");
-    school.grade("--class hw", "beside your tests", &["ada 100"]);
+    school.check("grade --class hw", 1, "beside your tests");
     school.check(
         "grade --class hw --overlay ours",
         2,
@@ -90,10 +99,10 @@ fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() 
     school.write("hw2/ada/leases/notes.txt", "");
     weigh(&school, "ours", "quorum", 30);
     school.grade("--class hw1 --overlay ours", "", &["ada 30"]);
-    // Imitate a gradebook migrated from format 2, which has no copies of overlays.
-    let mut gradebook = gradebook::Gradebook::open(&school.path("gradebook.db")).unwrap();
-    let nothing = [("quorum".to_owned(), gradebook::Overlay::default())];
-    gradebook.keep_overlays(&nothing.into()).unwrap();
+    // Imitate a gradebook migrated from format 2, which names the overlay only in its results.
+    let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
+    let forget = "DELETE FROM overlay; UPDATE result SET course = 'a, the tests and specs in ours'";
+    gradebook.execute_batch(forget).unwrap();
 
     school.check(
         "grade leases --class hw2",

@@ -16,7 +16,7 @@ const WORKSHEET: &str = "Identifier,Full name,Email address,Status,Grade,Maximum
     Participant 5,Ed,ed@x.org,No submission,,20.00,Yes,-,-,\n";
 
 #[test]
-fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten() {
+fn a_grade_by_hand_stays_on_the_platform_until_it_is_overwritten() {
     let school = School::new();
     school.write("hw/Ada_1_assignsubmission_file/lib.rs", RIGHT);
     school.write("hw/Bob_2_assignsubmission_file/lib.rs", WRONG);
@@ -36,10 +36,10 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
     };
 
     let output = school.run(&format!("{class} --grades sheet.csv"));
-    check(&output, 0, "Ada (0 instead of 20)");
-    check(&output, 0, "median 16 of 20");
-    check(&output, 0, "submitted nothing (1)\n    Ed ");
-    check_feedback("Your grade: 0 of 20 points: not passed");
+    check(&output, 1, "Ada (0 instead of 20)");
+    check(&output, 1, "median 16 of 20");
+    check(&output, 1, "submitted nothing (1)\n    Ed ");
+    check_feedback("Your grade: not final yet, because the platform shows another grade");
 
     school.succeed("correct Ada quorum 90 --reason oral");
     school.succeed("correct Bob quorum 85 --reason oral");
@@ -50,8 +50,6 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
         sheet.contains("<p>85 of 100 points: passed") && !sheet.contains("not passed"),
         "{sheet}"
     );
-    school.succeed(class);
-    check_feedback("Your grade: 0 of ");
 
     grade(
         " --overwrite eve@x.org",
@@ -68,11 +66,11 @@ fn a_grade_by_hand_is_in_the_worksheet_and_the_feedback_until_it_is_overwritten(
 }
 
 #[test]
-fn every_file_has_the_permissions_that_the_umask_allows() {
+fn every_file_has_the_permissions_that_the_umask_allows_its_owner_and_group() {
     let school = School::new();
     // A submission without sources keeps the test fast.
     school.write("hw/ada/notes.txt", "");
-    for (umask, expected) in [("002", 0o664), ("077", 0o600)] {
+    for (umask, expected) in [("002", 0o660), ("077", 0o600)] {
         let script = format!(
             "umask {umask}; splitbrain grade quorum --class hw --gradebook {umask}.db --csv \
              {umask}.csv --feedback {umask}.zip"

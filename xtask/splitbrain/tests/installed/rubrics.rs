@@ -33,8 +33,7 @@ fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
     school.grade("--class hw2", "", &["ada 30", "ada 60"]);
 
     school.write("ours.json", "{}");
-    let output = school.check("grade --class hw1", 0, "has not been applied");
-    assert!(output.contains("Needs your attention"), "{output}");
+    school.check("grade --class hw1", 1, "has not been applied");
     std::fs::remove_file(school.path("ours.json")).unwrap();
     school.grade("--class hw1", "copy", &["ada 30", "ada 60"]);
 }
@@ -50,7 +49,7 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
     let grade = "grade quorum --class term/hw --roster term/list.csv --csv all.csv";
     let marks = "grade --final marks.csv --gradebook term/gradebook.db";
     for words in [grade, marks] {
-        school.check(words, 0, "add `spec = \"quorum.json\"` under");
+        school.check(words, 1, "add `spec = \"quorum.json\"` under");
     }
 
     let rules = format!("exercises.quorum.spec = 'quorum.json'\n{SCHEME}");
@@ -66,11 +65,7 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
 
     // An edit counts only once the exercise is graded again.
     school.write("term/quorum.json", &strict_spec(""));
-    assert!(
-        school
-            .check(marks, 0, "has not been applied")
-            .contains("median 30 of")
-    );
+    school.check(marks, 1, "has not been applied");
     school.check(grade, 0, "30 of 100 before, now 49");
     assert_eq!(school.points("all.csv"), ["Ada 49"]);
 

@@ -64,7 +64,11 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
     school.write("late/bob/src/lib.rs", ONLY_MAJORITY);
     school.succeed("grade quorum --class early");
     let switch = "grade quorum --class late --syllabus --csv all.csv";
-    school.check(switch, 0, "was used for 1 of its attempts");
+    school.check(
+        switch,
+        1,
+        "ada (ada), quorum: graded with the other version",
+    );
     let table = school.read("all.csv");
     assert!(table.contains("graded with the other version"), "{table}");
     school.write("class.toml", SCHEME);
@@ -74,6 +78,7 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
     let without_flag = "grade quorum --class early --spec ours.json --csv all.csv";
     school.check(without_flag, 0, "as the syllabus prints it");
     assert_eq!(school.points("all.csv"), ["ada 100", "bob 100"]);
+    school.expect_marks("", "100 100", "");
 
     school.write("class.toml", "exercises.quorum.syllabus = false\n");
     school.check(switch, 2, "has the full version of `quorum`");
@@ -95,14 +100,18 @@ fn a_submission_for_the_other_version_keeps_its_mark_open() {
         }
     }
     let grade = "grade quorum --class hw";
-    school.check(grade, 0, "use `correct` (3)\n    ada");
+    school.check(
+        grade,
+        1,
+        "ada (ada), cy (cy), quorum: written for the other",
+    );
     // Bob has the right version, and Di has lost no points.
     school.marks("", 1, "2 of 4 students");
 
     // The new line applies only to an exercise that is graded again.
     school.write("class.toml", &format!("syllabus = true\n{SCHEME}"));
     school.marks("", 1, "grade `quorum` again");
-    school.check(grade, 0, "use `correct` (1)\n    bob");
+    school.succeed(grade);
     school.marks("", 0, "4 of 4 students");
     school.check("grade leases --class hw", 0, "no syllabus version");
 }
@@ -116,7 +125,7 @@ fn neither_a_title_nor_a_remembered_spec_decides_the_version() {
     school.grade("quorum --class hw --spec ours.json", "", &["ada 60"]);
 
     school.write("class.toml", "syllabus = true\n");
-    school.grade("leases --class hw", "", &["ada 60", "ada 60"]);
+    school.check("grade leases --class hw", 1, "grade `quorum` again");
     let says = "made for its other version";
     school.grade("quorum --class hw", says, &["ada 100", "ada 60"]);
 }

@@ -51,9 +51,12 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
             _ => {}
         }
         let day = day + days_late.parse::<u32>().unwrap();
+        let time = match points {
+            "100" | "60" | "0" => format!("2020-{month}-{day:02} 12:00"),
+            _ => String::new(),
+        };
         roster += &format!(
-            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},\
-             2020-{month}-{day:02} 12:00\n"
+            "Student {student:02},s{student:02}@example.org,0047{student:02},{folder},{time}\n"
         );
     }
     school.write("roster.csv", &roster);
@@ -67,15 +70,18 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
 fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     let school = School::with_exercises(&EXERCISES.map(|(name, ..)| name)[1..]);
     school.write("spec/course.json", include_str!("term/course.json"));
-    school.write("class.toml", include_str!("term/class.toml"));
+    // Student 30 can be excused only once they have joined.
+    let rules = include_str!("term/class.toml");
+    school.write("class.toml", &rules.replace("s30@", "s13@"));
     school.write("exam.csv", include_str!("term/exam.csv"));
     let [quorum, leases, clocks, later @ ..] = EXERCISES;
     grade(&school, quorum, "");
     grade(&school, leases, "");
     let leavers = "their records are kept (2)\n    Student 13 (004713)\n    Student 15";
     grade(&school, clocks, leavers);
+    school.write("class.toml", rules);
     school.marks("", 1, "0 of 28 students have a final mark");
-    school.marks("", 1, "raft: grade it");
+    school.marks("", 1, "and 18 more, raft: grade it");
     let so_far = school.rows("marks.csv", &["mark", "letter", "so far", "raft (of 100)"]);
     // This is the weighted mean of 100 (weight 55) and 66.67 (weight 30).
     assert_eq!(so_far[0], ",,88.2,not graded yet");
@@ -137,7 +143,7 @@ pub fn small_class() -> School {
     school.write("hw/ada_1_901_notes.txt", "");
     school.write("canvas.csv", CANVAS);
     let command = "grade quorum --class hw --roster canvas.csv --grades canvas.csv --column 55";
-    school.succeed(command);
+    school.check(command, 1, "75 of 100 on the platform, 0 in the gradebook");
     school
 }
 
@@ -154,16 +160,20 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     let exam = "login,exam\nada,30\nADA,30.0\nbob,12\nbob,48\ncyy,60\nAverage,36\n";
     for says in [
         "Bob (bob), exam: lines 4 and 5 of exam.csv have different results",
-        "Cy (cy), exam: exam.csv has no result",
-        "do not count, because their id matches no student (1)\n    exam.csv, line 6: cyy",
+        "matches no student\n    Cy (cy), exam: exam.csv, line 6: cyy",
     ] {
         marks(exam, 1, says);
     }
     assert_eq!(table(), ["50,30", ",not graded yet", ",not graded yet"]);
     marks(
+        "login,exam\nada,0\nbob,1\n",
+        1,
+        "Cy (cy), exam: exam.csv has no result",
+    );
+    marks(
         "login,exam\nada,0\nbob,Absent\ncy,EX\n",
         1,
-        "Cy (cy) is excused from everything",
+        "excused from everything that counts\n    Cy (cy)",
     );
     assert_eq!(table(), ["0,0", "0,missing", ",excused"]);
 
@@ -212,7 +222,7 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
 }
 
 #[test]
-fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
+fn marks_go_into_canvas_and_what_was_entered_there_stays() {
     let school = small_class();
     school.marks("", 2, "there is no scheme for the final mark");
     let scheme = "[[final.groups]]\nitems = [\"quorum\"]\n";
@@ -222,14 +232,20 @@ fn marks_go_into_canvas_and_what_was_entered_there_is_named() {
     );
     school.marks("", 2, "no student in the gradebook has the id `eve`");
     school.write("class.toml", scheme);
-    school.marks(
-        "",
-        0,
-        "(2)\n    Ada (ada), quorum: 75 of 100 on the platform, 0 in the gradebook\n    Bob \
-         (bob), quorum: excused on the platform",
-    );
+    school.expect_marks("", "? ? 0", "Ada (ada), quorum: 75 of 100 on the platform");
     school.succeed("correct ada quorum 75 --reason Canvas");
-    school.marks("", 0, "(1)\n    Bob (bob), quorum: excused on the platform");
+    school.expect_marks(
+        "",
+        "75 ? 0",
+        "excused only on the platform\n    Bob (bob), quorum",
+    );
+    school.marks(
+        "--grades canvas.csv --column 56",
+        1,
+        "1 marks, ready to upload",
+    );
+    assert!(!school.read("canvas-graded.csv").contains("Bob"));
+    school.succeed("correct bob quorum 0 --reason Canvas");
 
     school.marks(
         "--grades canvas.csv --column 55",
@@ -260,5 +276,5 @@ fn an_anonymous_roster_does_not_unenrol_students() {
     assert!(school.read("class.html").contains("Ada"));
     school.write("class.toml", "[[final.groups]]\nitems = [\"quorum\"]\n");
     school.marks("", 2, "hides the students' names");
-    school.marks("--roster canvas.csv", 0, "3 of 3 students");
+    school.marks("--roster canvas.csv", 1, "1 of 3 students");
 }

@@ -60,7 +60,7 @@ fn with_extension(status: &str, until: &str) -> String {
 
 #[test]
 fn format_3_gives_no_final_zero_to_a_student_who_may_have_an_extension_in_moodle() {
-    let says = "(di@example.org), quorum: the student may have an extension in Moodle";
+    let says = "(ed@example.org), quorum: the student may have an extension in Moodle";
     check(&[FORMAT_3], "", None, "80 100 60 ? ?", says);
     let other_assignment = WORKSHEET.replace("Participant ", "Participant 1");
     for roster in [&*other_assignment, LIST] {
@@ -96,9 +96,16 @@ fn format_3_does_not_take_today_for_the_time_of_the_download() {
 #[test]
 fn format_3_does_not_know_who_is_in_a_group_with_an_extension() {
     let rules = "extensions = [{ student = 'Night Owls', due = 2020-10-20 }]";
-    let says = "Ada (ada@example.org), quorum: the student may be in a group that has an extension";
-    check(&[FORMAT_3], rules, None, "? 100 ? ? ?", says);
-    check(&[FORMAT_3], rules, Some(WORKSHEET), "80 100 60 ? 0", "");
+    let says = "Cy (cy@example.org), quorum: the student may be in a group that has an extension";
+    let bo_in_group = "UPDATE attempt SET handed_in_by = 'Night Owls' WHERE student = 2;";
+    check(&[FORMAT_3, bo_in_group], rules, None, "? 100 ? ? ?", says);
+    check(
+        &[FORMAT_3, bo_in_group],
+        rules,
+        Some(WORKSHEET),
+        "80 100 60 ? 0",
+        "",
+    );
 }
 
 #[test]
@@ -113,7 +120,8 @@ fn the_extension_of_group_1_does_not_reach_participant_1() {
 
 #[test]
 fn formats_1_and_2_settle_only_full_points() {
-    let says = "Cy (cy@example.org), quorum: a submission may have had no verdict";
+    let says =
+        "Cy (cy@example.org), Ed (ed@example.org), quorum: a submission may have had no verdict";
     let format_1 = "UPDATE attempt SET tests = NULL;";
     for edits in [[FORMAT_3, FORMAT_2], [FORMAT_3, format_1]] {
         check(&edits, "", Some(WORKSHEET), "? 100 ? ? ?", says);
@@ -123,7 +131,7 @@ fn formats_1_and_2_settle_only_full_points() {
 #[test]
 fn an_extension_that_only_the_roster_shows_keeps_the_mark_open() {
     check(&[], "", Some(WORKSHEET), "80 100 60 0 0", "5 of 5");
-    let says = "an extension that the gradebook has not recorded";
+    let says = "an extension that the gradebook lacks";
     for (status, until, expected) in [
         ("No submission", "2099-01-10 12:00", "80 100 60 0 ?"),
         ("No submission", "2020-12-10 12:00", "80 100 60 0 ?"),
@@ -222,8 +230,8 @@ fn only_a_worksheet_withdraws_an_extension_that_format_3_stored_with_an_attempt(
 }
 
 #[test]
-fn an_extension_with_last_years_date_is_reported_and_changes_no_mark() {
+fn an_extension_with_last_years_date_keeps_its_students_mark_open() {
     let rules = "extensions = [{ student = 'ada@example.org', due = 2019-10-09 }]";
-    let says = "no effect (1)\n    the extension for `ada@example.org` until 2019-10-09";
-    check(&[], rules, None, "80 100 60 0 0", says);
+    let says = "quorum: the extension for `ada@example.org` until 2019-10-09";
+    check(&[], rules, None, "? 100 60 0 0", says);
 }

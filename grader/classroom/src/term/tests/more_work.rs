@@ -1,9 +1,8 @@
 //! Submitting more or better work never lowers a mark.
 
-use std::collections::BTreeMap;
 use std::path::Path;
 
-use gradebook::{Contradiction, Correction, Gradebook, HandedIn, Rules};
+use gradebook::{Gradebook, HandedIn, Rules};
 use grader::course::Course;
 use grader::score::{Outcome, Times, Verdict};
 use jiff::{Timestamp, ToSpan};
@@ -12,8 +11,7 @@ use platforms::person::{IdKind, Person};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-use super::cells;
-use crate::term::Term;
+use super::{cells, term};
 
 /// One submission: the exercise's place in the course, the points from the tests, and the days that
 /// it is late.
@@ -46,7 +44,8 @@ impl Class {
         let names = &self.course.written()[..self.len];
         let start: Timestamp = "2015-01-01T12:00:00Z".parse().unwrap();
         let time = |place: usize, days: i64| start + ((place as i64 * 30 + days) * 24).hours();
-        let mut rules = format!("time-zone = 'UTC'\n{rules}\n");
+        // A student may make two submissions at the same time.
+        let mut rules = format!("time-zone = 'UTC'\nassume-on-time = true\n{rules}\n");
         for (place, name) in names.iter().enumerate() {
             rules = rules.replace(&format!("'{place}'"), &format!("'{name}'"));
             rules += &format!("exercises.{name}.due = {}\n", time(place, 0));
@@ -63,23 +62,18 @@ impl Class {
                 .map(|&(place, points, days)| submission(names[place], points, time(place, days)));
             gradebook.record(&[(key, all.collect())].into()).unwrap();
             if let Some(points) = self.corrected {
-                let correction = Correction {
-                    points: points.into(),
-                    reason: "oral check".to_owned(),
-                    made_at: start,
-                };
-                gradebook.correct(key, names[0], &correction).unwrap();
+                gradebook
+                    .correct(key, names[0], points.into(), "oral check")
+                    .unwrap();
             }
         }
         for (place, name) in names.iter().enumerate() {
             let saved_at = time(place, self.downloaded_after);
-            let kept = gradebook.keep_download(name, saved_at, &BTreeMap::new());
-            kept.unwrap();
+            gradebook.keep_download(name, saved_at).unwrap();
         }
         let path = Path::new("class.toml");
         let rules = Rules::parse(&rules, path).unwrap();
-        let ask = Contradiction::Ask;
-        let term = Term::new(&mut gradebook, &self.course, &rules, path, &[], ask).unwrap();
+        let term = term(&mut gradebook, &self.course, &rules, path, &[]).unwrap();
         let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
         (table, term.summary())
     }
@@ -93,6 +87,7 @@ pub(super) fn submission(exercise: &str, points: u32, time: Timestamp) -> Handed
         fingerprint: content.clone(),
         tests: Some("earlier tests".to_owned()),
         handed_in_at: Some(time),
+        has_zone: true,
         late: None,
         extended_until: None,
         group: None,
@@ -243,7 +238,7 @@ fn random_rules(random: &mut Xoshiro256PlusPlus, attempt: &str) -> String {
     format!(
         "attempt = '{attempt}'\nlate-days = {}\nlate = {{ per-day = {}{}{} }}\nfinal.letters = \
          {{ A = 80, B = 50, F = 0 }}\nfinal.bonus-needs = {}\nfinal.groups = [\n{{ name = \
-         'labs', weight = 60, items = ['{a}', '{b}', '{c}'], weights = {{ '{a}' = {} }}{}{} }},\n\
+         'labs', weight = 60, items = ['{a}', '{b}', '{c}']{}{} }},\n\
          {{ name = 'more', weight = 40, items = ['{d}'{}]{} }},\n{{ name = 'extra', bonus = \
          true, weight = {}, items = ['{e}'] }}]",
         pick(&["1", "2", "3", "5"]),
@@ -251,8 +246,16 @@ fn random_rules(random: &mut Xoshiro256PlusPlus, attempt: &str) -> String {
         pick(&["", ", of-earned = true"]),
         pick(&["", ", at-most = 30", ", closes-after = '2d'"]),
         pick(&["0", "50"]),
-        pick(&["1", "0.5", "3"]),
-        pick(&["", ", drop-lowest = 1", ", best = 1"]),
+        pick(&[
+            "",
+            ", best = 1",
+            ", drop-lowest = 1",
+            ", weights = { 'FIRST' = 0.5 }",
+            ", weights = { 'FIRST' = 3 }",
+            ", weights = { 'FIRST' = 0.5 }, drop-lowest = 1",
+            ", weights = { 'FIRST' = 3 }, drop-lowest = 1",
+        ])
+        .replace("FIRST", &a.to_string()),
         pick(&["", ", at-least = 60"]),
         pick(&["", ", 'SIXTH'"]).replace("SIXTH", &f.to_string()),
         pick(&[", at-least = 40", ", at-least = 70"]),

@@ -5,6 +5,8 @@
 use gradebook::Rules;
 
 use super::open;
+use crate::doubt::Kind;
+use crate::review::Records;
 
 /// Checks the warnings about `rules`, after the SQL `edit`.
 #[track_caller]
@@ -13,7 +15,12 @@ fn check(edit: &str, rules: &str, expected: &[&str]) {
     let (gradebook, course, _folder) = open(&format!("{sql}{edit}"));
     let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
     let rules = Rules::parse(&text, "class.toml".as_ref()).unwrap();
-    let lines = crate::settings::ineffective_settings(&gradebook, &rules, &course).unwrap();
+    let records = Records::read(&gradebook, &course, &rules, None, &[], &[]).unwrap();
+    let review = records.review(|_| true);
+    let mut lines = review.redundant;
+    let doubts = review.doubts.iter().map(|(doubt, _)| doubt);
+    let about_settings = doubts.filter(|it| matches!(it.kind, Kind::Setting | Kind::UnknownName));
+    lines.extend(about_settings.map(|doubt| doubt.detail.clone()));
     assert_eq!(lines.len(), expected.len(), "{lines:?}");
     for (line, expected) in lines.iter().zip(expected) {
         assert!(line.contains(expected), "expected `{expected}`: {line}");

@@ -88,6 +88,7 @@ pub(super) fn check(
         };
         let section = Section::Extension {
             student: grant.written.student.clone(),
+            exercise: grant.written.exercise.clone(),
             until: grant.until.clone(),
         };
         if let Some(cause) = cause {

@@ -71,14 +71,6 @@ impl Form {
         }
     }
 
-    /// Returns the maximum points of a gradebook's assignment, if the file states them.
-    pub(super) fn maximum(&self) -> Option<f64> {
-        match &self.kind {
-            Kind::Worksheet(_) => None,
-            Kind::Gradebook(entry) => entry.maximum,
-        }
-    }
-
     pub(super) fn has_comments(&self) -> bool {
         matches!(&self.kind, Kind::Worksheet(columns) if columns.comment.is_some())
     }

@@ -15,19 +15,17 @@ pub(super) fn for_gradebook(entry: &Entry, person: &Person) -> String {
     format!("{}/{}/{id}", entry.platform.name(), entry.assignment)
 }
 
-/// Returns the assignment's id if `key` belongs to Canvas.
-pub(super) fn canvas_assignment(key: &str) -> Option<&str> {
-    split_canvas(key).map(|(assignment, _)| assignment)
+/// Returns the assignment's id or title, unless `key` belongs to Moodle.
+pub(super) fn assignment(key: &str) -> Option<&str> {
+    let (_, rest) = key.split_once('/')?;
+    rest.rsplit_once('/').map(|(assignment, _)| assignment)
 }
 
 /// Returns the student's id if the `key` of an upload record belongs to Canvas.
 #[must_use]
 pub fn canvas_user(key: &str) -> Option<&str> {
-    split_canvas(key).map(|(_, user)| user)
-}
-
-fn split_canvas(key: &str) -> Option<(&str, &str)> {
-    key.strip_prefix("Canvas/")?.split_once('/')
+    let (_, user) = key.strip_prefix("Canvas/")?.split_once('/')?;
+    Some(user)
 }
 
 /// Picks an id that is the same in every download, even after anonymous students are revealed.

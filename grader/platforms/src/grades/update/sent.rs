@@ -1,31 +1,50 @@
-//! Finds out what Canvas did with the uploaded grades. Its late policy deducts points after the
-//! upload, so the deduction is only visible in the next export.
+//! Finds out what has become of the uploaded grades. An instructor may have changed them, and
+//! Canvas's late policy deducts points after the upload, so both are only visible in a later export.
 
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
-use super::super::{Assignment, canvas};
+use super::super::{Assignment, maximum};
 use super::form::Form;
-use super::{Records, key};
+use super::{Kept, Records, key};
 use crate::table::Table;
 
-/// Updates `records` with the scores in a Canvas export that was downloaded at `saved_at`. Does
-/// nothing if the table is not a Canvas gradebook, or lacks the records' assignment.
-pub fn note_scores(export: &Table, saved_at: Timestamp, records: &mut Records) {
-    let assignments = records.keys().filter_map(|key| key::canvas_assignment(key));
-    let assignments: BTreeSet<String> = assignments.map(str::to_owned).collect();
+/// Updates `records` with what a platform's file, downloaded at `saved_at`, shows for their rows.
+/// Returns whether the file has any of those rows.
+pub fn note_scores(export: &Table, saved_at: Timestamp, records: &mut Records) -> bool {
+    let assignments = records.keys().map(|key| key::assignment(key));
+    let assignments: BTreeSet<Option<String>> =
+        assignments.map(|it| it.map(str::to_owned)).collect();
+    let mut has_rows = false;
     for assignment in assignments {
-        let Some(table) = canvas::select_header(export.clone()) else {
-            return;
-        };
-        let Ok(form) = Form::read(table, Some(&Assignment::Id(assignment))) else {
+        let column = assignment.as_deref().map(Assignment::new);
+        let Ok(form) = Form::read(export.clone(), column.as_ref()) else {
             continue;
         };
-        for student in 0..form.people.len() {
-            if let Some(record) = records.get_mut(&form.key(student)) {
-                record.note_score(&form.shown(student, saved_at), form.maximum());
+        let maximum = maximum(export, column.as_ref()).ok().flatten();
+        for (student, person) in form.people.iter().enumerate() {
+            let Some(record) = records.get_mut(&form.key(student)) else {
+                continue;
+            };
+            has_rows = true;
+            let shown = form.shown(student, saved_at);
+            let kept = |percent| Kept {
+                person: person.clone(),
+                percent,
+            };
+            let maximum = maximum.or(record.sent().map(|sent| sent.maximum));
+            let current = match (shown.points(), maximum) {
+                _ if form.refuses(student) => Some(kept(None)),
+                (Some(points), Some(maximum)) => Some(kept(Some(points * 100.0 / maximum))),
+                (Some(_), None) => continue,
+                (None, _) => None,
+            };
+            record.note_change(&shown, form.conventions, current);
+            if form.conventions.has_policies {
+                record.note_score(&shown, maximum);
             }
         }
     }
+    has_rows
 }

@@ -1,7 +1,7 @@
 //! Tests that repeated uploads preserve what the instructor has entered on the platform.
 
 use jiff::Timestamp;
-use platforms::grades::{Grade, Records, Timing, Updated, note_scores, parse_number, update};
+use platforms::grades::{Filled, Grade, Records, Timing, note_scores, parse_number, update};
 use platforms::person::{IdKind, Person};
 
 use super::{table, text};
@@ -123,11 +123,12 @@ impl Platform {
     }
 
     /// Fills `download` in with these points, each with a comment that names them.
-    fn fill(&mut self, download: &Download, points: [Option<f64>; 3]) -> Updated {
+    fn fill(&mut self, download: &Download, points: [Option<f64>; 3]) -> Filled {
         let grades = (0..3).map(|at| {
             let id = at.to_string();
             let ids = [IdKind::MoodleParticipant, IdKind::CanvasUser].map(|kind| (kind, &*id));
             Grade {
+                is_open: false,
                 person: Person::new(NAMES[at], ids),
                 points: points[at],
                 timing: self.timings[at],
@@ -151,8 +152,8 @@ impl Platform {
     }
 
     /// Imports a file, without the option that lets Moodle overwrite newer grades.
-    fn upload(&mut self, updated: &Updated) {
-        let file = table(text(&updated.filled));
+    fn upload(&mut self, filled: &Filled) {
+        let file = table(text(&filled));
         let now = self.tick();
         for row in file.rows() {
             let Some(at) = NAMES
@@ -190,11 +191,11 @@ impl Platform {
     }
 
     /// Downloads, fills in and uploads.
-    fn round(&mut self, points: [Option<f64>; 3]) -> Updated {
+    fn round(&mut self, points: [Option<f64>; 3]) -> Filled {
         let download = self.download();
-        let updated = self.fill(&download, points);
-        self.upload(&updated);
-        updated
+        let filled = self.fill(&download, points);
+        self.upload(&filled);
+        filled
     }
 
     fn by_hand(&mut self, student: usize) -> &mut Entry {
@@ -231,18 +232,14 @@ fn points(ada: f64, bo: f64) -> [Option<f64>; 3] {
 }
 
 /// The students in the note that contains `part`; none if there is no such note.
-fn named(updated: &Updated, part: &str) -> Option<String> {
-    let note = updated
-        .filled
-        .notes
-        .iter()
-        .find(|note| note.text.contains(part))?;
+fn named(filled: &Filled, part: &str) -> Option<String> {
+    let note = filled.notes.iter().find(|note| note.text.contains(part))?;
     Some(note.people.join("; "))
 }
 
 #[track_caller]
-fn assert_named(updated: &Updated, part: &str, expected: &str) {
-    assert_eq!(named(updated, part).as_deref(), Some(expected), "{part}");
+fn assert_named(filled: &Filled, part: &str, expected: &str) {
+    assert_eq!(named(filled, part).as_deref(), Some(expected), "{part}");
 }
 
 fn on_each_platform(test: impl Fn(Platform)) {
@@ -265,16 +262,15 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
         ada.points = Some(0.0);
         ada.comment = COMMENT.to_owned();
         for _ in 0..2 {
-            let updated = platform.round(points(20.0, 12.0));
+            let filled = platform.round(points(20.0, 12.0));
             assert_eq!(platform.points(), points(0.0, 12.0));
             assert_eq!(platform.entries[ADA].comment, COMMENT);
-            assert_named(&updated, "by hand", "Ada (0 instead of 20)");
-            assert!(!text(&updated.filled).contains("Ada"));
-            assert_eq!(updated.kept, [(ADA, 0.0)].into());
+            assert_named(&filled, "by hand", "Ada (0 instead of 20)");
+            assert!(!text(&filled).contains("Ada"));
         }
         platform.overwrite = true;
-        let updated = platform.round(points(20.0, 12.0));
-        assert_named(&updated, "As you asked", "Ada (0 becomes 20)");
+        let filled = platform.round(points(20.0, 12.0));
+        assert_named(&filled, "As you asked", "Ada (0 becomes 20)");
         platform.overwrite = false;
         platform.round(points(19.0, 11.0));
         assert_eq!(platform.points(), points(19.0, 11.0));
@@ -289,9 +285,9 @@ fn a_grade_that_is_set_back_to_an_earlier_one_stays() {
         assert_eq!(platform.points(), points(17.0, 12.0));
         platform.by_hand(ADA).points = Some(6.6);
         for _ in 0..2 {
-            let updated = platform.round(points(17.0, 12.0));
+            let filled = platform.round(points(17.0, 12.0));
             assert_eq!(platform.points(), points(6.6, 12.0));
-            assert_named(&updated, "by hand", "Ada (6.6 instead of 17)");
+            assert_named(&filled, "by hand", "Ada (6.6 instead of 17)");
         }
     });
 }
@@ -324,9 +320,9 @@ fn files_that_were_never_uploaded_lose_no_grade() {
         platform.fill(&download, points(18.0, 13.0));
         if platform.kind == Kind::Canvas {
             // Its export looks the same as if both grades had been set back by hand.
-            let updated = platform.round(points(18.0, 13.0));
+            let filled = platform.round(points(18.0, 13.0));
             assert_named(
-                &updated,
+                &filled,
                 "was not uploaded",
                 "Ada (7 instead of 18); Bo (12 instead of 13)",
             );
@@ -345,11 +341,10 @@ fn a_download_that_is_known_to_be_old_replaces_nothing() {
         platform.upload(&first);
         platform.by_hand(ADA).points = Some(15.0);
         platform.round(points(20.0, 12.0));
-        let updated = platform.fill(&old, points(20.0, 12.0));
-        assert_named(&updated, "after this file was downloaded", "Ada; Bo");
-        let file = text(&updated.filled);
+        let filled = platform.fill(&old, points(20.0, 12.0));
+        assert_named(&filled, "after this file was downloaded", "Ada; Bo");
+        let file = text(&filled);
         assert!(!file.contains("Ada") && file.contains("Cy"), "{file}");
-        assert_eq!(updated.kept, [(ADA, 15.0)].into());
     });
 }
 
@@ -360,13 +355,9 @@ fn only_a_date_that_cannot_be_converted_leads_to_the_warning_about_forcing_an_up
         moodle.round(points(6.6, 12.0));
         let (file, time) = moodle.download();
         let download = (file.replace("Dezember", month), time);
-        let updated = moodle.fill(&download, points(17.0, 12.0));
+        let filled = moodle.fill(&download, points(17.0, 12.0));
         for note in ["import cannot read", "If you tick that box"] {
-            assert_eq!(
-                named(&updated, note).is_some(),
-                is_warned,
-                "{month}: {note}"
-            );
+            assert_eq!(named(&filled, note).is_some(), is_warned, "{month}: {note}");
         }
     }
 }
@@ -378,9 +369,9 @@ fn a_removed_grade_stays_removed() {
         platform.round(points(20.0, 12.0));
         platform.by_hand(ADA).points = None;
         for _ in 0..2 {
-            let updated = platform.round(points(20.0, 12.0));
+            let filled = platform.round(points(20.0, 12.0));
             assert_eq!(platform.points(), [None, Some(12.0), None]);
-            assert_named(&updated, "removed", "Ada");
+            assert_named(&filled, "removed", "Ada");
         }
     });
 }
@@ -394,8 +385,8 @@ fn an_emptied_cell_of_a_kept_grade_is_filled_in() {
     moodle.fill(&download, points(20.0, 12.0));
     download.0 = download.0.replace("15.00", "");
     moodle.fill(&download, points(20.0, 12.0));
-    let updated = moodle.fill(&download, points(20.0, 12.0));
-    moodle.upload(&updated);
+    let filled = moodle.fill(&download, points(20.0, 12.0));
+    moodle.upload(&filled);
     assert_eq!(moodle.points(), points(20.0, 12.0));
 }
 
@@ -406,11 +397,11 @@ fn an_edited_or_deleted_comment_stays_while_its_grade_changes() {
     moodle.round(points(20.0, 12.0));
     moodle.by_hand(ADA).comment = COMMENT.to_owned();
     moodle.by_hand(BO).comment.clear();
-    let updated = moodle.round(points(20.0, 12.0));
-    assert_named(&updated, "These students' comments were edited", "Ada; Bo");
+    let filled = moodle.round(points(20.0, 12.0));
+    assert_named(&filled, "These students' comments were edited", "Ada; Bo");
     assert_eq!(moodle.entries[ADA].comment, COMMENT);
-    let updated = moodle.round(points(17.0, 13.0));
-    assert_named(&updated, "formatting", "Ada");
+    let filled = moodle.round(points(17.0, 13.0));
+    assert_named(&filled, "formatting", "Ada");
     moodle.round(points(17.0, 13.0));
     assert_eq!(moodle.points(), points(17.0, 13.0));
     assert_eq!(
@@ -428,8 +419,8 @@ fn rounded_grades_are_recognised_but_never_uploaded() {
         moodle.by_hand(CY).points = Some(9.6);
         let with_cy = |ada, bo| [Some(ada), Some(bo), Some(9.6)];
         moodle.round(points(13.8, 5.5));
-        let updated = moodle.round(points(13.8, 5.5));
-        assert_eq!(named(&updated, "by hand"), None);
+        let filled = moodle.round(points(13.8, 5.5));
+        assert_eq!(named(&filled, "by hand"), None);
         assert_eq!(moodle.points(), with_cy(13.8, 5.5));
         // The first of these files is not uploaded, and Ada's two grades look the same.
         let download = moodle.download();
@@ -444,10 +435,10 @@ fn rounded_grades_are_recognised_but_never_uploaded() {
 fn a_withdrawn_grade_is_removed_or_named() {
     on_each_platform(|mut platform| {
         platform.round([Some(20.0), Some(12.0), Some(11.0)]);
-        let updated = platform.round(points(20.0, 12.0));
-        assert_eq!(named(&updated, "have no grade"), None);
+        let filled = platform.round(points(20.0, 12.0));
+        assert_eq!(named(&filled, "have no grade"), None);
         if platform.kind != Kind::Canvas {
-            assert_named(&updated, "withdrawn", "Cy (11)");
+            assert_named(&filled, "withdrawn", "Cy (11)");
             platform.by_hand(CY).points = None;
         }
         assert_eq!(platform.points(), points(20.0, 12.0));
@@ -468,21 +459,16 @@ fn a_reopened_attempt_is_graded_only_once_it_is_submitted() {
         is_reopened: true,
         ..Entry::default()
     };
-    let updated = moodle.round(points(6.6, 12.0));
+    let filled = moodle.round(points(6.6, 12.0));
     assert_eq!(moodle.entries[ADA].points, None);
-    assert_named(&updated, "reopened attempt", "Ada");
+    assert_named(&filled, "reopened attempt", "Ada");
     moodle.entries[ADA].submitted_at = moodle.tick();
     moodle.entries[ADA].is_reopened = false;
-    let updated = moodle.round(points(20.0, 12.0));
+    let filled = moodle.round(points(20.0, 12.0));
     assert_eq!(moodle.points(), points(20.0, 12.0));
-    assert_eq!(
-        updated.filled.notes.len(),
-        1,
-        "only Cy's: {:?}",
-        updated.filled.notes
-    );
-    let updated = moodle.fill(&first_attempt, points(20.0, 12.0));
-    assert_named(&updated, "after this file was downloaded", "Ada");
+    assert_eq!(filled.notes.len(), 1, "only Cy's: {:?}", filled.notes);
+    let filled = moodle.fill(&first_attempt, points(20.0, 12.0));
+    assert_named(&filled, "after this file was downloaded", "Ada");
 }
 
 #[test]
@@ -515,10 +501,9 @@ fn a_score_for_missing_work_stays_until_it_is_overwritten() {
         let mut canvas = canvas_with_missing(&[ADA, CY], score);
         canvas.round([None, Some(12.0), None]);
         canvas.timings[ADA] = Timing::Late;
-        let updated = canvas.round(points(18.0, 12.0));
+        let filled = canvas.round(points(18.0, 12.0));
         assert_eq!(canvas.points(), [Some(score), Some(12.0), Some(score)]);
-        assert_eq!(updated.kept, [(ADA, score)].into());
-        let file = text(&updated.filled);
+        let file = text(&filled);
         assert!(!file.contains("Ada") && !file.contains("Cy"), "{file}");
 
         canvas.overwrite = true;
@@ -532,12 +517,12 @@ fn a_second_late_penalty_is_named_before_and_after_the_upload() {
     let mut canvas = Platform::new(Kind::Canvas);
     canvas.timings = [Timing::Penalized, Timing::Late, Timing::NotLate];
     canvas.late_deduction = 2.0;
-    let updated = canvas.round(points(18.0, 12.0));
-    assert_named(&updated, "would deduct them again", "Ada");
-    let updated = canvas.round(points(18.0, 13.0));
+    let filled = canvas.round(points(18.0, 12.0));
+    assert_named(&filled, "would deduct them again", "Ada");
+    let filled = canvas.round(points(18.0, 13.0));
     assert_eq!(canvas.points(), points(16.0, 10.0));
-    assert_named(&updated, "penalized twice", "Ada (16 instead of 18)");
-    assert_named(&updated, "late work were lowered", "Bo (10 instead of 13)");
+    assert_named(&filled, "penalized twice", "Ada (16 instead of 18)");
+    assert_named(&filled, "late work were lowered", "Bo (10 instead of 13)");
     canvas.late_deduction = 0.0;
     canvas.overwrite = true;
     canvas.round(points(18.0, 13.0));
@@ -551,10 +536,10 @@ fn a_comment_without_a_record_is_not_said_to_be_edited() {
     moodle.by_hand(ADA).comment = "<p>6.6 points, in other words</p>".to_owned();
     assert_named(&moodle.round(points(6.6, 12.0)), "were edited", "Ada");
     moodle.records.clear();
-    let updated = moodle.round(points(6.6, 12.0));
-    assert_eq!(named(&updated, "were edited"), None);
+    let filled = moodle.round(points(6.6, 12.0));
+    assert_eq!(named(&filled, "were edited"), None);
     assert_named(
-        &updated,
+        &filled,
         "`--overwrite-all` if you have entered nothing",
         "Ada",
     );
@@ -575,12 +560,12 @@ fn the_late_deduction_is_read_only_from_an_export_after_the_upload() {
     canvas.late_deduction = 2.0;
     let before = canvas.download();
     canvas.overwrite = true;
-    let updated = canvas.fill(&before, points(18.0, 12.0));
+    let filled = canvas.fill(&before, points(18.0, 12.0));
     canvas.overwrite = false;
     note(&mut canvas, &before);
     assert_eq!(sent(&canvas), (18.0, None));
 
-    canvas.upload(&updated);
+    canvas.upload(&filled);
     let after = canvas.download();
     note(&mut canvas, &after);
     assert_eq!(sent(&canvas), (18.0, Some(16.0)));

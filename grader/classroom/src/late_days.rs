@@ -14,17 +14,17 @@ use grader::score::Points;
 
 /// Everything that one student has submitted for one exercise.
 #[derive(Clone)]
-pub(super) struct Work<'a> {
-    pub(super) exercise: &'a str,
-    pub(super) attempts: Vec<Attempt>,
+pub(crate) struct Work<'a> {
+    pub(crate) exercise: &'a str,
+    pub(crate) attempts: Vec<Attempt>,
     /// The student's deadline, with all late days of the term.
-    pub(super) conditions: Conditions,
-    pub(super) correction: Option<&'a Correction>,
+    pub(crate) conditions: Conditions,
+    pub(crate) correction: Option<&'a Correction>,
 }
 
 /// Which attempts at an exercise are considered, and whether they get late days.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Choice {
+pub(crate) enum Choice {
     /// All attempts are considered and get the remaining late days. This is how the exercise itself
     /// is graded.
     All,
@@ -38,16 +38,16 @@ pub(super) enum Choice {
 
 /// How the [`Work`] on one exercise counts under a [`Choice`].
 #[derive(Clone)]
-pub(super) struct Counted {
-    pub(super) choice: Choice,
+pub(crate) struct Counted {
+    pub(crate) choice: Choice,
     /// The student's deadline, with the late days that earlier exercises have left.
-    pub(super) conditions: Conditions,
-    pub(super) standing: Option<Standing>,
-    pub(super) points: Points,
+    pub(crate) conditions: Conditions,
+    pub(crate) standing: Option<Standing>,
+    pub(crate) points: Points,
 }
 
 impl Counted {
-    pub(super) fn late_days(&self) -> u32 {
+    pub(crate) fn late_days(&self) -> u32 {
         self.standing
             .as_ref()
             .map_or(0, |standing| standing.late_days)
@@ -106,7 +106,7 @@ impl Work<'_> {
 }
 
 /// Counts the `work`, which is sorted by deadline, as the exercises themselves are graded.
-pub(super) fn in_order(work: &[Work<'_>]) -> Vec<Counted> {
+pub(crate) fn in_order(work: &[Work<'_>]) -> Vec<Counted> {
     count(work, &vec![Choice::All; work.len()])
 }
 
@@ -122,7 +122,7 @@ fn count(work: &[Work<'_>], choices: &[Choice]) -> Vec<Counted> {
 
 /// Returns what makes one mark better than another. Reaching every group's minimum counts for more
 /// than a higher number.
-pub(super) fn rank(mark: Mark) -> (Option<Exact>, Option<Exact>) {
+pub(crate) fn rank(mark: Mark) -> (Option<Exact>, Option<Exact>) {
     (mark.for_platform, mark.exact)
 }
 
@@ -130,7 +130,7 @@ pub(super) fn rank(mark: Mark) -> (Option<Exact>, Option<Exact>) {
 /// [`Choice::All`] as possible. Returns `None` if no other choice can help.
 ///
 /// More work only adds to the choices, so it never lowers the result.
-pub(super) fn best(
+pub(crate) fn best(
     work: &[Work<'_>],
     in_order: &[Counted],
     weighting: &Weighting<'_>,

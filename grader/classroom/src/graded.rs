@@ -1,36 +1,50 @@
 //! What the gradebook knows about one exercise.
 
+mod platform;
+
 use std::collections::{BTreeMap, HashMap};
 
-use gradebook::{Attempt, Correction, Enrolment, Gradebook, GradebookError, StudentKey, Ungraded};
+use gradebook::{
+    Attempt, Correction, Enrolment, Gradebook, GradebookError, Reported, Student, StudentKey,
+    Ungraded,
+};
 use grader::course::Course;
 use grader::score::Outcome;
 use jiff::Timestamp;
 
-use super::platform::OnPlatform;
+use self::platform::OnPlatform;
+pub(crate) use self::platform::Penalty;
+use crate::deadlines::{Deadlines, share_extension};
 use crate::error::ClassError;
+use crate::late_days::Work;
 use crate::standings::rescored;
 
 /// What the Moodle worksheets say about one exercise.
 #[derive(Default)]
-pub(super) struct Shown {
+pub(crate) struct Shown {
     /// The group of each student in a worksheet that certainly belongs to the exercise.
-    pub(super) groups: BTreeMap<StudentKey, Option<String>>,
+    pub(crate) groups: BTreeMap<StudentKey, Option<String>>,
     /// The extensions that may be for the exercise, and that the gradebook has not recorded.
-    pub(super) new_extensions: BTreeMap<StudentKey, Timestamp>,
+    pub(crate) new_extensions: BTreeMap<StudentKey, Timestamp>,
 }
 
 /// The submissions for one exercise, and everything else that decides their points.
-pub(super) struct Graded<'a> {
-    pub(super) name: &'a str,
+pub(crate) struct Graded<'a> {
+    pub(crate) name: &'a str,
     /// The verdicts in these attempts have the current points, but no details.
-    pub(super) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
-    pub(super) corrections: BTreeMap<StudentKey, Correction>,
-    pub(super) ungraded: BTreeMap<StudentKey, Ungraded>,
-    pub(super) enrolments: BTreeMap<StudentKey, Enrolment>,
-    pub(super) download: Download,
-    pub(super) platform: OnPlatform,
-    pub(super) shown: Shown,
+    pub(crate) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
+    pub(crate) corrections: BTreeMap<StudentKey, Correction>,
+    pub(crate) ungraded: BTreeMap<StudentKey, (Ungraded, String)>,
+    pub(crate) enrolments: BTreeMap<StudentKey, Enrolment>,
+    pub(crate) reported: BTreeMap<StudentKey, Reported>,
+    pub(crate) platform: OnPlatform,
+    pub(crate) shown: Shown,
+    /// The last download that covers all students, whatever their section.
+    download: Download,
+    /// Whether some attempts belong to students who are known only by a folder or a number.
+    has_nameless: bool,
+    /// The tests with which the exercise was last graded.
+    latest_tests: Option<String>,
     /// The latest extension of any member, by the team's name.
     team_extensions: HashMap<String, Timestamp>,
 }
@@ -38,10 +52,12 @@ pub(super) struct Graded<'a> {
 /// What is known about the last download of an exercise. That depends on the format that the
 /// gradebook had when the exercise was last graded.
 #[derive(Clone, Copy)]
-pub(super) enum Download {
+pub(crate) enum Download {
     /// The download was saved at this time, and the extensions and groups of its roster are
     /// recorded.
     SavedAt(Timestamp),
+    /// The exercise was graded only with rosters that do not list the student.
+    Never,
     /// Format 3 recorded no time of download, and recorded extensions and groups only together with
     /// a submission.
     Undated {
@@ -53,10 +69,11 @@ pub(super) enum Download {
 }
 
 impl<'a> Graded<'a> {
-    pub(super) fn read(
+    pub(crate) fn read(
         gradebook: &Gradebook,
         course: &Course,
         name: &'a str,
+        students: &[Student],
     ) -> Result<Self, ClassError> {
         let exercise = course.exercise(name)?;
         let attempts = gradebook.scored_attempts(name, |verdict| rescored(&exercise, verdict))?;
@@ -72,7 +89,12 @@ impl<'a> Graded<'a> {
             name,
             corrections: gradebook.corrections(name)?,
             ungraded: gradebook.ungraded(name)?,
-            download: Download::read(gradebook, name, &attempts)?,
+            reported: gradebook.reported(name)?,
+            download: Download::read(gradebook, name, &attempts, &enrolments)?,
+            has_nameless: students
+                .iter()
+                .any(|student| !student.is_named() && attempts.contains_key(&student.key)),
+            latest_tests: gradebook.latest_tests(name)?,
             platform: OnPlatform::read(gradebook, name)?,
             shown: Shown::default(),
             attempts,
@@ -81,10 +103,44 @@ impl<'a> Graded<'a> {
         })
     }
 
+    /// Returns what a student has submitted, with the conditions that apply to them.
+    pub(crate) fn work(&self, student: &Student, deadlines: &Deadlines<'_>) -> Work<'_> {
+        let mut attempts = self.attempts.get(&student.key).cloned().unwrap_or_default();
+        let enrolment = self.enrolments.get(&student.key);
+        share_extension(&mut attempts, enrolment);
+        Work {
+            exercise: self.name,
+            conditions: deadlines.conditions(self.name, student, enrolment, &attempts),
+            correction: self.corrections.get(&student.key),
+            attempts,
+        }
+    }
+
+    /// Returns the last download that would have had a submission of this student.
+    pub(crate) fn download(&self, student: &Student) -> Download {
+        let own = self.enrolments.get(&student.key);
+        // Without a roster, the student's work may have been recorded under its folder's name.
+        let may_be_nameless =
+            self.has_nameless && student.is_named() && !self.attempts.contains_key(&student.key);
+        match (own.and_then(|own| own.downloaded_at), self.download) {
+            (Some(own), Download::SavedAt(common)) => Download::SavedAt(own.max(common)),
+            (Some(own), _) => Download::SavedAt(own),
+            (None, _) if may_be_nameless => Download::Never,
+            (None, common) => common,
+        }
+    }
+
+    /// Returns whether other tests have been used since an attempt was graded.
+    pub(crate) fn is_outdated(&self, attempt: &Attempt) -> bool {
+        attempt.verdict.outcome == Outcome::Graded
+            && self.latest_tests.is_some()
+            && attempt.tests != self.latest_tests
+    }
+
     /// Returns the student's latest extension on the platform. Any member of a team can submit for
     /// the whole team, so a student without a submission also has the extensions of the other
     /// members.
-    pub(super) fn extended_until(&self, student: StudentKey) -> Option<Timestamp> {
+    pub(crate) fn extended_until(&self, student: StudentKey) -> Option<Timestamp> {
         let enrolment = self.enrolments.get(&student);
         let other = match self.attempts.get(&student) {
             Some(attempts) => {
@@ -104,9 +160,13 @@ impl Download {
         gradebook: &Gradebook,
         exercise: &str,
         attempts: &BTreeMap<StudentKey, Vec<Attempt>>,
+        enrolments: &BTreeMap<StudentKey, Enrolment>,
     ) -> Result<Self, GradebookError> {
         if let Some(time) = gradebook.downloaded_at(exercise)? {
             return Ok(Self::SavedAt(time));
+        }
+        if enrolments.values().any(|it| it.downloaded_at.is_some()) {
+            return Ok(Self::Never);
         }
         let attempts = || attempts.values().flatten();
         let is_from_format_1 = |attempt: &Attempt| {

@@ -1,0 +1,268 @@
+//! The reasons why a mark is not final. Each names its students, and what settles it.
+
+use std::collections::BTreeMap;
+
+use gradebook::{Student, StudentKey};
+use grader::tools::command;
+
+use crate::message::{list, one_line};
+use crate::people::display_name;
+
+/// The maximum number of names in one line. The rest are only counted.
+const MAX_NAMES: usize = 10;
+
+/// A reason to doubt some students' points in one exercise or column.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Doubt {
+    /// What is wrong.
+    pub kind: Kind,
+    /// The exercise or column. It is empty if the doubt belongs to none.
+    pub item: String,
+    /// The particulars, for the instructor.
+    pub detail: String,
+}
+
+/// What is wrong. The output lists doubts in this order.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// A name in the rules matches nothing.
+    UnknownName,
+    /// A setting in the rules cannot do what it was written for.
+    Setting,
+    /// The instructor's spec, tests or choice of version differ from what was used.
+    NotApplied,
+    /// A submission needs a decision, or the machine or the course failed.
+    NoVerdict,
+    /// A submission's authors are not all known.
+    Unidentified,
+    /// The roster shows a submission that the download lacks.
+    NotInDownload,
+    /// Another machine grades the submission.
+    OtherShard,
+    /// A submission belongs to the version of the exercise that the class does not take.
+    OtherVersion,
+    /// The attempt that counts was graded with tests that have been replaced.
+    OldTests,
+    /// The late penalty depends on a time that is unknown.
+    UnknownTime,
+    /// Two versions of the code have the same time.
+    ReusedTime,
+    /// The platform shows another grade.
+    OnPlatform,
+    /// The tests now give more than a correction does.
+    Overtaken,
+    /// The exercise or column has no results for the student's section.
+    NotGraded,
+    /// A table of results does not say what the student has earned.
+    NoResult,
+    /// A table of results has a row that matches no student.
+    UnknownResult,
+    /// The platform excuses the student, but the rules do not.
+    ExcusedOnPlatform,
+    /// Canvas's late policy may still deduct points.
+    AwaitsCanvas,
+    /// The student could still submit after the last download.
+    OldDownload,
+    /// A roster shows an extension that the gradebook lacks.
+    NewExtension,
+    /// An earlier release did not record something that the mark depends on.
+    OldGradebook,
+    /// The student can still submit.
+    NotDue,
+    /// The student is excused from everything.
+    NothingCounts,
+}
+
+impl Kind {
+    /// Returns the reason in words that suit a table's cell, and that a student may read.
+    #[must_use]
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::UnknownName => "a name in the rules matches nothing",
+            Self::Setting => "a setting looks mistyped",
+            Self::NotApplied => "the exercise was graded with other settings",
+            Self::NoVerdict => "a submission has no verdict",
+            Self::Unidentified => "an unidentified submission may be this student's",
+            Self::NotInDownload => "a submission is missing from the download",
+            Self::OtherShard => "another shard grades the submission",
+            Self::OtherVersion => "a submission belongs to the other version of the exercise",
+            Self::OldTests => "the points come from earlier tests",
+            Self::UnknownTime => "the time of a submission is unknown",
+            Self::ReusedTime => "two different submissions have the same time",
+            Self::OnPlatform => "the platform shows another grade",
+            Self::Overtaken => "the tests now give more than a correction",
+            Self::NotGraded => "there are no results yet",
+            Self::NoResult => "a result is missing or unclear",
+            Self::UnknownResult => "a result matches no student",
+            Self::ExcusedOnPlatform => "the student is excused only on the platform",
+            Self::AwaitsCanvas => "Canvas's late policy may deduct points",
+            Self::OldDownload => "a submission after the last download could change the points",
+            Self::NewExtension => "the roster shows an extension that the gradebook lacks",
+            Self::OldGradebook => "an earlier release did not record all that the mark depends on",
+            Self::NotDue => "a submission can still change the points",
+            Self::NothingCounts => "the student is excused from everything that counts",
+        }
+    }
+
+    /// Says what settles a doubt about `item`, in words that follow "To settle this, ". Returns
+    /// `None` if each doubt's detail says so itself.
+    fn remedy(self, item: &str) -> Option<String> {
+        let correct = format!("`{} correct STUDENT {item}", command());
+        let set_points = format!("{correct} POINTS --reason TEXT`");
+        let or_correct =
+            |action: &str| format!("{action}. You can also set the points with {set_points}");
+        Some(match self {
+            Self::NotApplied | Self::NotGraded | Self::NoResult => return None,
+            Self::UnknownName => {
+                "correct the name in class.toml, or pass the roster that has it".to_owned()
+            }
+            Self::Setting => "correct the setting in class.toml".to_owned(),
+            Self::NoVerdict => or_correct("remove the cause, and grade again"),
+            Self::Unidentified => or_correct(
+                "let the roster name that submission's authors, or remove the submission, and \
+                 grade again",
+            ),
+            Self::NotInDownload => or_correct("download all submissions, and grade again"),
+            Self::OtherShard => "merge the shards with --results-of".to_owned(),
+            Self::OtherVersion => or_correct(
+                "grade its download again if the wrong version was used, or else ask for a new \
+                 submission",
+            ),
+            Self::OldTests => or_correct("grade the download that contains it again"),
+            Self::UnknownTime | Self::ReusedTime => or_correct(&format!(
+                "grade with a --roster whose column `submitted at` has the time of this code, or \
+                 write `assume-on-time = true` under [exercises.{item}] in class.toml"
+            )),
+            Self::OnPlatform => format!(
+                "enter the points that should count with {set_points}, or replace the platform's \
+                 grade by grading with `--grades FILE --overwrite STUDENT`"
+            ),
+            Self::Overtaken => format!(
+                "let the tests count with {correct} --withdraw`, or confirm the points with \
+                 {set_points}"
+            ),
+            Self::UnknownResult => "correct the id, or delete the row".to_owned(),
+            Self::ExcusedOnPlatform => {
+                or_correct("add the student under [[final.excused]] in class.toml")
+            }
+            Self::AwaitsCanvas => or_correct(
+                "upload the grades, export Canvas's gradebook again, and pass it with --roster",
+            ),
+            Self::OldDownload => or_correct("download the submissions again, and grade them"),
+            Self::NewExtension | Self::OldGradebook => {
+                or_correct("download the submissions and the roster again, and grade them")
+            }
+            Self::NotDue => "download and grade again after that time".to_owned(),
+            Self::NothingCounts => {
+                "remove an excuse, or take the student off the roster".to_owned()
+            }
+        })
+    }
+}
+
+/// All doubts about a class, each with the students whose points it could change.
+#[derive(Debug, Clone, Default)]
+pub struct Doubts {
+    students: BTreeMap<Doubt, Vec<StudentKey>>,
+    /// The first kind of doubt about each student, by item.
+    open: BTreeMap<String, BTreeMap<StudentKey, Kind>>,
+}
+
+impl Doubts {
+    /// Adds a doubt about the `students`. One without students still needs the instructor's
+    /// attention.
+    pub(crate) fn add(
+        &mut self,
+        kind: Kind,
+        item: &str,
+        detail: &str,
+        students: impl IntoIterator<Item = StudentKey>,
+    ) {
+        let doubt = Doubt {
+            kind,
+            item: item.to_owned(),
+            detail: detail.to_owned(),
+        };
+        let named = self.students.entry(doubt).or_default();
+        let open = self.open.entry(item.to_owned()).or_default();
+        for student in students {
+            named.push(student);
+            open.entry(student).or_insert(kind);
+        }
+    }
+
+    /// Returns each doubt with its students.
+    pub fn iter(&self) -> impl Iterator<Item = (&Doubt, &[StudentKey])> {
+        let doubts = self.students.iter();
+        doubts.map(|(doubt, students)| (doubt, students.as_slice()))
+    }
+
+    /// Returns why a student's points in `item` are open, if they are.
+    #[must_use]
+    pub fn about(&self, item: &str, student: StudentKey) -> Option<Kind> {
+        self.open.get(item)?.get(&student).copied()
+    }
+
+    /// Returns whether anything needs the instructor's attention. A shard is not expected to have
+    /// the results of the other shards.
+    #[must_use]
+    pub fn need_attention(&self, is_shard: bool) -> bool {
+        self.shown(is_shard).next().is_some()
+    }
+
+    fn shown(&self, is_shard: bool) -> impl Iterator<Item = (&Doubt, &[StudentKey])> {
+        self.iter()
+            .filter(move |(doubt, _)| !is_shard || doubt.kind != Kind::OtherShard)
+    }
+
+    /// Formats the doubts by kind, each kind with what settles it.
+    pub(crate) fn text(&self, students: &[Student], is_shard: bool) -> String {
+        let shown: Vec<_> = self.shown(is_shard).collect();
+        if shown.is_empty() {
+            return "Nothing needs your attention.\n".to_owned();
+        }
+        let students: BTreeMap<_, _> = students.iter().map(|it| (it.key, it)).collect();
+
+        let mut text = "Needs your attention\n".to_owned();
+        for doubts in shown.chunk_by(|(one, _), (next, _)| one.kind == next.kind) {
+            let (first, _) = doubts[0];
+            let lines = doubts
+                .iter()
+                .map(|(doubt, named)| doubt.line(named, &students));
+            text += &format!(
+                "  {}\n{}",
+                first.kind.reason(),
+                list(&lines.collect::<Vec<_>>())
+            );
+
+            let has_one_item = doubts.iter().all(|(doubt, _)| doubt.item == first.item);
+            let item = match first.item.as_str() {
+                item if has_one_item && !item.is_empty() => item,
+                _ => "EXERCISE",
+            };
+            if let Some(remedy) = first.kind.remedy(item) {
+                text += &format!("    To settle this, {}.\n", one_line(&remedy));
+            }
+        }
+        text
+    }
+}
+
+impl Doubt {
+    /// Formats the doubt, as in "Ada (ada), vector-clock: until 2026-10-05 23:59".
+    fn line(&self, named: &[StudentKey], students: &BTreeMap<StudentKey, &Student>) -> String {
+        let names = named.iter().take(MAX_NAMES);
+        let mut subject: Vec<String> = names
+            .filter_map(|key| Some(display_name(&students.get(key)?.person)))
+            .collect();
+        if named.len() > MAX_NAMES {
+            subject.push(format!("and {} more", named.len() - MAX_NAMES));
+        }
+        if !self.item.is_empty() {
+            subject.push(self.item.clone());
+        }
+        let parts = [subject.join(", "), self.detail.clone()];
+        let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
+        parts.join(": ")
+    }
+}

@@ -1,0 +1,191 @@
+//! Finds the doubts about the points in the gradebook. A class run and the final marks both start
+//! from these, and the final marks add those that only concern them.
+
+mod case;
+mod settings;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use gradebook::scheme::Weighting;
+use gradebook::{Directory, Gradebook, GradebookError, Reported, Rules, Student, StudentKey};
+use grader::course::Course;
+use grader::score::Points;
+use platforms::roster::Roster;
+
+pub(crate) use self::case::Case;
+use self::settings::Settings;
+use crate::deadlines::Deadlines;
+use crate::doubt::{Doubts, Kind};
+use crate::error::ClassError;
+use crate::graded::Graded;
+use crate::late_days::{self, Work};
+use crate::overlays::NotApplied;
+use crate::run::Run;
+
+/// The doubts about a class, and what else was found while looking for them.
+#[derive(Debug, Default)]
+pub struct Review {
+    /// The doubts.
+    pub doubts: Doubts,
+    /// Descriptions of the settings that have no effect, and that change no student's points.
+    pub(crate) redundant: Vec<String>,
+    /// The results to remember for `correct`, by exercise.
+    reported: BTreeMap<String, BTreeMap<StudentKey, Reported>>,
+    /// The points that corrections have replaced, where the gradebook did not know them.
+    replaced: Vec<(StudentKey, String, Points)>,
+}
+
+/// What the gradebook and the rules say about the work of a class.
+pub(crate) struct Records<'a> {
+    pub(crate) rules: &'a Rules,
+    /// All students, including those who have left, sorted by name.
+    pub(crate) students: Vec<Student>,
+    pub(crate) groups: Vec<String>,
+    /// The students, each with an item from which they are excused.
+    pub(crate) excused: BTreeSet<(StudentKey, String)>,
+    /// The exercises that are in the gradebook or in the scheme, in the order in which they take
+    /// late days.
+    pub(crate) graded: Vec<Graded<'a>>,
+    pub(crate) settings: Settings,
+    deadlines: Deadlines<'a>,
+}
+
+impl<'a> Records<'a> {
+    /// Reads the gradebook. The `rosters` may name groups that it does not know yet.
+    pub(crate) fn read(
+        gradebook: &Gradebook,
+        course: &'a Course,
+        rules: &'a Rules,
+        weighting: Option<&Weighting<'_>>,
+        rosters: &[Roster],
+        not_applied: &[NotApplied],
+    ) -> Result<Self, ClassError> {
+        let mut students = gradebook.students()?;
+        students.sort_by_cached_key(|student| student.person.name.to_lowercase());
+        let mut groups = gradebook.groups()?;
+        let rows = rosters.iter().flat_map(|roster| &roster.people);
+        groups.extend(rows.filter_map(|row| row.group.clone()));
+        let directory = Directory::with_groups(&students, &groups);
+        let deadlines = Deadlines::new(rules, &directory);
+        let settings = Settings::check(gradebook, rules, course, &directory, not_applied)?;
+
+        let mut names = gradebook.exercises()?;
+        let planned = weighting.into_iter().flat_map(Weighting::items);
+        names.extend(planned.map(|item| item.name.clone()));
+        let mut graded = Vec::new();
+        for name in course.written() {
+            if names.iter().any(|known| known == name) {
+                graded.push(Graded::read(gradebook, course, name, &students)?);
+            }
+        }
+        graded.sort_by_key(|exercise| deadlines.order(exercise.name));
+
+        Ok(Self {
+            excused: crate::standings::excused(rules, course, &students),
+            settings,
+            rules,
+            students,
+            groups,
+            graded,
+            deadlines,
+        })
+    }
+
+    /// Returns the exercises from which a student is not excused, and their work in each.
+    pub(crate) fn work_of(&self, student: &Student) -> (Vec<&Graded<'a>>, Vec<Work<'_>>) {
+        let is_excused = |name: &str| self.excused.contains(&(student.key, name.to_owned()));
+        let graded = self.graded.iter().filter(|it| !is_excused(it.name));
+        graded
+            .map(|graded| (graded, graded.work(student, &self.deadlines)))
+            .unzip()
+    }
+
+    /// Reviews the listed students' points in the exercises that `count`.
+    pub(crate) fn review(&self, counts: impl Fn(&str) -> bool) -> Review {
+        let mut review = Review::default();
+        for student in self.students.iter().filter(|student| student.is_listed) {
+            let (graded, work) = self.work_of(student);
+            let counted = late_days::in_order(&work);
+            for case in Case::all(self.rules, student, &graded, &work, &counted) {
+                if counts(case.graded.name) {
+                    let mut doubts = case.doubts();
+                    doubts.extend(self.settings.doubts(&case, &self.deadlines));
+                    review.add(&case, &doubts);
+                }
+            }
+        }
+        review.redundant = self.settings.finish(&mut review.doubts);
+        review
+    }
+}
+
+impl Review {
+    /// Reviews every exercise of the gradebook after a `run`.
+    ///
+    /// # Errors
+    ///
+    /// The gradebook or a spec cannot be read.
+    pub fn after(
+        run: &Run,
+        gradebook: &Gradebook,
+        course: &Course,
+        rules: &Rules,
+        not_applied: &[NotApplied],
+    ) -> Result<Self, ClassError> {
+        let mut records = Records::read(gradebook, course, rules, None, &[], not_applied)?;
+        // If no submission got a verdict, only the reasons for that are stored.
+        for name in course.written() {
+            let is_graded = run.has_graded(name);
+            if is_graded && records.graded.iter().all(|known| known.name != name) {
+                let graded = Graded::read(gradebook, course, name, &records.students)?;
+                records.graded.push(graded);
+            }
+        }
+        let mut review = records.review(|_| true);
+        for detail in &run.ownerless {
+            review.doubts.add(Kind::NoVerdict, "", detail, []);
+        }
+        Ok(review)
+    }
+
+    fn add(&mut self, case: &Case<'_>, doubts: &[(Kind, String)]) {
+        let student = case.student.key;
+        let exercise = case.graded.name;
+        for (kind, detail) in doubts {
+            self.doubts.add(*kind, exercise, detail, [student]);
+        }
+
+        let reported = Reported {
+            points: case.points().filter(|_| doubts.is_empty()),
+            earned: Some(case.earned_with(|_| true)),
+            on_platform: case.graded.platform.shown(case.student),
+        };
+        if case.graded.reported.get(&student) != Some(&reported) {
+            let changed = self.reported.entry(exercise.to_owned()).or_default();
+            changed.insert(student, reported);
+        }
+        if let Some(correction) = case.work.correction
+            && correction.replaced.is_none()
+        {
+            let replaced = case.replaced_by(correction);
+            self.replaced.push((student, exercise.to_owned(), replaced));
+        }
+    }
+
+    /// Stores the results from which a later `correct` starts.
+    ///
+    /// # Errors
+    ///
+    /// The gradebook cannot be written.
+    pub fn store(&self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {
+        gradebook.all_or_nothing(|gradebook| {
+            for (exercise, results) in &self.reported {
+                gradebook.keep_reported(exercise, results)?;
+            }
+            for (student, exercise, points) in &self.replaced {
+                gradebook.keep_replaced(*student, exercise, *points)?;
+            }
+            Ok(())
+        })?
+    }
+}

@@ -1,0 +1,233 @@
+//! Finds the doubts about one student's points in one exercise.
+
+use gradebook::rules::{COURSE_MAXIMUM, Counting};
+use gradebook::standing::{Lateness, standing};
+use gradebook::{Attempt, Correction, PlatformGrade, Rules, Standing, Student, Ungraded};
+use grader::score::Points;
+
+use crate::doubt::Kind;
+use crate::graded::{Graded, Penalty};
+use crate::late_days::{Counted, Work};
+use crate::message::truncate;
+
+/// One student in one exercise.
+pub(crate) struct Case<'a> {
+    rules: &'a Rules,
+    pub(crate) student: &'a Student,
+    pub(crate) graded: &'a Graded<'a>,
+    pub(crate) work: &'a Work<'a>,
+    pub(crate) counted: &'a Counted,
+}
+
+impl<'a> Case<'a> {
+    /// Returns a student's cases. The three slices have the same order.
+    pub(crate) fn all(
+        rules: &'a Rules,
+        student: &'a Student,
+        graded: &'a [&'a Graded<'a>],
+        work: &'a [Work<'a>],
+        counted: &'a [Counted],
+    ) -> impl Iterator<Item = Self> {
+        let all = graded.iter().zip(work).zip(counted);
+        all.map(move |((graded, work), counted)| Self {
+            rules,
+            student,
+            graded,
+            work,
+            counted,
+        })
+    }
+
+    /// Returns the kind and the detail of each doubt, apart from those that the rules cause.
+    pub(super) fn doubts(&self) -> Vec<(Kind, String)> {
+        let doubts = match (self.work.correction, &self.counted.standing) {
+            (Some(correction), _) => vec![self.overtaken(correction)],
+            (None, Some(standing)) => {
+                vec![
+                    self.ungraded(),
+                    self.old_tests(standing),
+                    self.time(standing),
+                ]
+            }
+            (None, None) => vec![self.ungraded()],
+        };
+        let doubts = doubts.into_iter().chain([self.other_grade_on_platform()]);
+        doubts.flatten().collect()
+    }
+
+    /// Returns the points that count, or `None` if there is neither an attempt nor a correction.
+    pub(crate) fn points(&self) -> Option<Points> {
+        if let Some(Penalty::Leaves(left)) = self.canvas_penalty() {
+            return Some(left.max(self.on_time_points().unwrap_or_default()));
+        }
+        let has_points = self.work.correction.is_some() || self.counted.standing.is_some();
+        has_points.then_some(self.counted.points)
+    }
+
+    /// Returns whether another submission could change the points.
+    pub(crate) fn can_change(&self) -> bool {
+        self.counted.conditions.attempt == Counting::Last
+            || self.counted.points < Points::from(COURSE_MAXIMUM)
+    }
+
+    /// Returns the points that the student would earn with only some of their attempts, and without
+    /// a correction.
+    pub(super) fn earned_with(&self, is_included: impl Fn(&Attempt) -> bool) -> Points {
+        let mut attempts = self.work.attempts.clone();
+        attempts.retain(is_included);
+        let standing = standing(&attempts, &self.counted.conditions, None);
+        standing.map_or(Points::ZERO, |standing| standing.points)
+    }
+
+    /// Returns whether the points rest on an attempt that `is_suspect`. If the best attempt counts,
+    /// they do not when another one earns as much.
+    fn rests_on(&self, standing: &Standing, is_suspect: impl Fn(&Attempt) -> bool) -> bool {
+        is_suspect(&standing.attempt)
+            && (self.counted.conditions.attempt == Counting::Last
+                || self.earned_with(|attempt| !is_suspect(attempt)) != standing.points)
+    }
+
+    pub(super) fn replaced_by(&self, correction: &Correction) -> Points {
+        correction.replaced.unwrap_or_else(|| {
+            self.earned_with(|attempt| attempt.number <= correction.last_attempt)
+        })
+    }
+
+    fn overtaken(&self, correction: &Correction) -> Option<(Kind, String)> {
+        let before = self.replaced_by(correction);
+        let now = self.earned_with(|_| true);
+        (now != before && now > correction.points).then(|| {
+            let points = correction.points;
+            let detail = format!("corrected from {before} to {points}, but has now earned {now}");
+            (Kind::Overtaken, detail)
+        })
+    }
+
+    fn ungraded(&self) -> Option<(Kind, String)> {
+        let (reason, detail) = self.graded.ungraded.get(&self.student.key)?;
+        let kind = match reason {
+            Ungraded::NoVerdict => Kind::NoVerdict,
+            Ungraded::OtherShard => Kind::OtherShard,
+            Ungraded::LeftAside => return None,
+            _ if !self.can_change() => return None,
+            Ungraded::NotInDownload => Kind::NotInDownload,
+            Ungraded::MaybeUnidentified => Kind::Unidentified,
+            // With full points, the version of the last submission cannot have cost anything.
+            _ if self.counted.points == Points::from(COURSE_MAXIMUM) => return None,
+            Ungraded::GradedAsOtherVersion | Ungraded::ForOtherVersion => Kind::OtherVersion,
+        };
+        Some((kind, detail.clone()))
+    }
+
+    fn old_tests(&self, standing: &Standing) -> Option<(Kind, String)> {
+        let is_outdated = |attempt: &Attempt| self.graded.is_outdated(attempt);
+        // Newer tests could raise even 0 points, unless the student has a newer attempt too.
+        let has_only_old = self.work.attempts.iter().all(is_outdated);
+        (has_only_old || self.rests_on(standing, is_outdated))
+            .then(|| Self::describe_old_tests(&standing.attempt))
+    }
+
+    pub(crate) fn describe_old_tests(attempt: &Attempt) -> (Kind, String) {
+        let label = truncate(&attempt.verdict.submission);
+        (
+            Kind::OldTests,
+            format!("attempt {}, `{label}`", attempt.number),
+        )
+    }
+
+    fn time(&self, standing: &Standing) -> Option<(Kind, String)> {
+        let conditions = &self.counted.conditions;
+        let has_penalty = conditions.late.is_some_and(|late| late.has_penalty());
+        // Being late costs a first attempt without points nothing.
+        let has_stake = standing.points > Points::ZERO || standing.attempts > 1;
+        if !has_penalty || !has_stake || self.rules.assumes_on_time(self.graded.name) {
+            return None;
+        }
+
+        let is_unknown = |attempt: &Attempt| {
+            let alone =
+                gradebook::standing::standing(std::slice::from_ref(attempt), conditions, None);
+            alone.is_some_and(|alone| {
+                matches!(
+                    alone.lateness,
+                    Lateness::TimeUnknown | Lateness::LateByUnknown
+                )
+            })
+        };
+        let is_reused = |attempt: &Attempt| attempt.is_time_reused && conditions.due.is_some();
+        if !self.rests_on(standing, |attempt| {
+            is_unknown(attempt) || is_reused(attempt)
+        }) || matches!(self.canvas_penalty(), Some(Penalty::Leaves(_)))
+        {
+            return None;
+        }
+        let (kind, detail) = match standing.lateness {
+            Lateness::LateByUnknown if conditions.due.is_none() => (
+                Kind::Setting,
+                "the platform calls the submission late, but the exercise has no `due`",
+            ),
+            Lateness::LateByUnknown => (Kind::UnknownTime, "late by an unknown time"),
+            Lateness::TimeUnknown => (Kind::UnknownTime, ""),
+            _ => (
+                Kind::ReusedTime,
+                "the code has changed, but its time has not",
+            ),
+        };
+        Some((kind, detail.to_owned()))
+    }
+
+    /// Returns the platform's differing grade, unless a correction has overruled it.
+    pub(crate) fn on_platform(&self) -> Option<PlatformGrade> {
+        let shown = self.graded.platform.shown(self.student)?;
+        let overruled = self.work.correction.and_then(|it| it.on_platform);
+        (overruled != Some(shown)).then_some(shown)
+    }
+
+    fn other_grade_on_platform(&self) -> Option<(Kind, String)> {
+        let here = self.counted.points;
+        let there = match (self.canvas_penalty(), self.on_platform()) {
+            (Some(Penalty::Leaves(_)), _) => return None,
+            (Some(Penalty::Zero), _) => Points::ZERO,
+            (_, Some(PlatformGrade::Points(there))) => there,
+            _ => return None,
+        };
+        (there != here).then(|| {
+            let detail = format!("{there} of 100 on the platform, {here} in the gradebook");
+            (Kind::OnPlatform, detail)
+        })
+    }
+
+    /// Returns the points of the best attempt that was on time, if the best attempt counts.
+    pub(crate) fn on_time_points(&self) -> Option<Points> {
+        if self.work.conditions.attempt != Counting::Best {
+            return None;
+        }
+        let on_time = self
+            .work
+            .attempts
+            .iter()
+            .filter(|it| it.late == Some(false));
+        on_time.filter_map(|attempt| attempt.verdict.points).max()
+    }
+
+    /// Returns what Canvas's late policy has done to a late submission that the rules cannot judge.
+    pub(crate) fn canvas_penalty(&self) -> Option<Penalty> {
+        let standing = self.counted.standing.as_ref()?;
+        let points = standing.points;
+        let is_judged = self.work.conditions.late.is_some()
+            && matches!(
+                standing.lateness,
+                Lateness::InTime | Lateness::Late(..) | Lateness::Closed(_)
+            );
+        if self.work.correction.is_some()
+            || standing.latest.late != Some(true)
+            || points == Points::ZERO
+            || is_judged
+            || self.on_time_points() >= Some(points)
+        {
+            return None;
+        }
+        let platform = &self.graded.platform;
+        platform.penalty(self.student, points, self.rules, self.graded.name)
+    }
+}

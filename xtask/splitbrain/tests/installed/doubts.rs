@@ -1,0 +1,390 @@
+//! For each kind of doubt, a test shows whose marks stay open, follows the advice in the output, and
+//! reaches final marks. `settings` does the same for the doubts that `class.toml` causes.
+
+use std::fs::{self, File};
+
+use jiff::{Timestamp, ToSpan};
+
+use crate::school::{RIGHT, School, WRONG};
+
+pub const SCHEME: &str = "final.groups = [{ items = ['quorum'] }]\n";
+/// The rules of a class in which the exercise was due on 5 October 2020.
+pub const LATE: &str = "time-zone = 'UTC'\nlate.per-day = 10\nexercises.quorum.due = 2020-10-05\n";
+pub const GRADE: &str = "grade quorum --class hw --roster list.csv --csv all.csv";
+
+/// Returns a class with these `rules`, in which Ada has earned 100 points and Bob 60. Cy has
+/// submitted nothing.
+pub fn class(rules: &str) -> School {
+    let school = School::new();
+    school.write("class.toml", &format!("{SCHEME}{rules}"));
+    school.write("hw/ada/lib.rs", RIGHT);
+    school.write("hw/bob/lib.rs", WRONG);
+    school.write("list.csv", "username\nada\nbob\ncy\n");
+    school
+}
+
+/// Writes a roster with the days of October 2020 on which Ada and Bob submitted.
+pub fn submitted_on(school: &School, ada: u8, bob: u8) {
+    let time = |day| format!("2020-10-{day:02} 12:00");
+    let roster = format!(
+        "username,submitted at\nada,{}\nbob,{}\ncy,\n",
+        time(ada),
+        time(bob)
+    );
+    school.write("list.csv", &roster);
+}
+
+impl School {
+    /// Checks the final marks, in which `?` stands for an open one, and the exit code that goes
+    /// with them.
+    #[track_caller]
+    pub fn expect_marks(&self, flags: &str, expected: &str, says: &str) {
+        let summary = self.marks(flags, i32::from(expected.contains('?')), says);
+        let marks = self.rows("marks.csv", &["mark"]);
+        let marks: Vec<&str> = marks
+            .iter()
+            .map(|it| if it.is_empty() { "?" } else { it })
+            .collect();
+        assert_eq!(marks.join(" "), expected, "{summary}");
+    }
+
+    /// Grades the class, and checks that this run and the final marks both have the `expected`
+    /// open students and say the same.
+    #[track_caller]
+    pub fn expect(&self, command: &str, expected: &str, says: &str) {
+        self.check(command, i32::from(expected.contains('?')), says);
+        self.expect_marks("", expected, says);
+    }
+}
+
+#[test]
+fn an_orderly_class_has_no_doubt() {
+    let school = class(LATE);
+    submitted_on(&school, 7, 5);
+    school.expect(
+        GRADE,
+        "80 60 0",
+        "Nothing needs your attention.\n\nFor your information\n",
+    );
+    school.check(GRADE, 0, "submitted nothing (1)\n    cy");
+}
+
+#[test]
+fn open_points_reach_neither_the_table_nor_the_feedback_nor_the_upload() {
+    let school = School::new();
+    school.write("class.toml", &format!("{SCHEME}{LATE}"));
+    school.write("hw/ada_LATE_1_901_lib.rs", RIGHT);
+    school.write("hw/bob_2_902_lib.rs", RIGHT);
+    let header = "Student,ID,SIS Login ID,Section,Quorum (55)\nPoints Possible,,,,100.00\n";
+    school.write("list.csv", &format!("{header}Ada,1,ada,A,\nBob,2,bob,A,\n"));
+    let grade = format!("{GRADE} --grades list.csv --feedback feedback --html class.html");
+
+    school.expect(
+        &grade,
+        "? 100",
+        "Ada (ada), quorum: late by an unknown time",
+    );
+    assert_eq!(
+        school.read("list-graded.csv"),
+        format!("{header}Bob,2,bob,A,100\n")
+    );
+    assert_eq!(
+        school.rows("all.csv", &["grade", "passed", "so far", "open because"]),
+        [",,100,the time of a submission is unknown", "100,yes,,"]
+    );
+    let feedback = school.read("feedback/ada_LATE_1_901_feedback.md");
+    assert!(
+        feedback.starts_with("**Your grade: not final yet"),
+        "{feedback}"
+    );
+    assert!(school.read("class.html").contains("The points are open"));
+    school.check(
+        "correct ada quorum +2 --reason oral",
+        2,
+        "no settled points",
+    );
+
+    school.write("times.csv", "login,submitted at\nada,2020-10-06 09:00\n");
+    school.expect(&format!("{grade} --roster times.csv"), "90 100", "2 ");
+    assert!(school.read("list-graded.csv").contains("Ada,1,ada,A,90\n"));
+}
+
+#[test]
+fn one_setting_settles_the_unknown_times_of_an_exercise() {
+    let school = class(LATE);
+    school.expect(
+        GRADE,
+        "? ? 0",
+        "`assume-on-time = true` under [exercises.quorum]",
+    );
+    let rules = format!("{SCHEME}{LATE}exercises.quorum.assume-on-time = true");
+    school.write("class.toml", &rules);
+    school.expect(GRADE, "100 60 0", "");
+    // Without a penalty, the times do not matter.
+    school.write("class.toml", &format!("{SCHEME}due = 2020-10-05"));
+    school.expect(GRADE, "100 60 0", "");
+}
+
+#[test]
+fn new_code_does_not_inherit_the_time_of_earlier_code() {
+    let school = class(LATE);
+    submitted_on(&school, 5, 5);
+    school.expect(GRADE, "100 60 0", "");
+    // Ada's new code earns nothing more, so its time does not matter.
+    school.write("hw/ada/lib.rs", &format!("{RIGHT}// Tidied up.\n"));
+    school.write("hw/bob/lib.rs", RIGHT);
+    school.expect(
+        GRADE,
+        "100 ? 0",
+        "the code has changed, but its time has not",
+    );
+    submitted_on(&school, 9, 7);
+    school.expect(GRADE, "100 80 0", "");
+}
+
+#[test]
+fn a_submission_that_needs_a_decision_keeps_its_earlier_points_open() {
+    let school = class("");
+    school.expect(GRADE, "100 60 0", "");
+    fs::remove_dir_all(school.path("hw/bob")).unwrap();
+    school.write("hw/bob/v1/src/lib.rs", WRONG);
+    school.write("hw/bob/v2/src/lib.rs", RIGHT);
+    school.expect(GRADE, "100 ? 0", "name the one to grade under [choose]");
+    school.write("class.toml", &format!("{SCHEME}choose.bob = 'v2'"));
+    school.expect(GRADE, "100 100 0", "");
+}
+
+#[test]
+fn an_unidentified_submission_keeps_those_without_one_open() {
+    let school = class("");
+    school.write("hw/cyy/lib.rs", RIGHT);
+    school.expect(
+        GRADE,
+        "100 60 ? ?",
+        "cy (cy), quorum: `cyy` matches no student",
+    );
+    fs::rename(school.path("hw/cyy"), school.path("hw/cy")).unwrap();
+    school.expect(GRADE, "100 60 100", "");
+}
+
+#[test]
+fn work_that_only_the_roster_shows_stays_open_until_it_is_downloaded() {
+    let school = class(LATE);
+    submitted_on(&school, 5, 4);
+    fs::rename(school.path("hw/bob"), school.path("bob")).unwrap();
+    school.expect(GRADE, "100 ? 0", "download all submissions");
+    fs::rename(school.path("bob"), school.path("hw/bob")).unwrap();
+    school.expect(GRADE, "100 60 0", "");
+
+    // A selection is enough as long as it lacks nothing new.
+    fs::remove_dir_all(school.path("hw/bob")).unwrap();
+    school.expect(GRADE, "100 60 0", "");
+    submitted_on(&school, 5, 5);
+    school.expect(GRADE, "100 ? 0", "missing from the download");
+}
+
+#[test]
+fn a_shard_has_final_marks_only_once_the_others_are_merged() {
+    let school = class("");
+    school.check(
+        &format!("{GRADE} --shard 1/2"),
+        0,
+        "Nothing needs your attention",
+    );
+    school.expect_marks("", "100 ? 0", "merge the shards with --results-of");
+    school.succeed(&format!("{GRADE} --shard 2/2 --gradebook 2.db"));
+    school.expect(&format!("{GRADE} --results-of 2.db"), "100 60 0", "");
+}
+
+#[test]
+fn a_result_from_earlier_tests_is_a_doubt_only_if_it_counts() {
+    let school = class("");
+    school.write(
+        "hw/cy/lib.rs",
+        &RIGHT.replace("{ nodes / 2", "{ if nodes == 5 { return 9; } nodes / 2"),
+    );
+    school.expect(GRADE, "100 60 100", "");
+    let tests = "crates/quorum/hidden/majorities.rs";
+    let stricter = school
+        .read(tests)
+        .replace("assert_eq!", "assert_eq!(majority(5), 3);\n    assert_eq!");
+    school.write(tests, &stricter);
+    school.expect_marks("", "100 60 100", "");
+
+    // Ada's new attempt is as good as her old one, Bob has none, and Cy's is worse.
+    fs::rename(school.path("hw"), school.path("old")).unwrap();
+    school.write("hw/ada/lib.rs", &format!("{RIGHT}// Again.\n"));
+    school.write("hw/cy/lib.rs", WRONG);
+    school.expect(GRADE, "100 ? ?", "cy (cy), quorum: attempt 1, `cy`");
+    school.succeed("correct bob quorum 65 --reason oral");
+    school.expect_marks("", "100 65 ?", "grade the download that contains it again");
+    school.expect(&GRADE.replace("hw", "old"), "100 65 60", "");
+
+    // Another seed makes other tests.
+    school.expect(&format!("{GRADE} --seed ours"), "100 65 60", "");
+    school.succeed("correct bob quorum --withdraw");
+    school.expect_marks("", "100 ? 60", "earlier tests");
+}
+
+#[test]
+fn a_correction_is_a_doubt_only_if_the_tests_have_since_overtaken_it() {
+    let school = class("");
+    school.expect(GRADE, "100 60 0", "");
+    school.check(
+        "correct ada quorum -30 --reason copied",
+        0,
+        "70 of 100 points for `quorum` instead of 100",
+    );
+    school.succeed("correct bob quorum +2 --reason appeal");
+    school.succeed("correct bob quorum +2,5 --reason appeal");
+    school.check(
+        "correct cy quorum +2 --reason appeal",
+        2,
+        "no settled points",
+    );
+    school.succeed("correct cy quorum 50 --reason oral");
+    school.expect(GRADE, "70 64.5 50", "");
+
+    school.write("hw/bob/lib.rs", RIGHT);
+    school.write("hw/cy/lib.rs", WRONG);
+    school.expect(
+        GRADE,
+        "70 ? ?",
+        "corrected from 60 to 64.5, but has now earned 100",
+    );
+    school.succeed("correct bob quorum --withdraw");
+    school.succeed("correct cy quorum 50 --reason oral");
+    school.expect_marks("", "70 100 50", "");
+}
+
+#[test]
+fn a_grade_or_an_excuse_that_only_the_platform_has_keeps_the_mark_open() {
+    let school = School::new();
+    let both = "final.groups = [{ name = 'all', items = ['quorum', 'talk'] }]\n\
+                final.columns.talk = { file = 'talk.csv', maximum = 100 }\n";
+    school.write("class.toml", both);
+    school.write("talk.csv", "login,talk\nada,100\nbob,100\ncy,100\n");
+    school.write("hw/ada_1_901_lib.rs", WRONG);
+    school.write("hw/bob_2_902_lib.rs", WRONG);
+    let export = |[ada, bob, cy]: [&str; 3]| {
+        let text = format!(
+            "Student,ID,SIS Login ID,Section,Quorum (55)\nPoints Possible,,,,20.00\n\
+             Ada,1,ada,A,{ada}\nBob,2,bob,A,{bob}\nCy,3,cy,A,{cy}\n"
+        );
+        school.write("list.csv", &text);
+    };
+    let upload = format!("{GRADE} --grades list.csv");
+    export(["", "", ""]);
+    school.expect(&upload, "80 80 50", "");
+    export(["12.00", "12.00", ""]);
+    school.expect_marks("--roster list.csv", "80 80 50", "");
+
+    // Even an export that is passed only as a roster shows the changes.
+    export(["18.00", "16.00", "EX"]);
+    school.expect_marks(
+        "--roster list.csv",
+        "? ? ?",
+        "90 of 100 on the platform, 60 in the",
+    );
+    school.expect(&upload, "? ? ?", "--overwrite STUDENT");
+    school.succeed("correct ada quorum 80 --reason compromise");
+    school.check(&format!("{upload} --overwrite bob"), 0, "");
+    school.expect_marks("", "90 80 ?", "add the student under [[final.excused]]");
+    let excuse = "final.excused = [{ student = 'cy', from = ['quorum'] }]";
+    school.write("class.toml", &format!("{both}{excuse}"));
+    school.expect_marks("", "90 80 100", "");
+}
+
+#[test]
+fn a_folder_is_as_old_as_its_newest_change() {
+    let due = (Timestamp::now() - 72.hours()).strftime("%Y-%m-%d");
+    let school = class(&format!("due = {due}"));
+    let date = |path: &str, time: Timestamp| {
+        let file = File::open(school.path(path)).unwrap();
+        file.set_modified(time.into()).unwrap();
+    };
+    for path in ["hw", "hw/ada", "hw/ada/lib.rs", "hw/bob", "hw/bob/lib.rs"] {
+        date(path, Timestamp::now() - 144.hours());
+    }
+    school.succeed(GRADE);
+    school.expect_marks("", "100 ? ?", "download the submissions again");
+    school.write("hw/bob/lib.rs", WRONG);
+    school.expect(GRADE, "100 60 0", "");
+}
+
+#[test]
+fn each_section_has_its_own_roster_downloads_and_doubts() {
+    let school = class("");
+    school.write("hw/cyy/lib.rs", RIGHT);
+    school.check(GRADE, 1, "");
+    school.write("other/di/lib.rs", WRONG);
+    school.write("other.csv", "username\ndi\ned\n");
+    let other = "grade quorum --class other --roster other.csv";
+    school.expect(other, "100 60 ? 60 0", "`cyy` matches no student");
+    fs::remove_dir_all(school.path("hw/cyy")).unwrap();
+    school.expect(GRADE, "100 60 0 60 0", "");
+
+    // A section that has never been graded has not missed the exercise, unlike a late joiner.
+    school.write("third.csv", "username\nfay\n");
+    school.write("list.csv", "username\nada\nbob\ngus\n");
+    school.expect_marks("--roster list.csv", "100 60 60 0 0", "left out");
+    let says = "fay (fay), quorum: grade it with a --roster that lists them";
+    school.expect_marks("--roster third.csv", "100 60 60 0 ? 0", says);
+    school.write("third/fay/lib.rs", RIGHT);
+    school.expect(
+        "grade quorum --class third --roster third.csv",
+        "100 60 60 0 100 0",
+        "",
+    );
+    school.expect_marks("--roster other.csv --trust-roster", "60 0", "");
+}
+
+#[test]
+fn an_extension_in_a_new_worksheet_is_settled_by_grading_with_it() {
+    let school = School::new();
+    school.write("class.toml", &format!("{SCHEME}{LATE}"));
+    school.write("hw/Ada_1_assignsubmission_file/lib.rs", RIGHT);
+    let worksheet = |status: &str| {
+        let header = "Identifier,Full name,Username,Status,Last modified (submission)";
+        let row = format!("Participant 1,Ada,ada,Submitted for grading{status},2020-10-07 12:00");
+        school.write("list.csv", &format!("{header}\n{row}\n"));
+    };
+    worksheet("");
+    school.expect(GRADE, "80", "");
+    worksheet(" - Extension granted until: 2020-10-08 12:00");
+    school.expect_marks("--roster list.csv", "?", "the roster again, and grade them");
+    school.succeed(GRADE);
+    school.expect_marks("--roster list.csv", "100", "");
+}
+
+#[test]
+fn a_table_of_results_is_settled_row_by_row() {
+    let school = class("");
+    school.succeed(GRADE);
+    let rules = |column: &str| {
+        let rules = format!(
+            "final.groups = [{{ items = ['exam'] }}]\nfinal.columns.exam = {{ maximum = 100{column} }}"
+        );
+        school.write("class.toml", &rules);
+    };
+    rules("");
+    school.expect_marks("", "? ? ?", "add `file` to [final.columns.exam]");
+    rules(", file = 'exam.csv', blank-is-missing = true");
+    for (rows, expected, says) in [
+        (
+            "ada,90\nbbo,80",
+            "90 ? ?",
+            "correct the id, or delete the row",
+        ),
+        ("ada,90\nbob,80\nbob,70", "90 ? 0", "keep one"),
+        ("ada,90\nbob,80\ncy,excused", "90 80 ?", "remove an excuse"),
+        (
+            "ada,90\nbob,80\ncy,70\nguest,60",
+            "90 80 70",
+            "although every student has one",
+        ),
+    ] {
+        school.write("exam.csv", &format!("login,exam\n{rows}\n"));
+        school.expect_marks("", expected, says);
+    }
+}
