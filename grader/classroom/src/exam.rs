@@ -74,8 +74,8 @@ impl Exam {
     /// # Errors
     ///
     /// One of them cannot be read.
-    pub fn new(rosters: &[PathBuf]) -> Result<Self, ClassError> {
-        let roster = people::roster(rosters, &TimeZone::UTC)?.unwrap_or_default();
+    pub fn new(rosters: &[PathBuf], zone: &TimeZone) -> Result<Self, ClassError> {
+        let roster = people::roster(rosters, zone)?.unwrap_or_default();
         Ok(Self {
             students: roster.people.into_iter().map(|row| row.person).collect(),
             submissions: Vec::new(),

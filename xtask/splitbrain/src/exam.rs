@@ -32,7 +32,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
 
     // Read the students and, if they were passed, their submissions.
     name_legacy_encodings(&arguments.roster)?;
-    let mut exam = Exam::new(&arguments.roster).map_err(failure)?;
+    let mut exam = Exam::new(&arguments.roster, &rules.zone()).map_err(failure)?;
     if exam.students().is_empty() {
         return Err(Failure::usage(
             "the roster lists no student; it needs one row for each student, with an id",

@@ -1,7 +1,7 @@
 //! Protects whatever the instructor has added to the feedback of an earlier run.
 //!
 //! Edited feedback stays in place for as long as we would write the same text again. Otherwise it
-//! is copied before it is replaced. The copy goes beside the folder or zip, which is to be uploaded.
+//! is copied before it is replaced. The copy goes beside the folder or zip, so it is not uploaded.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};

@@ -83,8 +83,8 @@ fn with_file(claim: Claim, late: bool, rest: &str) -> Option<Claim> {
     })
 }
 
-/// Removes what Canvas appends to a name that a student has used before: a number, as in `lib-1.rs`,
-/// or later a UUID. Only the names of the files that the grader reads as text matter.
+/// Removes what Canvas appends to a name that a student has used before: a number, as in
+/// `lib-1.rs`, or later a UUID. Only the names of the files that the grader reads matter.
 pub(super) fn original_name(name: &str) -> String {
     let Some((mut stem, extension @ ("rs" | "toml" | "txt"))) = name.rsplit_once('.') else {
         return name.to_owned();

@@ -75,7 +75,10 @@ pub enum DownloadError {
         found: String,
     },
     /// A submission is a symbolic link.
-    #[error("{} is a link, and links are not followed; put the files themselves there", .0.display())]
+    #[error(
+        "{} is a link, and links are not followed; put the files themselves there",
+        .0.display()
+    )]
     Link(PathBuf),
     /// The download lists a submission, but lacks its files.
     #[error("the download lists `{0}`, but has no files for it; download the whole class again")]

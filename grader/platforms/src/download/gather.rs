@@ -1,6 +1,6 @@
 //! Groups the files and folders of a download into submissions.
 
-use std::collections::{BTreeMap, HashMap, HashSet};
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 
 use super::claim::{Claim, person};
@@ -257,7 +257,7 @@ fn finish(platform: Platform, number: usize, part: PartialSubmission) -> HandIn 
         }
         _ => {}
     }
-    separate_duplicates(&mut pieces);
+    let pieces = separate_versions(pieces);
     if platform == Platform::Gradescope && claim.members.is_empty() {
         // The metadata names no student, so the folder's name is all we have.
         claim.title.clone_from(&claim.label);
@@ -338,12 +338,25 @@ fn restore_ilias_names(pieces: &[Piece]) -> Option<IliasFiles> {
     })
 }
 
-/// Moves files with duplicate names into numbered folders, so that none overwrites another.
-fn separate_duplicates(pieces: &mut [Piece]) {
-    let mut taken = HashSet::new();
-    for (index, piece) in pieces.iter_mut().enumerate() {
-        if !piece.name.is_empty() && !taken.insert(piece.name.clone()) {
-            piece.name = format!("{}/{}", index + 1, piece.name);
-        }
+/// If several files have the same name, makes a complete version of the submission for each, in the
+/// folders `1`, `2` and so on. The grader asks which one counts if their sources differ.
+fn separate_versions(pieces: Vec<Piece>) -> Vec<Piece> {
+    let mut by_name: BTreeMap<&str, Vec<&Item>> = BTreeMap::new();
+    for piece in pieces.iter().filter(|piece| !piece.name.is_empty()) {
+        by_name.entry(&piece.name).or_default().push(&piece.item);
     }
+    let versions = by_name.values().map(Vec::len).max().unwrap_or_default();
+    if versions < 2 {
+        return pieces;
+    }
+
+    let folders = pieces.iter().filter(|piece| piece.name.is_empty());
+    let mut separated: Vec<Piece> = folders.cloned().collect();
+    for version in 0..versions {
+        separated.extend(by_name.iter().map(|(name, items)| Piece {
+            name: format!("{}/{name}", version + 1),
+            item: items[version.min(items.len() - 1)].clone(),
+        }));
+    }
+    separated
 }

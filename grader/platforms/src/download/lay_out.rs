@@ -12,8 +12,8 @@ use super::naming::stem;
 const MAX_FILES: usize = 20_000;
 /// The limit on the extracted size of one submission.
 const MAX_TOTAL_MIB: u64 = 1024;
-/// In a submission with several files, each that is not an archive is truncated to this size. That is
-/// above the grader's own limit, so the grader still sees that the file is too large.
+/// In a submission with several files, each that is not an archive is truncated to this size. That
+/// is above the grader's own limit, so the grader still sees that the file is too large.
 const MAX_FILE_MIB: u64 = 33;
 const MAX_DEPTH: usize = 64;
 

@@ -52,8 +52,9 @@ pub enum FillError {
     NoGrades,
     /// Neither the file nor the class's rules say how many points the assignment is worth.
     #[error(
-        "this file gives the assignment no maximum points, so the grades cannot be scaled: give \
-         it points on the platform, download the file again, and leave it unedited"
+        "this file gives the assignment no maximum points, so the grades cannot be scaled: \
+         download it again, and leave it unedited. If the platform has no maximum for an \
+         exercise, set `maximum` in class.toml"
     )]
     NoMaximum,
     /// Moodle would skip a grade without a message.

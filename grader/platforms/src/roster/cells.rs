@@ -155,15 +155,15 @@ fn begins_with_any(text: &str, words: &[&str]) -> bool {
 /// Reads the time in `Submitted for grading - Extension granted until: Friday, 18 December 2026,
 /// 11:59 PM`. In every language, only this part of a status has a time.
 pub(super) fn extended_until(text: &str, zone: &TimeZone) -> Result<Option<Timestamp>, TimeError> {
+    // A delay, as in `overdue by: 2 days 3 hours`, has no year.
+    let has_year = |time: &str| {
+        let mut numbers = time.split(|char: char| !char.is_numeric());
+        numbers.any(|number| number.len() == 4)
+    };
     let mut latest = None;
-    for (_, time) in text
-        .split(" - ")
-        .filter_map(|part| part.split_once([':', '：']))
-    {
-        // A delay, as in `overdue by: 2 days 3 hours`, has no year.
-        if time
-            .split(|char: char| !char.is_numeric())
-            .any(|number| number.len() == 4)
+    for part in text.split(" - ") {
+        if let Some((_, time)) = part.split_once([':', '：'])
+            && has_year(time)
         {
             latest = latest.max(time::read(time, zone, None)?);
         }

@@ -55,11 +55,14 @@ impl<'a> Repositories<'a> {
             Some((at, &owner.person.name, owner.repository.as_ref()?))
         });
 
+        let ending = format!("-{}", submission.stem().to_lowercase());
         let why = match stated {
             Some((at, name, repository)) if self.settled.contains(&at) => {
                 let why = format!("is not the repository of {name}, which is `{repository}`");
                 return Some(Doubtful::Abandoned(why));
             }
+            // The instructor has cloned it into a folder without the assignment's prefix.
+            Some((.., repository)) if repository.to_lowercase().ends_with(&ending) => return None,
             Some((_, name, repository)) => format!(
                 "the roster says that the repository of {name} is `{repository}`, which is not in \
                  the download; add it, or pass the grades.csv of this assignment"

@@ -208,8 +208,8 @@ fn parse(text: &str) -> Option<Parsed<'_>> {
     })
 }
 
-/// Reads a time of day such as `14:03:22`, `14.03`, `14h03`, `2 pm` or `下午 2:03` from the start of
-/// `tokens`, and returns the rest.
+/// Reads a time of day such as `14:03:22`, `14.03`, `14h03`, `2 pm` or `下午 2:03` from the start
+/// of `tokens`, and returns the rest.
 fn parse_clock<'t, 'a>(mut tokens: &'t [Token<'a>]) -> Option<(Time, &'t [Token<'a>])> {
     let mut half = None;
     if let [Word(word), rest @ ..] = tokens {

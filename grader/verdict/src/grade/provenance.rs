@@ -43,9 +43,12 @@ impl Provenance {
 
 /// Names an overlay or a spec. Students read this, and need not see the instructor's folders.
 fn mention(overlay: &Path) -> String {
-    let kind = if overlay.is_file() { "spec" } else { "overlay" };
-    let name = overlay.file_name().unwrap_or_default();
-    format!(", the {kind} {}", name.display())
+    let name = overlay.file_name().unwrap_or_default().display();
+    if overlay.is_file() {
+        format!(", the spec {name}")
+    } else {
+        format!(", the tests and specs in {name}")
+    }
 }
 
 /// Returns the course's commit, with a note if the course is built into the program rather than

@@ -62,3 +62,16 @@ fn no_room_to_unpack_a_submission_is_the_fault_of_the_machine() {
     let output = shell.args(["-c", script]).output().unwrap();
     check(&output, 3, "cannot be written");
 }
+
+#[test]
+fn feedback_does_not_show_where_the_instructor_keeps_an_overlay() {
+    let school = School::new();
+    school.write("hw/ada/lib.rs", RIGHT);
+    school.write("private/ours/quorum.json", &school.read("spec/quorum.json"));
+    school.succeed("grade quorum --class hw --overlay private/ours --feedback feedback");
+    let feedback = school.read("feedback/ada/feedback.md");
+    assert!(
+        feedback.contains("the tests and specs in ours "),
+        "{feedback}"
+    );
+}

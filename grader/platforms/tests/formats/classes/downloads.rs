@@ -128,11 +128,20 @@ fn files_with_the_same_original_name_are_both_kept() {
         ("exampleada_812_99018_lib-1.rs", "new"),
         ("samplebo_813_99019_lib.rs", "one"),
         ("samplebo_813_99020_lib.rs", "two"),
+        ("samplebo_813_99021_a.rs", "both"),
     ];
     each_way(&files, |download, fixture| {
         let of = |index: usize| fixture.files_of(&download.hand_ins[index]);
-        assert_eq!(of(0), ["2/lib.rs: new", "lib.rs: old"]);
-        assert_eq!(of(1), ["2/lib.rs: two", "lib.rs: one"]);
+        assert_eq!(of(0), ["1/lib.rs: old", "2/lib.rs: new"]);
+        assert_eq!(
+            of(1),
+            [
+                "1/a.rs: both",
+                "1/lib.rs: one",
+                "2/a.rs: both",
+                "2/lib.rs: two"
+            ]
+        );
     });
 }
 
