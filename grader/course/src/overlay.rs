@@ -148,9 +148,7 @@ pub(super) fn hidden_files(
     else {
         return Ok(files);
     };
-    let mut added = rust_files(&overlay_tests)?;
-    super::old_helpers::restore(folder, &mut files, &mut added)?;
-    for (path, text) in added {
+    for (path, text) in rust_files(&overlay_tests)? {
         if files.contains_key(&path) {
             let fault = "has the name of a hidden test file of the course; rename it";
             return Err(CourseError::unreadable(&overlay_tests.join(&path), fault));
