@@ -69,7 +69,7 @@ impl Setup {
     /// runs the program, because a library that is missing there would fail every test.
     fn failure(&self, profile: Profile) -> Result<Option<String>, CompileError> {
         let io_error = |error| CompileError::io(&std::env::temp_dir(), &error);
-        let folder = tempfile::tempdir().map_err(io_error)?;
+        let folder = crate::private::temp_dir().map_err(io_error)?;
         let folder = folder.path();
         std::fs::write(folder.join("empty.rs"), "fn main() {}").map_err(io_error)?;
         let arguments = ["empty.rs", "--error-format=json", "-Cstrip=debuginfo"];

@@ -66,7 +66,7 @@ pub(super) fn library_passes(arguments: &[String]) -> &'static [&'static str] {
 
 /// Returns whether the compiler can build an empty library with these arguments.
 fn accepts(toolchain: &Toolchain, arguments: &[&str]) -> bool {
-    let Ok(folder) = tempfile::tempdir() else {
+    let Ok(folder) = crate::private::temp_dir() else {
         return false;
     };
     let compiled = Command::new(toolchain.rustc())
