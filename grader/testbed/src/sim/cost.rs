@@ -3,11 +3,13 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
+use super::report::FailedRun;
 use super::run::Run;
-use super::warning::Warning;
 use super::watchdog::Activity;
 use super::{Search, Service, Sim, Summary};
 use crate::network::LATENCY;
+use crate::report::failure::Failure;
+use crate::rerun;
 use crate::world::Delivery;
 
 /// A search gets one extra run for this many of its own, so that a short search stays short.
@@ -15,15 +17,23 @@ const RUNS_PER_EXTRA_RUN: u32 = 300;
 const MAX_EXTRA_RUNS: u32 = 10;
 
 impl<S: Service> Sim<S> {
-    /// Makes a few runs without faults, and adds their cost to the summary of a passing search.
-    pub(super) fn measure_cost(&self, summary: &mut Summary, activity: &Activity) {
-        if self.generators.is_empty() {
-            return;
+    /// Makes a few runs without faults after a search has passed, and adds their cost to its
+    /// `summary`. A guarantee that breaks in one of them fails the search.
+    pub(super) fn measure_cost(
+        &self,
+        search: Search,
+        mut summary: Summary,
+        activity: &Activity,
+    ) -> Result<Summary, Box<Failure>> {
+        if self.generators.is_empty() || matches!(search, Search::Seed(_)) || rerun::is_out_of_time() {
+            return Ok(summary);
         }
-        let runs = summary.explored.runs.div_ceil(RUNS_PER_EXTRA_RUN);
-        for mut plan in self.plans(Search::Runs(runs.min(MAX_EXTRA_RUNS)), activity) {
+        let runs = summary.explored.runs;
+        let extra_runs = runs.div_ceil(RUNS_PER_EXTRA_RUN).min(MAX_EXTRA_RUNS);
+        for (number, mut plan) in (runs + 1..).zip(self.plans(Search::Runs(extra_runs), activity)) {
             // This is the fault-free run of `Search::EveryStep`, so its seed can be replayed.
             plan.seed.fault_number = Some(0);
+            plan.save_for_replay();
             let messages = Rc::new(Cell::new(0));
             let mut run = Run::new(self, plan, activity);
             let outcome = run.execute_with(&|world| {
@@ -36,13 +46,16 @@ impl<S: Service> Sim<S> {
                 });
             });
             if let Some(broken) = outcome.broken {
-                summary.warn(
-                    Warning::FailsWithoutFaults(broken.rule),
-                    Some(run.plan.seed),
-                );
-                return;
+                let failed = FailedRun {
+                    number,
+                    plan: run.plan,
+                    broken,
+                    steps: outcome.steps,
+                };
+                return Err(self.report(failed, &mut std::iter::empty(), activity));
             }
             summary.add_cost(&run, messages.get());
         }
+        Ok(summary)
     }
 }

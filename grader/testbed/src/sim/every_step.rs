@@ -16,6 +16,7 @@ use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::faults::messages::{Effect, MessageFault, Route, Share};
 use crate::network::LATENCY;
 use crate::process::NodeId;
+use crate::report::failure::Broken;
 use crate::world::Delivery;
 
 /// The places in a fault-free run at which a fault could strike.
@@ -37,10 +38,10 @@ impl<S: Service> Sim<S> {
                 ..seed
             })
         };
-        let targets = self.find_targets(plan(0, None), activity);
+        let (targets, broke_earlier) = self.find_targets(plan(0, None), activity);
         let kinds = self.fault_mix().kinds;
 
-        let mut plans = vec![plan(0, None)];
+        let mut plans = vec![Plan { broke_earlier, ..plan(0, None) }];
         for fault in targets.faults(self.every_step_window(), self.faults.max_stopped) {
             if kinds.contains(&Fault::from_kind(&fault.kind))
                 && !is_spared(&fault.kind, &self.spared)
@@ -51,12 +52,13 @@ impl<S: Service> Sim<S> {
         plans
     }
 
-    fn find_targets(&self, plan: Plan, activity: &Activity) -> Targets {
+    /// Returns the targets in a run, and the guarantee that it broke, if any.
+    fn find_targets(&self, plan: Plan, activity: &Activity) -> (Targets, Option<Broken>) {
         // If this run fails, the search reports that when it makes its own first run.
         let _muted = MutedPanics::new();
         let targets = Rc::new(RefCell::new(Targets::default()));
         plan.save_for_replay();
-        Run::new(self, plan, activity).execute_with(&|world| {
+        let outcome = Run::new(self, plan, activity).execute_with(&|world| {
             // `cargo xtask replay` would print the steps of a run that has a trace.
             world.engine.trace = None;
             let shared = targets.clone();
@@ -75,7 +77,7 @@ impl<S: Service> Sim<S> {
                 Ok(())
             });
         });
-        targets.take()
+        (targets.take(), outcome.broken)
     }
 }
 

@@ -11,7 +11,7 @@
 //! | Part | Files |
 //! |---|---|
 //! | the nodes | `service.rs`, `hosted.rs`, `disk.rs`, `environment.rs` |
-//! | the clients | `clients.rs`, `history.rs` |
+//! | the clients | `clients.rs`, `history.rs`, `request_counts.rs` |
 //! | the faults | `seed.rs`, `faults/`, `every_step.rs` |
 //! | the guarantees | `safety.rs`, `liveness.rs`, `linearizability/` |
 //!
@@ -34,6 +34,7 @@ mod panics;
 mod parallel;
 mod play;
 mod report;
+mod request_counts;
 mod run;
 mod safety;
 mod search;
@@ -52,6 +53,7 @@ pub use history::{Operation, View};
 pub use hosted::{Hosted, Numbered, Timer};
 pub use outside::{ClientEvent, EventsVerdict, Settings, Standalone};
 pub use parallel::{check_in_parallel, search_in_parallel};
+pub use request_counts::RequestCounts;
 pub use search::Search;
 pub use service::{Command, Io, RequestId, Service};
 pub use summary::Summary;
@@ -225,7 +227,8 @@ impl<S: Service> Sim<S> {
     /// Adds the guarantee that the cluster behaves like a single server. That server starts in the
     /// state `initial`, and handles each request with `apply`. If a node cannot serve a request, it
     /// should leave the request unanswered. To let it refuse, use
-    /// [`linearizable_with`](Self::linearizable_with).
+    /// [`linearizable_with`](Self::linearizable_with). A search fails if some kind of request is
+    /// never answered, because only responses can be checked.
     pub fn linearizable<M: Clone + Ord + 'static>(
         mut self,
         initial: M,

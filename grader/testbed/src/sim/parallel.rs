@@ -89,9 +89,9 @@ pub fn search_in_parallel<S: Service>(
                 .skip(failed.number as usize);
             Err(own.report(*failed, &mut later, activity))
         }
-        None => Ok(print_summary(
-            search,
-            &own.check_coverage(search, summary, &activities[0])?,
-        )),
+        None => {
+            let summary = own.measure_cost(search, summary, &activities[0])?;
+            Ok(print_summary(search, &own.check_coverage(search, summary)?))
+        }
     }
 }

@@ -70,8 +70,9 @@ impl<S: Service> Sim<S> {
     /// # Errors
     ///
     /// A failing run, shrunk to the faults and requests that it needs. A search also fails if it
-    /// made no run, had no response to check for linearizability, or never reached a situation that
-    /// [`sometimes`](Self::sometimes) names. For [`Search::Seed`], only the run itself can fail.
+    /// made no run, if a kind of request had no response to check for linearizability, or if it
+    /// never reached a situation that [`sometimes`](Self::sometimes) names. For [`Search::Seed`],
+    /// only the run itself can fail.
     ///
     /// # Panics
     ///
@@ -101,6 +102,7 @@ impl<S: Service> Sim<S> {
                     .take_while(|_| !rerun::is_out_of_time());
                 self.make_runs(&mut plans, &activity)
                     .map_err(|failed| self.report(*failed, &mut plans, &activity))
+                    .and_then(|summary| self.measure_cost(search, summary, &activity))
             }
             Task::Skip => Ok(Summary::default()),
             Task::Only(description) => self
@@ -110,7 +112,7 @@ impl<S: Service> Sim<S> {
         let has_searched = replay.task() == Task::Search;
         replay.end(result.is_err());
         if has_searched {
-            self.check_coverage(search, result?, &activity)
+            self.check_coverage(search, result?)
         } else {
             result
         }
@@ -179,7 +181,7 @@ impl<S: Service> Sim<S> {
                 }
             }
 
-            if let Some(broken) = outcome.broken {
+            if let Some(broken) = outcome.broken.take().or_else(|| plan.broke_earlier.clone()) {
                 return Err(Box::new(FailedRun {
                     number,
                     plan,
@@ -199,7 +201,6 @@ impl<S: Service> Sim<S> {
         &self,
         search: Search,
         mut summary: Summary,
-        activity: &Activity,
     ) -> Result<Summary, Box<Failure>> {
         // Neither a single run nor an interrupted search is expected to cover everything.
         if matches!(search, Search::Seed(_)) || rerun::is_out_of_time() {
@@ -218,7 +219,6 @@ impl<S: Service> Sim<S> {
 
         summary.warn_about_gaps(self);
         let Some((rule, message)) = self.missing_coverage(&summary) else {
-            self.measure_cost(&mut summary, activity);
             return Ok(summary);
         };
         Err(Box::new(Failure {
@@ -230,11 +230,11 @@ impl<S: Service> Sim<S> {
     }
 
     /// Returns something that the search should have tested but did not, and advice about it.
-    fn missing_coverage<'a>(&self, summary: &'a Summary) -> Option<(&'a str, &'static str)> {
+    fn missing_coverage<'a>(&self, summary: &'a Summary) -> Option<(&'a str, String)> {
         if summary.explored.runs == 0 {
             return Some((
                 "the search makes a run",
-                "nothing was tested; allow more runs or more time",
+                "nothing was tested; allow more runs or more time".to_owned(),
             ));
         }
         if summary.checks_linearizability && !summary.has_response() {
@@ -244,12 +244,22 @@ impl<S: Service> Sim<S> {
                 "no client ever got a response, so linearizability was not tested; check that \
                  your nodes reach `io.respond`"
             };
-            return Some(("some request is answered", advice));
+            return Some(("some request is answered", advice.to_owned()));
+        }
+        if summary.checks_linearizability
+            && let Some(requests) = summary.never_answered()
+        {
+            let advice = format!(
+                "none of the {requests} got a response, so their linearizability was not tested; \
+                 check that your nodes reach `io.respond` for them, or add `retry_after` to get a \
+                 report of a run in which one is stuck"
+            );
+            return Some(("each kind of request is answered", advice));
         }
         let (name, _) = summary.situations.iter().find(|(_, runs)| *runs == 0)?;
         let advice = "no run reached this situation; check that your requests, faults and \
                       timeouts allow it, or make more runs";
-        Some((name, advice))
+        Some((name, advice.to_owned()))
     }
 }
 

@@ -1,13 +1,14 @@
 //! What the passing runs of a search have tried.
 
 use std::collections::BTreeMap;
-use std::fmt::{self, Debug};
+use std::fmt;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 
 use super::Sim;
 use super::linearizability::Verdict;
+use super::request_counts::{Count, RequestCounts, RequestKind, name_of};
 use super::run::Run;
 use super::seed::RunSeed;
 use super::service::Service;
@@ -17,10 +18,6 @@ use crate::search::cluster::Explored;
 use crate::search::shrink::RunOutcome;
 use crate::time::Millis;
 
-/// A kind of request needs this many attempts before a lack of responses is suspicious.
-const MIN_REQUESTS: u64 = 20;
-/// It is suspicious if fewer than one in this many requests of a kind are answered.
-const MAX_REQUESTS_PER_RESPONSE: u64 = 20;
 /// A line of the summary lists at most this many kinds.
 const MAX_KINDS: usize = 10;
 
@@ -37,7 +34,7 @@ const MAX_KINDS: usize = 10;
 pub struct Summary {
     /// The numbers of runs, steps, messages and undecided histories.
     pub explored: Explored,
-    requests: BTreeMap<RequestKind, RequestCount>,
+    requests: RequestCounts,
     cost: Cost,
     nodes: u64,
     has_read_clock: bool,
@@ -53,22 +50,13 @@ pub struct Summary {
     warnings: Vec<(Warning, Option<RunSeed>)>,
 }
 
-/// The name of a request, and the index of the generator that made it.
-type RequestKind = (String, usize);
-
 /// The totals of the runs without faults.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 struct Cost {
-    requests: usize,
+    requests: RequestCounts,
     messages: usize,
     /// The latencies of the answered requests.
     latencies: BTreeMap<RequestKind, Vec<Duration>>,
-}
-
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-struct RequestCount {
-    sent: u64,
-    answered: u64,
 }
 
 impl Summary {
@@ -114,13 +102,7 @@ impl Summary {
         self.has_read_clock |= run.environment.has_read_clock.load(Relaxed);
         self.clock_skew = self.clock_skew.max(run.clock_skew);
 
-        let history = run.history.borrow();
-        for client in &run.clients {
-            let kind = (name_of(&client.request.1), client.generator);
-            let count = self.requests.entry(kind).or_default();
-            count.sent += 1;
-            count.answered += u64::from(history.response(client.id()).is_some());
-        }
+        run.count_requests(&mut self.requests);
         for fault in &run.faults {
             *self.faults.entry(*fault).or_default() += 1;
         }
@@ -137,7 +119,7 @@ impl Summary {
 
     /// Adds the cost of a run without faults, in which the nodes sent this many `messages`.
     pub(super) fn add_cost<S: Service>(&mut self, run: &Run<'_, S>, messages: usize) {
-        self.cost.requests += run.clients.len();
+        run.count_requests(&mut self.cost.requests);
         self.cost.messages += messages;
         let history = run.history.borrow();
         for client in &run.clients {
@@ -160,11 +142,7 @@ impl Summary {
         self.has_read_clock |= other.has_read_clock;
         self.clock_skew = self.clock_skew.max(other.clock_skew);
 
-        for (kind, theirs) in other.requests {
-            let count = self.requests.entry(kind).or_default();
-            count.sent += theirs.sent;
-            count.answered += theirs.answered;
-        }
+        self.requests.merge(&other.requests);
         for (fault, count) in other.faults {
             *self.faults.entry(fault).or_default() += count;
         }
@@ -200,14 +178,12 @@ impl Summary {
             gaps.push(Warning::NoFault);
         }
         let expects_responses = !is_unused::<S::Response>() || self.has_response();
-        for (kind, count) in self.request_kinds() {
-            if !expects_responses || count.sent < MIN_REQUESTS {
-                continue;
-            }
-            if count.answered == 0 {
-                gaps.push(Warning::NeverAnswered(kind));
-            } else if count.answered * MAX_REQUESTS_PER_RESPONSE < count.sent {
-                gaps.push(Warning::RarelyAnswered(kind));
+        for (kind, count) in self.requests.kinds() {
+            if expects_responses && count.is_rarely_answered() {
+                gaps.push(match count.answered {
+                    0 => Warning::NeverAnswered(kind),
+                    _ => Warning::RarelyAnswered(kind),
+                });
             }
         }
         for (timer, has_fired) in &self.timers {
@@ -220,25 +196,14 @@ impl Summary {
     }
 
     pub(super) fn has_response(&self) -> bool {
-        self.requests.values().any(|count| count.answered > 0)
+        self.requests.total().answered > 0
     }
 
-    fn request_kinds(&self) -> impl Iterator<Item = (String, RequestCount)> {
-        self.requests
-            .iter()
-            .map(|(kind, count)| (self.label(kind), *count))
-    }
-
-    /// Labels a kind of request. If two generators make the same name, their numbers tell them
-    /// apart.
-    fn label(&self, (name, generator): &RequestKind) -> String {
-        let namesakes = self
-            .requests
-            .range((name.clone(), 0)..=(name.clone(), usize::MAX));
-        match namesakes.count() {
-            0 | 1 => format!("`{name}`"),
-            _ => format!("`{name}` (no. {})", generator + 1),
-        }
+    /// Describes a kind of request that no run has answered, not even one without faults.
+    pub(super) fn never_answered(&self) -> Option<String> {
+        let mut requests = self.requests.clone();
+        requests.merge(&self.cost.requests);
+        requests.never_answered()
     }
 
     fn write_clocks(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -265,27 +230,28 @@ impl Summary {
             messages,
             latencies,
         } = &self.cost;
-        if *requests == 0 {
+        let Count { sent, answered } = requests.total();
+        if sent == 0 {
             return Ok(());
         }
         if !latencies.is_empty() {
             let medians = list_kinds(latencies.iter().map(|(kind, times)| {
                 let mut times = times.clone();
                 times.sort_unstable();
-                format!("{} {}", self.label(kind), Millis(times[times.len() / 2]))
+                let median = Millis(times[times.len() / 2]);
+                format!("{} {median}", self.requests.label(kind))
             }));
             writeln!(f, "  latency:   {medians} (median, without faults)")?;
         }
 
-        let mean = *messages as f64 / *requests as f64;
+        let mean = *messages as f64 / sent as f64;
         write!(
             f,
             "  messages:  {mean:.1} per request (mean, without faults)"
         )?;
         // Ignored requests make a protocol look cheaper than it is.
-        let answered: usize = latencies.values().map(Vec::len).sum();
-        if (1..*requests).contains(&answered) {
-            write!(f, ", but only {answered} of {requests} were answered")?;
+        if (1..sent).contains(&answered) {
+            write!(f, ", but only {answered} of {sent} were answered")?;
         }
         writeln!(f)
     }
@@ -305,7 +271,7 @@ impl fmt::Display for Summary {
         )?;
 
         let requests = self
-            .request_kinds()
+            .requests.kinds()
             .map(|(kind, count)| format!("{} of {} {kind}", count.answered, count.sent));
         writeln!(f, "  answered:  {}", list_kinds(requests))?;
         let faults = self
@@ -340,13 +306,4 @@ fn list_kinds(mut items: impl Iterator<Item = String>) -> String {
         0 => shown.join(", "),
         more => format!("{} and {more} more", shown.join(", ")),
     }
-}
-
-/// Returns the first word of a value's `Debug` form, such as `Put` for `Put(7)`. A value without a
-/// word, such as a number, is named after its type.
-fn name_of<T: Debug>(value: &T) -> String {
-    let text = format!("{value:?}");
-    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
-    let word = words.find(|word| word.starts_with(char::is_alphabetic));
-    word.unwrap_or(std::any::type_name::<T>()).to_owned()
 }

@@ -28,7 +28,6 @@ pub(super) enum Warning {
     Relapse(Arc<str>),
     Unrepeatable,
     Undecided,
-    FailsWithoutFaults(String),
 
     // These come from all runs together.
     NoFault,
@@ -96,11 +95,6 @@ impl fmt::Display for Warning {
             Self::Undecided => f.write_str(
                 "A history was too hard to check for linearizability, and may hide a violation. \
                  Lower `max_requests`, or use `keyed_by` if each request touches only one key.",
-            ),
-            Self::FailsWithoutFaults(rule) => write!(
-                f,
-                "An extra run without faults, made to measure latency, broke \"{rule}\". Replay \
-                 its seed to get a report."
             ),
             Self::NoFault => f.write_str("No fault struck. Make more runs with random faults."),
             Self::NeverAnswered(kind) => write!(

@@ -1,8 +1,8 @@
 //! The summary gives the latency and the messages of runs without faults.
 
-use testbed::sim::{Io, NodeId, RequestId, Search, Service, Sim};
+use testbed::sim::{Io, NodeId, RequestId, Search, Service, Sim, search_in_parallel};
 
-use crate::assertions::{assert_has, ensure, passes};
+use crate::assertions::{assert_has, ensure, failure, passes};
 use crate::scripted::{answer, sim};
 
 /// Sends a request to itself, and then on one round trip for a `get`, or two for a `put`.
@@ -53,19 +53,18 @@ fn ignored_requests_are_mentioned() {
 }
 
 #[test]
-fn a_failure_of_an_extra_run_is_a_warning_whose_seed_replays_it() {
+fn a_guarantee_that_breaks_only_in_an_extra_run_fails_the_search() {
     // A random run spreads its requests over twice as much time as an extra run.
-    let sim = sim(answer)
-        .faults([])
-        .max_requests(40)
-        .invariant("no rush", |view| {
-            let is_rushed = view.history().len() == 40 && view.now().as_millis() < 1_300;
-            ensure(!is_rushed, "all requests have arrived already")
-        });
-    let warnings = passes(&sim, Search::Runs(1)).warnings().concat();
-    let (_, seed) = warnings
-        .split_once("(seed 0x")
-        .expect("a warning has a seed");
-    let seed = u64::from_str_radix(&seed[..16], 16).unwrap();
-    assert_eq!(sim.search(Search::Seed(seed)).unwrap_err().rule, "no rush");
+    let sim = || {
+        sim(answer)
+            .faults([])
+            .max_requests(40)
+            .invariant("no rush", |view| {
+                let is_rushed = view.history().len() == 40 && view.now().as_millis() < 1_300;
+                ensure(!is_rushed, "all requests have arrived already")
+            })
+    };
+    assert_eq!(failure(&sim(), Search::Runs(1)).rule, "no rush");
+    let failure = search_in_parallel(sim, Search::Runs(1)).unwrap_err();
+    assert_eq!((failure.rule.as_str(), failure.runs), ("no rush", Some(2)));
 }

@@ -117,6 +117,46 @@ fn a_search_that_tests_nothing_fails() {
 }
 
 #[test]
+fn a_kind_of_request_that_is_never_answered_cannot_be_linearizable() {
+    let answers_only_puts = || {
+        Sim::new(1, |_| {
+            Node::new(|id, request, io| {
+                if request == "put" {
+                    io.respond(id, 0);
+                }
+            })
+        })
+        .linearizable(0, |_, _| 0)
+        .seed(1)
+    };
+    let two_generators = || answers_only_puts().request(|_, _| "put").request(|_, _| "get");
+    for search in [RUNS, Search::Runs(1), Search::EveryStep] {
+        assert_is_empty(two_generators(), search, "`get` requests got a response");
+    }
+    let one_generator = answers_only_puts().request(|random, _| random.pick(&["put", "get"]));
+    assert_is_empty(one_generator, RUNS, "`get` requests got a response");
+
+    // Each of these requests has its own name. A few of them prove nothing, but many do.
+    let unique_name = |id| &*format!("get{id}").leak();
+    let many_names = answers_only_puts()
+        .request(|_, _| "put")
+        .request(move |_, id| unique_name(id));
+    assert_is_empty(many_names, Search::Runs(3), "from call no. 2 of `request`");
+    let few_names = answers_only_puts().request(move |_, id| if id == 1 { "get" } else { "put" });
+    passes(&few_names, Search::Runs(3));
+}
+
+#[test]
+fn a_failure_while_every_step_is_planned_counts_even_if_it_never_happens_again() {
+    static CHECKS: AtomicU64 = AtomicU64::new(0);
+    let sim = sim(answer).invariant("not the first check", |_| {
+        ensure(CHECKS.fetch_add(1, Ordering::Relaxed) > 0, "it is")
+    });
+    let failure = sim.search(Search::EveryStep).unwrap_err();
+    assert_eq!(failure.rule, "not the first check");
+}
+
+#[test]
 fn suspicious_nodes_get_a_warning() {
     static CALLS: AtomicU64 = AtomicU64::new(0);
     let ignores_reads = sim(|id, request, io| {
