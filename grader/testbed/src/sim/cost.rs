@@ -25,7 +25,10 @@ impl<S: Service> Sim<S> {
         mut summary: Summary,
         activity: &Activity,
     ) -> Result<Summary, Box<Failure>> {
-        if self.generators.is_empty() || matches!(search, Search::Seed(_)) || rerun::is_out_of_time() {
+        if self.generators.is_empty()
+            || matches!(search, Search::Seed(_))
+            || rerun::is_out_of_time()
+        {
             return Ok(summary);
         }
         let runs = summary.explored.runs;

@@ -41,7 +41,10 @@ impl<S: Service> Sim<S> {
         let (targets, broke_earlier) = self.find_targets(plan(0, None), activity);
         let kinds = self.fault_mix().kinds;
 
-        let mut plans = vec![Plan { broke_earlier, ..plan(0, None) }];
+        let mut plans = vec![Plan {
+            broke_earlier,
+            ..plan(0, None)
+        }];
         for fault in targets.faults(self.every_step_window(), self.faults.max_stopped) {
             if kinds.contains(&Fault::from_kind(&fault.kind))
                 && !is_spared(&fault.kind, &self.spared)

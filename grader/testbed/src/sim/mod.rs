@@ -286,9 +286,7 @@ impl<S: Service> Sim<S> {
     /// initial state. Use this only if a request never affects the responses for another key.
     /// A report says so if its history would be linearizable without the keys.
     pub fn keyed_by<K: Ord>(mut self, key: impl Fn(&S::Request) -> K + 'static) -> Self {
-        self.keys = Some(Rc::new(move |operations| {
-            safety::number_keys(operations, &key)
-        }));
+        self.keys = Some(Rc::new(move |requests| safety::number_keys(requests, &key)));
         self
     }
 

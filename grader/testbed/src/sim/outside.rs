@@ -7,7 +7,7 @@ use std::time::Duration;
 use super::Sim;
 use super::history::History;
 use super::hosted::Numbered;
-use super::linearizability::Verdict;
+use super::linearizability::Undecided;
 use super::safety::Safety;
 use super::service::{Command, Io, RequestId, Service};
 use super::timeline::Timeline;
@@ -115,14 +115,26 @@ impl<S: Service> Sim<S> {
         }
     }
 
-    /// Draws a request of a random kind, if there is any kind.
-    pub fn draw_request(&self, random: &mut Random, id: RequestId) -> Option<S::Request> {
+    /// Draws a request of a random kind, if there is any. Returns it with its generator's index.
+    pub fn draw_request(&self, random: &mut Random, id: RequestId) -> Option<(S::Request, usize)> {
         if self.generators.is_empty() {
             return None;
         }
-        Some(self.generators[random.below(self.generators.len())](
-            random, id,
-        ))
+        let generator = random.below(self.generators.len());
+        Some((self.generators[generator](random, id), generator))
+    }
+
+    /// Whether `request` changes a model's state, if it comes before or after any of the `others`.
+    pub fn may_write(&self, request: &S::Request, others: &[S::Request]) -> bool {
+        let mut requests = vec![request];
+        requests.extend(others);
+        if let Some(keys) = &self.keys {
+            let keys = keys(&requests);
+            let mut is_same_key = keys.iter().map(|key| *key == keys[0]);
+            requests.retain(|_| is_same_key.next() == Some(true));
+        }
+        self.models()
+            .any(|model| model.may_write(request, &requests[1..]))
     }
 
     pub fn boot_standalone(
@@ -172,16 +184,12 @@ impl<S: Service> Sim<S> {
             }
         }
 
-        let activity = Activity::default();
-        match self.check_history(&history, u64::MAX, None, &activity) {
-            Verdict::Linearizable => EventsVerdict::Linearizable,
-            Verdict::Undecided => EventsVerdict::Undecided,
-            Verdict::Violation => {
-                let timeline = self
-                    .first_violation(&history, &activity)
-                    .map(|violation| Timeline::new(&history.operations, &violation).to_string());
-                EventsVerdict::Violation(timeline.unwrap_or_default())
+        match self.first_violation(&history, &Activity::default()) {
+            Ok(None) => EventsVerdict::Linearizable,
+            Ok(Some(violation)) => {
+                EventsVerdict::Violation(Timeline::new(&history.operations, &violation).to_string())
             }
+            Err(Undecided) => EventsVerdict::Undecided,
         }
     }
 }

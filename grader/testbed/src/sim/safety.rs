@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::Sim;
 use super::history::{History, Operation, View};
 use super::hosted::Hosted;
-use super::linearizability::{Checker, Conflict, Verdict};
+use super::linearizability::{Checker, Undecided, Verdict, Violation};
 use super::panics::catch;
 use super::service::Service;
 use super::watchdog::{Activity, Code};
@@ -30,8 +30,8 @@ pub(super) const WRONG_KEYS: &str = "\
 
 type Invariant<S> = Box<dyn FnMut(&View<'_, S>) -> Result<(), String>>;
 type Model<S> = Rc<dyn Checker<<S as Service>::Request, <S as Service>::Response>>;
-/// Returns a number for the key of each operation.
-pub(super) type Keys<S> = Rc<dyn Fn(&[Operation<S>]) -> Vec<usize>>;
+/// Returns a number for the key of each request.
+pub(super) type Keys<S> = Rc<dyn Fn(&[&<S as Service>::Request]) -> Vec<usize>>;
 
 pub(super) enum Safety<S: Service> {
     Invariant {
@@ -42,26 +42,13 @@ pub(super) enum Safety<S: Service> {
     Linearizable(Model<S>),
 }
 
-/// The first response of a history that no order of the requests explains.
-pub(super) struct Violation<R> {
-    pub(super) step: u64,
-    /// The index of the operation that got the response.
-    pub(super) culprit: usize,
-    /// The indices of the operations that have the culprit's key.
-    pub(super) same_key: Vec<usize>,
-    pub(super) conflict: Conflict<R>,
-}
-
-/// Gives the same number to operations that have the same key.
-pub(super) fn number_keys<S: Service, K: Ord>(
-    operations: &[Operation<S>],
-    key: impl Fn(&S::Request) -> K,
-) -> Vec<usize> {
+/// Gives the same number to requests that have the same key.
+pub(super) fn number_keys<Q, K: Ord>(requests: &[&Q], key: impl Fn(&Q) -> K) -> Vec<usize> {
     let mut numbers = BTreeMap::new();
-    operations
+    requests
         .iter()
         .enumerate()
-        .map(|(index, operation)| *numbers.entry(key(&operation.request)).or_insert(index))
+        .map(|(index, request)| *numbers.entry(key(request)).or_insert(index))
         .collect()
 }
 
@@ -81,7 +68,10 @@ impl<S: Service> Linearizability<S> {
 
     fn keys(&self, history: &History<S>) -> Vec<usize> {
         match &self.keys {
-            Some(keys) => keys(&history.operations),
+            Some(keys) => {
+                let requests: Vec<_> = history.operations.iter().map(|it| &it.request).collect();
+                keys(&requests)
+            }
             None => vec![0; history.operations.len()],
         }
     }
@@ -137,30 +127,13 @@ impl<S: Service> Linearizability<S> {
         Ok(())
     }
 
-    fn first_violation(&self, history: &History<S>) -> Option<Violation<S::Response>> {
-        let mut steps: Vec<u64> = history
-            .operations
-            .iter()
-            .filter_map(|operation| operation.finished)
-            .collect();
-        steps.sort_unstable();
-        let first = steps.partition_point(|step| self.check(history, *step) != Verdict::Violation);
-        let step = *steps.get(first)?;
-        let culprit = self.culprit(history, step)?;
-
-        // Later responses of the same step may be wrong too, and would hide the legal responses.
-        let mut calls = history.calls(&self.keys(history), step);
-        for call in &mut calls[culprit + 1..] {
-            call.finished.take_if(|(finished, _)| *finished == step);
-        }
-        Some(Violation {
-            step,
-            culprit,
-            same_key: (0..calls.len())
-                .filter(|call| calls[*call].key == calls[culprit].key)
-                .collect(),
-            conflict: self.model.explain(&calls, culprit, &|| self.keep_alive()),
-        })
+    fn first_violation(
+        &self,
+        history: &History<S>,
+    ) -> Result<Option<Violation<S::Response>>, Undecided> {
+        self.keep_alive();
+        let calls = history.calls(&self.keys(history), u64::MAX);
+        self.model.explain(&calls, &|| self.keep_alive())
     }
 }
 
@@ -263,16 +236,26 @@ impl<S: Service> Sim<S> {
         self.keys.is_some() && self.models().all(passes)
     }
 
+    /// Checks a whole history, and explains its first violation, if it has one.
     pub(super) fn first_violation(
         &self,
         history: &History<S>,
         activity: &Activity,
-    ) -> Option<Violation<S::Response>> {
-        self.models()
-            .filter_map(|model| {
-                self.linearizability(model, activity)
-                    .first_violation(history)
-            })
-            .min_by_key(|violation| violation.step)
+    ) -> Result<Option<Violation<S::Response>>, Undecided> {
+        let mut violations = Vec::new();
+        let mut otherwise = Ok(None);
+        for model in self.models() {
+            match self
+                .linearizability(model, activity)
+                .first_violation(history)
+            {
+                Ok(violation) => violations.extend(violation),
+                Err(undecided) => otherwise = Err(undecided),
+            }
+        }
+        match violations.into_iter().min_by_key(|it| it.step) {
+            Some(first) => Ok(Some(first)),
+            None => otherwise,
+        }
     }
 }

@@ -271,7 +271,8 @@ impl fmt::Display for Summary {
         )?;
 
         let requests = self
-            .requests.kinds()
+            .requests
+            .kinds()
             .map(|(kind, count)| format!("{} of {} {kind}", count.answered, count.sent));
         writeln!(f, "  answered:  {}", list_kinds(requests))?;
         let faults = self

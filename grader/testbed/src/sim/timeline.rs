@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use super::history::Operation;
-use super::safety::Violation;
+use super::linearizability::Violation;
 use super::service::Service;
 
 /// Requests outside the conflict are drawn as long as there are fewer rows than this.
@@ -43,7 +43,7 @@ impl<'a, S: Service> Timeline<'a, S> {
         operations: &'a [Operation<S>],
         violation: &'a Violation<S::Response>,
     ) -> Self {
-        let mut rows: BTreeSet<usize> = violation.conflict.calls.iter().copied().collect();
+        let mut rows: BTreeSet<usize> = violation.conflict.iter().copied().collect();
 
         // The spare rows go to the answered requests first, and of those to the latest.
         let mut others = violation.same_key.clone();
@@ -63,7 +63,7 @@ impl<'a, S: Service> Timeline<'a, S> {
 
     /// Keeps at most [`MAX_ROWS`] rows, and lists retries only for the last requests that conflict.
     pub(super) fn in_brief(mut self) -> Self {
-        let conflict = &self.violation.conflict.calls;
+        let conflict = &self.violation.conflict;
         let mut rows: Vec<usize> = self.rows.into_iter().collect();
         rows.sort_by_key(|index| {
             Reverse((
@@ -121,7 +121,7 @@ impl<'a, S: Service> Timeline<'a, S> {
             .unwrap_or(0);
         for index in &self.rows {
             let operation = &self.operations[*index];
-            let sign = if self.violation.conflict.calls.contains(index) {
+            let sign = if self.violation.conflict.contains(index) {
                 '✗'
             } else {
                 ' '
@@ -137,7 +137,7 @@ impl<'a, S: Service> Timeline<'a, S> {
                 None => writeln!(f, "may or may not have taken effect")?,
             }
         }
-        let conflict = self.violation.conflict.calls.iter();
+        let conflict = self.violation.conflict.iter();
         let marked = conflict.filter(|index| !self.rows.contains(index)).count();
         match self.violation.same_key.len() - self.rows.len() {
             0 => Ok(()),
@@ -154,8 +154,13 @@ impl<S: Service> fmt::Display for Timeline<'_, S> {
             "each request must take effect within its bar, and no order suits those marked ✗:"
         )?;
         self.write_rows(f)?;
+        match self.violation.earlier_responses {
+            0 => {}
+            1 => writeln!(f, "  The first response is taken as given.")?,
+            count => writeln!(f, "  The first {count} responses are taken as given.")?,
+        }
 
-        let legal = &self.violation.conflict.legal_responses;
+        let legal = &self.violation.legal_responses;
         if !legal.is_empty() {
             let id = self.operations[self.violation.culprit].id;
             let responses = join_with(legal.iter().map(|response| format!("{response:?}")), "or");

@@ -129,7 +129,11 @@ fn a_kind_of_request_that_is_never_answered_cannot_be_linearizable() {
         .linearizable(0, |_, _| 0)
         .seed(1)
     };
-    let two_generators = || answers_only_puts().request(|_, _| "put").request(|_, _| "get");
+    let two_generators = || {
+        answers_only_puts()
+            .request(|_, _| "put")
+            .request(|_, _| "get")
+    };
     for search in [RUNS, Search::Runs(1), Search::EveryStep] {
         assert_is_empty(two_generators(), search, "`get` requests got a response");
     }

@@ -15,7 +15,8 @@
 //!    unused one is tried.
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::{BTreeMap, BTreeSet, BinaryHeap};
+use std::ops::RangeInclusive;
 
 use super::call_set::CallSet;
 use super::model::{INITIAL_STATE, StateId, Transitions};
@@ -44,6 +45,24 @@ pub(crate) enum Verdict {
     Violation,
     /// The checker gave up.
     Undecided,
+}
+
+/// A way in which the calls before a deadline can end. The sets are those of a [`Prefix`].
+#[derive(Clone)]
+pub(super) struct Start<State> {
+    pub(super) state: State,
+    pub(super) explained: CallSet,
+    pub(super) applied: CallSet,
+}
+
+impl<State> Start<State> {
+    pub(super) fn new(state: State) -> Self {
+        Self {
+            state,
+            explained: CallSet::default(),
+            applied: CallSet::default(),
+        }
+    }
 }
 
 /// The moment at which a call gets its response.
@@ -101,7 +120,10 @@ enum Move {
 /// A search that can be interrupted and continued.
 pub(super) struct Search {
     spans: Vec<Span>,
+    starts: Vec<Start<StateId>>,
     deadlines: Vec<Deadline>,
+    /// The indices of the deadlines that have open prefixes.
+    open_deadlines: BTreeSet<usize>,
     prefixes: Vec<Prefix>,
     /// Prefixes whose other moves are tried last, because the next deadline offers them too.
     postponed: Vec<PrefixId>,
@@ -118,9 +140,16 @@ pub(super) struct Search {
 impl Search {
     /// Prepares a search. The `spans` must be sorted by their start.
     pub(super) fn new(spans: Vec<Span>) -> Self {
+        Self::resume(spans, vec![Start::new(INITIAL_STATE)])
+    }
+
+    /// Prepares a search of the rest of a history, which may begin with any of the `starts`.
+    pub(super) fn resume(spans: Vec<Span>, starts: Vec<Start<StateId>>) -> Self {
         Self {
             deadlines: deadlines(&spans),
+            open_deadlines: BTreeSet::new(),
             spans,
+            starts,
             prefixes: Vec::new(),
             postponed: Vec::new(),
             furthest: 0,
@@ -141,7 +170,7 @@ impl Search {
                     return Verdict::Linearizable;
                 }
                 // Rule 2 does not suit this model, so start again without it.
-                *self = Self::new(self.spans.clone());
+                *self = Self::resume(self.spans.clone(), self.starts.clone());
                 self.skips_overwritten = false;
             } else if self.moves >= max_moves.min(MAX_MOVES) || !model.may_continue() {
                 return Verdict::Undecided;
@@ -168,32 +197,96 @@ impl Search {
             .unwrap_or(&deadline.call)
     }
 
+    pub(super) fn moves(&self) -> usize {
+        self.moves
+    }
+
+    pub(super) fn span(&self, call: usize) -> Span {
+        self.spans[call]
+    }
+
+    /// Returns the index of the latest deadline that the search has reached.
+    pub(super) fn furthest(&self) -> usize {
+        self.furthest
+    }
+
+    /// Returns the call whose deadline the search has reached, but not met.
+    pub(super) fn stuck_call(&self) -> usize {
+        self.deadlines[self.furthest].call
+    }
+
+    /// Lists the calls that are in progress at any of these deadlines, in the order of their start.
+    pub(super) fn calls_during(&self, deadlines: RangeInclusive<usize>) -> Vec<usize> {
+        let during = self
+            .deadlines
+            .iter()
+            .take(deadlines.end() + 1)
+            .skip(*deadlines.start());
+        let calls: BTreeSet<&usize> = during.flat_map(|it| &it.in_progress).collect();
+        calls.into_iter().copied().collect()
+    }
+
+    /// Returns the ways in which the search has reached a deadline. After a violation, there are no
+    /// better ones.
+    pub(super) fn starts_at(&self, deadline: usize) -> impl Iterator<Item = Start<StateId>> {
+        let reached = self.deadlines[deadline].reached.values().flatten();
+        reached.map(|id| &self.prefixes[*id]).map(|prefix| Start {
+            state: prefix.state,
+            explained: prefix.explained.clone(),
+            applied: prefix.applied.clone(),
+        })
+    }
+
     fn start(&mut self, model: &mut dyn Transitions) {
-        let empty = Prefix {
-            deadline: 0,
-            state: INITIAL_STATE,
-            explained: CallSet::new(self.spans.len()),
-            applied: CallSet::new(self.spans.len()),
-            origin: None,
-            is_superseded: false,
-        };
-        if let Some(id) = self.add(empty, model) {
-            self.follow_responses(id, model);
+        for start in self.starts.clone() {
+            let first = Prefix {
+                deadline: 0,
+                state: start.state,
+                explained: start.explained,
+                applied: start.applied,
+                origin: None,
+                is_superseded: false,
+            };
+            if self.complete.is_none()
+                && let Some(id) = self.add(first, model)
+            {
+                self.follow_responses(id, model);
+            }
         }
+    }
+
+    /// Notes that a prefix has moves left to try.
+    fn push_open(&mut self, id: PrefixId) {
+        let prefix = &self.prefixes[id];
+        let open = &mut self.deadlines[prefix.deadline].open;
+        if open.is_empty() {
+            self.open_deadlines.insert(prefix.deadline);
+        }
+        open.push((prefix.rating(), Reverse(id)));
     }
 
     /// Chooses where to go back to. The wrong choice was probably made shortly before the furthest
     /// deadline, so a deadline gets fewer turns the earlier it is.
     fn pop_open(&mut self) -> Option<PrefixId> {
-        let latest_first = self.deadlines[..=self.furthest].iter_mut().rev();
-        let next = latest_first
-            .filter(|deadline| !deadline.open.is_empty())
-            .zip(1..=MAX_OPEN_DEADLINES)
-            .min_by_key(|(deadline, rank)| (deadline.expanded + 1) * rank * rank);
-        let Some((deadline, _)) = next else {
+        // No deadline can win once the square of its rank exceeds the best score.
+        let mut best = None;
+        for (&index, rank) in self.open_deadlines.iter().rev().zip(1..=MAX_OPEN_DEADLINES) {
+            let score = (self.deadlines[index].expanded + 1) * rank * rank;
+            match best {
+                Some((_, lowest)) if lowest <= rank * rank => break,
+                Some((_, lowest)) if lowest <= score => {}
+                _ => best = Some((index, score)),
+            }
+        }
+        let Some((index, _)) = best else {
             return self.postponed.pop();
         };
+
+        let deadline = &mut self.deadlines[index];
         deadline.expanded += 1;
+        if deadline.open.len() == 1 {
+            self.open_deadlines.remove(&index);
+        }
         deadline.open.pop().map(|(_, Reverse(id))| id)
     }
 
@@ -221,9 +314,7 @@ impl Search {
         let now = self.spans[self.deadlines[prefix.deadline].call].finished;
         let has_started = |call: usize| Some(self.spans[call].started) <= now;
         for id in self.twins.separate(prefix.state, has_started, model) {
-            let prefix = &self.prefixes[id];
-            let open = &mut self.deadlines[prefix.deadline].open;
-            open.push((prefix.rating(), Reverse(id)));
+            self.push_open(id);
         }
     }
 
@@ -276,8 +367,7 @@ impl Search {
                 Move::Pass
             } else if self.lacks(prefix, call) || model.changed_state(prefix.state, call).is_some()
             {
-                let open = &mut self.deadlines[prefix.deadline].open;
-                open.push((prefix.rating(), Reverse(id)));
+                self.push_open(id);
                 Move::Apply(call)
             } else {
                 self.postponed.push(id);
@@ -386,7 +476,9 @@ impl Search {
         let origin = |id: PrefixId| self.prefixes[id].origin;
         let moves = std::iter::successors(origin(complete), |(id, _)| origin(*id));
 
-        let mut is_missing: Vec<bool> = self.spans.iter().map(|span| span.is_required).collect();
+        let first = &self.prefixes[moves.clone().last().map_or(complete, |(id, _)| id)];
+        let calls = 0..self.spans.len();
+        let mut is_missing: Vec<bool> = calls.map(|call| self.lacks(first, call)).collect();
         for (_, next) in moves.clone() {
             if let Move::Apply(call) = next {
                 is_missing[call] = false;

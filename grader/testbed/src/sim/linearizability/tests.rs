@@ -1,3 +1,5 @@
+mod long;
+
 use super::{Apply, Call, Checker, Model, Verdict};
 use crate::random::Random;
 use crate::random::seed::seed_for;
@@ -31,7 +33,9 @@ type Row<Q, R> = (Q, u64, Option<(u64, R)>);
 
 fn history<Q, R>(rows: &[Row<Q, R>]) -> Vec<Call<'_, Q, R>> {
     rows.iter()
-        .map(|(request, started, finished)| Call {
+        .enumerate()
+        .map(|(index, (request, started, finished))| Call {
+            index,
             request,
             key: 0,
             started: *started,
@@ -182,7 +186,7 @@ fn a_conflict_has_the_overwriting_call_and_the_legal_responses_of_its_own_key() 
     ];
     let mut calls = history(&rows);
     calls[2].key = 1;
-    let conflict = REGISTER.explain(&calls, 4, &|| {});
-    assert_eq!(conflict.calls, [1, 4]);
-    assert_eq!(conflict.legal_responses, [2, 4]);
+    let violation = REGISTER.explain(&calls, &|| {}).unwrap().unwrap();
+    assert_eq!(violation.conflict, [1, 4]);
+    assert_eq!(violation.legal_responses, [2, 4]);
 }
