@@ -3,6 +3,7 @@
 mod evidence;
 mod load;
 mod plan;
+mod requests;
 mod run;
 
 use std::hash::{BuildHasher, RandomState};
@@ -10,9 +11,9 @@ use std::net::{SocketAddr, TcpListener};
 use std::process::ExitCode;
 use std::time::Duration;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Context, Result, bail, ensure};
 use stories::and_list;
-use testbed::sim::{EventsVerdict, Settings, Sim, ms};
+use testbed::sim::{EventsVerdict, RequestCounts, Settings, Sim, ms};
 
 use self::load::Load;
 use self::plan::Fault;
@@ -33,6 +34,24 @@ struct Totals {
     answered: usize,
     answered_after_faults: usize,
     undecided: usize,
+    kinds: RequestCounts,
+}
+
+impl Totals {
+    /// A request that is never answered is linearizable too, but that proves nothing.
+    fn ensure_answers(&self) -> Result<()> {
+        ensure!(
+            self.answered_after_faults > 0,
+            "in no run was a request answered after the faults had ended"
+        );
+        if let Some(requests) = self.kinds.never_answered() {
+            bail!(
+                "none of the {requests} got a response, so their linearizability was not tested; \
+                 check that your nodes reach `io.respond` for them"
+            );
+        }
+        Ok(())
+    }
 }
 
 pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> {
@@ -61,10 +80,9 @@ pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> 
         totals.requests += load.last_id;
         totals.answered += load.answered.len();
         totals.answered_after_faults += result.as_ref().unwrap_or(&0);
-        // A cluster that never answers is linearizable too, but that proves nothing.
-        if number == runs.len() && settings.has_model && totals.answered_after_faults == 0 {
-            let silence = anyhow!("in no run was a request answered after the faults had ended");
-            result = result.and(Err(silence));
+        load.count_requests(&mut totals.kinds);
+        if number == runs.len() && settings.has_model {
+            result = result.and_then(|count| totals.ensure_answers().map(|()| count));
         }
 
         // A node that has forgotten something often stalls or panics too, so the history comes first.
@@ -123,7 +141,7 @@ fn conclude(settings: &Settings, runs: &[Vec<Fault>], totals: &Totals) -> ExitCo
         match fault {
             Fault::Crash(ids) => kills += ids.len(),
             Fault::Stop(_) => kills += 1,
-            Fault::Cut(_) | Fault::CutBusiest => cuts += 1,
+            Fault::Cut(_) | Fault::CutBusiest(_) => cuts += 1,
         }
     }
     println!(

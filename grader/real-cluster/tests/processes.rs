@@ -1,4 +1,4 @@
-//! Runs the program `counters` as its user would.
+//! Runs the programs `counters` and `register` as their user would.
 
 use std::fs;
 use std::process::Command;
@@ -64,6 +64,33 @@ fn any_node_that_answers_before_it_stores_is_caught() {
             scope.spawn(move || expect(&mut test, 1, "broken: linearizable"));
         }
     });
+}
+
+/// Runs `crash-test` on `register`, in which the variable `mistake` plants one.
+#[track_caller]
+fn test_register(mistake: Option<&str>, code: i32, expected: &str) {
+    let temporary = tempfile::tempdir().unwrap();
+    let mut test = Command::new(env!("CARGO_BIN_EXE_register"));
+    test.arg("crash-test")
+        .env(TEMPORARY_FOLDER, temporary.path());
+    test.envs(mistake.map(|name| (name, "1")));
+    expect(&mut test, code, expected);
+}
+
+#[test]
+fn a_leader_that_reads_alone_while_it_has_no_uncommitted_write_is_caught() {
+    test_register(Some("READS_ALONE"), 1, "broken: linearizable");
+}
+
+#[test]
+fn reads_that_are_never_answered_fail_the_test() {
+    test_register(Some("IGNORES_READS"), 1, "`Read` requests got a response");
+}
+
+#[test]
+#[ignore = "needs half a minute"]
+fn a_correct_leader_passes_although_its_clients_are_cut_off_with_it() {
+    test_register(None, 0, "160 of 160 requests were answered");
 }
 
 #[test]

@@ -1,22 +1,26 @@
 //! The clients of one run, and the history of what they have seen.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::hash::{BuildHasher, RandomState};
 use std::sync::mpsc::{self, Receiver, Sender};
+use std::sync::{Arc, Mutex};
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, bail};
-use testbed::sim::{ClientEvent, NodeId, Random, RequestId, Sim};
+use testbed::sim::{ClientEvent, NodeId, Random, RequestCounts, RequestId, Sim};
 
+use super::requests::{Intent, Requests};
 use crate::client::{self, Client, Outcome};
 use crate::network::PacketOf;
 use crate::text::Portable;
 
 pub struct Load<'a, S: Portable> {
-    sim: &'a Sim<S>,
+    requests: Requests<'a, S>,
     pub client: Client,
+    /// While this has any nodes, no client's retries cross the cut between them and the others.
+    side: Arc<Mutex<Vec<NodeId>>>,
     random: Random,
     sender: Sender<(RequestId, Outcome)>,
     outcomes: Receiver<(RequestId, Outcome)>,
@@ -24,6 +28,8 @@ pub struct Load<'a, S: Portable> {
     /// The requests whose clients still wait.
     pub open: BTreeSet<RequestId>,
     pub answered: BTreeSet<RequestId>,
+    /// The index of the generator that made each request.
+    generators: BTreeMap<RequestId, usize>,
     /// The id of the latest request. Ids count from 1.
     pub last_id: RequestId,
     pub events: Vec<ClientEvent<S>>,
@@ -37,14 +43,16 @@ impl<'a, S: Portable> Load<'a, S> {
     pub fn new(sim: &'a Sim<S>, client: Client) -> Self {
         let (sender, outcomes) = mpsc::channel();
         Self {
-            sim,
+            requests: Requests::new(sim),
             client,
+            side: Arc::default(),
             random: Random::from_seed(RandomState::new().hash_one(())),
             sender,
             outcomes,
             began: Instant::now(),
             open: BTreeSet::new(),
             answered: BTreeSet::new(),
+            generators: BTreeMap::new(),
             last_id: 0,
             events: Vec::new(),
             history: String::new(),
@@ -53,9 +61,9 @@ impl<'a, S: Portable> Load<'a, S> {
     }
 
     /// Sends a request to one of the `nodes`. Returns its id, unless the `Sim` has no requests.
-    pub fn ask(&mut self, nodes: &[NodeId]) -> Result<Option<RequestId>> {
+    pub fn ask(&mut self, nodes: &[NodeId], intent: Intent) -> Result<Option<RequestId>> {
         let id = self.last_id + 1;
-        let Some(request) = self.sim.draw_request(&mut self.random, id) else {
+        let Some((request, generator)) = self.requests.draw(id, intent) else {
             return Ok(None);
         };
         let node = self.random.pick(nodes);
@@ -63,12 +71,31 @@ impl<'a, S: Portable> Load<'a, S> {
         self.note(format!("#{id} {request:?} is sent to node {node}"));
         self.events.push(ClientEvent::Asked(node, id, request));
         self.open.insert(id);
+        self.generators.insert(id, generator);
         self.last_id = id;
 
         let client = self.client.clone();
         let sender = self.sender.clone();
-        thread::spawn(move || sender.send((id, client.call(node, &line))));
+        let side = self.side.clone();
+        let can_reach = move |other| {
+            let side = side.lock().expect("no client panics");
+            side.contains(&other) == side.contains(&node)
+        };
+        thread::spawn(move || sender.send((id, client.call_among(node, &line, can_reach))));
         Ok(Some(id))
+    }
+
+    /// Keeps each client on its side of a cut. An empty `side` lets them reach all nodes again.
+    pub fn separate_clients(&self, side: &[NodeId]) {
+        *self.side.lock().expect("no client panics") = side.to_vec();
+    }
+
+    pub fn count_requests(&self, counts: &mut RequestCounts) {
+        for event in &self.events {
+            if let ClientEvent::Asked(_, id, request) = event {
+                counts.add(request, self.generators[id], self.answered.contains(id));
+            }
+        }
     }
 
     /// Waits up to `limit` for one request to end.

@@ -6,9 +6,9 @@ use testbed::sim::{NodeId, Settings};
 
 use crate::cut::name_nodes;
 
-/// In one round, each node is killed alone, and then all are killed at once.
+/// In one round, each node is killed alone, and then all are killed at once. The busiest node is cut
+/// off three times.
 const ROUNDS: usize = 3;
-const AIMED_CUTS: usize = 9;
 /// A fault needs about this many requests around it to have a visible effect.
 pub const REQUESTS_PER_FAULT: usize = 12;
 
@@ -22,7 +22,18 @@ pub enum Fault {
     Cut(Vec<NodeId>),
     /// The node that has lately sent the most messages is cut off. That is usually the leader,
     /// which cuts in a fixed order can keep missing, because a node that rejoins often takes over.
-    CutBusiest,
+    CutBusiest(Clients),
+}
+
+/// What the clients do during a cut.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Clients {
+    /// They send any request to either side, and their retries cross the cut.
+    Roam,
+    /// They stay on their side, and those of the node that is cut off begin by only reading. A
+    /// leader that holds an unfinished write often stops answering reads, which would hide that
+    /// they are stale.
+    Stay,
 }
 
 impl fmt::Display for Fault {
@@ -31,7 +42,10 @@ impl fmt::Display for Fault {
             Self::Crash(ids) => write!(f, "kill {}", name_nodes(ids)),
             Self::Stop(id) => write!(f, "kill node {id} for good"),
             Self::Cut(ids) => write!(f, "cut off {}", name_nodes(ids)),
-            Self::CutBusiest => write!(f, "cut off the busiest node"),
+            Self::CutBusiest(Clients::Roam) => write!(f, "cut off the busiest node"),
+            Self::CutBusiest(Clients::Stay) => {
+                write!(f, "cut off the busiest node and its clients")
+            }
         }
     }
 }
@@ -53,7 +67,10 @@ pub fn plan(settings: &Settings, nodes: u64) -> Vec<Vec<Fault>> {
 
     let mut cuts = Vec::new();
     if settings.allows_partitions {
-        cuts.resize(AIMED_CUTS, Fault::CutBusiest);
+        let round = [Clients::Stay, Clients::Roam, Clients::Stay].map(Fault::CutBusiest);
+        for _ in 0..ROUNDS {
+            cuts.extend(round.clone());
+        }
         for first in 0..nodes {
             let minority = (first..first + nodes / 2).map(|index| index % nodes + 1);
             cuts.push(Fault::Cut(minority.collect()));
@@ -116,7 +133,7 @@ mod tests {
             assert_eq!(plan(&sim.settings(), 3), [&round[..]; 3].concat());
         }
 
-        let is_cut = |fault: &Fault| matches!(fault, Fault::Cut(_) | Fault::CutBusiest);
+        let is_cut = |fault: &Fault| matches!(fault, Fault::Cut(_) | Fault::CutBusiest(_));
         let faults = plan(&sim(Kind::Partition).settings(), 3).concat();
         assert!(
             !faults.is_empty() && faults.iter().all(is_cut),
