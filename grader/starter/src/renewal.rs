@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use course::Course;
+use rules::exported::Record;
 use rules::version::Version;
 
 use crate::export;
@@ -80,13 +81,27 @@ pub fn describe_versions(
     if syllabus.is_empty() {
         return String::new();
     }
+
+    // An update keeps the exercises that have a folder, and `start` adds those that are missing,
+    // unless the workspace has left them out on purpose.
+    let text = rules::text::read(&to.join(Record::PATH)).unwrap_or_default();
+    let record: Record = serde_json::from_str(&text).unwrap_or_default();
     let mut left_out = course.written();
     left_out.retain(|name| {
-        (all_were_wanted || to.join("crates").join(name).is_dir())
-            && course
-                .syllabus_parts_of(name)
-                .is_ok_and(|parts| !parts.is_empty())
+        course
+            .syllabus_parts_of(name)
+            .is_ok_and(|parts| !parts.is_empty())
     });
+    let (suspended, mut missing): (Vec<&str>, Vec<&str>) = left_out
+        .iter()
+        .partition(|name| to.join("crates").join(name).join("src").is_dir());
+    missing.retain(|name| all_were_wanted && !record.left_out.contains(*name));
+    let missing_heading = match record.course {
+        Some(_) => {
+            "these are left out, because they build on full versions; `start --full` adds them"
+        }
+        None => "these are left out, because they build on full versions",
+    };
 
     let mut text = format!("these exercises are in their syllabus version: {syllabus}\n");
     for (heading, names) in [
@@ -101,8 +116,9 @@ pub fn describe_versions(
         (
             "these are left out, because they build on full versions; any work in their folders \
              is kept, and `--full` brings them back",
-            left_out.join(", "),
+            suspended.join(", "),
         ),
+        (missing_heading, missing.join(", ")),
     ] {
         if !names.is_empty() {
             text += &format!("{heading}: {names}\n");

@@ -5,6 +5,7 @@ use std::{fs, io};
 
 use rules::exported::{LARGEST_FILE, Record, read_at_most};
 use rules::source::Files;
+use serde::de::DeserializeOwned;
 
 use super::error::ExportError;
 
@@ -124,12 +125,60 @@ fn remove_written(to: &Path, files: &Files) {
     }
 }
 
+/// Whether a stored `path` stays inside the workspace.
+pub(super) fn is_inside(path: &str) -> bool {
+    let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
+    Path::new(path).components().all(is_name)
+}
+
 /// Writes a file atomically, creating its folder if necessary.
 pub(super) fn replace(path: &Path, text: &str) -> io::Result<()> {
-    fs::create_dir_all(path.parent().expect("it is in the workspace's folder"))?;
-    let temporary = path.with_extension("export.tmp");
-    let written = fs::write(&temporary, text).and_then(|()| fs::rename(&temporary, path));
+    create_parent(path)?;
+    let temporary = temporary_for(path);
+    let written = fs::write(&temporary, text);
+    #[cfg(test)]
+    super::tests::interruptions::before_write()?;
+    let written = written.and_then(|()| fs::rename(&temporary, path));
     written.inspect_err(|_| drop(fs::remove_file(&temporary)))
+}
+
+/// Moves a file, creating its new folder if necessary.
+pub(super) fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    #[cfg(test)]
+    super::tests::interruptions::before_write()?;
+    create_parent(to)?;
+    fs::rename(from, to)
+}
+
+/// Removes a file, and the folders that become empty.
+pub(super) fn remove(path: &Path) -> io::Result<()> {
+    #[cfg(test)]
+    super::tests::interruptions::before_write()?;
+    fs::remove_file(path)?;
+    remove_empty_folders(path);
+    Ok(())
+}
+
+/// Removes whatever an interrupted [`replace`] of this file has left behind.
+pub(super) fn remove_leftovers(path: &Path) {
+    let _ = fs::remove_file(temporary_for(path));
+    remove_empty_folders(path);
+}
+
+fn temporary_for(path: &Path) -> PathBuf {
+    path.with_extension("export.tmp")
+}
+
+fn create_parent(path: &Path) -> io::Result<()> {
+    fs::create_dir_all(path.parent().expect("it is in the workspace's folder"))
+}
+
+fn remove_empty_folders(file: &Path) {
+    for folder in file.ancestors().skip(1) {
+        if fs::remove_dir(folder).is_err() {
+            break;
+        }
+    }
 }
 
 /// Reads a file of the workspace. An oversized one gives [`io::ErrorKind::FileTooLarge`].
@@ -140,4 +189,9 @@ pub(super) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
 /// Reads a file of the workspace. Returns `None` if it is missing, too large or not text.
 pub(super) fn read_text(path: &Path) -> Option<String> {
     rules::text::decode(&read_bytes(path).ok()?).ok()
+}
+
+/// Reads a file of the workspace. Returns `None` unless it is JSON of this type.
+pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_str(&read_text(path)?).ok()
 }

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
-use std::path::{Component, Path};
+use std::path::Path;
 
 use course::Course;
 use rules::catalogue;
-use rules::exported::{Given, Record};
+use rules::exported::{Given, Record, checksum};
+use rules::version::Version;
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 
-use super::destination::{read_bytes, read_text};
+use super::destination::{is_inside, read_bytes, read_json, read_text};
 use super::error::ExportError;
-use super::legacy;
+use super::{legacy, undo};
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {
@@ -29,6 +29,7 @@ pub(super) struct Earlier {
 }
 
 impl Earlier {
+    /// Reads the workspace, after taking back any update that was interrupted.
     pub(super) fn read(course: &Course, workspace: &Path) -> Result<Self, ExportError> {
         // A missing record is tolerated below, but an oversized one must be reported.
         let path = workspace.join(Record::PATH);
@@ -38,15 +39,13 @@ impl Earlier {
             return Err(ExportError::Update { path, error });
         }
 
+        undo::take_back(workspace)?;
         let starters =
             starter_checksums(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record =
             read_json(&path).unwrap_or_else(|| legacy::reconstruct_record(workspace, &starters));
         // An update may delete the recorded files, so ignore paths that leave the workspace.
-        let is_name = |part: Component<'_>| matches!(part, Component::Normal(_));
-        record
-            .files
-            .retain(|path, _| Path::new(path).components().all(is_name));
+        record.files.retain(|path, _| is_inside(path));
         let mut earlier = Self {
             record,
             given: read_json(&workspace.join(Given::PATH)).unwrap_or_default(),
@@ -61,6 +60,17 @@ impl Earlier {
             earlier.record.left_out.extend(left_out);
         }
         Ok(earlier)
+    }
+
+    /// Returns the version of an exercise's recorded files. After an interruption, that need not
+    /// be the version that the record asks for.
+    pub(super) fn exported_version(&self, exercise: &str) -> Option<Version> {
+        let recorded = self
+            .record
+            .files
+            .get(&format!("crates/{exercise}/{}", Version::FILE))?;
+        let mut versions = [Version::Full, Version::Syllabus].into_iter();
+        versions.find(|version| checksum(format!("{version}\n").as_bytes()) == *recorded)
     }
 
     /// Returns the course's exercises that the workspace has, except those whose folder was
@@ -122,8 +132,4 @@ pub(super) fn starter_checksums(catalogue: &str) -> BTreeMap<String, String> {
         .into_iter()
         .filter_map(|exercise| Some((exercise.spec.package, exercise.starter?)))
         .collect()
-}
-
-fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_str(&read_text(path)?).ok()
 }

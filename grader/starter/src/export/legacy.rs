@@ -8,11 +8,13 @@ use std::convert::Infallible;
 use std::path::Path;
 
 use rules::catalogue;
-use rules::exported::{Given, Record};
+use rules::exported::{Given, Record, checksum};
 use rules::source::{Files, ROOT_FILE, read_modules};
 
 use super::destination::read_text;
+use super::earlier::Earlier;
 use super::lock::{self, LOCK};
+use super::undo;
 
 /// The end of the README's first line.
 const TITLE_END: &str = ": your workspace";
@@ -79,6 +81,73 @@ pub(super) fn reconstruct_record(workspace: &Path, starters: &BTreeMap<String, S
         }
     }
     record
+}
+
+/// Whether release 0.6.0 may have been interrupted during a change of version. It kept no list of
+/// the files that it had written, so some may belong to another version than the record says.
+pub(super) fn may_have_mixed_versions(earlier: &Earlier, workspace: &Path) -> bool {
+    let has_other_handout = |name: &String| {
+        let path = format!("crates/{name}/README.md");
+        let recorded = earlier.record.files.get(&path);
+        recorded.is_some() && current_checksum(workspace, &path).as_ref() != recorded
+    };
+    let mut moved = earlier.record.first_versions.keys();
+    !undo::has_begun(workspace) && (has_unfinished_move(earlier) || moved.any(has_other_handout))
+}
+
+fn has_unfinished_move(earlier: &Earlier) -> bool {
+    let mut wanted = earlier.record.versions.iter();
+    wanted.any(|(name, wanted)| {
+        earlier
+            .exported_version(name)
+            .is_some_and(|it| it != *wanted)
+    })
+}
+
+/// Adds the files that a move has written to the record, so that they do not count as edited. The
+/// course has these `files` in the wanted versions, and the `other` files in the other ones.
+pub(super) fn recognise_other_versions(
+    earlier: &mut Earlier,
+    workspace: &Path,
+    files: &Files,
+    other: &Files,
+) {
+    let is_unfinished = has_unfinished_move(earlier);
+    let record = &mut earlier.record;
+    let sum_in = |files: &Files, path: &str| files.get(path).map(|it| checksum(it.as_bytes()));
+
+    // The sources of a started exercise keep their version when it moves.
+    let mut started = Vec::new();
+    for name in record.first_versions.keys() {
+        let folder = format!("crates/{name}/src/");
+        let is_edited = |(path, text): (&String, &String)| {
+            let recorded = record.files.get(path).cloned();
+            let starters = [recorded, sum_in(files, path), sum_in(other, path)];
+            !starters.contains(&Some(checksum(text.as_bytes())))
+        };
+        if files_below(workspace, &folder).iter().any(is_edited) {
+            started.push(folder);
+        }
+    }
+
+    for (path, text) in other {
+        if files.get(path) == Some(text) || started.iter().any(|folder| path.starts_with(folder)) {
+            continue;
+        }
+        let Some(current) = current_checksum(workspace, path) else {
+            continue;
+        };
+        if current == checksum(text.as_bytes()) {
+            record.files.insert(path.clone(), current);
+        } else if is_unfinished && record.files.get(path) != Some(&current) {
+            // This may be an earlier release's text or the student's, so it gets a backup.
+            record.files.insert(path.clone(), String::new());
+        }
+    }
+}
+
+fn current_checksum(workspace: &Path, path: &str) -> Option<String> {
+    Some(checksum(read_text(&workspace.join(path))?.as_bytes()))
 }
 
 /// Reads the text files at or below `path`, keyed by their paths in the workspace. Unreadable ones

@@ -7,6 +7,7 @@ use test_support::files::Folder;
 use super::{ExportError, Files, destination, export, renew, select_exercises, workspace};
 use crate::fixtures::{run, write};
 
+pub(super) mod interruptions;
 mod links;
 mod updates;
 

@@ -1,21 +1,22 @@
 //! Updates an existing workspace without losing anything that the student has written.
 //!
 //! An update makes its backups first, then replaces each file atomically, and writes the new record
-//! last. If it is interrupted, it can simply be run again.
+//! last. If it is interrupted, the next update begins by [taking it back](super::undo).
 
 use std::path::{Path, PathBuf};
 
 use rules::catalogue;
-use rules::exported::{Given, Record, is_same_code};
+use rules::exported::{Record, is_same_code};
 use rules::source::Files;
 use rules::version::Versions;
 
-use super::destination::{read_text, replace};
+use super::destination::{read_text, remove, replace};
 use super::earlier::{self, Earlier};
 use super::error::ExportError;
 use super::lock::{self, LOCK};
 use super::plan::Plan;
 use super::projects::MANIFEST;
+use super::undo;
 
 /// A summary of an update. Paths are relative to the workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -75,6 +76,7 @@ pub(super) fn apply(
     record.versions = super::versions(course, exercises);
     let mut renewal = summarise(workspace, earlier, &record, present, files);
     for (name, before) in course::Course::versions_in(workspace) {
+        let before = earlier.exported_version(&name).unwrap_or(before);
         if let Some(&now) = record.versions.get(&name).filter(|now| **now != before) {
             record.first_versions.entry(name.clone()).or_insert(before);
             renewal.changed_contracts.retain(|other| *other != name);
@@ -89,33 +91,35 @@ pub(super) fn apply(
     renewal.excluded_projects = plan.manifest.excluded_projects;
     renewal.copies = back_up(workspace, &plan.back_up)?;
 
-    // Save what we have inferred, which a half-updated workspace would no longer reveal.
-    let mut interim = earlier.record.clone();
-    interim.left_out.clone_from(&record.left_out);
-    interim.versions.clone_from(&record.versions);
-    interim.first_versions.clone_from(&record.first_versions);
-    write_record(workspace, &interim)?;
-
-    // Write these two files last, because resuming an update needs their old versions.
-    let is_data = |path: &String| [catalogue::PATH, Given::PATH].contains(&path.as_str());
-    plan.write.sort_by_key(is_data);
-    for path in &plan.remove {
-        remove(workspace, path).map_err(update_error(workspace, path))?;
-    }
+    let mut changes: Vec<_> = plan.remove.iter().map(|path| (&**path, None)).collect();
     for path in &plan.write {
         let merged = match path.as_str() {
             MANIFEST => plan.manifest.text.take(),
             LOCK => merged_lock(workspace, earlier, files),
             _ => plan.package_manifests.remove(path),
         };
-        let text = merged.as_ref().unwrap_or(&files[path]);
-        replace(&workspace.join(path), text).map_err(update_error(workspace, path))?;
+        changes.push((path, merged.or_else(|| files.get(path).cloned())));
+    }
+
+    // If this update is interrupted, the next one aims at the same versions unless told otherwise.
+    let mut interim = earlier.record.clone();
+    interim.left_out.clone_from(&record.left_out);
+    interim.versions.clone_from(&record.versions);
+    interim.first_versions.clone_from(&record.first_versions);
+    undo::begin(workspace, &interim, &changes)?;
+    for (path, text) in &changes {
+        let result = match text {
+            Some(text) => replace(&workspace.join(path), text),
+            None => remove(&workspace.join(path)),
+        };
+        result.map_err(update_error(workspace, path))?;
     }
 
     if plan.write.iter().any(|path| path == LOCK) {
         record.pruned_lock = lock::prune(workspace);
     }
     write_record(workspace, &record)?;
+    undo::finish(workspace)?;
     renewal.renewed = [plan.write, plan.remove].concat();
     Ok(renewal)
 }
@@ -207,15 +211,17 @@ fn is_equivalent(path: &str, old: &str, new: &str) -> bool {
 }
 
 /// Keeps only the `sources` of exercises whose starter has changed. We compare the catalogues,
-/// since the workspace may have no record.
+/// since the workspace may have no record. A source whose origin is unknown is kept too.
 fn with_changed_starter(mut sources: Vec<String>, earlier: &Earlier, files: &Files) -> Vec<String> {
+    let is_unknown = |path: &str| earlier.record.files.get(path).is_some_and(String::is_empty);
     for (name, starter) in earlier::starter_checksums(&files[catalogue::PATH]) {
         if earlier
             .starters
             .get(&name)
             .is_none_or(|old| *old == starter)
         {
-            sources.retain(|path| !path.starts_with(&format!("crates/{name}/")));
+            sources
+                .retain(|path| is_unknown(path) || !path.starts_with(&format!("crates/{name}/")));
         }
     }
     sources
@@ -240,18 +246,6 @@ fn back_up(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, 
     Ok(backups)
 }
 
-/// Removes a file, and the folders that become empty.
-fn remove(workspace: &Path, path: &str) -> std::io::Result<()> {
-    let path = workspace.join(path);
-    std::fs::remove_file(&path)?;
-    for folder in path.ancestors().skip(1) {
-        if std::fs::remove_dir(folder).is_err() {
-            break;
-        }
-    }
-    Ok(())
-}
-
 pub(super) fn record_text(record: &Record) -> String {
     serde_json::to_string_pretty(record).expect("a record is JSON") + "\n"
 }
@@ -265,7 +259,10 @@ pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), Expo
     replace(&path, &text).map_err(update_error(workspace, Record::PATH))
 }
 
-fn update_error(workspace: &Path, path: &str) -> impl FnOnce(std::io::Error) -> ExportError {
+pub(super) fn update_error(
+    workspace: &Path,
+    path: &str,
+) -> impl FnOnce(std::io::Error) -> ExportError {
     let path = workspace.join(path);
     move |error| ExportError::Update { path, error }
 }

@@ -192,7 +192,7 @@ fn an_exercise_that_builds_on_a_full_version_joins_the_workspace_only_with_it() 
         school.check(
             &format!("start {to} --syllabus"),
             0,
-            "brings them back: leases",
+            "adds them: leases",
         );
     }
     let remedy = "exercises.quorum.syllabus = false";

@@ -359,28 +359,6 @@ fn without_a_record_begun_work_stays_as_it_is() {
 }
 
 #[test]
-fn an_update_that_fails_half_way_is_finished_by_the_next() {
-    let fixture = Fixture::new();
-    fixture.edit(PUBLIC, "// mine");
-    fixture.edit_course(PUBLIC, "// ours");
-    fixture.edit_course(NODES, &format!("/// Corrected.\n{MAJORITY}"));
-    fixture.edit_course(VOTES, &format!("/// Corrected.\n{DECIDES}"));
-    let obstacle = fixture.path("crates/quorum/src/votes.export.tmp");
-    std::fs::create_dir(&obstacle).unwrap();
-    renew(&fixture.course, &[], &fixture.path("")).unwrap_err();
-    assert!(
-        fixture.read(NODES).contains("Corrected") && !fixture.read(VOTES).contains("Corrected")
-    );
-    std::fs::remove_dir(&obstacle).unwrap();
-    assert_eq!(fixture.update().copies, []);
-    assert!(fixture.read(VOTES).contains("Corrected"));
-    assert_eq!(
-        fixture.read(&format!(".before-update-1/{PUBLIC}")),
-        "// mine"
-    );
-}
-
-#[test]
 fn a_first_export_that_was_interrupted_is_finished_by_the_next() {
     let fixture = Fixture::new();
     fixture.add_exercise();
