@@ -11,9 +11,10 @@ use rules::catalogue;
 use rules::exported::{Given, Record, checksum};
 use rules::source::{Files, ROOT_FILE, read_modules};
 
-use super::destination::read_text;
+use super::destination::{read_text, remove_leftovers};
 use super::earlier::Earlier;
 use super::lock::{self, LOCK};
+use super::projects::MANIFEST;
 use super::undo;
 
 /// The end of the README's first line.
@@ -134,12 +135,16 @@ pub(super) fn recognise_other_versions(
         if files.get(path) == Some(text) || started.iter().any(|folder| path.starts_with(folder)) {
             continue;
         }
-        let Some(current) = current_checksum(workspace, path) else {
+        remove_leftovers(&workspace.join(path));
+        let current = current_checksum(workspace, path);
+        let Some(current) = current.filter(|sum| record.files.get(path) != Some(sum)) else {
             continue;
         };
         if current == checksum(text.as_bytes()) {
             record.files.insert(path.clone(), current);
-        } else if is_unfinished && record.files.get(path) != Some(&current) {
+            // The manifest was merged before any other file was written.
+            record.manifest = other.get(MANIFEST).cloned();
+        } else if is_unfinished {
             // This may be an earlier release's text or the student's, so it gets a backup.
             record.files.insert(path.clone(), String::new());
         }

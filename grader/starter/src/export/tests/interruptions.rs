@@ -290,9 +290,7 @@ fn a_move_that_release_0_6_0_has_left_unfinished_is_completed_or_taken_back() {
             .into_iter()
             .enumerate()
         {
-            state.retain(|path, _| {
-                !path.starts_with(".unfinished-update/") && !path.ends_with(".tmp")
-            });
+            state.retain(|path, _| !path.starts_with(".unfinished-update/"));
             // That release's handout need not be today's.
             if state[HANDOUT] == after[HANDOUT] && writes % 2 == 0 {
                 state.insert(HANDOUT.to_owned(), "# An earlier edition\n".to_owned());
