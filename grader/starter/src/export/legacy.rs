@@ -117,6 +117,10 @@ pub(super) fn recognise_other_versions(
     let record = &mut earlier.record;
     let sum_in = |files: &Files, path: &str| files.get(path).map(|it| checksum(it.as_bytes()));
 
+    for path in files.keys().chain(other.keys()) {
+        remove_leftovers(&workspace.join(path));
+    }
+
     // The sources of a started exercise keep their version when it moves.
     let mut started = Vec::new();
     for name in record.first_versions.keys() {
@@ -135,7 +139,6 @@ pub(super) fn recognise_other_versions(
         if files.get(path) == Some(text) || started.iter().any(|folder| path.starts_with(folder)) {
             continue;
         }
-        remove_leftovers(&workspace.join(path));
         let current = current_checksum(workspace, path);
         let Some(current) = current.filter(|sum| record.files.get(path) != Some(sum)) else {
             continue;
