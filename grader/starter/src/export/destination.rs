@@ -195,3 +195,24 @@ pub(super) fn read_text(path: &Path) -> Option<String> {
 pub(super) fn read_json<T: DeserializeOwned>(path: &Path) -> Option<T> {
     serde_json::from_str(&read_text(path)?).ok()
 }
+
+pub(super) fn record_text(record: &Record) -> String {
+    serde_json::to_string_pretty(record).expect("a record is JSON") + "\n"
+}
+
+pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportError> {
+    let path = workspace.join(Record::PATH);
+    let text = record_text(record);
+    if read_text(&path).is_some_and(|old| old == text) {
+        return Ok(());
+    }
+    replace(&path, &text).map_err(update_error(workspace, Record::PATH))
+}
+
+pub(super) fn update_error(
+    workspace: &Path,
+    path: &str,
+) -> impl FnOnce(std::io::Error) -> ExportError {
+    let path = workspace.join(path);
+    move |error| ExportError::Update { path, error }
+}

@@ -6,8 +6,7 @@ use std::path::Path;
 
 use course::Course;
 use rules::catalogue;
-use rules::exported::{Given, Record, checksum};
-use rules::version::Version;
+use rules::exported::{Given, Record};
 use serde::Deserialize;
 
 use super::destination::{is_inside, read_bytes, read_json, read_text};
@@ -60,17 +59,6 @@ impl Earlier {
             earlier.record.left_out.extend(left_out);
         }
         Ok(earlier)
-    }
-
-    /// Returns the version of an exercise's recorded files. After an interruption, that need not
-    /// be the version that the record asks for.
-    pub(super) fn exported_version(&self, exercise: &str) -> Option<Version> {
-        let recorded = self
-            .record
-            .files
-            .get(&format!("crates/{exercise}/{}", Version::FILE))?;
-        let mut versions = [Version::Full, Version::Syllabus].into_iter();
-        versions.find(|version| checksum(format!("{version}\n").as_bytes()) == *recorded)
     }
 
     /// Returns the course's exercises that the workspace has, except those whose folder was

@@ -12,9 +12,7 @@ use rules::exported::{Given, Record, checksum};
 use rules::source::{Files, ROOT_FILE, read_modules};
 
 use super::destination::{read_text, remove_leftovers};
-use super::earlier::Earlier;
 use super::lock::{self, LOCK};
-use super::projects::MANIFEST;
 use super::undo;
 
 /// The end of the README's first line.
@@ -86,35 +84,31 @@ pub(super) fn reconstruct_record(workspace: &Path, starters: &BTreeMap<String, S
 
 /// Whether release 0.6.0 may have been interrupted during a change of version. It kept no list of
 /// the files that it had written, so some may belong to another version than the record says.
-pub(super) fn may_have_mixed_versions(earlier: &Earlier, workspace: &Path) -> bool {
+pub(super) fn may_have_mixed_versions(record: &Record, workspace: &Path) -> bool {
     let has_other_handout = |name: &String| {
         let path = format!("crates/{name}/README.md");
-        let recorded = earlier.record.files.get(&path);
+        let recorded = record.files.get(&path);
         recorded.is_some() && current_checksum(workspace, &path).as_ref() != recorded
     };
-    let mut moved = earlier.record.first_versions.keys();
-    !undo::has_begun(workspace) && (has_unfinished_move(earlier) || moved.any(has_other_handout))
+    let mut moved = record.first_versions.keys();
+    !undo::has_begun(workspace) && (has_unfinished_move(record) || moved.any(has_other_handout))
 }
 
-fn has_unfinished_move(earlier: &Earlier) -> bool {
-    let mut wanted = earlier.record.versions.iter();
-    wanted.any(|(name, wanted)| {
-        earlier
-            .exported_version(name)
-            .is_some_and(|it| it != *wanted)
-    })
+fn has_unfinished_move(record: &Record) -> bool {
+    let mut wanted = record.versions.iter();
+    wanted
+        .any(|(name, wanted)| undo::exported_version(record, name).is_some_and(|it| it != *wanted))
 }
 
 /// Adds the files that a move has written to the record, so that they do not count as edited. The
 /// course has these `files` in the wanted versions, and the `other` files in the other ones.
 pub(super) fn recognise_other_versions(
-    earlier: &mut Earlier,
+    record: &mut Record,
     workspace: &Path,
     files: &Files,
     other: &Files,
 ) {
-    let is_unfinished = has_unfinished_move(earlier);
-    let record = &mut earlier.record;
+    let is_unfinished = has_unfinished_move(record);
     let sum_in = |files: &Files, path: &str| files.get(path).map(|it| checksum(it.as_bytes()));
 
     for path in files.keys().chain(other.keys()) {
@@ -146,7 +140,7 @@ pub(super) fn recognise_other_versions(
         if current == checksum(text.as_bytes()) {
             record.files.insert(path.clone(), current);
             // The manifest was merged before any other file was written.
-            record.manifest = other.get(MANIFEST).cloned();
+            record.manifest = other.get("Cargo.toml").cloned();
         } else if is_unfinished {
             // This may be an earlier release's text or the student's, so it gets a backup.
             record.files.insert(path.clone(), String::new());

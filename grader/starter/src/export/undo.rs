@@ -7,11 +7,13 @@ use std::path::Path;
 use std::{fs, io};
 
 use rules::exported::{Record, checksum};
+use rules::version::Version;
 use serde::{Deserialize, Serialize};
 
-use super::destination::{self, is_inside, read_bytes, read_json, replace};
+use super::destination::{
+    self, is_inside, read_bytes, read_json, record_text, replace, update_error, write_record,
+};
 use super::error::ExportError;
-use super::update::{record_text, update_error, write_record};
 
 const FOLDER: &str = ".unfinished-update";
 const LIST: &str = ".unfinished-update/changes.json";
@@ -34,6 +36,16 @@ struct Change {
 /// Whether an update has begun that has not finished, even if it has been taken back since.
 pub(super) fn has_begun(workspace: &Path) -> bool {
     workspace.join(FOLDER).is_dir()
+}
+
+/// Returns the version of an exercise's recorded files. In an interim record, that need not be the
+/// version that the user has asked for.
+pub(super) fn exported_version(record: &Record, exercise: &str) -> Option<Version> {
+    let recorded = record
+        .files
+        .get(&format!("crates/{exercise}/{}", Version::FILE))?;
+    let mut versions = [Version::Full, Version::Syllabus].into_iter();
+    versions.find(|version| checksum(format!("{version}\n").as_bytes()) == *recorded)
 }
 
 /// Saves what is needed to take back the `changes`, and then writes the `interim` record. Each

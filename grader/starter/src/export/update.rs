@@ -10,7 +10,7 @@ use rules::exported::{Record, is_same_code};
 use rules::source::Files;
 use rules::version::Versions;
 
-use super::destination::{read_text, remove, replace};
+use super::destination::{read_text, remove, replace, update_error, write_record};
 use super::earlier::{self, Earlier};
 use super::error::ExportError;
 use super::lock::{self, LOCK};
@@ -76,7 +76,7 @@ pub(super) fn apply(
     record.versions = super::versions(course, exercises);
     let mut renewal = summarise(workspace, earlier, &record, present, files);
     for (name, before) in course::Course::versions_in(workspace) {
-        let before = earlier.exported_version(&name).unwrap_or(before);
+        let before = undo::exported_version(&earlier.record, &name).unwrap_or(before);
         if let Some(&now) = record.versions.get(&name).filter(|now| **now != before) {
             record.first_versions.entry(name.clone()).or_insert(before);
             renewal.changed_contracts.retain(|other| *other != name);
@@ -244,25 +244,4 @@ fn back_up(workspace: &Path, paths: &[String]) -> Result<Vec<(String, String)>, 
         backups.push((path.clone(), backup));
     }
     Ok(backups)
-}
-
-pub(super) fn record_text(record: &Record) -> String {
-    serde_json::to_string_pretty(record).expect("a record is JSON") + "\n"
-}
-
-pub(super) fn write_record(workspace: &Path, record: &Record) -> Result<(), ExportError> {
-    let path = workspace.join(Record::PATH);
-    let text = record_text(record);
-    if read_text(&path).is_some_and(|old| old == text) {
-        return Ok(());
-    }
-    replace(&path, &text).map_err(update_error(workspace, Record::PATH))
-}
-
-pub(super) fn update_error(
-    workspace: &Path,
-    path: &str,
-) -> impl FnOnce(std::io::Error) -> ExportError {
-    let path = workspace.join(path);
-    move |error| ExportError::Update { path, error }
 }
