@@ -47,6 +47,8 @@ pub enum Kind {
     UnknownTime,
     /// Two versions of the code have the same time.
     ReusedTime,
+    /// The late penalty depends on the late days that an exercise with a doubt has left.
+    LateDays,
     /// The platform shows another grade.
     OnPlatform,
     /// The tests now give more than a correction does.
@@ -82,13 +84,14 @@ impl Kind {
             Self::Setting => "a setting looks mistyped",
             Self::NotApplied => "the exercise was graded with other settings",
             Self::NoVerdict => "a submission has no verdict",
-            Self::Unidentified => "an unidentified submission may be this student's",
+            Self::Unidentified => "the author of a submission is unknown",
             Self::NotInDownload => "a submission is missing from the download",
             Self::OtherShard => "another shard grades the submission",
             Self::OtherVersion => "a submission belongs to the other version of the exercise",
             Self::OldTests => "the points come from earlier tests",
             Self::UnknownTime => "the time of a submission is unknown",
             Self::ReusedTime => "two different submissions have the same time",
+            Self::LateDays => "the late days depend on an earlier exercise that is open",
             Self::OnPlatform => "the platform shows another grade",
             Self::Overtaken => "the tests now give more than a correction",
             Self::NotGraded => "there are no results yet",
@@ -104,6 +107,11 @@ impl Kind {
         }
     }
 
+    /// Returns whether settling such a doubt can change how many late days an exercise uses.
+    pub(crate) fn can_change_lateness(self) -> bool {
+        !matches!(self, Self::OnPlatform | Self::Overtaken | Self::OtherShard)
+    }
+
     /// Says what settles a doubt about `item`, in words that follow "To settle this, ". Returns
     /// `None` if each doubt's detail says so itself.
     fn remedy(self, item: &str) -> Option<String> {
@@ -112,16 +120,15 @@ impl Kind {
         let or_correct =
             |action: &str| format!("{action}. You can also set the points with {set_points}");
         Some(match self {
-            Self::NotApplied | Self::NotGraded | Self::NoResult => return None,
+            Self::NotApplied | Self::LateDays | Self::NotGraded | Self::NoResult => return None,
             Self::UnknownName => {
                 "correct the name in class.toml, or pass the roster that has it".to_owned()
             }
             Self::Setting => "correct the setting in class.toml".to_owned(),
-            Self::NoVerdict => or_correct("remove the cause, and grade again"),
-            Self::Unidentified => or_correct(
-                "let the roster name that submission's authors, or remove the submission, and \
-                 grade again",
-            ),
+            Self::NoVerdict => or_correct("deal with the problem above, and grade again"),
+            Self::Unidentified => "correct the submission's name or the roster, or remove the \
+                submission from the download, and grade again"
+                .to_owned(),
             Self::NotInDownload => or_correct("download all submissions, and grade again"),
             Self::OtherShard => "merge the shards with --results-of".to_owned(),
             Self::OtherVersion => or_correct(
@@ -134,8 +141,9 @@ impl Kind {
                  write `assume-on-time = true` under [exercises.{item}] in class.toml"
             )),
             Self::OnPlatform => format!(
-                "enter the points that should count with {set_points}, or replace the platform's \
-                 grade by grading with `--grades FILE --overwrite STUDENT`"
+                "enter the points that should count with {set_points}. If the platform is wrong, \
+                 replace its grade by grading with `--grades FILE --overwrite STUDENT`, or remove \
+                 it there and export again"
             ),
             Self::Overtaken => format!(
                 "let the tests count with {correct} --withdraw`, or confirm the points with \
@@ -148,7 +156,9 @@ impl Kind {
             Self::AwaitsCanvas => or_correct(
                 "upload the grades, export Canvas's gradebook again, and pass it with --roster",
             ),
-            Self::OldDownload => or_correct("download the submissions again, and grade them"),
+            Self::OldDownload => {
+                or_correct("download all submissions again, and grade them with the roster")
+            }
             Self::NewExtension | Self::OldGradebook => {
                 or_correct("download the submissions and the roster again, and grade them")
             }

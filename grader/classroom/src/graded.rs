@@ -5,8 +5,8 @@ mod platform;
 use std::collections::{BTreeMap, HashMap};
 
 use gradebook::{
-    Attempt, Correction, Enrolment, Gradebook, GradebookError, Reported, Student, StudentKey,
-    Ungraded,
+    Attempt, Correction, Enrolment, Gradebook, GradebookError, Pending, Reported, Student,
+    StudentKey,
 };
 use grader::course::Course;
 use grader::score::Outcome;
@@ -34,12 +34,14 @@ pub(crate) struct Graded<'a> {
     /// The verdicts in these attempts have the current points, but no details.
     pub(crate) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
     pub(crate) corrections: BTreeMap<StudentKey, Correction>,
-    pub(crate) ungraded: BTreeMap<StudentKey, (Ungraded, String)>,
+    pub(crate) ungraded: BTreeMap<StudentKey, Pending>,
+    /// Descriptions of the submissions that match no student.
+    pub(crate) strays: Vec<String>,
     pub(crate) enrolments: BTreeMap<StudentKey, Enrolment>,
     pub(crate) reported: BTreeMap<StudentKey, Reported>,
     pub(crate) platform: OnPlatform,
     pub(crate) shown: Shown,
-    /// The last download that covers all students, whatever their section.
+    /// The last download that covers the students who have none of their own.
     download: Download,
     /// Whether some attempts belong to students who are known only by a folder or a number.
     has_nameless: bool,
@@ -89,6 +91,7 @@ impl<'a> Graded<'a> {
             name,
             corrections: gradebook.corrections(name)?,
             ungraded: gradebook.ungraded(name)?,
+            strays: gradebook.strays(name)?,
             reported: gradebook.reported(name)?,
             download: Download::read(gradebook, name, &attempts, &enrolments)?,
             has_nameless: students
@@ -123,7 +126,6 @@ impl<'a> Graded<'a> {
         let may_be_nameless =
             self.has_nameless && student.is_named() && !self.attempts.contains_key(&student.key);
         match (own.and_then(|own| own.downloaded_at), self.download) {
-            (Some(own), Download::SavedAt(common)) => Download::SavedAt(own.max(common)),
             (Some(own), _) => Download::SavedAt(own),
             (None, _) if may_be_nameless => Download::Never,
             (None, common) => common,

@@ -1,19 +1,17 @@
-//! Reads a class's download and rosters, and later records their metadata in the gradebook.
+//! Reads a class's download and rosters.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::path::Path;
 
-use gradebook::{Enrolment, Gradebook, GradebookError, Student, StudentKey, TimeKinds, Ungraded};
-use grader::course::Exercise;
+use gradebook::{Gradebook, GradebookError, Student, StudentKey, TimeKinds};
 use jiff::Timestamp;
 use platforms::download::{Download, Platform};
-use platforms::person::{Id, IdKind, Person};
+use platforms::person::{Id, Person};
 use platforms::roster::{Roster, attribute};
 use walkdir::WalkDir;
 
 use crate::error::ClassError;
 use crate::order::{Class, check_names};
-use crate::ungraded::Absence;
 
 /// The rosters and the download of a class. They are read before the gradebook is opened, so that
 /// bad input changes nothing.
@@ -65,8 +63,9 @@ impl Intake {
         }
     }
 
-    /// Calls `check` on the gradebook as it would be with this class's students, and then undoes
-    /// that. A wrong id is thus refused before any work is done.
+    /// Calls `check` with the gradebook as it would be with this class's students, and with those
+    /// who have a submission, and then undoes that. A wrong id is thus refused before any work is
+    /// done.
     ///
     /// # Errors
     ///
@@ -74,13 +73,20 @@ impl Intake {
     pub fn rehearse<E>(
         &self,
         gradebook: &mut Gradebook,
-        check: impl FnOnce(&Gradebook) -> Result<(), E>,
+        check: impl FnOnce(&Gradebook, &[StudentKey]) -> Result<(), E>,
     ) -> Result<Result<(), E>, GradebookError> {
         let found = attribute(self.download.clone(), self.roster.as_ref());
-        let members = found.hand_ins.into_iter().flat_map(|it| it.members);
-        let missing = found.missing.into_iter().map(|it| it.person);
-        let people: Vec<Person> = members.chain(missing).collect();
-        gradebook.try_out(|gradebook| gradebook.enrol(&people).map(|_| check(gradebook)))?
+        let mut people: Vec<Person> = found
+            .hand_ins
+            .into_iter()
+            .flat_map(|it| it.members)
+            .collect();
+        let submitters = people.len();
+        people.extend(found.missing.into_iter().map(|it| it.person));
+        gradebook.try_out(|gradebook| {
+            let keys = gradebook.enrol(&people)?;
+            Ok(check(gradebook, &keys[..submitters]))
+        })?
     }
 }
 
@@ -90,80 +96,6 @@ fn last_change(download: &Path) -> Timestamp {
     let times = entries.filter_map(|entry| entry.metadata().ok()?.modified().ok());
     let newest = times.max().and_then(|time| Timestamp::try_from(time).ok());
     newest.unwrap_or_else(Timestamp::now)
-}
-
-/// Stores what a run knows about `exercises` besides the attempts: the `absences`, the extensions
-/// and groups of the `roster`, and the time of the download.
-pub(crate) fn record(
-    gradebook: &mut Gradebook,
-    exercises: &[Exercise],
-    absences: &[Absence],
-    roster: Option<&Roster>,
-    saved_at: Timestamp,
-) -> Result<(), GradebookError> {
-    let students = gradebook.students()?;
-    let keys = Keys::new(&students);
-    let rows = roster.iter().flat_map(|roster| &roster.people);
-    let rows: BTreeMap<_, _> = rows
-        .filter_map(|row| Some((keys.find(&row.person)?, row)))
-        .collect();
-    let other_sections: Vec<StudentKey> = students
-        .iter()
-        .filter(|it| roster.is_some() && it.is_listed && !rows.contains_key(&it.key))
-        .map(|student| student.key)
-        .collect();
-
-    for exercise in exercises {
-        let name = &exercise.name;
-        let mut ungraded = BTreeMap::new();
-        for absence in absences {
-            if let Some(key) = keys.find(&absence.person)
-                && !was_graded_before(gradebook, name, key, absence)?
-            {
-                ungraded.insert(key, (absence.reason, absence.detail.as_str()));
-            }
-        }
-        gradebook.set_ungraded(name, &ungraded, &other_sections)?;
-
-        let known = gradebook.enrolments(name)?;
-        let downloaded_at = gradebook.downloaded_at(name)?;
-        let mut enrolments = BTreeMap::new();
-        for (&key, row) in &rows {
-            let mut enrolment = known.get(&key).cloned().unwrap_or_default();
-            // Only Moodle's worksheet shows extensions, so no other roster can withdraw one, and
-            // neither can an old download. The same goes for the group, through which a student can
-            // have an extension.
-            let is_newest = enrolment.downloaded_at.max(downloaded_at) <= Some(saved_at);
-            if is_newest && row.person.id(IdKind::MoodleParticipant).is_some() {
-                enrolment = Enrolment::default();
-            }
-            enrolment.group = row.group.clone().or(enrolment.group);
-            enrolment.extended_until = row.extended_until.max(enrolment.extended_until);
-            enrolment.downloaded_at = enrolment.downloaded_at.max(Some(saved_at));
-            enrolments.insert(key, enrolment);
-        }
-        match roster {
-            Some(_) => gradebook.keep_enrolments(name, &enrolments)?,
-            None => gradebook.keep_download(name, saved_at)?,
-        }
-    }
-    gradebook.remove_placeholders()
-}
-
-/// Returns whether a submission that this download lacks has come with an earlier one.
-fn was_graded_before(
-    gradebook: &Gradebook,
-    exercise: &str,
-    student: StudentKey,
-    absence: &Absence,
-) -> Result<bool, GradebookError> {
-    if absence.reason != Ungraded::NotInDownload {
-        return Ok(false);
-    }
-    let attempts = gradebook.attempts_of(exercise, student)?;
-    Ok(attempts
-        .iter()
-        .any(|attempt| attempt.times.last().copied() >= absence.submitted_at))
 }
 
 /// An index of the students' keys by their current ids.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use gradebook::{Gradebook, GradebookError, Student, StudentKey, Ungraded};
+use gradebook::{Gradebook, GradebookError, Pending, Student, StudentKey, Ungraded};
 use grader::score::{Outcome, Row, Status, Verdict};
 use jiff::{Timestamp, Zoned};
 
@@ -65,14 +65,18 @@ fn add_ungraded(
                     elsewhere.insert(student.key);
                     continue;
                 }
-                (Some(&kind), Some((_, detail))) if !detail.is_empty() => {
+                (Some(&kind), Some(Pending { detail, .. })) if !detail.is_empty() => {
                     format!("The points are open, because {}: {detail}", kind.reason())
                 }
                 (Some(&kind), _) => open_remark(kind),
-                (None, Some((Ungraded::LeftAside, _))) => {
-                    "This submission is a draft or contains only text, so it is not graded."
-                        .to_owned()
-                }
+                (
+                    None,
+                    Some(Pending {
+                        reason: Ungraded::LeftAside,
+                        ..
+                    }),
+                ) => "This submission is a draft or contains only text, so it is not graded."
+                    .to_owned(),
                 (None, _) => continue,
             };
             exercise.hand_ins.push(page::HandIn {

@@ -128,6 +128,7 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
     known.extended_until = known.extended_until.max(other.extended_until);
     known.is_draft |= other.is_draft;
     known.has_submitted |= other.has_submitted;
+    known.is_excused |= other.is_excused;
 }
 
 #[cfg(test)]

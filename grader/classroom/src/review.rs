@@ -7,9 +7,10 @@ mod settings;
 use std::collections::{BTreeMap, BTreeSet};
 
 use gradebook::scheme::Weighting;
-use gradebook::{Directory, Gradebook, GradebookError, Reported, Rules, Student, StudentKey};
+use gradebook::{
+    Basis, Directory, Gradebook, GradebookError, Reported, Rules, Student, StudentKey,
+};
 use grader::course::Course;
-use grader::score::Points;
 use platforms::roster::Roster;
 
 pub(crate) use self::case::Case;
@@ -31,8 +32,8 @@ pub struct Review {
     pub(crate) redundant: Vec<String>,
     /// The results to remember for `correct`, by exercise.
     reported: BTreeMap<String, BTreeMap<StudentKey, Reported>>,
-    /// The points that corrections have replaced, where the gradebook did not know them.
-    replaced: Vec<(StudentKey, String, Points)>,
+    /// What corrections have overruled, where the gradebook did not know that.
+    bases: Vec<(StudentKey, String, Basis)>,
 }
 
 /// What the gradebook and the rules say about the work of a class.
@@ -100,18 +101,54 @@ impl<'a> Records<'a> {
             .unzip()
     }
 
+    /// Returns whether a late penalty may explain why some points are not the ones that an earlier
+    /// release reported.
+    pub(crate) fn has_other_penalties_than_before(&self) -> bool {
+        self.students.iter().any(|student| {
+            let (graded, work) = self.work_of(student);
+            let counted = late_days::in_order(&work);
+            Case::all(self.rules, student, &graded, &work, &counted).any(|case| {
+                let reported = case.graded.reported.get(&student.key);
+                let has_penalty = case.work.conditions.late.is_some_and(|it| it.has_penalty());
+                has_penalty
+                    && case.work.attempts.iter().any(|it| !it.times.is_empty())
+                    && reported.is_some_and(|it| {
+                        it.basis.is_none() && it.points != Some(case.counted.points)
+                    })
+            })
+        })
+    }
+
     /// Reviews the listed students' points in the exercises that `count`.
     pub(crate) fn review(&self, counts: impl Fn(&str) -> bool) -> Review {
         let mut review = Review::default();
         for student in self.students.iter().filter(|student| student.is_listed) {
             let (graded, work) = self.work_of(student);
             let counted = late_days::in_order(&work);
+            // The first exercise whose use of late days is in doubt.
+            let mut unsettled = None;
             for case in Case::all(self.rules, student, &graded, &work, &counted) {
+                let mut doubts = case.doubts();
+                doubts.extend(self.settings.doubts(&case, &self.deadlines));
+                if let Some(earlier) = unsettled
+                    && doubts.is_empty()
+                    && case.needs_late_days()
+                {
+                    doubts.push((Kind::LateDays, format!("settle {earlier} first")));
+                }
+                if doubts.iter().any(|(kind, _)| kind.can_change_lateness()) {
+                    unsettled = unsettled.or(Some(case.graded.name));
+                }
                 if counts(case.graded.name) {
-                    let mut doubts = case.doubts();
-                    doubts.extend(self.settings.doubts(&case, &self.deadlines));
                     review.add(&case, &doubts);
                 }
+            }
+        }
+        for exercise in self.graded.iter().filter(|it| counts(it.name)) {
+            for stray in &exercise.strays {
+                review
+                    .doubts
+                    .add(Kind::Unidentified, exercise.name, stray, []);
             }
         }
         review.redundant = self.settings.finish(&mut review.doubts);
@@ -120,6 +157,30 @@ impl<'a> Records<'a> {
 }
 
 impl Review {
+    /// Fails if the gradebook comes from a release that did not remember its time zone, and this
+    /// computer's zone does not reproduce its points.
+    ///
+    /// # Errors
+    ///
+    /// That is the case, or the gradebook or a spec cannot be read.
+    pub fn check_first_zone(
+        gradebook: &Gradebook,
+        course: &Course,
+        rules: &Rules,
+    ) -> Result<(), ClassError> {
+        let stored = gradebook.zone()?;
+        let is_guessed = stored.is_settled && stored.zone.is_none() && !rules.names_zone();
+        if is_guessed
+            && Records::read(gradebook, course, rules, None, &[], &[])?
+                .has_other_penalties_than_before()
+        {
+            return Err(ClassError::NeedsZone(
+                rules.zone().iana_name().map(str::to_owned),
+            ));
+        }
+        Ok(())
+    }
+
     /// Reviews every exercise of the gradebook after a `run`.
     ///
     /// # Errors
@@ -157,18 +218,17 @@ impl Review {
 
         let reported = Reported {
             points: case.points().filter(|_| doubts.is_empty()),
-            earned: Some(case.earned_with(|_| true)),
-            on_platform: case.graded.platform.shown(case.student),
+            basis: Some(case.basis()),
         };
         if case.graded.reported.get(&student) != Some(&reported) {
             let changed = self.reported.entry(exercise.to_owned()).or_default();
             changed.insert(student, reported);
         }
         if let Some(correction) = case.work.correction
-            && correction.replaced.is_none()
+            && correction.basis.is_none()
         {
-            let replaced = case.replaced_by(correction);
-            self.replaced.push((student, exercise.to_owned(), replaced));
+            self.bases
+                .push((student, exercise.to_owned(), case.basis_of(correction)));
         }
     }
 
@@ -182,8 +242,8 @@ impl Review {
             for (exercise, results) in &self.reported {
                 gradebook.keep_reported(exercise, results)?;
             }
-            for (student, exercise, points) in &self.replaced {
-                gradebook.keep_replaced(*student, exercise, *points)?;
+            for (student, exercise, basis) in &self.bases {
+                gradebook.keep_basis(*student, exercise, basis)?;
             }
             Ok(())
         })?

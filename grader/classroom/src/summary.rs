@@ -33,10 +33,10 @@ pub fn summary(
         known => format!(", {known} of them from earlier runs"),
     };
     let mut text = format!(
-        "{} submissions ({}): {} verdicts in {}{known}\n\n",
-        run.hand_ins.len(),
+        "{} ({}): {} in {}{known}\n\n",
+        count(run.hand_ins.len(), "submission"),
         run.platform,
-        run.verdicts,
+        count(run.verdicts, "verdict"),
         time(took)
     );
     let standings: Vec<&Standings> = all
@@ -83,11 +83,23 @@ pub fn summary(
             students.iter().map(|it| display_name(&it.person)).collect(),
         ),
     ];
-    Ok(text + &information(groups.map(|(heading, lines)| Group { heading, lines })))
+    text += &information(groups.map(|(heading, lines)| Group { heading, lines }));
+    if run.in_other_sections > 0 {
+        text += &format!(
+            "\nThe class also has {} in other sections. If they have left, add --trust-roster.\n",
+            count(run.in_other_sections, "student")
+        );
+    }
+    Ok(text)
+}
+
+fn count(number: usize, noun: &str) -> String {
+    let plural = if number == 1 { "" } else { "s" };
+    format!("{number} {noun}{plural}")
 }
 
 /// The heading for settings that look wrong, but change no points so far.
-pub(crate) const REDUNDANT: &str = "settings that have no effect";
+pub(crate) const REDUNDANT: &str = "settings that look wrong, but change no points so far";
 
 fn statistics_line(standings: &Standings) -> String {
     let entries = &standings.entries;
@@ -144,9 +156,8 @@ fn stopped_with(entry: &Entry, outcome: Outcome) -> Option<String> {
 fn timed_out(entry: &Entry) -> Option<String> {
     let rows = &entry.standing.attempt.verdict.criteria;
     let tests = rows.iter().flat_map(|row| &row.tests);
-    let count = tests.filter(|test| test.status == Status::TimedOut).count();
-    let tests = if count == 1 { "test" } else { "tests" };
-    (count > 0).then(|| format!("{count} {tests}; the code may have an endless loop"))
+    let hung = tests.filter(|test| test.status == Status::TimedOut).count();
+    (hung > 0).then(|| format!("{}; the code may have an endless loop", count(hung, "test")))
 }
 
 fn changes(standings: &[Standings]) -> Vec<String> {

@@ -344,7 +344,7 @@ pub fn csv(
     for results in standings {
         let ungraded = gradebook.ungraded(&results.exercise.name)?;
         for absent in &results.absent {
-            let reason = ungraded.get(&absent.student.key).map(|(reason, _)| *reason);
+            let reason = ungraded.get(&absent.student.key).map(|it| it.reason);
             add(results, &absent.student, Cells::of_absent(absent, reason));
         }
     }

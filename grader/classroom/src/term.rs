@@ -25,7 +25,7 @@ use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
 use crate::overlays::NotApplied;
 use crate::people::{self, display_name};
-use crate::review::Records;
+use crate::review::{Records, Review};
 use crate::zone;
 
 /// An error that prevents computing any marks.
@@ -163,6 +163,7 @@ impl<'a> Term<'a> {
     /// gradebook, a roster or a table of results cannot be used.
     pub fn new(gradebook: &mut Gradebook, inputs: Inputs<'a>) -> Result<Self, TermError> {
         gradebook.all_or_nothing(|gradebook| {
+            Review::check_first_zone(gradebook, inputs.course, inputs.rules)?;
             zone::remember(gradebook, inputs.rules)?;
             let rosters = enter_rosters(gradebook, inputs)?;
             Self::compute(gradebook, inputs, &rosters)

@@ -1,67 +1,48 @@
 //! Distinguishes students whose work was not graded from those who submitted nothing.
 
-use gradebook::Ungraded;
+use gradebook::{Directory, Pending, Student, Ungraded};
 use jiff::Timestamp;
-use platforms::download::LeftAside;
-use platforms::person::{IdKind, Person};
-use platforms::roster::{Attribution, Enrolled};
+use platforms::download::{HandIn, LeftAside};
+use platforms::person::IdKind;
+use platforms::roster::Enrolled;
 
-use crate::message::truncate;
-
-/// A student who has, or may have, a submission that the run has not graded.
-pub(crate) struct Absence {
-    pub(crate) person: Person,
-    pub(crate) reason: Ungraded,
-    /// The particulars, for the instructor.
-    pub(crate) detail: String,
-    /// When the roster says that the student submitted.
-    pub(crate) submitted_at: Option<Timestamp>,
-}
-
-impl Absence {
-    pub(crate) fn new(person: &Person, reason: Ungraded, detail: &str) -> Self {
-        Self {
-            person: person.clone(),
-            reason,
-            detail: detail.to_owned(),
-            submitted_at: None,
-        }
-    }
-
-    /// Returns why a `student` without a submission in the download may have one all the same.
-    /// `unidentified` is the result of [`describe_unidentified`].
-    pub(crate) fn of_missing(
-        student: &Enrolled,
-        left_aside: &[LeftAside],
-        unidentified: Option<&str>,
-    ) -> Option<Self> {
-        let (reason, detail) = match unidentified {
-            _ if has_work_left_aside(student, left_aside) => (Ungraded::LeftAside, ""),
-            Some(detail) => (Ungraded::MaybeUnidentified, detail),
-            None if student.has_submitted => (
-                Ungraded::NotInDownload,
-                "the roster says that this work was submitted",
-            ),
-            None => return None,
-        };
-        Some(Self {
+/// Returns why a `student` without a submission in the download may have one all the same, or may
+/// need none. `unidentified` describes a submission whose authors are not all known.
+pub(crate) fn of_missing(
+    student: &Enrolled,
+    left_aside: &[LeftAside],
+    unidentified: Option<&str>,
+) -> Option<Pending> {
+    match unidentified {
+        _ if has_work_left_aside(student, left_aside) => Some(Pending {
             submitted_at: student.handed_in_at,
-            ..Self::new(&student.person, reason, detail)
-        })
+            ..Pending::new(Ungraded::LeftAside, "")
+        }),
+        Some(detail) => Some(Pending::new(Ungraded::MaybeUnidentified, detail)),
+        None if student.has_submitted => Some(not_in_download(student.handed_in_at)),
+        None => student
+            .is_excused
+            .then(|| Pending::new(Ungraded::MaybeExcused, "")),
     }
 }
 
-/// Describes the first submission whose authors are not all known, if there is one.
-pub(crate) fn describe_unidentified(found: &Attribution) -> Option<String> {
-    let unmatched = found.unclear.iter().filter(|it| !it.has_known_authors);
-    let unmatched = unmatched.map(|it| (&it.hand_in.label, "matches no student"));
-    let hidden = "is anonymous; show the names on the platform, and download again";
-    let hidden = found.hidden.iter().map(|label| (label, hidden));
-    let of_group = "seems to be a group's, but only its uploader is known; pass a --roster with \
-                    a column `group`";
-    let of_group = found.open_groups.iter().map(|label| (label, of_group));
-    let (label, problem) = unmatched.chain(hidden).chain(of_group).next()?;
-    Some(format!("`{}` {problem}", truncate(label)))
+/// Describes a submission that only the roster shows.
+pub(crate) fn not_in_download(submitted_at: Option<Timestamp>) -> Pending {
+    Pending {
+        submitted_at,
+        ..Pending::new(Ungraded::NotInDownload, "")
+    }
+}
+
+/// Returns the student whom the name of a `submission` means, although the roster has no match.
+pub(crate) fn find_author<'a>(
+    submission: &HandIn,
+    directory: &Directory<'a>,
+) -> Option<&'a Student> {
+    let ids = submission.members.iter().flat_map(|member| &member.ids);
+    // The same participant number may be another student's in each assignment.
+    let mut ids = ids.filter(|id| id.kind != IdKind::MoodleParticipant);
+    ids.find_map(|id| directory.find(&id.text).ok().filter(|it| it.is_named()))
 }
 
 /// Returns whether Moodle's download has ungraded work by this student, such as a draft or online
@@ -78,10 +59,11 @@ fn has_work_left_aside(student: &Enrolled, left_aside: &[LeftAside]) -> bool {
     let mut owners = owners.map(|(owner, _)| owner.rsplit_once('_').unwrap_or((owner, "")));
     has_worked
         && owners.any(|(name, id)| {
-            student
-                .group
-                .as_deref()
-                .is_some_and(|group| letters(name).ends_with(&letters(group)))
-                || number.is_some_and(|number| number.text == id)
+            // In team work, the number in a folder's name is the team's.
+            match &student.group {
+                Some(group) if letters(name).ends_with(&letters(group)) => true,
+                Some(_) if !letters(name).ends_with(&letters(&student.person.name)) => false,
+                _ => number.is_some_and(|number| number.text == id),
+            }
         })
 }

@@ -14,6 +14,7 @@ use grader::score::{Outcome, Provenance, Verdict};
 use grader::source::Files;
 use grader::student_tests::{self, TestsGrader};
 use grader::submission::{Submission, SubmissionError};
+use jiff::Timestamp;
 use platforms::download::HandIn;
 
 use crate::in_flight::InFlight;
@@ -37,6 +38,8 @@ pub(crate) struct Context<'a> {
     pub(crate) scratch: &'a Path,
     /// Whether the submissions' times name their zone.
     pub(crate) has_zone: bool,
+    /// When the download was saved.
+    pub(crate) saved_at: Timestamp,
 }
 
 /// The result of grading one upload.
@@ -211,6 +214,7 @@ impl<'a> Worker<'a> {
             fingerprint,
             tests: self.identify_tests(exercise),
             handed_in_at: upload.handed_in_at,
+            downloaded_at: self.context.saved_at,
             has_zone: self.context.has_zone,
             late: upload.late,
             extended_until: upload.extended_until,

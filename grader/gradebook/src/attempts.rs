@@ -1,17 +1,18 @@
 //! Stores each student's attempts at an exercise.
 
-use std::borrow::Borrow;
+mod writing;
+
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use grader::score::Verdict;
 use jiff::Timestamp;
-use rusqlite::{Connection, Row, params};
+use rusqlite::{Row, params};
 
+pub(crate) use self::writing::record;
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
-use crate::results;
-use crate::store::Gradebook;
-use crate::versions::{COUNTS, GradedAs};
+use crate::store::{Gradebook, time_in};
+use crate::versions::COUNTS;
 
 /// A graded submission for one exercise, ready to be recorded as an [`Attempt`].
 #[derive(Debug, Clone)]
@@ -26,7 +27,9 @@ pub struct HandedIn {
     pub tests: Option<String>,
     /// When it was submitted, if the platform says so.
     pub handed_in_at: Option<Timestamp>,
-    /// Whether that time named its zone.
+    /// When the download that contains it was saved.
+    pub downloaded_at: Timestamp,
+    /// Whether `handed_in_at` named its zone.
     pub has_zone: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
@@ -186,6 +189,16 @@ impl Gradebook {
         self.select(sql, [], |row| row.get(0))
     }
 
+    /// Returns the students who have an attempt at an exercise.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    pub fn submitters(&self, exercise: &str) -> Result<BTreeSet<StudentKey>, GradebookError> {
+        let sql = "SELECT DISTINCT student FROM attempt WHERE exercise = ?";
+        self.select(sql, [exercise], |row| row.get(0))
+    }
+
     /// Returns the [`tests`](Attempt::tests) with which an exercise was last graded.
     ///
     /// # Errors
@@ -238,7 +251,6 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
     verdict.folder = row.get("folder")?;
     verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
     let times = parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?);
-    let extended_until: Option<String> = row.get("extended_until")?;
     Ok(Attempt {
         student: row.get("student")?,
         number: row.get("number")?,
@@ -247,7 +259,7 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
         is_time_reused: row.get("is_time_reused")?,
         late: row.get("late")?,
         is_current: row.get("is_current")?,
-        extended_until: extended_until.and_then(|time| time.parse().ok()),
+        extended_until: time_in(row, "extended_until")?,
         group: row.get("handed_in_by")?,
         tests: row.get("tests")?,
         verdict,
@@ -260,166 +272,4 @@ pub(crate) fn parse_times(first: Option<String>, all: &str) -> Vec<Timestamp> {
     let first = first.and_then(|time| time.parse().ok());
     let times: BTreeSet<Timestamp> = all.into_iter().chain(first).collect();
     times.into_iter().collect()
-}
-
-/// Records the students' submissions, and marks their earlier attempts as no longer current.
-pub(crate) fn record(
-    tx: &Connection,
-    submissions: &BTreeMap<StudentKey, Vec<impl Borrow<HandedIn>>>,
-) -> rusqlite::Result<()> {
-    for (&student, submissions) in submissions {
-        let submissions = || submissions.iter().map(Borrow::<HandedIn>::borrow);
-        for submission in submissions() {
-            keep_enrolment(tx, student, &submission.exercise)?;
-            tx.prepare_cached(
-                "UPDATE attempt SET is_current = 0 WHERE student = ? AND exercise = ?",
-            )?
-            .execute(params![student, submission.exercise])?;
-        }
-        for submission in submissions() {
-            let full = GradedAs::default();
-            results::keep(tx, &submission.fingerprint, &submission.verdict, full)?;
-            store_attempt(tx, student, submission)?;
-        }
-    }
-    Ok(())
-}
-
-/// Copies the extension and the group of a student's current attempts into their enrolment, before
-/// a new download replaces those attempts. The new roster may show neither, and format 3 stored
-/// them nowhere else.
-fn keep_enrolment(tx: &Connection, student: StudentKey, exercise: &str) -> rusqlite::Result<()> {
-    tx.prepare_cached(
-        "INSERT INTO enrolment (student, exercise, group_name, extended_until) SELECT student, \
-         exercise, handed_in_by, extended_until FROM attempt WHERE student = ? AND +exercise = ? \
-         AND is_current AND coalesce(handed_in_by, extended_until) IS NOT NULL ON CONFLICT \
-         (student, exercise) DO UPDATE SET group_name = coalesce(group_name, \
-         excluded.group_name), extended_until = coalesce(max(extended_until, \
-         excluded.extended_until), extended_until, excluded.extended_until)",
-    )?
-    .execute(params![student, exercise])?;
-    Ok(())
-}
-
-/// What is stored about one of a student's attempts, as far as a new download can change it.
-#[derive(Default)]
-struct Stored {
-    content: String,
-    number: u32,
-    label: String,
-    folder: Option<String>,
-    times: Vec<Timestamp>,
-    has_zone: bool,
-    is_time_reused: bool,
-    late: Option<bool>,
-}
-
-impl Stored {
-    fn read_all(
-        tx: &Connection,
-        student: StudentKey,
-        exercise: &str,
-    ) -> rusqlite::Result<Vec<Self>> {
-        let sql = "SELECT * FROM attempt WHERE student = ? AND +exercise = ?";
-        let mut query = tx.prepare_cached(sql)?;
-        let attempts = query.query_map(params![student, exercise], |row| {
-            Ok(Self {
-                content: row.get("content")?,
-                number: row.get("number")?,
-                label: row.get("label")?,
-                folder: row.get("folder")?,
-                times: parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?),
-                has_zone: row.get("has_zone")?,
-                is_time_reused: row.get("is_time_reused")?,
-                late: row.get("late")?,
-            })
-        })?;
-        attempts.collect()
-    }
-
-    /// Adds the time of a `submission` of this code. `others` are the student's other attempts.
-    ///
-    /// Two versions of the code cannot have been submitted at the same moment. If they seem to
-    /// have been, the table of times does not belong to the download.
-    fn add_time(&mut self, submission: &HandedIn, others: &[Self]) {
-        let Some(time) = submission.handed_in_at else {
-            return;
-        };
-        if self.times.contains(&time) {
-            return;
-        }
-        let is_taken = others.iter().any(|other| {
-            other.times.contains(&time) && !is_other_choice(other, &submission.verdict)
-        });
-        if self.times.is_empty() || self.is_time_reused && !is_taken {
-            self.times = vec![time];
-            self.is_time_reused = is_taken;
-        } else if !is_taken {
-            self.times.push(time);
-            self.times.sort();
-        }
-        self.has_zone = submission.has_zone;
-    }
-}
-
-/// Returns whether the two versions come from different folders of a submission, as they do when
-/// the instructor changes an entry under `[choose]`.
-fn is_other_choice(stored: &Stored, verdict: &Verdict) -> bool {
-    let folders = stored.folder.as_ref().zip(verdict.folder.as_ref());
-    stored.label == verdict.submission && folders.is_some_and(|(stored, new)| stored != new)
-}
-
-fn store_attempt(
-    tx: &Connection,
-    student: StudentKey,
-    submission: &HandedIn,
-) -> rusqlite::Result<()> {
-    let mut others = Stored::read_all(tx, student, &submission.exercise)?;
-    let mut attempt = match others
-        .iter()
-        .position(|it| it.content == submission.content)
-    {
-        Some(known) => others.swap_remove(known),
-        None => Stored {
-            number: others.iter().map(|it| it.number).max().unwrap_or(0) + 1,
-            ..Stored::default()
-        },
-    };
-    attempt.add_time(submission, &others);
-    // Without times, only the platform's flag shows that the same code was once submitted on time.
-    let was_on_time = attempt.times.is_empty() && attempt.late == Some(false);
-    if !was_on_time {
-        attempt.late = submission.late;
-    }
-
-    let verdict = &submission.verdict;
-    tx.prepare_cached(
-        "INSERT OR REPLACE INTO attempt (student, exercise, content, number, fingerprint, label, \
-         folder, ignored, handed_in_at, late, is_current, times, handed_in_by, extended_until, \
-         tests, has_zone, is_time_reused) \
-         VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 1, ?, ?, ?, ?, ?, ?)",
-    )?
-    .execute(params![
-        student,
-        submission.exercise,
-        submission.content,
-        attempt.number,
-        submission.fingerprint,
-        verdict.submission,
-        verdict.folder,
-        serde_json::to_string(&verdict.ignored).expect("texts are JSON"),
-        attempt.times.first().map(ToString::to_string),
-        attempt.late,
-        serde_json::to_string(&attempt.times).expect("times are JSON"),
-        submission.group,
-        submission.extended_until.map(|time| time.to_string()),
-        submission.tests,
-        attempt.has_zone,
-        attempt.is_time_reused,
-    ])?;
-    if let Some(tests) = &submission.tests {
-        tx.prepare_cached("INSERT OR REPLACE INTO latest_tests (exercise, tests) VALUES (?, ?)")?
-            .execute([&submission.exercise, tests])?;
-    }
-    Ok(())
 }

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 
 use grader::score::Points;
 use jiff::Timestamp;
-use rusqlite::types::{FromSql, FromSqlResult, ToSqlOutput, ValueRef};
+use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
 use rusqlite::{ToSql, params};
+use serde::{Deserialize, Serialize};
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
@@ -18,17 +19,30 @@ pub struct Correction {
     pub points: Points,
     /// The reason, which the student sees in their feedback.
     pub reason: String,
-    /// The points that the student had earned when the correction was made. If these are unknown,
-    /// they are those of the attempts up to `last_attempt`.
+    /// What the correction has overruled, once a command has recorded that.
+    pub basis: Option<Basis>,
+    /// Without a `basis`, the points that the correction replaced, if they are known. Otherwise they
+    /// are those of the attempts up to `last_attempt`.
     pub replaced: Option<Points>,
-    /// The number of the student's last attempt at that time, or 0 if there was none.
+    /// The number of the student's last attempt when the correction was made, or 0 if there was
+    /// none.
     pub last_attempt: u32,
-    /// The differing grade that the platform showed at that time, which the correction overrules.
+}
+
+/// What the instructor knew about a student's work when they corrected its points.
+#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Basis {
+    /// The points from the tests, after any late penalty.
+    pub earned: Points,
+    /// The differing grade that the platform showed.
     pub on_platform: Option<PlatformGrade>,
+    /// The description of a submission that had not been graded.
+    pub ungraded: Option<String>,
 }
 
 /// What a learning platform shows for a student.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum PlatformGrade {
     /// A grade, converted to points out of 100.
     Points(Points),
@@ -42,10 +56,8 @@ pub enum PlatformGrade {
 pub struct Reported {
     /// The points that count, or `None` if there are none or they are in doubt.
     pub points: Option<Points>,
-    /// The points from the tests after any late penalty, whether or not there is a correction.
-    pub earned: Option<Points>,
-    /// The differing grade that the platform shows.
-    pub on_platform: Option<PlatformGrade>,
+    /// What a correction would overrule. It is `None` if an earlier release computed the result.
+    pub basis: Option<Basis>,
 }
 
 impl Gradebook {
@@ -70,8 +82,8 @@ impl Gradebook {
             )?;
             tx.execute(
                 "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at, \
-                 replaced, on_platform, last_attempt) \
-                 SELECT student, exercise, points, ?3, ?4, earned, on_platform, ( \
+                 basis, last_attempt) \
+                 SELECT student, exercise, points, ?3, ?4, basis, ( \
                      SELECT coalesce(max(number), 0) FROM attempt \
                      WHERE student = ?1 AND exercise = ?2) \
                  FROM reported WHERE student = ?1 AND exercise = ?2",
@@ -122,25 +134,25 @@ impl Gradebook {
                 reason: row.get("reason")?,
                 replaced: row.get::<_, Option<f64>>("replaced")?.map(Points::from),
                 last_attempt: row.get("last_attempt")?,
-                on_platform: row.get("on_platform")?,
+                basis: row.get("basis")?,
             };
             Ok((row.get("student")?, correction))
         })
     }
 
-    /// Stores the points that a correction replaced, once they are known.
+    /// Stores what a correction has overruled, once that is known.
     ///
     /// # Errors
     ///
     /// The file cannot be written.
-    pub fn keep_replaced(
+    pub fn keep_basis(
         &mut self,
         student: StudentKey,
         exercise: &str,
-        replaced: Points,
+        basis: &Basis,
     ) -> Result<(), GradebookError> {
-        let sql = "UPDATE correction SET replaced = ? WHERE student = ? AND exercise = ?";
-        let values = params![f64::from(replaced), student, exercise];
+        let sql = "UPDATE correction SET basis = ? WHERE student = ? AND exercise = ?";
+        let values = params![basis, student, exercise];
         self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 
@@ -157,8 +169,7 @@ impl Gradebook {
         self.select(sql, [exercise], |row| {
             let reported = Reported {
                 points: row.get::<_, Option<f64>>("points")?.map(Points::from),
-                earned: row.get::<_, Option<f64>>("earned")?.map(Points::from),
-                on_platform: row.get("on_platform")?,
+                basis: row.get("basis")?,
             };
             Ok((row.get("student")?, reported))
         })
@@ -176,16 +187,15 @@ impl Gradebook {
     ) -> Result<(), GradebookError> {
         self.transaction(|tx| {
             let mut insert = tx.prepare_cached(
-                "INSERT OR REPLACE INTO reported (student, exercise, points, earned, on_platform) \
-                 VALUES (?, ?, ?, ?, ?)",
+                "INSERT OR REPLACE INTO reported (student, exercise, points, basis) \
+                 VALUES (?, ?, ?, ?)",
             )?;
             for (student, result) in results {
                 insert.execute(params![
                     student,
                     exercise,
                     result.points.map(f64::from),
-                    result.earned.map(f64::from),
-                    result.on_platform,
+                    result.basis,
                 ])?;
             }
             Ok(())
@@ -193,20 +203,14 @@ impl Gradebook {
     }
 }
 
-impl ToSql for PlatformGrade {
+impl ToSql for Basis {
     fn to_sql(&self) -> rusqlite::Result<ToSqlOutput<'_>> {
-        Ok(match self {
-            Self::Points(points) => f64::from(*points).into(),
-            Self::Excused => "excused".into(),
-        })
+        Ok(serde_json::to_string(self).expect("a basis is JSON").into())
     }
 }
 
-impl FromSql for PlatformGrade {
+impl FromSql for Basis {
     fn column_result(value: ValueRef<'_>) -> FromSqlResult<Self> {
-        match value {
-            ValueRef::Text(b"excused") => Ok(Self::Excused),
-            number => Ok(Self::Points(f64::column_result(number)?.into())),
-        }
+        serde_json::from_str(value.as_str()?).map_err(|error| FromSqlError::Other(error.into()))
     }
 }

@@ -246,8 +246,8 @@ fn transfer_corrections(
     for owner in owners {
         tx.execute(
             "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at, \
-             replaced, on_platform, last_attempt) SELECT ?, exercise, points, reason, made_at, \
-             replaced, on_platform, last_attempt FROM correction WHERE student = ?",
+             basis, replaced, last_attempt) SELECT ?, exercise, points, reason, made_at, \
+             basis, replaced, last_attempt FROM correction WHERE student = ?",
             params![owner, nameless],
         )?;
     }

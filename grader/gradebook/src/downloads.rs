@@ -8,7 +8,7 @@ use rusqlite::params;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
-use crate::store::Gradebook;
+use crate::store::{Gradebook, time_in};
 
 /// What the roster of an exercise says about one student's deadline.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -17,13 +17,13 @@ pub struct Enrolment {
     pub group: Option<String>,
     /// The end of the extension that was granted on the platform.
     pub extended_until: Option<Timestamp>,
-    /// The time of the newest download that was graded with the student on the roster.
+    /// The time of the newest download that would have had a submission of the student.
     pub downloaded_at: Option<Timestamp>,
 }
 
 impl Gradebook {
-    /// Returns the time of the newest download of an exercise that covers every student, because it
-    /// was graded without a roster.
+    /// Returns the time of the newest download of an exercise that was graded without a roster. It
+    /// covers the students who have no [time of their own](Enrolment::downloaded_at).
     ///
     /// # Errors
     ///
@@ -57,14 +57,10 @@ impl Gradebook {
     ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookError> {
         let sql = "SELECT * FROM enrolment WHERE exercise = ?";
         self.select(sql, [exercise], |row| {
-            let time = |column| -> rusqlite::Result<Option<Timestamp>> {
-                let text: Option<String> = row.get(column)?;
-                Ok(text.and_then(|text| text.parse().ok()))
-            };
             let enrolment = Enrolment {
                 group: row.get("group_name")?,
-                extended_until: time("extended_until")?,
-                downloaded_at: time("downloaded_at")?,
+                extended_until: time_in(row, "extended_until")?,
+                downloaded_at: time_in(row, "downloaded_at")?,
             };
             Ok((row.get("student")?, enrolment))
         })

@@ -197,12 +197,23 @@ UPDATE result SET is_syllabus = 1
 ALTER TABLE student ADD COLUMN section INTEGER DEFAULT 0;
 UPDATE student SET section = NULL WHERE NOT is_listed;
 
--- The newest download that was graded with this student on the roster. From now on, the table
--- `download` has only the downloads that were graded without a roster, which cover everyone.
+-- The newest download that covered this student. The table `download` covers the others, and from
+-- now on has only the downloads that were graded without a roster.
 ALTER TABLE enrolment ADD COLUMN downloaded_at TEXT;
 
--- What the run said about the submission.
+-- What the run said about the submission, when the roster says that it was made, and when that
+-- run's download was saved.
 ALTER TABLE ungraded ADD COLUMN detail TEXT NOT NULL DEFAULT '';
+ALTER TABLE ungraded ADD COLUMN submitted_at TEXT;
+ALTER TABLE ungraded ADD COLUMN downloaded_at TEXT;
+
+-- The submissions that match no student, in the last download of a section (0 without a roster).
+CREATE TABLE stray (
+    exercise      TEXT NOT NULL,
+    section       INTEGER NOT NULL,
+    detail        TEXT NOT NULL,
+    downloaded_at TEXT NOT NULL
+) STRICT;
 
 -- The zone in which times without one are read, and whether there is no need to ask for it.
 CREATE TABLE time_zone (
@@ -217,6 +228,11 @@ ALTER TABLE attempt ADD COLUMN has_zone INTEGER NOT NULL DEFAULT 0;
 UPDATE attempt SET has_zone = NOT instr(label, '_assignsubmission_');
 -- Whether the code came with a time that other code of the student already had.
 ALTER TABLE attempt ADD COLUMN is_time_reused INTEGER NOT NULL DEFAULT 0;
+-- When the newest download with this code was saved, and the one that its last time came with.
+ALTER TABLE attempt ADD COLUMN downloaded_at TEXT;
+ALTER TABLE attempt ADD COLUMN timed_by TEXT;
+UPDATE attempt SET downloaded_at = saved_at FROM download
+    WHERE download.exercise = attempt.exercise AND is_current;
 -- Whether a later attempt had already replaced this one before format 8. If this one was graded with
 -- the exercise's other version, it then raises no doubt.
 ALTER TABLE attempt ADD COLUMN was_replaced INTEGER NOT NULL DEFAULT 0;
@@ -235,25 +251,32 @@ INSERT INTO latest_tests SELECT exercise, tests FROM (
 );
 
 -- Each student's result as the last command computed it: the points that count unless they are in
--- doubt, the points without a correction, and the platform's differing points or 'excused'.
+-- doubt, and what a correction would overrule (JSON).
 CREATE TABLE reported (
-    student     INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
-    exercise    TEXT NOT NULL,
-    points      REAL,
-    earned      REAL,
-    on_platform ANY,
+    student  INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+    exercise TEXT NOT NULL,
+    points   REAL,
+    basis    TEXT,
     PRIMARY KEY (student, exercise)
 ) STRICT, WITHOUT ROWID;
 INSERT INTO reported (student, exercise, points) SELECT student, exercise, points FROM grade;
 REPLACE INTO reported (student, exercise, points) SELECT student, exercise, points FROM correction;
 
--- What a correction replaced. If `replaced` is unknown, it follows from the attempts up to the last.
-ALTER TABLE correction ADD COLUMN replaced REAL;
-ALTER TABLE correction ADD COLUMN on_platform ANY;
+-- What a correction has overruled. Until a command has filled that in, the points that it replaced
+-- are those of the attempts up to `last_attempt`, unless `replaced` has them.
+ALTER TABLE correction ADD COLUMN basis TEXT;
 ALTER TABLE correction ADD COLUMN last_attempt INTEGER NOT NULL DEFAULT 0;
+ALTER TABLE correction ADD COLUMN replaced REAL;
 UPDATE correction SET last_attempt = (
     SELECT coalesce(max(number), 0) FROM attempt
     WHERE attempt.student = correction.student AND attempt.exercise = correction.exercise
 );
+-- A correction above all points that were ever reported is a raise, and no deliberate deduction.
+UPDATE correction SET replaced = (
+    SELECT max(value) FROM grade, json_each(json_insert(earlier, '$[#]', grade.points))
+    WHERE grade.student = correction.student AND grade.exercise = correction.exercise
+    AND value <> correction.points
+);
+UPDATE correction SET replaced = NULL WHERE replaced > points;
 ",
 ];

@@ -6,6 +6,10 @@ use rusqlite::{Connection, params};
 
 use crate::identity::{Contradiction, StudentKey};
 use crate::people::load_students;
+use crate::ungraded::Ungraded;
+
+/// The section of the students who have never been on a roster.
+const WITHOUT_ROSTER: i64 = 0;
 
 /// What a roster says about the students whom it does not list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -33,7 +37,7 @@ pub(crate) fn members(tx: &Connection) -> rusqlite::Result<BTreeSet<StudentKey>>
     Ok(load_sections(tx)?.into_values().flatten().collect())
 }
 
-/// Makes the students on a `roster` one section. `newcomers` are those of them who were not among
+/// Puts the students on a `roster` into sections. `newcomers` are those of them who were not among
 /// the [`members`] before they were enrolled.
 pub(crate) fn enter(
     tx: &Connection,
@@ -51,6 +55,10 @@ pub(crate) fn enter(
     let with_work = with_work(tx)?;
     let mut update = tx.prepare("UPDATE student SET section = ?, is_listed = ? WHERE id = ?")?;
 
+    // The sections that the roster replaces keep their students, so that each can have a roster of
+    // its own again. All other students join the largest of them, or form a new section.
+    let mut kept = BTreeMap::new();
+    let mut largest = (0, sections.keys().max().map_or(1, |last| last + 1));
     for (&number, members) in &sections {
         // Only students of the roster's own kind, with or without names, can be on it.
         let comparable: BTreeSet<StudentKey> = members
@@ -62,6 +70,13 @@ pub(crate) fn enter(
         let is_replaced = coverage == Coverage::WholeClass
             || is_successor(roster, &comparable)
             || comparable.is_disjoint(&with_work);
+        if is_replaced && number != WITHOUT_ROSTER {
+            kept.extend(comparable.iter().map(|&student| (student, number)));
+            let shared = comparable.intersection(roster).count();
+            if shared > largest.0 {
+                largest = (shared, number);
+            }
+        }
         for student in members.difference(roster) {
             let (section, is_listed) = match (comparable.contains(student), has_names) {
                 _ if coverage == Coverage::Unclear => continue,
@@ -76,9 +91,13 @@ pub(crate) fn enter(
         }
     }
 
-    let section = sections.keys().max().map_or(1, |last| last + 1);
+    let (_, section) = largest;
     for student in roster {
-        update.execute(params![section, true, student])?;
+        update.execute(params![
+            kept.get(student).unwrap_or(&section),
+            true,
+            student
+        ])?;
     }
     if newcomers.len() * 2 < roster.len() {
         share_downloads(tx, section, newcomers)?;
@@ -86,11 +105,14 @@ pub(crate) fn enter(
     Ok(())
 }
 
-/// Returns whether `roster` is a newer version of the roster of `section`. It is if it lists most
-/// of the section, or half of it and no other students.
+/// Returns whether `roster` is a newer version of the roster of `section`. It is if it omits at most
+/// a third of the section, or only one student.
 fn is_successor(roster: &BTreeSet<StudentKey>, section: &BTreeSet<StudentKey>) -> bool {
     let shared = roster.intersection(section).count();
-    shared * 2 > section.len() || shared * 2 == section.len() && shared == roster.len()
+    let omitted = section.len() - shared;
+    // A section of two that shares one student with other people is a different one.
+    let has_majority = shared > omitted || shared == roster.len();
+    has_majority && omitted <= (section.len() / 3).max(1)
 }
 
 /// Lets the downloads of a section cover the students who have joined it late, so that their
@@ -126,8 +148,12 @@ fn load_sections(tx: &Connection) -> rusqlite::Result<BTreeMap<i64, BTreeSet<Stu
     Ok(sections)
 }
 
-/// Returns the students who have an attempt or a correction.
+/// Returns the students who have an attempt, a correction, or a submission without a verdict.
 fn with_work(tx: &Connection) -> rusqlite::Result<BTreeSet<StudentKey>> {
-    let sql = "SELECT student FROM attempt UNION SELECT student FROM correction";
-    tx.prepare(sql)?.query_map([], |row| row.get(0))?.collect()
+    let sql = "SELECT student FROM attempt UNION SELECT student FROM correction \
+               UNION SELECT student FROM ungraded WHERE reason = ?";
+    let mut query = tx.prepare(sql)?;
+    query
+        .query_map([Ungraded::NoVerdict.outcome()], |row| row.get(0))?
+        .collect()
 }

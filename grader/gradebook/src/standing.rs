@@ -141,13 +141,14 @@ pub fn open_until(
 }
 
 /// Returns the sort key for finding the last attempt: its latest submission time that `counts`, and
-/// then whether it is in the current download.
+/// then whether it is in the current download. A current attempt without a time is the last.
 fn recency(
     attempt: &Attempt,
     counts: impl Fn(Timestamp) -> bool,
 ) -> (Option<Timestamp>, bool, u32) {
     let mut times = attempt.times.iter().rev().copied();
     let last = times.find(|time| counts(*time)).or(attempt.handed_in_at);
+    let last = last.or(attempt.is_current.then_some(Timestamp::MAX));
     (last, attempt.is_current, attempt.number)
 }
 

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use grader::private;
+use jiff::Timestamp;
 use rusqlite::{Connection, ErrorCode, Params, Row, TransactionBehavior};
 use serde::de::DeserializeOwned;
 
@@ -251,6 +252,12 @@ fn classify_error(path: &Path, error: rusqlite::Error) -> GradebookError {
         Some(ErrorCode::DatabaseBusy | ErrorCode::DatabaseLocked) => GradebookError::InUse(path),
         _ => GradebookError::Sqlite { path, fault: error },
     }
+}
+
+/// Reads a column that has a time or `NULL`.
+pub(crate) fn time_in(row: &Row<'_>, column: &str) -> rusqlite::Result<Option<Timestamp>> {
+    let text: Option<String> = row.get(column)?;
+    Ok(text.and_then(|text| text.parse().ok()))
 }
 
 /// Returns the serde name of a unit variant, which both reports and the gradebook use.

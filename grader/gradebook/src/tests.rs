@@ -42,6 +42,9 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
         fingerprint: format!("result of {content}"),
         tests: None,
         handed_in_at: time.map(|time| time.parse().unwrap()),
+        // Each download is newer than the last.
+        downloaded_at: Timestamp::now()
+            .max(time.map_or(Timestamp::MIN, |time| time.parse().unwrap())),
         has_zone: true,
         late: None,
         extended_until: None,
@@ -460,7 +463,7 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert_eq!(book.versions().unwrap().remove("leases"), version);
         let reason = (number >= 6).then_some(crate::Ungraded::ForOtherVersion);
         let ungraded = book.ungraded("quorum").unwrap().remove(&ada.key);
-        assert_eq!(ungraded.map(|(reason, _)| reason), reason);
+        assert_eq!(ungraded.map(|it| it.reason), reason);
         if number >= 6 {
             // Of Ada's two attempts, only the second was graded with the class's version.
             assert_eq!(book.attempts_of("leases", ada.key).unwrap()[0].number, 2);

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use rusqlite::params;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
-use crate::store::Gradebook;
+use crate::store::{Gradebook, time_in};
 
 /// Why a submission has no verdict in this gradebook.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,6 +22,8 @@ pub enum Ungraded {
     NotInDownload,
     /// The student has no submission, but the download has one whose authors are not all known.
     MaybeUnidentified,
+    /// The student has no submission, and the platform excuses them from some assignment.
+    MaybeExcused,
     /// The submission was graded with the version of the exercise that the class does not take.
     GradedAsOtherVersion,
     /// The submission was written for the version that the class does not take. It has a verdict,
@@ -28,14 +31,41 @@ pub enum Ungraded {
     ForOtherVersion,
 }
 
+/// A submission that has no verdict in this gradebook, or that may exist.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Pending {
+    /// Why there is no verdict.
+    pub reason: Ungraded,
+    /// The particulars, for the instructor.
+    pub detail: String,
+    /// When the roster says that the student submitted.
+    pub submitted_at: Option<Timestamp>,
+    /// When the download was saved that this was found in.
+    pub downloaded_at: Option<Timestamp>,
+}
+
+impl Pending {
+    /// Creates an entry without any times.
+    #[must_use]
+    pub fn new(reason: Ungraded, detail: &str) -> Self {
+        Self {
+            reason,
+            detail: detail.to_owned(),
+            submitted_at: None,
+            downloaded_at: None,
+        }
+    }
+}
+
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 5] = [
+    const STORED: [Self; 6] = [
         Self::OtherShard,
         Self::NoVerdict,
         Self::LeftAside,
         Self::NotInDownload,
         Self::MaybeUnidentified,
+        Self::MaybeExcused,
     ];
 
     /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
@@ -47,6 +77,7 @@ impl Ungraded {
             Self::LeftAside => "draft or text only",
             Self::NotInDownload => "not in the download",
             Self::MaybeUnidentified => "perhaps unidentified",
+            Self::MaybeExcused => "perhaps excused",
             Self::GradedAsOtherVersion => "graded with the other version",
             Self::ForOtherVersion => "written for the other version",
         }
@@ -54,8 +85,8 @@ impl Ungraded {
 }
 
 impl Gradebook {
-    /// The students without a verdict in the last run of an exercise, and those whose submission
-    /// belongs to its other version. Each reason comes with what the run said about it.
+    /// Returns the students without a verdict in an exercise, and those whose submission belongs to
+    /// its other version.
     ///
     /// # Errors
     ///
@@ -63,30 +94,31 @@ impl Gradebook {
     pub fn ungraded(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, (Ungraded, String)>, GradebookError> {
-        let sql = "SELECT student, reason, detail FROM ungraded WHERE exercise = ?";
+    ) -> Result<BTreeMap<StudentKey, Pending>, GradebookError> {
+        let sql = "SELECT * FROM ungraded WHERE exercise = ?";
         let mut ungraded: BTreeMap<_, _> = self.select(sql, [exercise], |row| {
-            let reason: String = row.get(1)?;
-            let known = Ungraded::STORED
-                .into_iter()
-                .find(|known| known.outcome() == reason);
-            let reason = known.unwrap_or(Ungraded::NoVerdict);
-            Ok((row.get(0)?, (reason, row.get(2)?)))
+            let reason: String = row.get("reason")?;
+            let mut stored = Ungraded::STORED.into_iter();
+            let known = stored.find(|known| known.outcome() == reason);
+            let pending = Pending {
+                reason: known.unwrap_or(Ungraded::NoVerdict),
+                detail: row.get("detail")?,
+                submitted_at: time_in(row, "submitted_at")?,
+                downloaded_at: time_in(row, "downloaded_at")?,
+            };
+            Ok((row.get("student")?, pending))
         })?;
         for (student, reason) in self.with_other_version(exercise)? {
             // A newer submission that still awaits its verdict matters more.
-            if ungraded
-                .get(&student)
-                .is_none_or(|(stored, _)| *stored == Ungraded::LeftAside)
-            {
-                ungraded.insert(student, (reason, reason.outcome().to_owned()));
+            let stored = ungraded.get(&student).map(|it| it.reason);
+            if !matches!(stored, Some(Ungraded::NoVerdict | Ungraded::OtherShard)) {
+                ungraded.insert(student, Pending::new(reason, reason.outcome()));
             }
         }
         Ok(ungraded)
     }
 
-    /// Removes the students who only stood in for a folder that matched no one on the roster, once
-    /// that folder has been renamed or assigned.
+    /// Removes the students who only stood in for a folder, once a roster has replaced them.
     ///
     /// # Errors
     ///
@@ -94,13 +126,11 @@ impl Gradebook {
     pub fn remove_placeholders(&mut self) -> Result<(), GradebookError> {
         let sql = "DELETE FROM student WHERE NOT is_listed AND id NOT IN ( \
                    SELECT student FROM student_id WHERE kind <> 'folder' \
-                   UNION SELECT student FROM attempt UNION SELECT student FROM correction \
-                   UNION SELECT student FROM ungraded)";
+                   UNION SELECT student FROM attempt UNION SELECT student FROM correction)";
         self.transaction(|tx| tx.execute(sql, []).map(drop))
     }
 
-    /// Replaces what [`ungraded`](Self::ungraded) returns. The students in `elsewhere` belong to
-    /// other sections, and keep their entries.
+    /// Replaces these students' entries in [`ungraded`](Self::ungraded), or removes them.
     ///
     /// # Errors
     ///
@@ -108,22 +138,72 @@ impl Gradebook {
     pub fn set_ungraded(
         &mut self,
         exercise: &str,
-        students: &BTreeMap<StudentKey, (Ungraded, &str)>,
-        elsewhere: &[StudentKey],
+        students: &BTreeMap<StudentKey, Option<Pending>>,
     ) -> Result<(), GradebookError> {
-        let elsewhere = serde_json::to_string(elsewhere).expect("numbers are JSON");
         self.transaction(|tx| {
-            tx.execute(
-                "DELETE FROM ungraded WHERE exercise = ? \
-                 AND student NOT IN (SELECT value FROM json_each(?))",
-                [exercise, &elsewhere],
-            )?;
+            let mut delete =
+                tx.prepare("DELETE FROM ungraded WHERE student = ? AND exercise = ?")?;
             let mut insert = tx.prepare(
-                "INSERT OR REPLACE INTO ungraded (student, exercise, reason, detail) \
-                 VALUES (?, ?, ?, ?)",
+                "INSERT INTO ungraded (student, exercise, reason, detail, submitted_at, \
+                 downloaded_at) VALUES (?, ?, ?, ?, ?, ?)",
             )?;
-            for (student, (reason, detail)) in students {
-                insert.execute(params![student, exercise, reason.outcome(), detail])?;
+            for (student, pending) in students {
+                delete.execute(params![student, exercise])?;
+                if let Some(pending) = pending {
+                    insert.execute(params![
+                        student,
+                        exercise,
+                        pending.reason.outcome(),
+                        pending.detail,
+                        pending.submitted_at.map(|time| time.to_string()),
+                        pending.downloaded_at.map(|time| time.to_string()),
+                    ])?;
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Describes the submissions for an exercise that match no student.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be read.
+    pub fn strays(&self, exercise: &str) -> Result<Vec<String>, GradebookError> {
+        let sql = "SELECT DISTINCT detail FROM stray WHERE exercise = ? \
+                   AND (section = 0 OR section IN (SELECT section FROM student))";
+        self.select(sql, [exercise], |row| row.get(0))
+    }
+
+    /// Stores the `strays` of a download that was `saved_at` that time, and graded with this
+    /// `roster`. If it `is_complete`, they replace those of that roster's older downloads.
+    ///
+    /// # Errors
+    ///
+    /// The file cannot be written.
+    pub fn set_strays(
+        &mut self,
+        exercise: &str,
+        strays: &[String],
+        roster: &[StudentKey],
+        saved_at: Timestamp,
+        is_complete: bool,
+    ) -> Result<(), GradebookError> {
+        const SECTIONS: &str =
+            "SELECT section FROM student WHERE id IN (SELECT value FROM json_each(?2))";
+        let roster = serde_json::to_string(roster).expect("numbers are JSON");
+        let time = saved_at.to_string();
+        self.transaction(|tx| {
+            if is_complete {
+                let sql = format!(
+                    "DELETE FROM stray WHERE exercise = ?1 AND (section = 0 OR section IN \
+                     ({SECTIONS})) AND julianday(downloaded_at) <= julianday(?3)"
+                );
+                tx.execute(&sql, [exercise, &roster, &time])?;
+            }
+            let sql = format!("INSERT INTO stray VALUES (?1, coalesce(({SECTIONS}), 0), ?4, ?3)");
+            for detail in strays {
+                tx.execute(&sql, [exercise, &roster, &time, detail])?;
             }
             Ok(())
         })

@@ -61,6 +61,8 @@ pub struct Enrolled {
     pub is_draft: bool,
     /// Whether the roster says that they have submitted something.
     pub has_submitted: bool,
+    /// Whether Canvas or Blackboard excuses them from any of the assignments in the file.
+    pub is_excused: bool,
 }
 
 impl Roster {

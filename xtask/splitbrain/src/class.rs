@@ -16,7 +16,7 @@ use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
-use gradebook::{Gradebook, Rules, StoredZone};
+use gradebook::{Gradebook, Rules, StoredZone, StudentKey};
 use grader::course::{Course, Exercise};
 use grader::grade::Options;
 
@@ -117,9 +117,21 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     files.reads_course(&course);
     files.check()?;
 
-    if flags.grades.is_some() {
-        let named = request.named_exercises();
-        let check = |book: &Gradebook| upload::check(flags, &named, &request.rules, maximum, book);
+    Review::check_first_zone(&gradebook, &course, &request.rules).map_err(failure)?;
+    if flags.grades.is_some() || !flags.retest.is_empty() {
+        let check = |gradebook: &Gradebook, submitters: &[StudentKey]| {
+            // Without a roster, only the grading shows whose a submission is.
+            if !flags.roster.is_empty() {
+                retest::check(flags, submitters, gradebook)?;
+            }
+            upload::check(
+                flags,
+                &request.named_exercises(),
+                &request.rules,
+                maximum,
+                gradebook,
+            )
+        };
         intake
             .rehearse(&mut gradebook, check)
             .map_err(gradebook_failure)??;
@@ -295,7 +307,7 @@ impl Request<'_> {
             let line = crate::progress::Line::new();
             let show = |progress: Progress| line.show(progress);
             let check = |run: &Run, gradebook: &Gradebook| {
-                retest::check(flags, run, gradebook).map_err(RunError)?;
+                retest::check(flags, &run.owners.concat(), gradebook).map_err(RunError)?;
                 let graded: Vec<&str> = run.exercises.iter().map(|it| it.name.as_str()).collect();
                 upload::check(flags, &graded, &self.rules, maximum, gradebook).map_err(RunError)
             };

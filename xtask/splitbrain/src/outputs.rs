@@ -112,7 +112,10 @@ impl<'a> Outputs<'a> {
         if let (Some(upload), Some(OutputFile { path, outlet })) = (results.upload, &self.graded) {
             let filled = upload.as_ref().map_err(Failure::usage)?;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
-            let what = format!("{} grades, ready to upload", filled.filled);
+            let what = match filled.filled {
+                1 => "1 grade, ready to upload".to_owned(),
+                grades => format!("{grades} grades, ready to upload"),
+            };
             report_file(&mut message, path, &what, &filled.notes);
         }
         Ok(message)

@@ -1,6 +1,5 @@
 //! `grade --class --retest`, which tests some students again although their results are stored.
 
-use classroom::Run;
 use commands::args::ClassArgs;
 use commands::exit::Failure;
 use gradebook::{Directory, Gradebook, StudentKey};
@@ -16,11 +15,15 @@ pub fn prepare(arguments: &ClassArgs, gradebook: &mut Gradebook) -> Result<(), F
     Ok(())
 }
 
-/// Fails if one of these students had no submission to test.
-pub fn check(arguments: &ClassArgs, run: &Run, gradebook: &Gradebook) -> Result<(), Failure> {
+/// Fails unless all students that `--retest` names are among the `submitters`.
+pub fn check(
+    arguments: &ClassArgs,
+    submitters: &[StudentKey],
+    gradebook: &Gradebook,
+) -> Result<(), Failure> {
     for id in &arguments.retest {
         let student = find(id, gradebook)?;
-        if !run.owners.iter().any(|owners| owners.contains(&student)) {
+        if !submitters.contains(&student) {
             return Err(Failure::usage(format!(
                 "--retest: `{id}` has no submission in this run; grade the download that contains it"
             )));

@@ -47,6 +47,7 @@ impl Penalty {
 
 /// The platform's grades, by the students' ids.
 pub(crate) struct OnPlatform {
+    has_records: bool,
     kept: HashMap<Id, Kept>,
     canvas: HashMap<String, Record>,
     /// All points that earlier runs have reported for each student.
@@ -66,6 +67,7 @@ impl OnPlatform {
             .iter()
             .filter_map(|(key, record)| Some((canvas_user(key)?.to_owned(), record.clone())));
         Ok(Self {
+            has_records: !records.is_empty(),
             kept: by_id,
             canvas: canvas.collect(),
             reported: gradebook.told_points(exercise)?,
@@ -97,6 +99,11 @@ impl OnPlatform {
             Some(_) => Penalty::None,
             None => Penalty::Unseen,
         })
+    }
+
+    /// Returns whether grades were written for the platform, so that its assignment is known.
+    pub(crate) fn is_known(&self) -> bool {
+        self.has_records
     }
 
     /// Returns what the platform shows for the student instead of our grade, if anything.

@@ -2,7 +2,9 @@
 
 use gradebook::rules::{COURSE_MAXIMUM, Counting};
 use gradebook::standing::{Lateness, standing};
-use gradebook::{Attempt, Correction, PlatformGrade, Rules, Standing, Student, Ungraded};
+use gradebook::{
+    Attempt, Basis, Correction, Pending, PlatformGrade, Rules, Standing, Student, Ungraded,
+};
 use grader::score::Points;
 
 use crate::doubt::Kind;
@@ -41,7 +43,12 @@ impl<'a> Case<'a> {
     /// Returns the kind and the detail of each doubt, apart from those that the rules cause.
     pub(super) fn doubts(&self) -> Vec<(Kind, String)> {
         let doubts = match (self.work.correction, &self.counted.standing) {
-            (Some(correction), _) => vec![self.overtaken(correction)],
+            (Some(correction), _) => {
+                let basis = self.basis_of(correction);
+                let unseen = self.submission_without_verdict();
+                let unseen = unseen.filter(|(_, detail)| Some(detail) != basis.ungraded.as_ref());
+                vec![self.overtaken(correction, basis.earned), unseen]
+            }
             (None, Some(standing)) => {
                 vec![
                     self.ungraded(),
@@ -64,6 +71,18 @@ impl<'a> Case<'a> {
         has_points.then_some(self.counted.points)
     }
 
+    /// Returns whether the points depend on how many late days earlier exercises have left.
+    pub(super) fn needs_late_days(&self) -> bool {
+        let standing = self.counted.standing.as_ref();
+        self.work.correction.is_none()
+            && self.work.conditions.late_days > 0
+            && standing.is_some_and(|it| {
+                [it.lateness, it.latest_lateness]
+                    .iter()
+                    .any(|it| matches!(it, Lateness::Late(..)))
+            })
+    }
+
     /// Returns whether another submission could change the points.
     pub(crate) fn can_change(&self) -> bool {
         self.counted.conditions.attempt == Counting::Last
@@ -72,7 +91,7 @@ impl<'a> Case<'a> {
 
     /// Returns the points that the student would earn with only some of their attempts, and without
     /// a correction.
-    pub(super) fn earned_with(&self, is_included: impl Fn(&Attempt) -> bool) -> Points {
+    fn earned_with(&self, is_included: impl Fn(&Attempt) -> bool) -> Points {
         let mut attempts = self.work.attempts.clone();
         attempts.retain(is_included);
         let standing = standing(&attempts, &self.counted.conditions, None);
@@ -87,14 +106,28 @@ impl<'a> Case<'a> {
                 || self.earned_with(|attempt| !is_suspect(attempt)) != standing.points)
     }
 
-    pub(super) fn replaced_by(&self, correction: &Correction) -> Points {
-        correction.replaced.unwrap_or_else(|| {
-            self.earned_with(|attempt| attempt.number <= correction.last_attempt)
+    /// Returns what a correction would overrule now.
+    pub(super) fn basis(&self) -> Basis {
+        Basis {
+            earned: self.earned_with(|_| true),
+            on_platform: self.graded.platform.shown(self.student),
+            ungraded: self.submission_without_verdict().map(|(_, detail)| detail),
+        }
+    }
+
+    /// Returns what a `correction` has overruled. If that was not recorded, it is taken to overrule
+    /// everything but later attempts.
+    pub(super) fn basis_of(&self, correction: &Correction) -> Basis {
+        let was_known = |attempt: &Attempt| attempt.number <= correction.last_attempt;
+        correction.basis.clone().unwrap_or_else(|| Basis {
+            earned: correction
+                .replaced
+                .unwrap_or_else(|| self.earned_with(was_known)),
+            ..self.basis()
         })
     }
 
-    fn overtaken(&self, correction: &Correction) -> Option<(Kind, String)> {
-        let before = self.replaced_by(correction);
+    fn overtaken(&self, correction: &Correction, before: Points) -> Option<(Kind, String)> {
         let now = self.earned_with(|_| true);
         (now != before && now > correction.points).then(|| {
             let points = correction.points;
@@ -103,20 +136,49 @@ impl<'a> Case<'a> {
         })
     }
 
+    pub(crate) fn pending(&self) -> Option<&Pending> {
+        self.graded.ungraded.get(&self.student.key)
+    }
+
+    /// Detects a submission that is known to be the student's, but has no verdict.
+    fn submission_without_verdict(&self) -> Option<(Kind, String)> {
+        let pending = self.pending()?;
+        let mut attempts = self.work.attempts.iter();
+        match pending.reason {
+            Ungraded::NoVerdict => Some((Kind::NoVerdict, pending.detail.clone())),
+            // Another download may have had it.
+            Ungraded::NotInDownload
+                if self.can_change()
+                    && !attempts.any(|it| it.times.last().copied() >= pending.submitted_at) =>
+            {
+                let time = pending.submitted_at.map(|time| {
+                    let time = time.to_zoned(self.rules.zone());
+                    time.strftime(" on %Y-%m-%d %H:%M").to_string()
+                });
+                let detail = format!(
+                    "submitted{}, according to the roster",
+                    time.unwrap_or_default()
+                );
+                Some((Kind::NotInDownload, detail))
+            }
+            _ => None,
+        }
+    }
+
     fn ungraded(&self) -> Option<(Kind, String)> {
-        let (reason, detail) = self.graded.ungraded.get(&self.student.key)?;
-        let kind = match reason {
-            Ungraded::NoVerdict => Kind::NoVerdict,
+        let pending = self.pending()?;
+        let kind = match pending.reason {
             Ungraded::OtherShard => Kind::OtherShard,
-            Ungraded::LeftAside => return None,
-            _ if !self.can_change() => return None,
-            Ungraded::NotInDownload => Kind::NotInDownload,
-            Ungraded::MaybeUnidentified => Kind::Unidentified,
-            // With full points, the version of the last submission cannot have cost anything.
-            _ if self.counted.points == Points::from(COURSE_MAXIMUM) => return None,
-            Ungraded::GradedAsOtherVersion | Ungraded::ForOtherVersion => Kind::OtherVersion,
+            Ungraded::MaybeUnidentified if self.can_change() => Kind::Unidentified,
+            // With full points, the version of a submission cannot have cost anything.
+            Ungraded::GradedAsOtherVersion | Ungraded::ForOtherVersion
+                if self.counted.points < Points::from(COURSE_MAXIMUM) =>
+            {
+                Kind::OtherVersion
+            }
+            _ => return self.submission_without_verdict(),
         };
-        Some((kind, detail.clone()))
+        Some((kind, pending.detail.clone()))
     }
 
     fn old_tests(&self, standing: &Standing) -> Option<(Kind, String)> {
@@ -179,7 +241,10 @@ impl<'a> Case<'a> {
     /// Returns the platform's differing grade, unless a correction has overruled it.
     pub(crate) fn on_platform(&self) -> Option<PlatformGrade> {
         let shown = self.graded.platform.shown(self.student)?;
-        let overruled = self.work.correction.and_then(|it| it.on_platform);
+        let overruled = self
+            .work
+            .correction
+            .and_then(|it| self.basis_of(it).on_platform);
         (overruled != Some(shown)).then_some(shown)
     }
 

@@ -89,8 +89,8 @@ impl Settings {
     ) -> Result<(), GradebookError> {
         // A shard lacks the submissions that other machines grade.
         for exercise in graded {
-            let mut reasons = gradebook.ungraded(exercise)?.into_values();
-            if reasons.any(|(reason, _)| reason == Ungraded::OtherShard) {
+            let mut pending = gradebook.ungraded(exercise)?.into_values();
+            if pending.any(|it| it.reason == Ungraded::OtherShard) {
                 return Ok(());
             }
         }

@@ -148,6 +148,10 @@ fn not_graded(case: &Case<'_>) -> Option<(Kind, String)> {
 fn on_platform(case: &Case<'_>) -> Option<(Kind, String)> {
     let (kind, detail) = match case.canvas_penalty() {
         _ if case.on_platform() == Some(PlatformGrade::Excused) => (Kind::ExcusedOnPlatform, ""),
+        _ if may_be_excused(case) => (
+            Kind::ExcusedOnPlatform,
+            "the export excuses them from an assignment that may be this one",
+        ),
         _ if case.work.conditions.late.is_some() => return None,
         Some(Penalty::Unseen) => (Kind::AwaitsCanvas, "no export has shown the grade yet"),
         Some(Penalty::Outdated) => (
@@ -157,6 +161,15 @@ fn on_platform(case: &Case<'_>) -> Option<(Kind, String)> {
         _ => return None,
     };
     Some((kind, detail.to_owned()))
+}
+
+/// Returns whether missing work may be excused in a column that no upload has identified.
+fn may_be_excused(case: &Case<'_>) -> bool {
+    case.points().is_none()
+        && !case.graded.platform.is_known()
+        && case
+            .pending()
+            .is_some_and(|it| it.reason == Ungraded::MaybeExcused)
 }
 
 /// Detects an outdated attempt that counts only because late days have moved.
@@ -195,8 +208,8 @@ fn cell(case: &Case<'_>) -> Cell {
         _ if counted.choice == Choice::Nothing => Cell::earned(Points::ZERO)
             .with_remark("left out, because its late days are worth more in later exercises"),
         _ if case.graded.attempts.is_empty() => Score::Open.into(),
-        _ => match case.graded.ungraded.get(&case.student.key) {
-            Some((reason @ Ungraded::LeftAside, _)) => {
+        _ => match case.pending().map(|it| it.reason) {
+            Some(reason @ Ungraded::LeftAside) => {
                 Cell::from(Score::Missing).with_remark(reason.outcome())
             }
             _ => Score::Missing.into(),

@@ -83,7 +83,16 @@ fn explain_group(
     let name = &group.name;
     let items = items.collect::<Vec<_>>().join(", ");
     let Some(percent) = &result.percent else {
-        return format!("{name} does not count: {items}.");
+        let is_open = group
+            .items
+            .iter()
+            .any(|it| row.cells[&it.name].score.is_open());
+        let state = if is_open {
+            "has no result yet"
+        } else {
+            "does not count"
+        };
+        return format!("{name} {state}: {items}.");
     };
     if group.is_bonus {
         let needs = &weighting.scheme.bonus_needs;

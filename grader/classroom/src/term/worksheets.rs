@@ -1,4 +1,4 @@
-//! The extensions in the Moodle worksheets that are passed as rosters when marks are computed.
+//! The extensions and submissions in the rosters that are passed when marks are computed.
 //!
 //! A worksheet belongs to one assignment, but does not name it. Moodle numbers the participants of
 //! each assignment separately, so the numbers in the names of the submissions tell which exercise a
@@ -6,13 +6,14 @@
 
 use std::collections::BTreeMap;
 
-use gradebook::{Attempt, Student, StudentKey};
+use gradebook::{Attempt, Pending, Student, StudentKey, Ungraded};
 use jiff::Timestamp;
 use platforms::person::IdKind;
 use platforms::roster::{Enrolled, Roster};
 
 use crate::graded::Graded;
 use crate::intake::Keys;
+use crate::ungraded;
 
 /// The rows of a worksheet, by student.
 type Worksheet<'a> = BTreeMap<StudentKey, &'a Enrolled>;
@@ -32,6 +33,14 @@ enum Fit {
 pub(super) fn apply(rosters: &[Roster], students: &[Student], exercises: &mut [Graded<'_>]) {
     let keys = Keys::new(students);
     for roster in rosters {
+        let excused = roster.people.iter().filter(|row| row.is_excused);
+        for student in excused.filter_map(|row| keys.find(&row.person)) {
+            for exercise in &mut *exercises {
+                let pending = Pending::new(Ungraded::MaybeExcused, "");
+                exercise.ungraded.entry(student).or_insert(pending);
+            }
+        }
+
         let rows = roster.people.iter();
         let rows = rows.filter(|row| row.person.id(IdKind::MoodleParticipant).is_some());
         let rows = rows.filter_map(|row| Some((keys.find(&row.person)?, row)));
@@ -79,7 +88,11 @@ pub(super) fn apply(rosters: &[Roster], students: &[Student], exercises: &mut [G
             };
             let times = new.iter().filter(|(owner, _)| applies(owner));
             let latest = times.map(|(_, time)| *time).max();
+            let is_certain = candidates.len() == 1;
             for exercise in &mut candidates {
+                if is_certain {
+                    note_submission(exercise, student, row);
+                }
                 let shown = &mut exercise.shown;
                 if let Some(time) = latest.max(shown.new_extensions.get(&student).copied()) {
                     shown.new_extensions.insert(student, time);
@@ -88,6 +101,20 @@ pub(super) fn apply(rosters: &[Roster], students: &[Student], exercises: &mut [G
                     shown.groups.insert(student, row.group.clone());
                 }
             }
+        }
+    }
+}
+
+/// Adds the submission that a student's `row` shows, in case the gradebook lacks it.
+fn note_submission(exercise: &mut Graded<'_>, student: StudentKey, row: &Enrolled) {
+    // An attempt without a time may well be that submission.
+    let mut attempts = exercise.attempts.get(&student).into_iter().flatten();
+    if row.has_submitted && !attempts.any(|it| it.is_current && it.times.is_empty()) {
+        let pending = ungraded::not_in_download(row.handed_in_at);
+        let known = exercise.ungraded.entry(student).or_insert(pending.clone());
+        let is_newer = known.submitted_at.is_some() && pending.submitted_at > known.submitted_at;
+        if is_newer {
+            *known = pending;
         }
     }
 }

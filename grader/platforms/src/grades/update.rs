@@ -69,6 +69,15 @@ pub fn update(
 
         if grades[index].is_open {
             form.leave_out(student);
+            let person = grades[index].person.clone();
+            remarks
+                .entry(Remark::Open)
+                .or_default()
+                .push(namesakes.display_name(&person));
+            to_fill.push(Grade {
+                person,
+                ..Grade::default()
+            });
             continue;
         }
 

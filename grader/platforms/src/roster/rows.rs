@@ -108,6 +108,10 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
             handed_in_at,
             extended_until: extension.max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
+            is_excused: row
+                .iter()
+                .skip(1)
+                .any(|cell| matches!(cell.trim(), "EX" | "Exempt")),
             has_submitted: match status {
                 Some(_) => says_submitted(text(status), submitted.map(|at| &row[at])),
                 // Both columns spell "yes" in the same ways.

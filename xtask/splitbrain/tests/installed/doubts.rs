@@ -2,6 +2,7 @@
 //! reaches final marks. `settings` does the same for the doubts that `class.toml` causes.
 
 use std::fs::{self, File};
+use std::path::Path;
 
 use jiff::{Timestamp, ToSpan};
 
@@ -32,6 +33,14 @@ pub fn submitted_on(school: &School, ada: u8, bob: u8) {
         time(bob)
     );
     school.write("list.csv", &roster);
+}
+
+/// Makes a folder and everything in it look as if it had last changed at `time`.
+fn date(path: &Path, time: Timestamp) {
+    for entry in fs::read_dir(path).into_iter().flatten() {
+        date(&entry.unwrap().path(), time);
+    }
+    File::open(path).unwrap().set_modified(time.into()).unwrap();
 }
 
 impl School {
@@ -158,13 +167,18 @@ fn a_submission_that_needs_a_decision_keeps_its_earlier_points_open() {
 fn an_unidentified_submission_keeps_those_without_one_open() {
     let school = class("");
     school.write("hw/cyy/lib.rs", RIGHT);
-    school.expect(
-        GRADE,
-        "100 60 ? ?",
-        "cy (cy), quorum: `cyy` matches no student",
-    );
+    school.expect(GRADE, "100 60 ?", "cy (cy), quorum: `cyy`: no student");
     fs::rename(school.path("hw/cyy"), school.path("hw/cy")).unwrap();
     school.expect(GRADE, "100 60 100", "");
+
+    // It needs attention even if every student has a submission, unless its author has left.
+    school.write("hw/bbo/lib.rs", RIGHT);
+    school.check(GRADE, 1, "quorum: `bbo`: no student");
+    school.marks("", 1, "quorum: `bbo`: no student");
+    fs::remove_dir_all(school.path("hw/bbo")).unwrap();
+    school.write("list.csv", "username\nada\nbob\n");
+    school.check(GRADE, 0, "cy is by cy (cy), who is not on this roster");
+    school.expect_marks("", "100 60", "");
 }
 
 #[test]
@@ -299,17 +313,115 @@ fn a_grade_or_an_excuse_that_only_the_platform_has_keeps_the_mark_open() {
 fn a_folder_is_as_old_as_its_newest_change() {
     let due = (Timestamp::now() - 72.hours()).strftime("%Y-%m-%d");
     let school = class(&format!("due = {due}"));
-    let date = |path: &str, time: Timestamp| {
-        let file = File::open(school.path(path)).unwrap();
-        file.set_modified(time.into()).unwrap();
-    };
-    for path in ["hw", "hw/ada", "hw/ada/lib.rs", "hw/bob", "hw/bob/lib.rs"] {
-        date(path, Timestamp::now() - 144.hours());
-    }
+    date(&school.path("hw"), Timestamp::now() - 144.hours());
     school.succeed(GRADE);
-    school.expect_marks("", "100 ? ?", "download the submissions again");
+    school.expect_marks("", "100 ? ?", "download all submissions again");
+
+    // A selection says nothing about the others.
+    school.write("mailed/ada/lib.rs", RIGHT);
+    for roster in [" --roster list.csv", ""] {
+        school.succeed(&format!("grade quorum --class mailed{roster}"));
+        school.expect_marks("--roster list.csv", "100 ? ?", "");
+    }
     school.write("hw/bob/lib.rs", WRONG);
     school.expect(GRADE, "100 60 0", "");
+}
+
+#[test]
+fn an_older_download_settles_nothing_that_a_newer_one_has_shown() {
+    let school = class("attempt = 'last'");
+    date(&school.path("hw"), Timestamp::now() - 48.hours());
+    school.succeed(GRADE);
+    school.write("new/ada/lib.rs", WRONG);
+    school.write("new/bob/v1/src/lib.rs", WRONG);
+    school.write("new/bob/v2/src/lib.rs", RIGHT);
+    let newer = GRADE.replace("hw", "new");
+    school.expect(&newer, "60 ? 0", "has no verdict");
+    school.expect(GRADE, "60 ? 0", "has no verdict");
+
+    // A correction settles that doubt, but not one about a later submission.
+    school.succeed("correct bob quorum 70 --reason oral");
+    school.expect(&newer, "60 70 0", "");
+    school.write("new/bob/v3/src/lib.rs", "");
+    school.expect(&newer, "60 ? 0", "3 folders could be the solution");
+}
+
+#[test]
+fn a_roster_that_is_newer_than_the_download_lends_it_no_times() {
+    let school = class(LATE);
+    date(&school.path("hw"), "2020-10-06T00:00:00Z".parse().unwrap());
+    submitted_on(&school, 5, 5);
+    school.succeed(GRADE);
+    submitted_on(&school, 5, 6);
+    school.check(
+        GRADE,
+        1,
+        "bob (bob), quorum: submitted on 2020-10-06 12:00, according to",
+    );
+    school.write("hw/bob/lib.rs", RIGHT);
+    school.expect(GRADE, "100 90 0", "");
+
+    // For the same download, a new time is a correction of the table.
+    submitted_on(&school, 5, 8);
+    school.expect(GRADE, "100 70 0", "");
+}
+
+#[test]
+fn a_last_attempt_without_a_time_is_not_ignored() {
+    let school = class(&format!("attempt = 'last'\n{LATE}"));
+    submitted_on(&school, 5, 5);
+    school.succeed(GRADE);
+    school.write("hw/bob/lib.rs", RIGHT);
+    school.write("list.csv", "username\nada\nbob\ncy\n");
+    school.expect(GRADE, "100 ? 0", "the time of a submission is unknown");
+}
+
+#[test]
+fn a_doubt_follows_the_late_days_into_the_next_exercise() {
+    let school = class("");
+    let rules = "late-days = 2\nexercises.leases.due = 2020-10-12\n\
+                 final.groups = [{ name = 'labs', items = ['quorum', 'leases'] }]\n";
+    school.write("class.toml", &format!("{LATE}{rules}"));
+    submitted_on(&school, 5, 7);
+    fs::rename(school.path("hw/bob"), school.path("bob")).unwrap();
+    school.check(GRADE, 1, "");
+    school.write("hw2/bob/lib.rs", RIGHT);
+    school.write(
+        "list2.csv",
+        "username,submitted at\nada,\nbob,2020-10-14 12:00\ncy,\n",
+    );
+    let leases = "grade leases --class hw2 --roster list2.csv";
+    school.expect(leases, "50 ? 0", "bob (bob), leases: settle quorum first");
+    fs::rename(school.path("bob"), school.path("hw/bob")).unwrap();
+    school.expect(GRADE, "50 70 0", "");
+}
+
+#[test]
+fn the_rosters_of_the_final_marks_show_submissions_and_excuses() {
+    let school = School::new();
+    school.write("class.toml", SCHEME);
+    school.write("hw/Ada_1_assignsubmission_file/lib.rs", RIGHT);
+    let worksheet = |bob: &str| {
+        let text = format!(
+            "Identifier,Full name,Username,Status\nParticipant 1,Ada,ada,Submitted for grading\n\
+             Participant 2,Bob,bob,{bob}\n"
+        );
+        school.write("list.csv", &text);
+    };
+    worksheet("No submission");
+    school.expect(GRADE, "100 0", "");
+    worksheet("Submitted for grading");
+    school.expect_marks("--roster list.csv", "100 ?", "missing from the download");
+
+    let export = "Student,ID,SIS Login ID,Section,Quorum (55)\nAda,1,ada,A,EX\nBob,2,bob,A,EX\n";
+    school.write("canvas.csv", export);
+    school.expect_marks(
+        "--roster canvas.csv",
+        "100 ?",
+        "an assignment that may be this one",
+    );
+    school.succeed("correct bob quorum 0 --reason missing");
+    school.expect_marks("--roster canvas.csv", "100 0", "");
 }
 
 #[test]
@@ -320,9 +432,14 @@ fn each_section_has_its_own_roster_downloads_and_doubts() {
     school.write("other/di/lib.rs", WRONG);
     school.write("other.csv", "username\ndi\ned\n");
     let other = "grade quorum --class other --roster other.csv";
-    school.expect(other, "100 60 ? 60 0", "`cyy` matches no student");
+    school.expect(other, "100 60 ? 60 0", "`cyy`: no student");
     fs::remove_dir_all(school.path("hw/cyy")).unwrap();
     school.expect(GRADE, "100 60 0 60 0", "");
+
+    // Passing both rosters does not merge the sections.
+    school.expect_marks("--roster list.csv --roster other.csv", "100 60 0 60 0", "");
+    school.check(GRADE, 0, "also has 2 students in other sections");
+    school.expect_marks("", "100 60 0 60 0", "");
 
     // A section that has never been graded has not missed the exercise, unlike a late joiner.
     school.write("third.csv", "username\nfay\n");

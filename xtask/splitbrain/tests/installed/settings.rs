@@ -86,7 +86,7 @@ fn a_maximum_for_the_whole_class_must_be_the_platforms() {
         "write the one that you mean under [exercises.quorum]",
     );
     school.write("class.toml", "exercises.quorum.maximum = 20");
-    school.check(&upload, 0, "1 grades, ready to upload");
+    school.check(&upload, 0, "1 grade, ready to upload");
 }
 
 /// Runs `splitbrain` on a computer in this time `zone`.
@@ -176,6 +176,7 @@ fn a_refused_command_leaves_an_older_gradebook_as_it_was() {
         "correct zoe quorum 50 --reason oral",
         "correct cy quorum +2 --reason oral",
         &format!("{GRADE} --retest zoe"),
+        &format!("{GRADE} --retest cy"),
         &format!("{GRADE} --grades canvas.csv --overwrite zoe"),
     ] {
         school.check(command, 2, "");
@@ -203,4 +204,49 @@ fn an_upgrade_opens_no_mark_but_a_better_submission_overtakes_an_old_correction(
             "corrected from 60 to 70, but has now earned 90",
         );
     }
+}
+
+#[test]
+fn an_older_gradebook_asks_for_the_zone_if_this_computers_gives_other_points() {
+    let school = released_class();
+    let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
+    let uncorrected = "DELETE FROM correction; UPDATE grade SET points = earlier ->> 0";
+    gradebook.execute_batch(uncorrected).unwrap();
+    let rules = format!("{SCHEME}late.per-day = 10\ndue = 2020-10-05");
+    school.write("class.toml", &rules);
+    for command in ["grade --final marks.csv", GRADE] {
+        check_in(
+            &school,
+            "Pacific/Auckland",
+            command,
+            2,
+            "write `time-zone = ",
+        );
+    }
+    check_in(&school, "UTC", "grade --final marks.csv", 0, "");
+    assert_eq!(school.rows("marks.csv", &["mark"]), ["80", "60", "0"]);
+}
+
+#[test]
+fn grading_again_supplies_what_an_early_gradebook_did_not_record() {
+    let school = class("");
+    let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
+    let sample = include_str!("../../../../grader/gradebook/src/tests/format-2.sql");
+    gradebook.execute_batch(sample).unwrap();
+    school.write("list.csv", "username,email\nada,ada@example.org\nbob,\n");
+    let advice = "download the submissions and the roster again";
+    school.expect_marks("--roster list.csv", "95 ?", advice);
+
+    // Ada's new submission does not beat her correction.
+    school.write("hw/ada/lib.rs", crate::school::WRONG);
+    school.expect(GRADE, "95 60", "");
+}
+
+#[test]
+fn a_mark_is_final_once_the_deadline_has_passed() {
+    let school = class("due = 2099-01-10");
+    school.succeed(GRADE);
+    school.expect_marks("", "100 ? ?", "download and grade again after that time");
+    school.write("class.toml", &format!("{SCHEME}due = 2020-01-10"));
+    school.expect(GRADE, "100 60 0", "");
 }

@@ -12,7 +12,7 @@ use platforms::roster::Roster;
 
 use super::more_work::submission;
 use super::{cells, open, stored_term};
-use crate::intake;
+use crate::run::Findings;
 
 const GRADEBOOK: &str = include_str!("format-4/gradebook.sql");
 const WORKSHEET: &str = include_str!("format-4/worksheet.csv");
@@ -187,7 +187,7 @@ fn after_grading_again(
 ) -> (Option<String>, Option<Timestamp>) {
     let known_content = "UPDATE attempt SET content = 'same' WHERE student = 2;";
     let sql = format!("{GRADEBOOK}{GRADED_IN_DECEMBER}{known_content}{edit}");
-    let (mut gradebook, course, folder) = open(&sql);
+    let (mut gradebook, _, folder) = open(&sql);
     let key = gradebook.student(name).unwrap().key;
     let path = folder.path().join("roster.csv");
     std::fs::write(&path, roster).unwrap();
@@ -201,9 +201,14 @@ fn after_grading_again(
     gradebook
         .enter(&[delivery], None, Contradiction::Ask)
         .unwrap();
-    let exercises = [course.exercise("quorum").unwrap()];
-    let saved_at = "2021-01-01T00:00:00Z".parse().unwrap();
-    intake::record(&mut gradebook, &exercises, &[], Some(&roster), saved_at).unwrap();
+    let findings = Findings {
+        roster: Some(&roster),
+        saved_at: "2021-01-01T00:00:00Z".parse().unwrap(),
+        present: [2].into(),
+        pending: [].into(),
+        strays: Vec::new(),
+    };
+    findings.record(&mut gradebook, "quorum").unwrap();
 
     let enrolment = gradebook.enrolments("quorum").unwrap().remove(&key);
     let mut attempts = gradebook.attempts_of("quorum", key).unwrap();

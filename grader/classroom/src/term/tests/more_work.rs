@@ -87,6 +87,7 @@ pub(super) fn submission(exercise: &str, points: u32, time: Timestamp) -> Handed
         fingerprint: content.clone(),
         tests: Some("earlier tests".to_owned()),
         handed_in_at: Some(time),
+        downloaded_at: time,
         has_zone: true,
         late: None,
         extended_until: None,

@@ -33,6 +33,7 @@ pub(super) fn explain(remark: Remark, platform: &str) -> String {
     let flag = "add `--overwrite STUDENT`";
     let all = "or `--overwrite-all` if you have entered nothing by hand";
     match remark {
+        Remark::Open => "These students were left out, because their points are open".to_owned(),
         Remark::Outdated => format!(
             "These students were left out, because their rows changed in {platform} after this \
              file was downloaded; download it again and repeat the command"
