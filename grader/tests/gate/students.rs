@@ -351,7 +351,7 @@ fn tests_that_state_no_expectation_earn_nothing() {
 /// A file that stops the compiler, or that cannot be written, is the student's fault, and costs
 /// only its own tests.
 fn tests_that_stop_the_compiler_cost_only_their_file() {
-    // JSON needs six bytes for a NUL, so little work makes an error that is too long to be kept.
+    // JSON needs six bytes for a NUL, so the compiler reaches its output limit with little work.
     let flood = format!(
         "macro_rules! twice {{\n    \
          ([] $($t:tt)*) => {{ compile_error!(concat!($($t),*)); }};\n    \
@@ -375,7 +375,7 @@ fn tests_that_stop_the_compiler_cost_only_their_file() {
     let (points, findings) = score.unwrap().unwrap();
     assert_eq!(points, 50, "{findings:#?}");
     for words in [
-        "tests/flood.rs: the compiler or the linker failed on these sources",
+        "tests/flood.rs: the compiler exceeded its output limit",
         "cannot be written",
     ] {
         let is_reported = findings.iter().any(|it| it.message.contains(words));

@@ -74,7 +74,7 @@ pub enum Compiled {
     Binary(Binary),
     /// The compiler rejected the sources with these errors.
     Rejected(Vec<Diagnostic>),
-    /// The compiler crashed, or exceeded its time or memory limit. The text says which.
+    /// The compiler crashed, or exceeded its time, memory or output limit. The text says which.
     Stopped(String),
 }
 
@@ -173,6 +173,7 @@ fn why_stopped(output: &Output) -> Result<String, CompileError> {
         // The same recipe compiles the reference, so these sources must have caused the crash.
         Ending::Signalled(_) | Ending::Flooded => "crashed",
         Ending::Exited(_) if output.stderr.text.contains("internal compiler error") => "crashed",
+        Ending::Exited(_) if output.stderr.truncated => "exceeded its output limit",
         Ending::Exited(_) => {
             return Err(CompileError::Compiler(diagnostics::summary(output)));
         }
