@@ -129,6 +129,7 @@ fn complete(known: &mut Enrolled, other: Enrolled) {
     known.is_draft |= other.is_draft;
     known.has_submitted |= other.has_submitted;
     known.is_excused |= other.is_excused;
+    known.has_points |= other.has_points;
 }
 
 #[cfg(test)]

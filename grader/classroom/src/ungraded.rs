@@ -13,17 +13,21 @@ pub(crate) fn of_missing(
     left_aside: &[LeftAside],
     unidentified: Option<&str>,
 ) -> Option<Pending> {
-    match unidentified {
-        _ if has_work_left_aside(student, left_aside) => Some(Pending {
-            submitted_at: student.handed_in_at,
-            ..Pending::new(Ungraded::LeftAside, "")
-        }),
-        Some(detail) => Some(Pending::new(Ungraded::MaybeUnidentified, detail)),
-        None if student.has_submitted => Some(not_in_download(student.handed_in_at)),
-        None => student
-            .is_excused
-            .then(|| Pending::new(Ungraded::MaybeExcused, "")),
-    }
+    let is_left_aside = has_work_left_aside(student, left_aside);
+    let reason = match unidentified {
+        Some(detail) if !is_left_aside => {
+            return Some(Pending::new(Ungraded::MaybeUnidentified, detail));
+        }
+        _ if student.has_submitted && !is_left_aside => Ungraded::NotInDownload,
+        _ if student.has_points => Ungraded::GradedOnPlatform,
+        _ if is_left_aside => Ungraded::LeftAside,
+        _ if student.is_excused => Ungraded::MaybeExcused,
+        _ => return None,
+    };
+    Some(Pending {
+        submitted_at: student.handed_in_at,
+        ..Pending::new(reason, "")
+    })
 }
 
 /// Describes a submission that only the roster shows.

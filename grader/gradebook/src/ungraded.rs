@@ -24,6 +24,8 @@ pub enum Ungraded {
     MaybeUnidentified,
     /// The student has no submission, and the platform excuses them from some assignment.
     MaybeExcused,
+    /// The student has no submission to grade, but the platform has points for them.
+    GradedOnPlatform,
     /// The submission was graded with the version of the exercise that the class does not take.
     GradedAsOtherVersion,
     /// The submission was written for the version that the class does not take. It has a verdict,
@@ -59,13 +61,14 @@ impl Pending {
 
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 6] = [
+    const STORED: [Self; 7] = [
         Self::OtherShard,
         Self::NoVerdict,
         Self::LeftAside,
         Self::NotInDownload,
         Self::MaybeUnidentified,
         Self::MaybeExcused,
+        Self::GradedOnPlatform,
     ];
 
     /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
@@ -78,6 +81,7 @@ impl Ungraded {
             Self::NotInDownload => "not in the download",
             Self::MaybeUnidentified => "perhaps unidentified",
             Self::MaybeExcused => "perhaps excused",
+            Self::GradedOnPlatform => "graded on the platform",
             Self::GradedAsOtherVersion => "graded with the other version",
             Self::ForOtherVersion => "written for the other version",
         }

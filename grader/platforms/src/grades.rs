@@ -22,8 +22,8 @@ mod update;
 use entry::Entry;
 pub use error::FillError;
 pub use gradebook::Assignment;
-pub(crate) use moodle::add_participant_numbers;
 pub use moodle::is_worksheet;
+pub(crate) use moodle::{add_participant_numbers, grade_column};
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
 #[doc(hidden)]

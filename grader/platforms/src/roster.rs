@@ -63,6 +63,8 @@ pub struct Enrolled {
     pub has_submitted: bool,
     /// Whether Canvas or Blackboard excuses them from any of the assignments in the file.
     pub is_excused: bool,
+    /// Whether Moodle's worksheet gives them more than 0 points.
+    pub has_points: bool,
 }
 
 impl Roster {

@@ -170,6 +170,13 @@ impl<'a> Case<'a> {
         let kind = match pending.reason {
             Ungraded::OtherShard => Kind::OtherShard,
             Ungraded::MaybeUnidentified if self.can_change() => Kind::Unidentified,
+            // Once grades were written for the platform, its own are compared with them.
+            Ungraded::GradedOnPlatform
+                if self.counted.standing.is_none() && !self.graded.platform.is_known() =>
+            {
+                let detail = "the worksheet has points, but there is no submission to grade";
+                return Some((Kind::OnPlatform, detail.to_owned()));
+            }
             // With full points, the version of a submission cannot have cost anything.
             Ungraded::GradedAsOtherVersion | Ungraded::ForOtherVersion
                 if self.counted.points < Points::from(COURSE_MAXIMUM) =>

@@ -105,7 +105,7 @@ pub(super) fn apply(rosters: &[Roster], students: &[Student], exercises: &mut [G
     }
 }
 
-/// Adds the submission that a student's `row` shows, in case the gradebook lacks it.
+/// Adds the submission or the points that a student's `row` shows, in case the gradebook has none.
 fn note_submission(exercise: &mut Graded<'_>, student: StudentKey, row: &Enrolled) {
     // An attempt without a time may well be that submission.
     let mut attempts = exercise.attempts.get(&student).into_iter().flatten();
@@ -116,6 +116,9 @@ fn note_submission(exercise: &mut Graded<'_>, student: StudentKey, row: &Enrolle
         if is_newer {
             *known = pending;
         }
+    } else if row.has_points {
+        let pending = Pending::new(Ungraded::GradedOnPlatform, "");
+        exercise.ungraded.entry(student).or_insert(pending);
     }
 }
 

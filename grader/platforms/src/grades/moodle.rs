@@ -55,6 +55,11 @@ pub(super) fn resembles_worksheet(table: &Table) -> bool {
     columns::find_identifier(table).is_some()
 }
 
+/// Returns the column of the grades, if the table is a worksheet with points.
+pub(crate) fn grade_column(table: &Table) -> Option<usize> {
+    Columns::find(table).ok().map(|columns| columns.grade)
+}
+
 /// Returns the assignment's maximum points, if the worksheet states them.
 pub(super) fn maximum(worksheet: Table) -> Result<Option<f64>, FillError> {
     let table = select_header(worksheet);

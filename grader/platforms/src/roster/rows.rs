@@ -13,6 +13,7 @@ use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
 use super::{Enrolled, Roster, worksheet};
+use crate::grades::{grade_column, parse_number};
 use crate::note::excerpt;
 use crate::person::{Id, IdKind, Person};
 use crate::table::Table;
@@ -33,11 +34,13 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
     let elsewhere = TimeZone::fixed(offset(-23));
     let are_local = read_times(&elsewhere).is_ok_and(|moved| moved != times);
 
-    // Only Moodle's worksheet has a status and due dates that we understand.
+    // Only Moodle's worksheet has a status, grades and due dates that we understand.
     let mut status = None;
+    let mut grade = None;
     let mut due_dates = vec![None; times.len()];
     if layout.is_worksheet() {
         status = column(Column::Status);
+        grade = grade_column(table);
         due_dates = worksheet::overridden_due_dates(table, zone)?;
     }
 
@@ -112,6 +115,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 .iter()
                 .skip(1)
                 .any(|cell| matches!(cell.trim(), "EX" | "Exempt")),
+            has_points: parse_number(text(grade)).is_some_and(|points| points > 0.0),
             has_submitted: match status {
                 Some(_) => says_submitted(text(status), submitted.map(|at| &row[at])),
                 // Both columns spell "yes" in the same ways.

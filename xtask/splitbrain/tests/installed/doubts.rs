@@ -310,6 +310,29 @@ fn a_grade_or_an_excuse_that_only_the_platform_has_keeps_the_mark_open() {
 }
 
 #[test]
+fn points_in_a_worksheet_keep_a_student_without_a_submission_open_before_any_upload() {
+    let school = School::new();
+    school.write("class.toml", SCHEME);
+    school.write("hw/Ada_1_assignsubmission_file/lib.rs", RIGHT);
+    let worksheet = |bob: &str| {
+        let text = format!(
+            "Identifier,Full name,Username,Status,Grade,Maximum Grade,Last modified (grade)\n\
+             Participant 1,Ada,ada,Submitted for grading,,20.00,-\n\
+             Participant 2,Bob,bob,No submission,{bob},20.00,-\n"
+        );
+        school.write("list.csv", &text);
+    };
+    worksheet("0.00");
+    school.expect(GRADE, "100 0", "");
+    worksheet("17.00");
+    let says = "Bob (bob), quorum: the worksheet has points, but there is no submission";
+    school.expect_marks("--roster list.csv", "100 ?", says);
+    school.expect(GRADE, "100 ?", says);
+    school.succeed("correct bob quorum 85 --reason mailed");
+    school.expect(GRADE, "100 85", "");
+}
+
+#[test]
 fn a_folder_is_as_old_as_its_newest_change() {
     let due = (Timestamp::now() - 72.hours()).strftime("%Y-%m-%d");
     let school = class(&format!("due = {due}"));
