@@ -153,7 +153,7 @@ impl Platform {
 
     /// Imports a file, without the option that lets Moodle overwrite newer grades.
     fn upload(&mut self, filled: &Filled) {
-        let file = table(text(&filled));
+        let file = table(text(filled));
         let now = self.tick();
         for row in file.rows() {
             let Some(at) = NAMES
