@@ -1,24 +1,23 @@
 //! Measures the overhead of grading. It alternates between a warm, sandboxed grade of a submission
 //! and a plain `rustc --test` and test run of the same sources.
 //!
-//! `cargo bench -p grader` measures the first exercise; `cargo bench -p grader -- <exercise>...`
+//! `cargo bench -p grader-tests` measures the first exercise; `cargo bench -p grader-tests -- <exercise>...`
 //! others. With cargo-mutants installed it also tells what a mutant costs beside it.
 
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use grader::course::Course;
-use grader::grade::{self, Options, Prepared};
-use grader::sandbox::{self, Profile};
-use grader::submission::Submission;
-use grader::verify;
+use course::Course;
+use sandbox::Profile;
+use verdict::grade::{self, Options, Prepared};
+use verdict::submission::Submission;
 
 /// The number of pairs to measure after the warm-up.
 const PAIRS: usize = 9;
 
 fn main() {
-    grader::become_helper_if_asked();
+    verdict::become_helper_if_asked();
     let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).expect("a checkout");
     let mut names: Vec<String> = std::env::args()
         .skip(1)

@@ -16,7 +16,7 @@ mod blame {
 }
 
 fn main() {
-    grader::become_helper_if_asked();
+    verdict::become_helper_if_asked();
     #[cfg(target_os = "linux")]
     blame::trials::run();
 }

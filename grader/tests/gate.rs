@@ -17,7 +17,7 @@ mod gate {
 }
 
 fn main() {
-    grader::become_helper_if_asked();
+    verdict::become_helper_if_asked();
     // The sandbox is available only on Linux.
     #[cfg(target_os = "linux")]
     gate::trials::run();

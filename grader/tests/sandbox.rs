@@ -28,7 +28,7 @@ fn main() {
         child, commands, figures, leftovers, refused, stage, tests_of_runs, unprivileged,
     };
 
-    grader::sandbox::become_worker_if_asked();
+    ::sandbox::become_worker_if_asked();
     if std::env::var_os(child::MARKER).is_some() {
         child::main();
     }

@@ -19,7 +19,7 @@ mod submissions {
 }
 
 fn main() {
-    grader::become_helper_if_asked();
+    verdict::become_helper_if_asked();
     // The hostile samples must run in the sandbox, which is available only on Linux.
     #[cfg(target_os = "linux")]
     submissions::trials::run();

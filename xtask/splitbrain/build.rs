@@ -1,9 +1,9 @@
 //! Packs the course for embedding in the program. It writes `course.tar.gz`, and a list of the
 //! files with which the program checks an unpacked copy.
 
-#[path = "../../grader/course/src/edits.rs"]
+#[path = "../../grader/submission/course/src/edits.rs"]
 mod edits;
-#[path = "../../grader/course/src/files.rs"]
+#[path = "../../grader/submission/course/src/files.rs"]
 mod files;
 
 use std::error::Error;

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use grader::course::Course;
-use grader::grade::{self, Options};
-use grader::score::Verdict;
+use course::Course;
 use test_support::files::Folder;
+use verdict::grade::{self, Options};
+use verdict::score::Verdict;
 
 use crate::support::{self, MACHINE};
 

@@ -3,15 +3,15 @@
 use std::path::Path;
 use std::process::Command;
 
-use grader::doctor;
-use grader::grade::{Prepared, grade, grade_all, notes};
-use grader::run::Status;
-use grader::sandbox::{Ask, Limits, Runner, RunnerSpec};
-use grader::score::{Outcome, Verdict};
-use grader::source::{Files, ROOT_FILE};
-use grader::submission::Submission;
 use libtest_mimic::Arguments;
+use sandbox::{Ask, Limits, Runner, RunnerSpec};
+use source::{Files, ROOT_FILE};
 use test_support::assert_contains;
+use verdict::doctor;
+use verdict::grade::{Prepared, grade, grade_all, notes};
+use verdict::run::Status;
+use verdict::score::{Outcome, Verdict};
+use verdict::submission::Submission;
 
 use super::tiny_course::{CORRECT, TESTS, TinyCourse};
 use crate::support::build_unchecked;
@@ -110,7 +110,7 @@ fn a_proof_names_its_control_and_the_control_sends_no_proof() {
     let mut runner = Runner::open(&RunnerSpec {
         profile,
         binary: ready.binary.path().to_owned(),
-        limits: Limits::from(&kit.spec().limits),
+        limits: Limits::default(),
         environment: Vec::new(),
         loopback: false,
     })

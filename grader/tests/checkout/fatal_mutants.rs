@@ -1,7 +1,7 @@
 //! `verify` accepts a fatal mutant without a `Breaks:` line, because earlier releases had no such
 //! line. The mutants of our complete exercises must have one.
 
-use grader::mutant::{Cost, load_folder};
+use mutation::mutant::{Cost, load_folder};
 
 use crate::{course, selected};
 

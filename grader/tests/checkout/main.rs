@@ -11,7 +11,7 @@ mod untested_targets;
 
 use std::path::{Path, PathBuf};
 
-use grader::course::Course;
+use course::Course;
 
 fn root() -> &'static Path {
     let grader = Path::new(env!("CARGO_MANIFEST_DIR"));

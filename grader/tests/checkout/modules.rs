@@ -1,8 +1,8 @@
 //! Checks that dependencies between our modules and packages point one way. The exercises are left
 //! to `verify`.
 
-use grader::modules;
-use grader::source::{Files, SourceTree};
+use source::{Files, SourceTree};
+use verify::modules;
 
 use crate::{read, root, rust_files};
 
@@ -73,16 +73,16 @@ fn no_modules_of_the_testbed_form_a_cycle() {
 
 #[test]
 fn no_modules_of_class_grading_form_a_cycle() {
-    assert_no_cycles("grader/platforms", "src/lib.rs");
-    assert_no_cycles("grader/gradebook", "src/lib.rs");
-    assert_no_cycles("grader/classroom", "src/lib.rs");
+    assert_no_cycles("grader/class/platforms", "src/lib.rs");
+    assert_no_cycles("grader/class/gradebook", "src/lib.rs");
+    assert_no_cycles("grader/class/classroom", "src/lib.rs");
     assert_no_cycles("xtask/splitbrain", "src/main.rs");
 }
 
 #[test]
 fn a_stage_of_the_pipeline_uses_no_later_stage() {
     let place = |name: &str| STAGES.iter().position(|stage| *stage == name);
-    let dependencies = modules::dependencies(&sources("grader/verdict"), "src/lib.rs");
+    let dependencies = modules::dependencies(&sources("grader/submission/verdict"), "src/lib.rs");
     let backwards: Vec<String> = dependencies
         .iter()
         .filter(|(from, to)| {
@@ -126,9 +126,9 @@ fn a_part_of_the_grader_uses_only_those_before_it() {
 fn no_product_depends_on_a_development_tool() {
     for product in [
         "xtask/splitbrain",
-        "grader/classroom",
-        "grader/gradebook",
-        "grader/platforms",
+        "grader/class/classroom",
+        "grader/class/gradebook",
+        "grader/class/platforms",
     ] {
         let uses = dependencies_of(product);
         assert!(!uses.contains(&"xtask".to_owned()), "{product} uses xtask");
@@ -148,10 +148,10 @@ fn grading_one_submission_needs_no_authoring_library() {
     for package in [
         "xtask",
         "xtask/commands",
-        "grader/verdict",
-        "grader/course",
+        "grader/submission/verdict",
+        "grader/submission/course",
         "grader/rules",
-        "grader/sandbox",
+        "grader/submission/sandbox",
     ] {
         let manifest = read(&root().join(package).join("Cargo.toml"));
         let needs = |name: &&&str| {

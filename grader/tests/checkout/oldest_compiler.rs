@@ -3,7 +3,7 @@
 #![cfg(unix)]
 #![deny(clippy::incompatible_msrv)]
 
-#[path = "../../verdict/src/stage/harness/template.rs"]
+#[path = "../../submission/verdict/src/stage/harness/template.rs"]
 #[allow(dead_code, unexpected_cfgs)]
 #[rustfmt::skip]
 mod harness;

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use grader::contract::{Contract, differences};
-use grader::derive::contract_text;
+use source_checks::contract::{Contract, differences};
+use starter::derive::contract_text;
 
 use crate::{course, is_selected, read, root, rust_files, selected};
 

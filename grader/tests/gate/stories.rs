@@ -1,7 +1,5 @@
 //! Tests how `verify` checks stories, and that students can see their mistakes before they submit.
 
-use grader::verify;
-
 use super::breaches::{Change, HALF_IS_A_MAJORITY};
 use super::tiny::Tiny;
 

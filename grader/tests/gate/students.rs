@@ -1,8 +1,8 @@
 //! Tests that a student has written, graded against the mutants of the tiny course.
 
-use grader::deep_stack::on_a_deep_stack;
-use grader::student_tests::{GradedTests, GradingError, TestsGrader, grade_tests};
 use libtest_mimic::Trial;
+use source::deep_stack::on_a_deep_stack;
+use student_tests::{GradedTests, GradingError, TestsGrader, grade_tests};
 
 use super::breaches::HALF_IS_A_MAJORITY;
 use super::tiny::Tiny;

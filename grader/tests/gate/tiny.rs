@@ -2,11 +2,11 @@
 
 use std::sync::OnceLock;
 
-use grader::course::Course;
-use grader::generated;
-use grader::sandbox::Profile;
-use grader::verify::{self, Options, Report};
+use course::Course;
+use generate::generated;
+use sandbox::Profile;
 use test_support::files::Folder;
+use verify::{Options, Report};
 
 use crate::support;
 

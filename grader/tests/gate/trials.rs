@@ -1,8 +1,8 @@
 //! Runs `verify` on the unchanged course, and on one copy for each planted mistake.
 
-use grader::verify::{self, Breach, Report};
 use libtest_mimic::Arguments;
 use test_support::files::Folder;
+use verify::{Breach, Report};
 
 use super::breaches::{
     BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, Planted, STRICT, WAITS_FOR_ALL,

@@ -4,8 +4,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use grader::sandbox::{Command, Ending, Limits, Output, Profile, probe};
 use libtest_mimic::Trial;
+use sandbox::{Command, Ending, Limits, Output, Profile, probe};
 use test_support::files::Folder;
 
 /// A temporary project with one source file and an empty output folder.

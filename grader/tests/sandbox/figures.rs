@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use grader::sandbox::Runner;
 use libtest_mimic::Trial;
+use sandbox::Runner;
 
 use super::commands::Project;
 use super::tests_of_runs::{ask, spec};

@@ -5,9 +5,9 @@ use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use grader::sandbox::{Ask, Profile, Runner};
 use libtest_mimic::Trial;
 use nix::libc;
+use sandbox::{Ask, Profile, Runner};
 
 use super::tests_of_runs::{ask, observe_within, spec};
 use crate::support::{self, Process, processes};

@@ -3,9 +3,9 @@
 
 use std::process::Command;
 
-use grader::sandbox::{Profile, probe};
 use libtest_mimic::{Failed, Trial};
 use nix::libc;
+use sandbox::{Profile, probe};
 use test_support::kernel;
 
 use crate::support::{lacking, needing};

@@ -4,16 +4,16 @@ use std::sync::mpsc::channel;
 use std::thread;
 use std::time::Duration;
 
-use grader::run::{
-    Case, NegativeControls, Plan, Progress, ReferenceTimes, ShortenedBecause, Status,
-    TestDeadlines, TestResult, run,
-};
-use grader::sandbox::{Profile, SandboxError};
-use grader::stage::StagedTest;
 use libtest_mimic::Trial;
 use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
+use sandbox::{Profile, SandboxError};
 use test_support::assert_contains;
+use verdict::run::{
+    Case, NegativeControls, Plan, Progress, ReferenceTimes, ShortenedBecause, Status,
+    TestDeadlines, TestResult, run,
+};
+use verdict::stage::StagedTest;
 
 use super::tests_of_runs::{ask, spec};
 

@@ -4,12 +4,10 @@ use std::net::{TcpListener, UdpSocket};
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use grader::sandbox::{
-    Ask, Ending, Limits, Observation, Profile, Runner, RunnerSpec, SandboxError,
-};
 use libtest_mimic::Trial;
 use nix::sys::resource::Resource::{RLIMIT_NOFILE, RLIMIT_STACK};
 use nix::sys::resource::{getrlimit, setrlimit};
+use sandbox::{Ask, Ending, Limits, Observation, Profile, Runner, RunnerSpec, SandboxError};
 
 use super::child::{BEHAVIOURS, MARKER};
 use crate::support::trial;

@@ -3,9 +3,9 @@
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;
 
-use grader::sandbox::{Command, Profile, Runner, SandboxError};
 use libtest_mimic::Trial;
 use nix::libc;
+use sandbox::{Command, Profile, Runner, SandboxError};
 use test_support::files::Folder;
 use test_support::kernel;
 

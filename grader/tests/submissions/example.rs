@@ -1,7 +1,7 @@
 //! Checks that the example report in the manual is up to date.
 
-use grader::report::render_brief;
 use test_support::files::{Folder, copy_texts};
+use verdict::report::render_brief;
 
 use super::trials::verdict_on;
 use crate::support::{PLAIN, course};

@@ -4,12 +4,12 @@
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use grader::grade::{BuildContext, Prepared};
-use grader::sandbox::Profile;
-use grader::score::{Status, TestResult};
-use grader::source::Files;
-use grader::stage::Suite;
 use libtest_mimic::Trial;
+use sandbox::Profile;
+use source::Files;
+use verdict::grade::{BuildContext, Prepared};
+use verdict::score::{Status, TestResult};
+use verdict::stage::Suite;
 
 use crate::support::{self, needing, options, trial};
 

@@ -1,7 +1,7 @@
 //! Checks the diagrams in the report on a Raft implementation that elects two leaders.
 
-use grader::mutant::{Mutant, fit, splice};
-use grader::report::{self, Format, Style};
+use mutation::mutant::{Mutant, fit, splice};
+use verdict::report::{self, Format, Style};
 
 use super::trials::{terminal_report, verdict_in};
 use crate::support::{course, write};

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use std::fs::read_to_string;
 use std::path::{Path, PathBuf};
 
-use grader::source::ROOT_FILE;
+use source::ROOT_FILE;
 use test_support::files::{Folder, copy};
 
 fn folder() -> PathBuf {

@@ -1,6 +1,6 @@
 //! The expected verdict for each sample submission.
 
-use grader::score::{Outcome, Status};
+use verdict::score::{Outcome, Status};
 
 /// The verdict that a sample must get.
 pub struct Expected {

@@ -6,15 +6,15 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use grader::course::Course;
-use grader::deep_stack::on_a_deep_stack;
-use grader::grade::{self, Examiner, Options};
-use grader::report::{self, Format, Style, sanitize};
-use grader::sandbox::Profile;
-use grader::score::{Outcome, Status, Verdict};
-use grader::submission::Submission;
+use course::Course;
 use libtest_mimic::{Arguments, Failed};
+use sandbox::Profile;
+use source::deep_stack::on_a_deep_stack;
 use test_support::files::Folder;
+use verdict::grade::{self, Examiner, Options};
+use verdict::report::{self, Format, Style, sanitize};
+use verdict::score::{Outcome, Status, Verdict};
+use verdict::submission::Submission;
 
 use super::example::the_manual_shows_todays_verdict;
 use super::leftovers;
@@ -194,7 +194,7 @@ fn an_empty_folder_is_unusable() {
 fn an_untouched_starter_is_told_where_to_start() -> Result<(), Failed> {
     let scratch = tempfile::tempdir()?;
     let workspace = scratch.path().join("workspace");
-    grader::export::export(&course(), &[EXERCISE.to_owned()], &workspace)?;
+    starter::export::export(&course(), &[EXERCISE.to_owned()], &workspace)?;
     match &verdict_on(&workspace).findings[..] {
         [only] if only.message.starts_with("nothing is implemented yet") => Ok(()),
         findings => Err(format!("the report says {findings:?}").into()),
@@ -264,7 +264,7 @@ fn equal_submissions_get_equal_verdicts() {
 /// Grades a submission, and clears the fields that differ from run to run.
 fn stable_verdict(path: &Path) -> Verdict {
     let mut verdict = verdict_on(path);
-    verdict.times = grader::score::Times::default();
+    verdict.times = verdict::score::Times::default();
     verdict.provenance = None;
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
         test.elapsed_ms = 0;

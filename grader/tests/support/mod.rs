@@ -10,16 +10,16 @@
 use std::fs;
 use std::sync::LazyLock;
 
-use grader::course::Course;
-use grader::grade::{
+use course::Course;
+use libtest_mimic::{Failed, Trial};
+use sandbox::{Capabilities, Profile};
+use source::Files;
+use verdict::grade::{
     self, BuildContext, BuildRequest, Built, HIDDEN, NegativeControls, Options, TestBinary,
 };
-use grader::report::Style;
-use grader::sandbox::{self, Capabilities, Profile};
-use grader::score::TestResult;
-use grader::source::Files;
-use grader::stage::{Names, Suite};
-use libtest_mimic::{Failed, Trial};
+use verdict::report::Style;
+use verdict::score::TestResult;
+use verdict::stage::{Names, Suite};
 
 pub use test_support::files::{copy, write};
 

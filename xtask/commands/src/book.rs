@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::io::ErrorKind;
 use std::process::Command;
 
-use authoring::book::{self, Edition, Live, LiveError};
+use book::{Edition, Live, LiveError};
 
 use crate::args::BookArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};

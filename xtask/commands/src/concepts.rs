@@ -1,6 +1,6 @@
 //! `cargo xtask concepts`.
 
-use authoring::concepts;
+use texts::concepts;
 
 use crate::args::ConceptsArgs;
 use crate::exit::{Failure, SUCCESS};

@@ -1,7 +1,7 @@
 //! Adds known mistakes to verdicts. A program built without the feature `diagnosis` delegates this
 //! to the `diagnose` command of a program that has the feature.
 
-use verdict::course::Course;
+use course::Course;
 use verdict::grade::Options;
 use verdict::score::Verdict;
 
@@ -32,8 +32,8 @@ fn try_add(
     options: &Options,
     _host: &dyn Host,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    Ok(rules::deep_stack::on_a_deep_stack(|| {
-        let mut diagnoser = authoring::diagnosis::Diagnoser::new(course, options.clone());
+    Ok(source::deep_stack::on_a_deep_stack(|| {
+        let mut diagnoser = mutation::diagnosis::Diagnoser::new(course, options.clone());
         for verdict in verdicts {
             let mistakes = diagnoser.diagnose(verdict);
             verdict.add_known_mistakes(mistakes);

@@ -2,8 +2,8 @@
 //! compare the graded code with the reference, so a bug in it fails correct code and hides the same
 //! bug in a submission.
 
+use course::Course;
 use sandbox::tools::command;
-use verdict::course::Course;
 
 use crate::exit::Failure;
 

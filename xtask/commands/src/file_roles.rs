@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Component, Path, PathBuf};
 
-use verdict::course::Course;
+use course::Course;
 
 use crate::exit::Failure;
 

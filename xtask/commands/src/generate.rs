@@ -1,6 +1,6 @@
 //! `cargo xtask generate`.
 
-use authoring::generated;
+use generate::generated;
 
 use crate::args::GenerateArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};

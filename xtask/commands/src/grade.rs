@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use rules::deep_stack::on_a_deep_stack;
-use verdict::course::Course;
+use course::Course;
+use source::deep_stack::on_a_deep_stack;
 use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
 use verdict::report::{self, Format};
@@ -164,7 +164,7 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
         }
     }
     let render = |format| report::render(&verdicts, format, &output::style());
-    if std::env::var_os(rules::rerun::BRIEF_VARIABLE).is_some() {
+    if std::env::var_os(processes::rerun::BRIEF_VARIABLE).is_some() {
         output::print(&report::render_brief(&verdicts, &output::style()))?;
     } else {
         output::print(&render(Format::Terminal))?;

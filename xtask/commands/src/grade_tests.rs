@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use authoring::student_tests::{self, GradingError};
-use rules::deep_stack::on_a_deep_stack;
-use verdict::course::Course;
+use course::Course;
+use source::deep_stack::on_a_deep_stack;
+use student_tests::GradingError;
 use verdict::grade;
 use verdict::report::Format;
 use verdict::score::{Outcome, Verdict};

@@ -3,7 +3,7 @@
 use std::ffi::OsStr;
 use std::path::Path;
 
-use verdict::course::Course;
+use course::Course;
 use verdict::submission::quoted;
 
 use crate::args::Command;

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::version::Versions;
-use verdict::course::{Course, CourseError};
+use course::{Course, CourseError};
+use formats::version::Versions;
 
 use crate::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
 use crate::exit::Failure;

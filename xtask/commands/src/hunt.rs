@@ -11,7 +11,7 @@ use crate::{output, play};
 pub fn run(arguments: &HuntArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let exercise = session.playable(&arguments.exercise)?;
-    let hunts = authoring::hunt::load(&exercise).map_err(Failure::setup)?;
+    let hunts = builds::hunt::load(&exercise).map_err(Failure::setup)?;
     let name = &exercise.name;
     let count = hunts.len();
     let number = arguments

@@ -1,8 +1,8 @@
 //! `cargo xtask mutants`.
 
-use authoring::verify::Matrix;
-use authoring::{mutant, verify};
-use verdict::course::{Course, CourseError};
+use course::{Course, CourseError};
+use mutation::mutant;
+use verify::Matrix;
 
 use crate::args::MutantsArgs;
 use crate::exit::{FINDINGS, Failure, SUCCESS};

@@ -1,6 +1,7 @@
 //! `cargo xtask new`.
 
-use authoring::{generated, scaffold};
+use generate::generated;
+use generate::scaffold;
 
 use crate::args::NewArgs;
 use crate::exit::{Failure, SUCCESS};

@@ -4,9 +4,9 @@ use std::io::IsTerminal;
 use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Stdio};
 
-use rules::running_copy::RunningCopy;
+use course::{Course, SIMULATION};
+use processes::running_copy::RunningCopy;
 use serde_json::Value;
-use verdict::course::{Course, SIMULATION};
 
 use crate::args::{PlayArgs, WhyArgs};
 use crate::exit::{Failure, SETUP_FAULT, USAGE};

@@ -42,7 +42,7 @@ fn is_misnamed(path: &Path) -> bool {
     let is_added = |ending: &&str| ["txt", "text", "rtf", "doc", "docx"].contains(ending);
     // `class.txt` may just as well be a roster.
     let has_setting = || {
-        let text = rules::text::read(path).unwrap_or_default();
+        let text = formats::text::read(path).unwrap_or_default();
         text.contains(" = ") || text.contains("due=")
     };
     name != NAME

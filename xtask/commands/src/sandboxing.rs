@@ -2,11 +2,11 @@
 
 use std::sync::Once;
 
-use rules::deep_stack::on_a_deep_stack;
-use rules::spec::{Permission, Spec};
-use sandbox::{self, Capabilities, Profile};
+use course::Course;
+use formats::spec::{Permission, Spec};
+use sandbox::{Capabilities, Profile};
+use source::deep_stack::on_a_deep_stack;
 use verdict::compile::try_toolchain;
-use verdict::course::Course;
 use verdict::submission::HandIn;
 
 use crate::args::GradeArgs;
@@ -198,8 +198,8 @@ fn submitted_exercises(course: &Course, arguments: &GradeArgs) -> Vec<String> {
 mod tests {
     use std::path::Path;
 
+    use course::Course;
     use sandbox::{Capabilities, Missing, Profile};
-    use verdict::course::Course;
 
     use super::Confinement;
 

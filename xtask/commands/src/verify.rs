@@ -2,7 +2,6 @@
 
 use std::path::Path;
 
-use authoring::verify;
 use serde_json::{Value, json};
 use verdict::output_file::Outlet;
 

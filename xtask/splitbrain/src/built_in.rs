@@ -9,10 +9,10 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
 use commands::exit::Failure;
+use course::{Carried, Course};
 use etcetera::BaseStrategy;
 use flate2::read::GzDecoder;
 use fs4::fs_std::FileExt;
-use grader::course::{Carried, Course};
 
 /// The version of this program, and the commit that it was built from.
 pub const VERSION: &str = env!("SPLITBRAIN_VERSION");

@@ -16,9 +16,9 @@ use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
+use course::{Course, Exercise};
 use gradebook::{Gradebook, Rules, StoredZone, StudentKey};
-use grader::course::{Course, Exercise};
-use grader::grade::Options;
+use verdict::grade::Options;
 
 use crate::class_files::{
     beside, gradebook_failure, name_legacy_encodings, open_gradebook, read_rules, rules_path,

@@ -47,7 +47,7 @@ pub fn name_legacy_encodings(
     let files = files.into_iter().map(|file| file.as_ref().to_owned());
     // A pipe can be read only once.
     for file in files.filter(|file| file.is_file()).collect::<BTreeSet<_>>() {
-        let bytes = grader::text::read_at_most(&file, MAX_FILE_MB).unwrap_or_default();
+        let bytes = formats::text::read_at_most(&file, MAX_FILE_MB).unwrap_or_default();
         // Text has no zero bytes, unlike a workbook.
         if let Some(encoding) = Encoding::of(&bytes).legacy_name()
             && !bytes.contains(&0)

@@ -10,7 +10,7 @@ use commands::output;
 use commands::session::Session;
 use gradebook::Gradebook;
 use gradebook::rules::COURSE_MAXIMUM;
-use grader::score::Points;
+use verdict::score::Points;
 
 use crate::class_files::open_gradebook;
 

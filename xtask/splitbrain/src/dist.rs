@@ -9,8 +9,8 @@ use commands::exit::{Failure, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
+use course::Course;
 use flate2::{Compression, GzBuilder};
-use grader::course::Course;
 use sha2::{Digest, Sha256};
 
 /// The platform that this program was built for.
@@ -23,7 +23,7 @@ pub fn run(host: &dyn Host) -> Result<u8, Failure> {
     let course = session.checkout()?;
     commands::edited_reference::refuse(course, &[])?;
     // The build would fail for the same reason, but only after minutes.
-    grader::course::files::of_checkout(course.root()).map_err(Failure::setup)?;
+    course::files::of_checkout(course.root()).map_err(Failure::setup)?;
     let rust = rust_version(course.root())?;
     let built = build(course)?;
     let folder = course.root().join("target/dist");
@@ -106,7 +106,7 @@ fn pack(course: &Course, built: &Path, rust: &str, folder: &Path) -> io::Result<
 
 /// The version of the compiler that rustup chooses in the course's folder, such as `1.95.0`.
 fn rust_version(root: &Path) -> Result<String, Failure> {
-    let line = grader::sandbox::tools::first_line("rustc", &["--version"], root);
+    let line = sandbox::tools::first_line("rustc", &["--version"], root);
     let version = line.as_ref().and_then(|line| line.split(' ').nth(1));
     version.map(str::to_owned).ok_or_else(|| {
         Failure::setup(

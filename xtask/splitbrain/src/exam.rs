@@ -10,9 +10,9 @@ use commands::exit::{Failure, SUCCESS};
 use commands::host::Host;
 use commands::output;
 use commands::session::Session;
-use grader::authoring::exam::Scope;
-use grader::deep_stack::on_a_deep_stack;
-use grader::output_file::Outlet;
+use exam_questions::Scope;
+use source::deep_stack::on_a_deep_stack;
+use verdict::output_file::Outlet;
 
 use crate::class::failure;
 use crate::class_files::{beside, name_legacy_encodings};
@@ -57,7 +57,7 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
         .to
         .clone()
         .unwrap_or_else(|| beside(&arguments.roster[0], "exams"));
-    grader::private::create_dir_all(&folder).map_err(|error| {
+    verdict::private::create_dir_all(&folder).map_err(|error| {
         Failure::usage(format!(
             "cannot create {}: {error}; name another folder with `--to`",
             folder.display()
@@ -114,8 +114,8 @@ pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
 
     // Write the key first, so that a failure cannot leave a sheet without its answers.
     for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {
-        grader::private::restrict(path);
-        if !fs::read(path).is_ok_and(|old| grader::text::decode(&old).as_ref() == Ok(text)) {
+        verdict::private::restrict(path);
+        if !fs::read(path).is_ok_and(|old| formats::text::decode(&old).as_ref() == Ok(text)) {
             Outlet::open(path)
                 .and_then(|file| file.write(text))
                 .map_err(Failure::setup)?;

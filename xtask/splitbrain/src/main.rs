@@ -25,7 +25,7 @@ use std::process::ExitCode;
 use commands::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
 use commands::exit::Failure;
 use commands::host::{ClassSpecs, Host};
-use grader::course::{Course, CourseError};
+use course::{Course, CourseError};
 
 /// False if `cargo xtask` has built this program, to hand commands over to it.
 const STANDS_ALONE: bool = cfg!(feature = "built-in-course");

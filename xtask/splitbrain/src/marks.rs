@@ -10,8 +10,8 @@ use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use gradebook::{Contradiction, Gradebook, TimeKinds};
-use grader::output_file::Outlet;
 use platforms::grades::Filled;
+use verdict::output_file::Outlet;
 
 use crate::class::{self, overlay_failure};
 use crate::class_files::{column_files, name_legacy_encodings, read_rules, rules_path};

@@ -10,8 +10,8 @@ use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use commands::file_roles::FileRoles;
 use gradebook::{Gradebook, Rules};
-use grader::output_file::Outlet;
 use platforms::grades::{Filled, Flavour, Note};
+use verdict::output_file::Outlet;
 
 use crate::class_files::column_files;
 

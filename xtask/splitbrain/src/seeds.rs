@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use classroom::Run;
 use commands::args::GradeArgs;
 use commands::exit::Failure;
+use course::Course;
 use gradebook::Gradebook;
-use grader::course::Course;
 
 /// The seeds of one run, by exercise. An exercise without an entry uses the course's seed.
 pub struct Seeds(BTreeMap<String, Choice>);

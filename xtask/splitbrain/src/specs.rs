@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 use classroom::NotApplied;
 use commands::exit::Failure;
+use course::Course;
 use gradebook::{Gradebook, Rules};
-use grader::course::Course;
 
 /// Returns the specs that the rules at `path` name, by exercise.
 pub fn named_in(

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use classroom::Run;
 use commands::exit::Failure;
 use commands::session::Session;
+use course::Course;
+use formats::version::Version;
 use gradebook::{Gradebook, Rules};
-use grader::course::Course;
-use grader::version::Version;
 
 use crate::class_files::{beside, open_gradebook, read_rules, rules_path};
 

@@ -16,14 +16,14 @@ mod warnings;
 
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use rules::catalogue::{self, Exercise, PublicTest};
-use rules::rerun::Program;
-use rules::source::Files;
+use formats::catalogue::{self, Exercise, PublicTest};
+use processes::rerun::Program;
+use source::Files;
 
 pub use cause::{Cause, Kind, relabel_comparison};
 pub use outcome::{Checked, FailedTest, Outcome};
+pub use processes::rerun::IsObsolete;
 pub use render::{findings, first_finding, notes, report};
-pub use rules::rerun::IsObsolete;
 pub use stories::failing_story;
 pub use test_process::{not_run, program};
 
@@ -242,7 +242,7 @@ fn run_tests(
 ) -> Result<Vec<FailedTest>, Failure> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
     let has_hung = AtomicBool::new(false);
-    let results = rules::parallel::map(threads, &exercise.public_tests, |test| {
+    let results = processes::parallel::map(threads, &exercise.public_tests, |test| {
         if is_obsolete() {
             return Ok(None);
         }

@@ -3,8 +3,8 @@
 use std::ffi::OsString;
 use std::path::PathBuf;
 
+use formats::text::nearest;
 use lexopt::{Arg, Parser, ValueExt};
-use rules::text::nearest;
 
 use crate::exit::Failure;
 use crate::replay;

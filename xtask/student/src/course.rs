@@ -8,8 +8,8 @@ mod link;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use rules::catalogue::Exercise;
-use rules::rerun::{BRIEF_VARIABLE, IsObsolete, Program, supervise};
+use formats::catalogue::Exercise;
+use processes::rerun::{BRIEF_VARIABLE, IsObsolete, Program, supervise};
 
 use last_grade::report_path;
 pub use last_grade::{Finding, LastGrade};

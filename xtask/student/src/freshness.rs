@@ -10,7 +10,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-use rules::exported::PROJECTS;
+use formats::exported::PROJECTS;
 
 use crate::cargo_event::Artifact;
 use crate::sources;

@@ -4,8 +4,8 @@
 mod list;
 mod selection;
 
-use rules::catalogue::{self, Exercise, section_number};
-use rules::spec::Criterion;
+use formats::catalogue::{self, Exercise, section_number};
+use formats::spec::Criterion;
 
 use self::list::{Hint, section_hints};
 use crate::check::evidence::{self, MAX_LISTED};

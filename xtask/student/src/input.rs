@@ -3,11 +3,11 @@
 use std::io::{self, ErrorKind};
 use std::path::Path;
 
-use rules::exported::read_at_most;
+use formats::exported::read_at_most;
 
 use crate::exit::Failure;
 
-pub const MAX_FILE_BYTES: u64 = rules::exported::LARGEST_FILE;
+pub const MAX_FILE_BYTES: u64 = formats::exported::LARGEST_FILE;
 const MAX_JSON_DEPTH: usize = 100;
 
 /// Reads a file of at most `limit` bytes. The outer error means that it is too large, and the inner
@@ -23,7 +23,7 @@ pub fn read(path: &Path, limit: u64) -> Result<io::Result<Vec<u8>>, Failure> {
 
 /// Reads an optional text file. Returns `None` if it is unreadable or too large.
 pub fn read_optional(path: &Path) -> Option<String> {
-    rules::text::decode(&read_at_most(path, MAX_FILE_BYTES).ok()?).ok()
+    formats::text::decode(&read_at_most(path, MAX_FILE_BYTES).ok()?).ok()
 }
 
 /// Refuses JSON that is nested too deeply. `name` identifies the input in the error message.

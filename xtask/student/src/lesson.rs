@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use rules::catalogue::{Exercise, PublicTest};
-use rules::text::numbered_heading;
+use formats::catalogue::{Exercise, PublicTest};
+use formats::text::numbered_heading;
 
 use crate::input;
 use crate::workspace::Workspace;
@@ -66,7 +66,7 @@ impl Lesson {
     /// Returns the step that runs the test. A test that no step names belongs to the last one,
     /// which ends by checking everything.
     pub fn step_of(&self, test: &PublicTest) -> Option<&Step> {
-        let filters = rules::lesson::filters(&self.package, &self.text);
+        let filters = formats::lesson::filters(&self.package, &self.text);
         let filter = filters.iter().find(|filter| filter.selects(&test.name));
         self.step_at(filter.map(|filter| filter.line))
     }

@@ -13,7 +13,7 @@ pub fn command(workspace: &Workspace) -> u8 {
             [&spec.id, &spec.package, title].map(String::as_str)
         })
         .collect();
-    let mut text = rules::listing::table(&rows, workspace.outline());
+    let mut text = formats::listing::table(&rows, workspace.outline());
     let projects = project::names(workspace);
     if !projects.is_empty() {
         text += &format!("\nYour projects\n  {}\n", projects.join("\n  "));

@@ -39,7 +39,7 @@ use std::process::ExitCode;
 
 use cli::Command;
 use exit::Failure;
-use rules::deep_stack::on_a_deep_stack;
+use source::deep_stack::on_a_deep_stack;
 use workspace::Workspace;
 
 fn main() -> ExitCode {

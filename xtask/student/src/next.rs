@@ -1,6 +1,6 @@
 //! Implements `next`, which selects the exercise that other commands use by default.
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 
 use crate::exit::{Failure, SUCCESS};
 use crate::state::{self, State};

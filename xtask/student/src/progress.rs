@@ -74,10 +74,10 @@ fn read_report(path: &Path) -> Result<Vec<Verdict>, Failure> {
             path.display()
         ))
     };
-    let bytes = rules::exported::read_at_most(path, input::MAX_FILE_BYTES)
+    let bytes = formats::exported::read_at_most(path, input::MAX_FILE_BYTES)
         .map_err(|error| failure(error.to_string()))?;
-    let text =
-        rules::text::decode(&bytes).map_err(|_| failure("it is not saved as UTF-8".to_owned()))?;
+    let text = formats::text::decode(&bytes)
+        .map_err(|_| failure("it is not saved as UTF-8".to_owned()))?;
     input::check_nesting(path.display(), &text)?;
     let report: Report = serde_json::from_str(&text).map_err(|error| failure(error.to_string()))?;
     match report.schema_version {

@@ -9,7 +9,7 @@ pub mod setup;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use rules::exported::{PROJECTS, package_name, with_project};
+use formats::exported::{PROJECTS, package_name, with_project};
 
 pub use program::{build, check, run, test_command};
 

@@ -2,9 +2,9 @@
 
 use std::io::IsTerminal;
 
-use rules::catalogue::Exercise;
-use rules::outline::Chapter;
-use rules::spec::Question;
+use formats::catalogue::Exercise;
+use formats::outline::Chapter;
+use formats::spec::Question;
 
 use crate::exit::{Failure, SUCCESS};
 use crate::state::{self, Change, Score};

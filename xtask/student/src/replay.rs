@@ -8,8 +8,8 @@ use std::path::Path;
 use std::sync::Mutex;
 use std::time::{Duration, Instant};
 
-use rules::catalogue::Exercise;
-use rules::rerun::{END_MARK, Program, Rerun, STEP_SECONDS_VARIABLE};
+use formats::catalogue::Exercise;
+use processes::rerun::{END_MARK, Program, Rerun, STEP_SECONDS_VARIABLE};
 
 pub use debugger::Debugger;
 

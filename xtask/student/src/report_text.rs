@@ -45,7 +45,7 @@ pub fn seed(report: &str) -> Option<&str> {
 
 /// Returns the hidden test that the grader's `remedy` for a finding suggests replaying.
 pub fn test_to_replay<'a>(remedy: &'a str, package: &str) -> Option<&'a str> {
-    let (exercise, test) = rules::rerun::replay_command::parse(remedy)?;
+    let (exercise, test) = processes::rerun::replay_command::parse(remedy)?;
     (exercise == package).then_some(test)
 }
 

@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 
 use crate::exit::{Failure, SUCCESS};
 use crate::terminal::{self, wrap};

@@ -3,10 +3,10 @@
 use std::path::PathBuf;
 use std::process::Command;
 
-use rules::catalogue::Exercise;
-use rules::exported::PROJECTS;
-use rules::rerun::Program;
-use rules::running_copy::RunningCopy;
+use formats::catalogue::Exercise;
+use formats::exported::PROJECTS;
+use processes::rerun::Program;
+use processes::running_copy::RunningCopy;
 
 use crate::cargo::{self, Binary, Purpose};
 use crate::exit::{self, FINDINGS, Failure};

@@ -4,9 +4,9 @@ use std::hash::{DefaultHasher, Hasher};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use rules::exported::{checksum, read_at_most};
-use rules::source::{Files, ROOT_FILE, read_modules};
-use rules::text::{Undecodable, decode};
+use formats::exported::{checksum, read_at_most};
+use formats::text::{Undecodable, decode};
+use source::{Files, ROOT_FILE, read_modules};
 
 use crate::exit::Failure;
 use crate::input;

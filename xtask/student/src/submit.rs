@@ -3,10 +3,10 @@
 use std::io::{Cursor, Write};
 use std::path::Path;
 
-use rules::catalogue::Exercise;
-use rules::exported::is_supplied;
-use rules::source::Files;
-use rules::version::Version;
+use formats::catalogue::Exercise;
+use formats::exported::is_supplied;
+use formats::version::Version;
+use source::Files;
 use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, System, ZipWriter};

@@ -130,7 +130,7 @@ pub fn wrap(text: &str, indent: &str) -> String {
             vec![line.to_owned()]
         } else {
             let own = (line.len() - line.trim_start().len()).min(room / 2);
-            let parts = rules::text::fill(line.split_whitespace(), room - own);
+            let parts = formats::text::fill(line.split_whitespace(), room - own);
             parts.iter().map(|part| " ".repeat(own) + part).collect()
         }
     });

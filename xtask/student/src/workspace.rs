@@ -2,15 +2,15 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::catalogue::{self, Catalogue, Exercise};
-use rules::contract::Contract;
-use rules::exported::{CourseLink, Given, Record};
-use rules::listing::is_same_number;
-use rules::outline::{self, Chapter, Outline, Placement, Quizzes};
-use rules::source::{DEEPEST, Files, SourceTree};
-use rules::text::{decode, nearest};
-use rules::version::Version;
+use formats::catalogue::{self, Catalogue, Exercise};
+use formats::exported::{CourseLink, Given, Record};
+use formats::listing::is_same_number;
+use formats::outline::{self, Chapter, Outline, Placement, Quizzes};
+use formats::text::{decode, nearest};
+use formats::version::Version;
 use serde::de::DeserializeOwned;
+use source::{DEEPEST, Files, SourceTree};
+use source_checks::contract::Contract;
 
 use crate::exit::Failure;
 use crate::input;
@@ -128,7 +128,7 @@ impl Workspace {
 
     /// The package that runs the exercise's stories, if it has any.
     pub fn story_package<'a>(&self, exercise: &'a Exercise) -> Option<&'a str> {
-        rules::stories::sections(&self.folder(exercise)).and(exercise.simulation.as_deref())
+        formats::stories::sections(&self.folder(exercise)).and(exercise.simulation.as_deref())
     }
 
     /// Returns the exercises in course order.

@@ -24,7 +24,7 @@ impl Folder {
     /// Copies the tiny course as it is checked in, without its generated files.
     pub fn tiny_course() -> Self {
         let folder = Self::empty();
-        let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/gate/course");
+        let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../grader/tests/gate/course");
         copy_texts(&course, folder.path(), &str::to_owned);
         folder
     }

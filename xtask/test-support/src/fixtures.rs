@@ -1,45 +1,53 @@
-//! Helpers for the tests of this package and of `authoring`.
-
-#![allow(dead_code, reason = "each of the two packages uses only some")]
+//! Small source trees, specs and courses to test with.
 
 use std::path::Path;
 use std::process::Command;
 
 use course::Course;
-use rules::source::{Files, ROOT_FILE, SourceTree};
-use rules::spec::Spec;
+use formats::spec::Spec;
+use source::{Files, ROOT_FILE, SourceTree};
 
-pub(crate) fn files(list: &[(&str, &str)]) -> Files {
+/// Collects pairs of a path and a text.
+pub fn files(list: &[(&str, &str)]) -> Files {
     let files = list.iter().map(|&(path, text)| (path.into(), text.into()));
     files.collect()
 }
 
-pub(crate) fn tree(list: &[(&str, &str)]) -> SourceTree {
+/// Parses pairs of a path and a text.
+pub fn tree(list: &[(&str, &str)]) -> SourceTree {
     SourceTree::parse(&files(list)).unwrap()
 }
 
 /// A crate of one file.
-pub(crate) fn library(text: &str) -> SourceTree {
+pub fn library(text: &str) -> SourceTree {
     tree(&[(ROOT_FILE, text)])
 }
 
 /// Writes a file below `root`, and the folders above it.
-pub(crate) fn write(root: &Path, path: &str, text: &str) {
-    test_support::files::write(&root.join(path), text);
+pub fn write(root: &Path, path: &str, text: &str) {
+    crate::files::write(&root.join(path), text);
 }
 
-pub(crate) fn real_course() -> Course {
+/// Opens this checkout.
+pub fn real_course() -> Course {
     Course::find(env!("CARGO_MANIFEST_DIR").as_ref()).unwrap()
 }
 
 /// The spec of the tiny course that `grader/tests/gate` verifies.
-pub(crate) fn quorum_spec() -> Spec {
-    Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap()
+pub fn quorum_spec() -> Spec {
+    Spec::load(
+        concat!(
+            env!("CARGO_MANIFEST_DIR"),
+            "/../../grader/tests/gate/course/spec/quorum.json"
+        )
+        .as_ref(),
+    )
+    .unwrap()
 }
 
 /// Runs a command that must succeed, and returns all that it printed.
 #[track_caller]
-pub(crate) fn run(command: &mut Command) -> String {
+pub fn run(command: &mut Command) -> String {
     let output = command.output();
     let output = output.unwrap_or_else(|error| panic!("cannot start {command:?}: {error}"));
     let log = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
@@ -49,7 +57,7 @@ pub(crate) fn run(command: &mut Command) -> String {
 
 /// Asserts that there is one message for each of `parts`, and that it contains that part.
 #[track_caller]
-pub(crate) fn assert_messages(messages: &[impl ToString], parts: &[&str]) {
+pub fn assert_messages(messages: &[impl ToString], parts: &[&str]) {
     let messages: Vec<_> = messages.iter().map(ToString::to_string).collect();
     let mut pairs = messages.iter().zip(parts);
     assert!(

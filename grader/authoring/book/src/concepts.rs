@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use verdict::course::Course;
+use course::Course;
+use texts::concepts::Concepts;
 
 use super::markdown::cell;
 use super::unit::Unit;
 use super::{BookError, read_optional_json};
-use crate::concepts::Concepts;
 
 /// Maps the name of each concept to its codes. Every exercise has its own map, because the syllabus
 /// reuses codes with different meanings.

@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
-use rules::outline::{Chapter, Placement, Step, working_time};
-use rules::source::Files;
-use verdict::course::Course;
+use course::Course;
+use formats::outline::{Chapter, Placement, Step, working_time};
+use source::Files;
+use starter::chapter;
 
 use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
@@ -12,7 +13,6 @@ use super::{
     BookError, Edition, Live, concepts, file_error, front, lectures, notes, read, repository, run,
     story,
 };
-use crate::chapter;
 
 /// A course may lack any of these pages.
 const GUIDES: [&str; 2] = ["stories.md", "failed-runs.md"];
@@ -201,7 +201,7 @@ impl Contents<'_> {
     }
 }
 
-fn part_title(number: usize, part: Option<&rules::outline::Part>) -> String {
+fn part_title(number: usize, part: Option<&formats::outline::Part>) -> String {
     part.map_or("Exercises".to_owned(), |part| {
         format!("{number} · {}", part.title)
     })

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::path::Path;
 
-use rules::source::Files;
+use source::Files;
+use starter::chapter::DRAWINGS;
 
 use super::story::escape_html;
 use super::{BookError, file_error, read_optional_json};
-use crate::chapter::DRAWINGS;
 
 /// The descriptions, keyed by page and then by a figure's first words.
 const FILE: &str = "docs/book/figures.json";
@@ -95,15 +95,15 @@ fn words_of_drawing(block: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use test_support::files::Folder;
+    use test_support::fixtures::write;
 
     use super::super::{Edition, contents};
-    use crate::fixtures::write;
 
     #[test]
     fn every_drawing_of_the_course_has_its_description() {
-        let course = crate::fixtures::real_course();
+        let course = test_support::fixtures::real_course();
         let mut pages =
-            contents::pages(&course, Edition::Students, &crate::book::Live::default()).unwrap();
+            contents::pages(&course, Edition::Students, &crate::Live::default()).unwrap();
         let problems = super::describe(&mut pages, course.root()).unwrap();
         assert!(problems.is_empty(), "{problems:#?}");
         assert!(pages["failed-runs.md"].contains("of the same term.</p>\n\n```text\n"));

@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use rules::source::Files;
 use serde_json::Value;
+use source::Files;
 
 use super::markdown::escaped;
 use super::story::escape_html;

@@ -6,14 +6,14 @@
 use std::io;
 use std::path::Path;
 
-use rules::source::Files;
-use verdict::course::Course;
+use course::Course;
+use source::Files;
+use starter::chapter;
 
 use super::markdown::{LECTURES as FOLDER, cell, deck_page};
 use super::story::escape_html;
 use super::unit::Unit;
 use super::{BookError, file_error, read};
-use crate::chapter;
 
 mod content;
 mod deck;
@@ -77,7 +77,7 @@ pub(super) fn files(course: &Course, units: &[Unit]) -> Result<Files, BookError>
 
 /// Returns the path of each deck, and its text with up-to-date previews. Decks and exercises that
 /// cannot be read are skipped, because `book` and `verify` report them.
-pub(crate) fn decks_with_previews(course: &Course) -> Files {
+pub fn decks_with_previews(course: &Course) -> Files {
     let decks = decks(&course.root().join(FOLDER)).unwrap_or_default();
     if decks.is_empty() {
         return Files::new();

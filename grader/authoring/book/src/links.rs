@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use starter::markdown::plain;
+
 use super::BookError;
-use crate::markdown::plain;
 
 /// A link to a file or an anchor that does not exist.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,18 +7,19 @@ use std::io::Write;
 use std::path::Path;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use builds::hunt;
+use builds::simulation::browser::{MissingTarget, runs_in_browser};
+use builds::simulation::{Workspace, patches, with_selector};
+use course::{Course, Exercise};
 use flate2::Compression;
 use flate2::write::GzEncoder;
-use rules::source::Files;
+use mutation::mutant;
 use serde::Serialize;
+use source::Files;
 use spacetime::story::{FOLDER, Finding, Frame, Recording, main_finding};
-use verdict::course::{Course, Exercise};
+use texts::handout::{Handout, anchors};
 
 use super::unit::Unit;
-use crate::handout::{Handout, anchors};
-use crate::simulation::browser::{MissingTarget, runs_in_browser};
-use crate::simulation::{Workspace, patches, with_selector};
-use crate::{hunt, mutant};
 
 /// The modules in the folder `page` of the package `stories`, each behind those that it imports.
 const MODULES: &[&str] = &[
@@ -337,7 +338,7 @@ mod tests {
 
     #[test]
     fn a_story_has_a_switch_and_a_section_of_its_lesson() {
-        let course = crate::fixtures::real_course();
+        let course = test_support::fixtures::real_course();
         let mut cluster = Cluster::default();
         for name in ["raft-core", "byzantine-fault-tolerance"] {
             cluster.add_rules(&Unit::load(course.exercise(name).unwrap()).unwrap());

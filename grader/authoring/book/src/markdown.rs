@@ -3,14 +3,14 @@
 use std::ops::Range;
 use std::path::Path;
 
+use formats::outline::Chapter;
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use rules::outline::Chapter;
+use starter::chapter::DRAWINGS;
 use starter::handout::SECTIONS;
+use starter::markdown::{label, plain, replaced};
+use texts::lesson;
 
 use super::unit::Unit;
-use crate::chapter::DRAWINGS;
-use crate::lesson;
-use crate::markdown::{label, plain, replaced};
 
 /// The title of a handout's second section, which tells anecdotes.
 const ANECDOTES_HEADING: &str = SECTIONS[1].1;

@@ -3,13 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use rules::spec::Criterion;
+use builds::simulation::patches::mutant_names;
+use formats::spec::Criterion;
+use mutation::mutant::{Cost, DiesBy, Mutant, load_folder};
 
 use super::markdown::escaped;
 use super::unit::Unit;
 use super::{BookError, file_error};
-use crate::mutant::{Cost, DiesBy, Mutant, load_folder};
-use crate::simulation::patches::mutant_names;
 
 pub(super) fn page(unit: &Unit) -> Result<String, BookError> {
     let folder = unit.exercise.folder.join("mutants");

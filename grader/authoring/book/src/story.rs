@@ -2,12 +2,12 @@
 //! shows one at a time. A book with live figures still needs the drawings for printing, and for
 //! readers without JavaScript.
 
-use rules::source::Files;
+use source::Files;
 use spacetime::story::{Event, Finding, Frame, Recording, narrow_svg, svg};
+use starter::markdown::replaced;
+use texts::lesson::stories::embedded;
 
 use super::unit::Unit;
-use crate::lesson::stories::embedded;
-use crate::markdown::replaced;
 
 pub(super) const WITHOUT: &str = "without";
 pub(super) const WITH: &str = "with";

@@ -3,18 +3,18 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
 
-use rules::source::Files;
+use course::Course;
+use mutation::mutant::{Cost, load_folder};
+use source::Files;
 use test_support::assert_contains;
 use test_support::files::Folder;
-use verdict::course::Course;
+use test_support::fixtures::{real_course, run};
+use texts::concepts::Concepts;
 
 use super::unit::Unit;
 use super::{
     Edition, dead_links, files, markdown, may_replace, read_json, story, write, write_edition,
 };
-use crate::concepts::Concepts;
-use crate::fixtures::{real_course, run};
-use crate::mutant::{Cost, load_folder};
 
 static STUDENTS_BOOK: LazyLock<Files> =
     LazyLock::new(|| files(&real_course(), Edition::Students, &super::Live::default()).unwrap());

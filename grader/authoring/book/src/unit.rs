@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use rules::catalogue::section_number;
+use course::Exercise;
+use formats::catalogue::section_number;
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
-use verdict::course::Exercise;
+use texts::handout::Handout;
+use texts::lesson;
 
 use super::{BookError, file_error, read, read_json};
-use crate::handout::Handout;
-use crate::lesson;
 
 pub(super) struct Unit {
     pub(super) exercise: Exercise,
@@ -29,7 +29,7 @@ impl Unit {
     pub(super) fn load(exercise: Exercise) -> Result<Self, BookError> {
         let path = exercise.handout_path();
         let handout = Handout::from_markdown(read(&path)?, &path);
-        let anchors: Vec<_> = crate::handout::anchors(&handout)
+        let anchors: Vec<_> = texts::handout::anchors(&handout)
             .map(|(heading, anchor)| (section_number(&heading.text).to_owned(), anchor))
             .collect();
 

@@ -1,5 +1,5 @@
 //! The book as people read it. Needs mdBook, Chromium and axe-core:
-//! `cargo test -p authoring --test book -- --ignored`
+//! `cargo test -p book --test book -- --ignored`
 #![cfg(unix)]
 
 #[path = "book/live.rs"]
@@ -15,9 +15,9 @@ use std::io::Write;
 use std::path::Path;
 use std::process::Command;
 
+use course::Course;
 use serde_json::json;
 use test_support::browser::Browser;
-use verdict::course::Course;
 
 const STORY: &str = "document.querySelector('#late-answer ~ .story')";
 
@@ -25,7 +25,7 @@ const STORY: &str = "document.querySelector('#late-answer ~ .story')";
 #[ignore = "needs mdbook, Chromium and axe-core"]
 fn a_reader_steps_through_a_story_and_can_read_every_figure() {
     let folder = tempfile::tempdir().unwrap();
-    authoring::book::write(&course(), folder.path()).unwrap();
+    book::write(&course(), folder.path()).unwrap();
     build(folder.path());
     let page = |name: &str| folder.path().join(format!("book/{name}.html"));
 

@@ -4,14 +4,14 @@
 use std::error::Error;
 use std::process::Command;
 
-use verdict::course::{Course, CourseError, Exercise};
+use course::{Course, CourseError, Exercise};
+use mutation::mutant;
 
-use crate::mutant;
 use crate::simulation::{Workspace, patches};
 
 /// One hunt of an exercise.
 pub struct Hunt {
-    pub(crate) story: String,
+    pub story: String,
     mutant: String,
 }
 

@@ -3,20 +3,19 @@
 //! To save builds, the mutants that change only function bodies are *folded* into the reference:
 //! one program contains them all, and selects one by its number when it starts.
 
-pub(crate) mod browser;
-pub(crate) mod patches;
+pub mod browser;
+pub mod patches;
 
 use std::fs;
 use std::io::{Seek, Write};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use course::{Exercise, SIMULATION};
 use fs4::fs_std::FileExt;
+use source::{Files, ROOT_FILE};
 use spacetime::story::{FOLDER, Frame, Narration, Trace, Variations};
 use toml_edit::{Array, DocumentMut, value};
-
-use rules::source::{Files, ROOT_FILE};
-use verdict::course::{Exercise, SIMULATION};
 
 /// The environment variable that tells a folded program which mutant to run.
 const MUTANT_VARIABLE: &str = "SPLITBRAIN_MUTANT";
@@ -29,11 +28,11 @@ const FLAGS: &str = if cfg!(target_os = "macos") {
 };
 
 /// Each story with its frames.
-pub(crate) type Runs = Vec<(Narration, Vec<Frame>)>;
+pub type Runs = Vec<(Narration, Vec<Frame>)>;
 
 /// Why a simulation could not be built or run.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum SimulationError {
+pub enum SimulationError {
     /// The machine failed to read a file or to start a program.
     #[error(transparent)]
     Io(#[from] std::io::Error),
@@ -50,14 +49,14 @@ pub(crate) enum SimulationError {
 }
 
 impl SimulationError {
-    pub(crate) fn invalid(reason: impl ToString) -> Self {
+    pub fn invalid(reason: impl ToString) -> Self {
         Self::Invalid(reason.to_string())
     }
 }
 
 /// A check that the simulation program runs on itself.
 #[derive(Clone, Copy)]
-pub(crate) enum Check<'a> {
+pub enum Check<'a> {
     /// Every story passes.
     Stories,
     /// Random moves break no guarantee.
@@ -69,7 +68,7 @@ pub(crate) enum Check<'a> {
 }
 
 /// A scratch workspace with the exercise and its simulation.
-pub(crate) struct Workspace<'a> {
+pub struct Workspace<'a> {
     exercise: &'a Exercise,
     root: PathBuf,
     /// The program with the reference and all mutants that change only function bodies.
@@ -79,16 +78,13 @@ pub(crate) struct Workspace<'a> {
 }
 
 /// The program, acting as the reference or as one mutant.
-pub(crate) struct Version {
+pub struct Version {
     program: PathBuf,
     number: u32,
 }
 
 impl<'a> Workspace<'a> {
-    pub(crate) fn open(
-        exercise: &'a Exercise,
-        work_folder: &Path,
-    ) -> Result<Self, SimulationError> {
+    pub fn open(exercise: &'a Exercise, work_folder: &Path) -> Result<Self, SimulationError> {
         let root = std::path::absolute(work_folder)?
             .join(FOLDER)
             .join(&exercise.name);
@@ -106,15 +102,12 @@ impl<'a> Workspace<'a> {
     }
 
     /// Builds the program that [`Self::reference`] and [`Self::version`] use.
-    pub(crate) fn fold(
-        mut self,
-        fold: impl FnOnce(&str) -> Files,
-    ) -> Result<Self, SimulationError> {
+    pub fn fold(mut self, fold: impl FnOnce(&str) -> Files) -> Result<Self, SimulationError> {
         self.folded = self.compile(&with_selector(fold), "folded")?;
         Ok(self)
     }
 
-    pub(crate) fn reference(&self) -> Version {
+    pub fn reference(&self) -> Version {
         Version {
             program: self.folded.clone(),
             number: 0,
@@ -123,7 +116,7 @@ impl<'a> Workspace<'a> {
 
     /// Returns the program for a mutant. A mutant with a `number` is in the folded program. Any
     /// other is built from `sources`, and its program is valid only until the next such build.
-    pub(crate) fn version(
+    pub fn version(
         &self,
         number: Option<u32>,
         sources: &Files,
@@ -191,7 +184,7 @@ impl<'a> Workspace<'a> {
         Ok(cargo)
     }
 
-    pub(crate) fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, SimulationError> {
+    pub fn compile(&self, sources: &Files, name: &str) -> Result<PathBuf, SimulationError> {
         let built = build_executable(
             self.cargo_build(sources)?
                 .env("CARGO_ENCODED_RUSTFLAGS", FLAGS),
@@ -212,7 +205,7 @@ impl<'a> Workspace<'a> {
 
 /// Returns folded sources that read their mutant's number from the environment. `fold` creates the
 /// sources, given a Rust expression that evaluates to that number.
-pub(crate) fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
+pub fn with_selector(fold: impl FnOnce(&str) -> Files) -> Files {
     let mut sources = fold("crate::selected_mutant()");
     *sources.entry(ROOT_FILE.to_owned()).or_default() += &format!(
         "\nfn selected_mutant() -> u32 {{\nstatic NUMBER: ::std::sync::OnceLock<u32> = \
@@ -243,15 +236,15 @@ impl Version {
         command
     }
 
-    pub(crate) fn record(&self) -> Result<Runs, SimulationError> {
+    pub fn record(&self) -> Result<Runs, SimulationError> {
         Self::read_json(&mut self.command("record"))
     }
 
-    pub(crate) fn vary(&self, seed: u64) -> Result<Variations, SimulationError> {
+    pub fn vary(&self, seed: u64) -> Result<Variations, SimulationError> {
         Self::read_json(self.command("vary").arg(seed.to_string()))
     }
 
-    pub(crate) fn trace(&self, scripts: &[String]) -> Result<Vec<Trace>, SimulationError> {
+    pub fn trace(&self, scripts: &[String]) -> Result<Vec<Trace>, SimulationError> {
         let mut input = tempfile::tempfile()?;
         input.write_all(&serde_json::to_vec(scripts).expect("strings are JSON"))?;
         input.rewind()?;
@@ -271,7 +264,7 @@ impl Version {
     }
 
     /// Runs `check`, and returns its output if it fails.
-    pub(crate) fn failure_of(&self, check: Check<'_>) -> Result<Option<String>, SimulationError> {
+    pub fn failure_of(&self, check: Check<'_>) -> Result<Option<String>, SimulationError> {
         let output = match check {
             Check::Stories => self.command("test").output()?,
             Check::RandomMoves => self.command("random").output()?,
@@ -308,7 +301,7 @@ fn root_manifest(course: &Path) -> Result<String, SimulationError> {
 }
 
 /// Writes the file unless it already has these contents, so that cargo does not compile it again.
-pub(crate) fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), SimulationError> {
+pub fn write_if_changed(path: &Path, bytes: &[u8]) -> Result<(), SimulationError> {
     if fs::read(path).is_ok_and(|old| old == bytes) {
         return Ok(());
     }

@@ -7,57 +7,56 @@ mod runnable;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::{Files, ROOT_FILE, SourceTree};
-use rules::text::nearest;
-use verdict::course::{Course, CourseError, Exercise, SyllabusVersion};
+use course::{Course, CourseError, Exercise, SyllabusVersion};
+use formats::text::nearest;
+use mutation::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
+use source::{Files, SourceTree};
+use starter::derive::{self, DeriveError, Kept, PublicTests};
+use texts::handout::Handout;
 use verdict::grade::{BuildContext, HIDDEN, Prepared, PreparedError, Stopped, admit};
 use verdict::stage::{Names, Suite};
 
-use crate::derive::{self, DeriveError, Kept, PublicTests};
-use crate::handout::Handout;
-use crate::modules;
-use crate::mutant::{self, Cost, DiesBy, Fit, Mutant, MutantError};
+pub use build::{BuildError, build_as_submission, build_tests};
+pub use options::Options;
+pub use runnable::{Runnable, UNSWITCHED, for_each_mutant};
+
 use crate::report::{ExerciseReport, Law};
 
-pub(crate) use build::{BuildError, build_as_submission, build_tests};
-pub use options::Options;
-pub(crate) use runnable::{Runnable, UNSWITCHED, for_each_mutant};
-
 /// The name of the suite of public tests.
-pub(crate) const PUBLIC: &str = "public";
+pub const PUBLIC: &str = "public";
 /// The name of the suite with the handout's example.
-pub(crate) const HANDOUT: &str = "handout";
+pub const HANDOUT: &str = "handout";
 
 /// One exercise with its tests and mutants, ready to be built and run.
-pub(crate) struct ExerciseUnderTest {
-    pub(crate) kit: BuildContext,
-    pub(crate) options: Options,
+pub struct ExerciseUnderTest {
+    pub kit: BuildContext,
+    pub options: Options,
     /// Whether the public tests and stories must reject every mutant that gets a failing grade.
-    pub(crate) is_strict: bool,
+    pub is_strict: bool,
     /// The reference after the policy and contract checks, or the reason why they refused it.
-    pub(crate) reference: Result<Files, Stopped>,
+    pub reference: Result<Files, Stopped>,
     /// The starter and the default-value stub.
-    pub(crate) derived: Derived,
+    pub derived: Derived,
     /// The reference's sources without its unit tests. Mutants are applied to these.
-    pub(crate) sources: Files,
+    pub sources: Files,
     /// The reference combined with all mutants and variants that change only function bodies.
-    pub(crate) folded: Files,
+    pub folded: Files,
     /// The generated identifiers, including the selector that picks a version at run time.
-    pub(crate) names: Names,
-    pub(crate) public: Suite,
+    pub names: Names,
+    pub public: Suite,
     /// The handout's usage example, unless it is missing or invalid.
-    pub(crate) example: Option<Example>,
+    pub example: Option<Example>,
     /// The mutants that apply to the reference.
-    pub(crate) mutants: Vec<PreparedMutant>,
+    pub mutants: Vec<PreparedMutant>,
     /// The correct variants of the reference, which must pass every test.
-    pub(crate) variants: Vec<PreparedMutant>,
+    pub variants: Vec<PreparedMutant>,
     /// The hidden tests in any `Killed by:` line, even of a mutant that does not apply.
-    pub(crate) named: BTreeSet<String>,
+    pub named: BTreeSet<String>,
 }
 
 /// The handout's usage example.
-pub(crate) struct Example {
-    pub(crate) suite: Suite,
+pub struct Example {
+    pub suite: Suite,
     /// The handout's path, as reports show it.
     handout: String,
     /// The line of the handout on which the example starts.
@@ -66,56 +65,56 @@ pub(crate) struct Example {
 
 impl Example {
     /// Converts a line of the example, counted from 1, to `path:line` in the handout.
-    pub(crate) fn place(&self, line: usize) -> String {
+    pub fn place(&self, line: usize) -> String {
         format!("{}:{}", self.handout, self.line + line - 1)
     }
 }
 
 /// The two empty solutions that are derived from the reference. Both must score 0.
-pub(crate) struct Derived {
+pub struct Derived {
     /// The name and checked sources of the starter and of the stub, if they could be derived.
-    pub(crate) each: Vec<(&'static str, Result<Files, Stopped>)>,
+    pub each: Vec<(&'static str, Result<Files, Stopped>)>,
     /// One crate with both solutions, if both are valid. An index into `each` selects one.
-    pub(crate) both: Option<Files>,
+    pub both: Option<Files>,
     /// The starter's sources as students get them, if it can be derived.
-    pub(crate) starter: Option<Files>,
+    pub starter: Option<Files>,
 }
 
 /// A mutant, ready to be tried.
-pub(crate) struct PreparedMutant {
-    pub(crate) name: String,
+pub struct PreparedMutant {
+    pub name: String,
     /// The path of its file, relative to the exercise's folder.
-    pub(crate) file: String,
+    pub file: String,
     /// The tests that must fail on it.
-    pub(crate) killed_by: Vec<String>,
-    pub(crate) dies_by: DiesBy,
+    pub killed_by: Vec<String>,
+    pub dies_by: DiesBy,
     /// The `Costs:` line of its header, if there is one.
-    pub(crate) costs: Option<Cost>,
+    pub costs: Option<Cost>,
     /// The `Breaks:` line of its header, if there is one.
-    pub(crate) breaks: Option<String>,
+    pub breaks: Option<String>,
     /// The mutated sources.
-    pub(crate) files: Files,
+    pub files: Files,
     /// What it changes in [`ExerciseUnderTest::sources`].
-    pub(crate) fit: Fit,
+    pub fit: Fit,
     /// The mutant's number in the folded sources, if they include it.
-    pub(crate) number: Option<u32>,
+    pub number: Option<u32>,
 }
 
 impl PreparedMutant {
     /// Whether it shares a binary with the reference.
-    pub(crate) fn is_folded(&self) -> bool {
+    pub fn is_folded(&self) -> bool {
         self.number.is_some()
     }
 
     /// Returns the number that runs this mutant: in the shared binary if it is folded, and
     /// otherwise in its own.
-    pub(crate) fn selector(&self) -> u32 {
+    pub fn selector(&self) -> u32 {
         self.number.unwrap_or(UNSWITCHED)
     }
 }
 
 /// Applies all mutants and correct variants of an exercise, and fails if one of them is unusable.
-pub(crate) fn fit_patches(exercise: &Exercise) -> Result<Vec<(Mutant, Fit)>, CourseError> {
+pub fn fit_patches(exercise: &Exercise) -> Result<Vec<(Mutant, Fit)>, CourseError> {
     let reference = exercise.reference()?;
     let fit = |folder| mutant::fit_folder(&exercise.folder.join(folder), &reference);
     Ok([fit("mutants")?, fit("honest")?].concat())
@@ -135,7 +134,7 @@ fn file_of(mutant: &Mutant) -> String {
 impl ExerciseUnderTest {
     /// Loads the exercise called `name`, and adds the problems in its tests and mutants to
     /// `report`. Returns `None` if they are so serious that nothing can be run.
-    pub(crate) fn open(
+    pub fn open(
         course: &Course,
         name: &str,
         options: &Options,
@@ -187,7 +186,6 @@ impl ExerciseUnderTest {
         let public = load_public_suite(&prepared, report)?;
         let example = load_example(&prepared, report);
         let names = Names::fresh();
-        check_module_cycles(&tree, report);
         let mut named = BTreeSet::new();
         let mut numbers = 1..;
         let mutants = match prepared.kit.exercise.syllabus_version() {
@@ -235,7 +233,7 @@ impl ExerciseUnderTest {
     }
 
     /// Replaces the few mutants that a syllabus version lists by all of the exercise's.
-    pub(crate) fn load_all_mutants(&mut self) -> Result<(), CourseError> {
+    pub fn load_all_mutants(&mut self) -> Result<(), CourseError> {
         let exercise = &self.kit.exercise;
         let reference = exercise.reference()?;
         let applicable = mutant::fit_folder(&exercise.folder.join("mutants"), &reference)?;
@@ -245,22 +243,22 @@ impl ExerciseUnderTest {
     }
 
     /// The suites that run on mutants.
-    pub(crate) fn suites(&self) -> [(&'static str, &Suite); 2] {
+    pub fn suites(&self) -> [(&'static str, &Suite); 2] {
         [(HIDDEN, &self.kit.hidden), (PUBLIC, &self.public)]
     }
 
-    pub(crate) fn name(&self) -> &str {
+    pub fn name(&self) -> &str {
         &self.kit.exercise.name
     }
 
     /// Combines the reference with just these mutants.
-    pub(crate) fn fold<'a>(&self, mutants: impl Iterator<Item = &'a PreparedMutant>) -> Files {
+    pub fn fold<'a>(&self, mutants: impl Iterator<Item = &'a PreparedMutant>) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, mutants, &self.names.mutant_selector())
     }
 
     /// Combines the reference with all mutants and variants, using a custom `selector` expression.
-    pub(crate) fn fold_with_selector(&self, selector: &str) -> Files {
+    pub fn fold_with_selector(&self, selector: &str) -> Files {
         let tree = SourceTree::parse(&self.sources).expect("it was parsed before");
         fold(&tree, self.mutants.iter().chain(&self.variants), selector)
     }
@@ -275,12 +273,6 @@ fn fold<'a>(
         .filter_map(|mutant| Some((mutant.number?, &mutant.fit)))
         .collect();
     mutant::fold(tree, &fits, selector)
-}
-
-fn check_module_cycles(tree: &SourceTree, report: &mut ExerciseReport) {
-    for cycle in modules::circles(tree, ROOT_FILE) {
-        report.breach(Law::Handout, "the reference", cycle.to_string());
-    }
 }
 
 fn derive_empty_solutions(

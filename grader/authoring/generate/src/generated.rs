@@ -3,16 +3,16 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::spec::Spec;
-use verdict::course::{Course, CourseError, Exercise};
+use course::{Course, CourseError, Exercise};
+use formats::spec::Spec;
+use mutation::optional_file;
+use overview::Summaries;
+use starter::derive::contract_text;
+use starter::marked;
+use texts::errata::Errata;
 use verdict::report;
 
-use crate::derive::contract_text;
-use crate::errata::Errata;
-use crate::marked;
-use crate::optional_file;
 use crate::scaffold::MARKER;
-use overview::Summaries;
 
 mod mutant_counts;
 mod overview;
@@ -56,7 +56,7 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
 
 /// Like [`out_of_date`], but ignores the tables that only summarise the course. An exercise should
 /// not fail `verify` because its newest mutant or erratum has not been counted yet.
-pub(crate) fn out_of_date_for_verify(course: &Course) -> Vec<String> {
+pub fn out_of_date_for_verify(course: &Course) -> Vec<String> {
     stale_paths(course, Summaries::Skip)
 }
 
@@ -78,7 +78,7 @@ fn stale_paths(course: &Course, summaries: Summaries) -> Vec<String> {
                 Err(_) => stale.push(path.to_owned()),
             }
         }
-        files.extend(crate::book::decks_with_previews(course));
+        files.extend(book::decks_with_previews(course));
     }
 
     files.retain(|file| !is_up_to_date(course, file));
@@ -109,7 +109,7 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     for path in overview::PAGES {
         files.extend(overview::page(course, &exercises, path, Summaries::Fill)?);
     }
-    files.extend(crate::book::decks_with_previews(course));
+    files.extend(book::decks_with_previews(course));
 
     files.retain(|file| !is_up_to_date(course, file));
     for (path, text) in &files {
@@ -196,12 +196,12 @@ fn fill_file(
     path: &Path,
     part: impl Fn(&str) -> Option<String>,
 ) -> Option<Generated> {
-    let text = rules::text::read(path).ok()?;
+    let text = formats::text::read(path).ok()?;
     Some((relative_path(course, path), marked::fill(&text, part)))
 }
 
 /// Returns a path as messages show it, from the root of the course.
-pub(crate) fn relative_path(course: &Course, path: &Path) -> String {
+pub fn relative_path(course: &Course, path: &Path) -> String {
     let relative = path.strip_prefix(course.root()).unwrap_or(path);
     relative.display().to_string()
 }
@@ -211,7 +211,7 @@ fn modules(folder: &Path) -> String {
     let files = paths_in(folder);
     let texts: Vec<String> = files
         .iter()
-        .flat_map(|path| rules::text::read(path))
+        .flat_map(|path| formats::text::read(path))
         .collect();
     let calls = |name, end| {
         let rests = texts.iter().flat_map(move |text| text.split(name).skip(1));
@@ -234,7 +234,7 @@ fn modules(folder: &Path) -> String {
 }
 
 fn is_up_to_date(course: &Course, (path, text): &Generated) -> bool {
-    rules::text::read(&course.root().join(path)).is_ok_and(|found| found == *text)
+    formats::text::read(&course.root().join(path)).is_ok_and(|found| found == *text)
 }
 
 /// Lists a folder, treating an unreadable one as empty.

@@ -2,9 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use verdict::course::Course;
-
-use crate::concepts::{Concepts, ConceptsError};
+use course::Course;
+use texts::concepts::{Concepts, ConceptsError};
 
 mod error;
 mod name;

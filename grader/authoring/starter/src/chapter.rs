@@ -4,7 +4,7 @@
 use std::io::{self, ErrorKind};
 
 use course::Course;
-use rules::outline::{Chapter, Quizzes};
+use formats::outline::{Chapter, Quizzes};
 
 /// The path of the glossary, which is optional.
 pub const GLOSSARY: &str = "docs/book/glossary.md";
@@ -21,7 +21,7 @@ pub fn read(course: &Course, chapter: &Chapter) -> io::Result<String> {
             "a chapter's name may contain only lowercase letters, digits and hyphens",
         ));
     }
-    rules::text::read(&course.root().join(chapter.path()))
+    formats::text::read(&course.root().join(chapter.path()))
 }
 
 /// Returns the text of a page's first top-level heading.
@@ -31,9 +31,9 @@ pub fn title(text: &str) -> Option<&str> {
 
 /// Reads the chapters' quizzes. The result is empty if [`QUIZZES`] does not exist.
 pub fn quizzes(course: &Course) -> io::Result<Quizzes> {
-    match rules::text::read(&course.root().join(QUIZZES)) {
+    match formats::text::read(&course.root().join(QUIZZES)) {
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(Quizzes::new()),
-        text => rules::json::from_str(&text?),
+        text => formats::json::from_str(&text?),
     }
 }
 

@@ -14,9 +14,8 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::{Files, SourceTree, apply};
-
-use crate::lexed::Lexed;
+use source::lexed::Lexed;
+use source::{Files, SourceTree, apply};
 
 mod bodies;
 mod comments;
@@ -39,6 +38,8 @@ mod tidy;
 mod type_index;
 mod unread;
 
+use bodies::Filling;
+
 pub use error::DeriveError;
 pub use kept::{Kept, PublicTests};
 pub(crate) use marker::Marker;
@@ -46,8 +47,6 @@ pub(crate) use marker::Marker;
 pub use marker::is_marker;
 pub use prototype::contract_text;
 pub(crate) use skeleton::skeleton;
-
-use bodies::Filling;
 
 /// The lints that a starter may trigger, because unwritten functions do not use their parameters.
 /// It must be free of all other warnings.

@@ -1,8 +1,8 @@
 //! Lists an exercise's public tests. It also checks that each one names a section of the handout
 //! and has a message for every assertion, which `check` shows to students.
 
-use rules::catalogue::{PublicTest, section_number};
-use rules::source::{Files, names_of_tests};
+use formats::catalogue::{PublicTest, section_number};
+use source::{Files, names_of_tests};
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
@@ -48,7 +48,7 @@ pub fn list(files: &Files, handout: &Handout) -> Vec<PublicTest> {
 
 /// Puts `tests` into the order in which the `lesson` of `package` runs them; the others come last.
 pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], package: &str, lesson: &str) {
-    let filters = rules::lesson::filters(package, lesson);
+    let filters = formats::lesson::filters(package, lesson);
     tests.sort_by_cached_key(|test| {
         let first = filters.iter().position(|filter| filter.selects(&test.name));
         first.unwrap_or(usize::MAX)

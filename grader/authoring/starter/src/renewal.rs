@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use course::Course;
-use rules::exported::Record;
-use rules::version::Version;
+use formats::exported::Record;
+use formats::version::Version;
 
 use crate::export;
 
@@ -84,7 +84,7 @@ pub fn describe_versions(
 
     // An update keeps the exercises that have a folder, and `start` adds those that are missing,
     // unless the workspace has left them out on purpose.
-    let text = rules::text::read(&to.join(Record::PATH)).unwrap_or_default();
+    let text = formats::text::read(&to.join(Record::PATH)).unwrap_or_default();
     let record: Record = serde_json::from_str(&text).unwrap_or_default();
     let mut left_out = course.written();
     left_out.retain(|name| {

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use rules::spec::Spec;
-use rules::text::fill;
-use verdict::course::{Course, CourseError};
+use course::{Course, CourseError};
+use formats::spec::Spec;
+use formats::text::fill;
 
 /// The width at which the table is wrapped.
 const WIDTH: usize = 80;
@@ -37,9 +37,9 @@ impl Concepts {
             path: path.to_owned(),
             fault,
         };
-        let text = rules::text::read(path)
+        let text = formats::text::read(path)
             .map_err(|error| unusable(format!("cannot be read: {error}")))?;
-        let codes: BTreeMap<String, Vec<String>> = rules::json::from_str(&text)
+        let codes: BTreeMap<String, Vec<String>> = formats::json::from_str(&text)
             .map_err(|error| unusable(format!("is not an object of lists of codes: {error}")))?;
         for (package, list) in &codes {
             let mut seen = BTreeSet::new();

@@ -4,16 +4,15 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use course::Course;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use verdict::course::Course;
-
 /// The generated page that shows the errata of all exercises.
-pub(crate) const PAGE: &str = "spec/ERRATA.md";
+pub const PAGE: &str = "spec/ERRATA.md";
 
 /// Returns the existing files that may contain errata of `exercise`: its own, and the shared one.
-pub(crate) fn files_of(course: &Course, exercise: &str) -> Vec<PathBuf> {
+pub fn files_of(course: &Course, exercise: &str) -> Vec<PathBuf> {
     let paths = [course.errata_path_of(exercise), course.errata_path()];
     paths.into_iter().filter(|path| path.exists()).collect()
 }
@@ -67,9 +66,9 @@ impl Errata {
             path: path.to_owned(),
             fault,
         };
-        let text = rules::text::read(path)
+        let text = formats::text::read(path)
             .map_err(|error| unusable(format!("cannot be read: {error}")))?;
-        let errata: Self = rules::json::from_str(&text)
+        let errata: Self = formats::json::from_str(&text)
             .map_err(|error| unusable(format!("is not a valid list of errata: {error}")))?;
         match errata.first_problem() {
             Some(problem) => Err(unusable(problem)),
@@ -78,7 +77,7 @@ impl Errata {
     }
 
     /// Reads the errata of one exercise from all files that may contain some.
-    pub(crate) fn of_exercise(course: &Course, name: &str) -> Result<Vec<Erratum>, ErrataError> {
+    pub fn of_exercise(course: &Course, name: &str) -> Result<Vec<Erratum>, ErrataError> {
         let mut entries = Vec::new();
         for file in files_of(course, name) {
             entries.extend(Self::load(&file)?.for_exercise(name).cloned());

@@ -6,11 +6,11 @@
 
 use std::path::Path;
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 
 mod facts;
 mod length;
-pub(crate) mod paths;
+pub mod paths;
 mod prototype;
 mod quiz;
 pub(crate) mod secrets;
@@ -20,7 +20,7 @@ mod words;
 pub use starter::handout::{
     Block, Example, Handout, HandoutBreach, HandoutError, Heading, Link, Passage, Span, Table,
 };
-pub(crate) use starter::handout::{anchors, section_number};
+pub use starter::handout::{anchors, section_number};
 
 /// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a
 /// handout that has more words than that.

@@ -6,28 +6,28 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use rules::contract::Contract;
-use rules::outline::Chapter;
-use rules::source::names_of_tests;
-use verdict::course::{Course, Exercise};
+use course::{Course, Exercise};
+use formats::outline::Chapter;
+use source::names_of_tests;
+use source_checks::contract::Contract;
+use starter::derive::{self, Kept, PublicTests};
 
-use crate::derive::{self, Kept, PublicTests};
 use crate::handout::{self, Handout, HandoutBreach, Passage};
 
-pub(crate) mod links;
-pub(crate) mod minutes;
-pub(crate) mod quiz;
+pub mod links;
+pub mod minutes;
+pub mod quiz;
 mod steps;
-pub(crate) mod stories;
+pub mod stories;
 
 /// The name of a lesson's file, in the exercise's folder.
-pub(crate) const FILE: &str = "LESSON.md";
+pub const FILE: &str = "LESSON.md";
 
 /// The widest text figure that fits both a terminal and the book, in columns.
 const MAX_FIGURE_WIDTH: usize = 80;
 
 /// Returns the path of the exercise's lesson, if it has one.
-pub(crate) fn path_of(exercise: &Exercise) -> Option<PathBuf> {
+pub fn path_of(exercise: &Exercise) -> Option<PathBuf> {
     Some(exercise.folder.join(FILE)).filter(|path| path.exists())
 }
 
@@ -45,7 +45,7 @@ struct Context<'a> {
 }
 
 /// Runs all checks on the `lesson` of `exercise`, and returns the problems in line order.
-pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> Vec<HandoutBreach> {
+pub fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> Vec<HandoutBreach> {
     let context = Context {
         root: course.root(),
         folder: &exercise.folder,
@@ -61,7 +61,7 @@ pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> V
     let mut breaches = check_in(lesson, &context);
 
     // A hidden test may share its name with a public one.
-    let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
+    let contract = formats::text::read(&exercise.contract_path()).unwrap_or_default();
     let public = contract + &context.tests.join(" ");
     let named = handout::secrets::named(&lesson.text, &exercise.spec, &public, context.folder);
     breaches.extend(named.into_iter().map(|(line, secret)| {
@@ -74,14 +74,14 @@ pub(crate) fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> V
 }
 
 /// Checks the links, images and figures of a chapter, or of the glossary.
-pub(crate) fn check_chapter(page: &Handout, course: &Course) -> Vec<HandoutBreach> {
+pub fn check_chapter(page: &Handout, course: &Course) -> Vec<HandoutBreach> {
     let mut breaches = dead_links(page, course, Chapter::FOLDER);
     breaches.extend(links::undescribed_images(page).chain(wide_figures(page)));
     breaches
 }
 
 /// Reports the dead links and missing images of a page that is in this `folder` of the course.
-pub(crate) fn dead_links(page: &Handout, course: &Course, folder: &str) -> Vec<HandoutBreach> {
+pub fn dead_links(page: &Handout, course: &Course, folder: &str) -> Vec<HandoutBreach> {
     let context = Context {
         root: course.root(),
         folder: &course.root().join(folder),

@@ -3,8 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use verdict::course::{Course, CourseError};
-use verdict::parallel;
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::{
+    BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Runnable,
+};
+use course::{Course, CourseError};
+use mutation::mutant::Cost;
+use processes::parallel;
 use verdict::score::TestResult;
 
 use super::mutants::failed_public_test;
@@ -12,9 +17,6 @@ use super::opening::{open, resolve_names};
 use super::outcome::Observations;
 use super::stories;
 use super::{costs, essential};
-use crate::mutant::Cost;
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::{BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Runnable};
 
 /// What the public tests and the stories of one exercise find.
 #[derive(Debug)]

@@ -2,14 +2,14 @@
 
 use std::io;
 
-use rules::spec::Question;
-use verdict::course::Course;
+use builds::report::{Breach, Law};
+use course::Course;
+use formats::spec::Question;
+use starter::chapter::{self, GLOSSARY, QUIZZES};
+use texts::handout::{Handout, HandoutBreach};
+use texts::lesson;
 
 use super::static_checks::in_page;
-use crate::chapter::{self, GLOSSARY, QUIZZES};
-use crate::handout::{Handout, HandoutBreach};
-use crate::lesson;
-use crate::report::{Breach, Law};
 
 pub(super) fn breaches(course: &Course) -> Vec<Breach> {
     let outline = course.outline();
@@ -45,7 +45,7 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
         };
         report(&chapter.path(), found);
     }
-    match rules::text::read(&course.root().join(GLOSSARY)) {
+    match formats::text::read(&course.root().join(GLOSSARY)) {
         Ok(text) => report(GLOSSARY, check_page(course, GLOSSARY, text)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {}
         Err(error) => report(GLOSSARY, unreadable(&error, "repair or delete it")),
@@ -85,11 +85,10 @@ fn check_quiz(course: &Course, name: &str, quiz: &[Question]) -> Vec<HandoutBrea
 
 #[cfg(test)]
 mod tests {
+    use course::Course;
     use serde_json::json;
-    use verdict::course::Course;
-
-    use crate::chapter::{GLOSSARY, QUIZZES};
-    use crate::fixtures::write;
+    use starter::chapter::{GLOSSARY, QUIZZES};
+    use test_support::fixtures::write;
 
     const PAGE: &str = "docs/book/votes.md";
 

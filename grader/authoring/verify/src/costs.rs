@@ -6,12 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use rules::spec::{EssentialRule, Spec};
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::{ExerciseUnderTest, PreparedMutant};
+use formats::spec::{EssentialRule, Spec};
+use mutation::mutant::Cost;
 use verdict::score::{self, Points, Status, TestResult};
-
-use crate::mutant::Cost;
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
 /// The minimum number of points that a `serious` mistake costs.
 const MIN_SERIOUS_COST: u32 = 10;

@@ -3,13 +3,12 @@
 
 use std::path::Path;
 
-use rules::text::nearest;
-use verdict::course::Course;
-
-use crate::concepts::Concepts;
-use crate::errata::Errata;
-use crate::generated::{self, relative_path};
-use crate::report::{Breach, Law};
+use builds::report::{Breach, Law};
+use course::Course;
+use formats::text::nearest;
+use generate::generated::{self, relative_path};
+use texts::concepts::Concepts;
+use texts::errata::Errata;
 
 pub(super) fn check(course: &Course) -> Vec<Breach> {
     let mut breaches = check_errata(course, &course.errata_path(), None);

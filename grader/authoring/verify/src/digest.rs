@@ -1,11 +1,10 @@
 //! Identifies the code on which a stored result was measured.
 
-use rules::source::Files;
-use verdict::course::Exercise;
+use course::Exercise;
+use source::Files;
+use source::lexed::{Lexed, TokenKind};
 use verdict::grade::digest_of;
 use verdict::stage::Suite;
-
-use crate::lexed::{Lexed, TokenKind};
 
 /// Hashes the tokens of the reference and the hidden tests, ignoring comments and white space.
 pub(super) fn digest(reference: &Files, hidden: &Suite) -> String {
@@ -35,8 +34,9 @@ fn without_comments(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
+    use test_support::fixtures::{files, library};
+
     use super::{Suite, digest_of};
-    use crate::fixtures::{files, library};
 
     /// In both texts, `@` marks the places where the tests insert a comment.
     const REFERENCE: &str = "@pub struct A { @a: u8 } @#[cfg(test)] mod tests {}";

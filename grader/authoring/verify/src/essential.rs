@@ -3,12 +3,13 @@
 //! An exercise with a lesson must catch a mutant of each essential rule. A core exercise or a
 //! `strict` elective must catch every mutant that would not pass.
 
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::{ExerciseUnderTest, PreparedMutant};
+use mutation::mutant::Cost;
+use texts::lesson::FILE as LESSON;
+
 use super::costs::{mutants_of, points_left};
 use super::outcome::Observations;
-use crate::lesson::FILE as LESSON;
-use crate::mutant::Cost;
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
 /// How many mutants in ten must survive every public test, so that students' own tests have enough
 /// left to find.

@@ -5,17 +5,17 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use rules::source::{Files, SourceTree};
-use verdict::course::{Course, Exercise, Feature, Features};
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
+use course::{Course, Exercise, Feature, Features};
+use mutation::mutant::{self, DiesBy, Fit};
+use source::{Files, SourceTree};
 use verdict::grade::{HIDDEN, digest_of};
 
 use super::digest::current_digest;
 use super::opening::open;
 use super::reach::{self, PROBED, Reach};
 use super::steps;
-use crate::mutant::{self, DiesBy, Fit};
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 
 const FILE: &str = "features.json";
 

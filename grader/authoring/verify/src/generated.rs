@@ -9,16 +9,16 @@ mod trial;
 use std::io;
 use std::path::PathBuf;
 
-use rules::source::SourceTree;
-use verdict::course::{Course, CourseError};
+use builds::report::ExerciseReport;
+use builds::under_test::{ExerciseUnderTest, Options};
+use course::{Course, CourseError};
+use explanations::{Explanations, Tally};
+use mutation::mutant::{self, GeneratedMutant};
+use record::Record;
+use source::SourceTree;
+use trial::Fate;
 
 use super::opening::{open, resolve_names};
-use crate::mutant::{self, GeneratedMutant};
-use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options};
-use explanations::{Explanations, Tally};
-use record::Record;
-use trial::Fate;
 
 /// The results for the generated mutants of one exercise.
 #[derive(Debug)]

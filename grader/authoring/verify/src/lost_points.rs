@@ -1,8 +1,7 @@
 //! Explains why a verdict on the course's own code is short of full points.
 
+use builds::report::{Breach, Law};
 use verdict::score::{Outcome, Status, Verdict};
-
-use crate::report::{Breach, Law};
 
 /// Returns a breach for each reason why the reference lost points.
 pub(super) fn lost_points(verdict: &Verdict) -> Vec<Breach> {

@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use verdict::course::{Course, CourseError};
+use builds::report::ExerciseReport;
+use builds::under_test::{Options, PreparedMutant, Runnable, for_each_mutant};
+use course::{Course, CourseError};
+use mutation::mutant::{Cost, DiesBy};
 use verdict::grade::HIDDEN;
 use verdict::score::{self, Status};
 
@@ -11,9 +14,6 @@ use super::mutants::dies;
 use super::opening::{open, resolve_names};
 use super::proposal::{is_complete, needs_more_tests};
 use super::rows::{Matrix, MatrixRow};
-use crate::mutant::{Cost, DiesBy};
-use crate::report::ExerciseReport;
-use crate::under_test::{Options, PreparedMutant, Runnable, for_each_mutant};
 
 /// How often a failure must repeat before a header may name its test.
 const REPEATS: usize = 10;

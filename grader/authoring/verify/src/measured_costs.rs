@@ -7,16 +7,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use rules::spec::Spec;
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::ExerciseUnderTest;
+use course::Exercise;
+use formats::spec::Spec;
+use mutation::mutant::{self, Cost, Mutant};
 use serde::{Deserialize, Serialize};
-use verdict::course::Exercise;
 use verdict::grade::digest_of;
 
 use super::costs::{fails_without_a_rule, names_test_of, points_left, quoted_rule};
 use super::digest::{current_digest, digest};
-use crate::mutant::{self, Cost, Mutant};
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::ExerciseUnderTest;
 
 pub(super) const FILE: &str = "mutants/costs.json";
 
@@ -39,7 +39,7 @@ impl Record {
         if !path.exists() {
             return None;
         }
-        let text = rules::text::read(&path).unwrap_or_default();
+        let text = formats::text::read(&path).unwrap_or_default();
         Some(serde_json::from_str(&text).unwrap_or_default())
     }
 }

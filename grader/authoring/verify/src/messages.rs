@@ -3,13 +3,13 @@
 
 use std::fmt::Write as _;
 
-use verdict::course::{Course, CourseError};
+use builds::report::ExerciseReport;
+use builds::under_test::{ExerciseUnderTest, Options, Runnable};
+use course::{Course, CourseError};
 use verdict::grade::HIDDEN;
 use verdict::report::sanitize::{self, Limit};
 
 use super::opening::{open, resolve_names};
-use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options, Runnable};
 
 /// The messages of one exercise's hidden tests.
 #[derive(Debug)]

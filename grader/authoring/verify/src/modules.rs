@@ -11,10 +11,10 @@ mod cycle;
 mod edges;
 mod map;
 
-pub use cycle::Circle;
-
 use map::Map;
-use rules::source::SourceTree;
+use source::SourceTree;
+
+pub use cycle::Circle;
 
 /// Returns the cycles in the crate whose root file is `root`. The caller should remove unit tests
 /// from `tree` first. No two cycles share a dependency.

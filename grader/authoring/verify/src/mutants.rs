@@ -1,18 +1,18 @@
 //! Checks 3 and 4: every mutant fails each test that it names, and every hidden test is named by a
 //! mutant. The same binary also runs the public tests and the handout's example on the reference.
 
-use rules::source::Place;
+use builds::report::{Breach, ExerciseReport, Law};
+use builds::under_test::{
+    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, Runnable, UNSWITCHED,
+    build_tests,
+};
+use mutation::mutant::DiesBy;
+use source::Place;
 use verdict::grade::{Case, HIDDEN};
 use verdict::score::{Status, TestResult};
 use verdict::stage::StagedTest;
 
 use super::outcome::Outcome;
-use crate::mutant::DiesBy;
-use crate::report::{Breach, ExerciseReport, Law};
-use crate::under_test::{
-    BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, Runnable, UNSWITCHED,
-    build_tests,
-};
 
 /// The binary that the reference and most mutants share.
 pub(super) struct Shared<'a> {

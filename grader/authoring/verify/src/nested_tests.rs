@@ -3,13 +3,12 @@
 //! The grader finds only the tests at the top level of a file. It still loads a suite that has
 //! tests deep inside other items, so that a class can be graded with it.
 
-use rules::source::parse_file;
+use builds::report::{ExerciseReport, Law};
+use source::parse_file;
+use source::syntax::last_name;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 use verdict::stage::Suite;
-
-use crate::report::{ExerciseReport, Law};
-use crate::syntax::last_name;
 
 /// Reports the tests that the grader did not find. Loading a suite removes the attribute of each
 /// test that will run, so any test attribute that remains belongs to one that will not.

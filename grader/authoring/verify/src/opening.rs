@@ -1,10 +1,10 @@
 //! Finds the exercises to verify and prepares them.
 
-use verdict::course::{Course, CourseError};
+use builds::report::ExerciseReport;
+use builds::under_test::{ExerciseUnderTest, Options};
+use course::{Course, CourseError};
 
 use super::static_checks;
-use crate::report::ExerciseReport;
-use crate::under_test::{ExerciseUnderTest, Options};
 
 /// Resolves `names` to packages. An empty list selects every exercise.
 pub(super) fn resolve_names(course: &Course, names: &[String]) -> Result<Vec<String>, CourseError> {

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::report::{Breach, Counts, ExerciseReport, Law};
-use crate::under_test::{BuildError, PreparedMutant, Runnable};
+use builds::report::{Breach, Counts, ExerciseReport, Law};
+use builds::under_test::{BuildError, PreparedMutant, Runnable};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outcome {

@@ -1,6 +1,6 @@
 //! Checks that the course and each of its plans put prerequisites and chapters in a usable order.
 
-use rules::outline::{Outline, Plan};
+use formats::outline::{Outline, Plan};
 
 pub(super) fn problems(outline: &Outline) -> Vec<String> {
     let all: Vec<&str> = outline
@@ -125,11 +125,11 @@ fn order_problems(outline: &Outline, whole: &str, packages: &[&str]) -> Vec<Stri
 
 #[cfg(test)]
 mod tests {
-    use rules::outline::{Hours, Outline};
+    use formats::outline::{Hours, Outline};
 
     #[track_caller]
     fn check(change: impl FnOnce(&mut Outline), expected: &str) {
-        let course = crate::fixtures::real_course();
+        let course = test_support::fixtures::real_course();
         let mut outline = course.outline().clone();
         assert_eq!(super::problems(&outline), [""; 0]);
         change(&mut outline);

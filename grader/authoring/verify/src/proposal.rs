@@ -2,15 +2,15 @@
 
 use std::collections::BTreeMap;
 
-use rules::spec::Spec;
-use verdict::course::Course;
+use course::Course;
+use formats::spec::Spec;
+use mutation::mutant::{Cost, DiesBy, Mutant, load_folder, with_fields};
 use verdict::score::Status;
 
 use super::costs::{cost_of, fails_without_a_rule, spec_for_header};
 use super::measured_costs;
 use super::mutants::dies;
 use super::rows::{Matrix, MatrixRow};
-use crate::mutant::{Cost, DiesBy, Mutant, load_folder, with_fields};
 
 /// How many tests a header names, unless more are needed to prove its cost.
 const TESTS_TO_NAME: usize = 2;
@@ -87,7 +87,7 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
             named("rs")
         };
         let file = course.root().join(&path);
-        let text = rules::text::read(&file)?;
+        let text = formats::text::read(&file)?;
         let text = with_fields(&text, &proposal.killed_by, proposal.dies_by, proposal.costs);
         std::fs::write(&file, text)?;
         written.push(path);
@@ -229,12 +229,12 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
 #[cfg(test)]
 mod tests {
 
-    use super::proposals;
-    use crate::fixtures::quorum_spec;
-    use crate::mutant::{Cost, DiesBy};
-    use crate::verify::{Matrix, MatrixRow};
-
+    use mutation::mutant::{Cost, DiesBy};
+    use test_support::fixtures::quorum_spec;
     use verdict::score::{Points, Status};
+
+    use super::proposals;
+    use crate::{Matrix, MatrixRow};
 
     /// A row whose header names the tests in `named`.
     fn row(mutant: &str, ends: [Status; 2], named: [bool; 2]) -> MatrixRow {

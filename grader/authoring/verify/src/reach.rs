@@ -6,12 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{Files, ROOT_FILE};
+use builds::under_test::Runnable;
+use mutation::mutant::PROBE;
 use sandbox::{Ask, Runner};
+use source::{Files, ROOT_FILE};
 use verdict::grade::runner_spec;
-
-use crate::mutant::PROBE;
-use crate::under_test::Runnable;
 
 /// The number that selects the reference with its probes.
 pub(super) const PROBED: u32 = u32::MAX;

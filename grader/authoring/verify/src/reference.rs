@@ -1,13 +1,13 @@
 //! Check 1: the reference, graded as a submission like any other, scores 100.
 
+use builds::report::Law;
+use builds::under_test::{ExerciseUnderTest, Runnable};
 use verdict::grade::{HIDDEN, grade_ours};
 use verdict::score::{self, Status, Verdict};
 
 use super::lost_points::{findings, lost_points};
 use super::outcome::Outcome;
 use super::repeat;
-use crate::report::Law;
-use crate::under_test::{ExerciseUnderTest, Runnable};
 
 /// Grades the reference, and repeats its tests if that is asked for.
 ///

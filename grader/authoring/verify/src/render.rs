@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use anstyle::{AnsiColor, Style};
+use builds::report::{Breach, Counts, ExerciseReport, Report};
 
 use super::rows::{Matrix, MatrixRow};
-use crate::report::{Breach, Counts, ExerciseReport, Report};
 
 const GOOD: Style = AnsiColor::Green.on_default().bold();
 const BAD: Style = AnsiColor::Red.on_default().bold();

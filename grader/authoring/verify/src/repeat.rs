@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use builds::report::Law;
+use builds::under_test::Runnable;
 use verdict::grade::HIDDEN;
 
 use super::outcome::Outcome;
-use crate::report::Law;
-use crate::under_test::Runnable;
 
 /// Runs the remaining rounds of hidden tests on the reference. Check 1 was the first round.
 pub(super) fn check(reference: &Runnable<'_>, outcome: &mut Outcome) -> Result<(), String> {

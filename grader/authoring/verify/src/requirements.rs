@@ -5,11 +5,11 @@ mod hints;
 
 use std::path::Path;
 
-use verdict::course::{Course, Exercise, SIMULATION};
-
-use crate::handout::Handout;
-use crate::report::{ExerciseReport, Law};
-use crate::{book, exam, lesson, public_tests};
+use builds::report::{ExerciseReport, Law};
+use course::{Course, Exercise, SIMULATION};
+use starter::public_tests;
+use texts::handout::Handout;
+use texts::lesson;
 
 /// Names a mutant for each campaign, on which CI shows that the campaign can fail.
 const CAMPAIGN_MUTANTS: &str = ".ci/campaigns.txt";
@@ -81,15 +81,15 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         Ok(problems) => problems.iter().for_each(|problem| breach(problem)),
         Err(error) => breach(&format!("cannot be added to the book: {error}")),
     }
-    let text = rules::text::read(&path).unwrap_or_default();
+    let text = formats::text::read(&path).unwrap_or_default();
     if let Some(place) = course.outline().placement(&exercise.name)
         && let Some(hours) = place.hours
         && let Some(problem) = lesson::minutes::mismatch(&text, hours)
     {
         breach(&problem);
     }
-    let scope = exam::Scope::of_exercise(course.outline(), &exercise.name);
-    let questions = exam::open::read(&text);
+    let scope = exam_questions::Scope::of_exercise(course.outline(), &exercise.name);
+    let questions = exam_questions::open::read(&text);
     let has_stories = exercise.folder.join(spacetime::story::FOLDER).is_dir();
     if has_stories && !questions.iter().any(|question| scope.allows(question)) {
         breach(
@@ -109,7 +109,7 @@ fn check_campaign(course: &Course, name: &str, report: &mut ExerciseReport) {
                            spec/course.json";
             report.breach(Law::Agreement, "tests/campaign.rs", message);
         }
-    } else if let Ok(list) = rules::text::read(&course.root().join(CAMPAIGN_MUTANTS)) {
+    } else if let Ok(list) = formats::text::read(&course.root().join(CAMPAIGN_MUTANTS)) {
         let mut mutants = list.lines().filter_map(|line| line.strip_prefix(name));
         if !mutants.any(|mutant| exists(&format!("mutants/{}.patch", mutant.trim()))) {
             let message =
@@ -121,7 +121,7 @@ fn check_campaign(course: &Course, name: &str, report: &mut ExerciseReport) {
 
 /// Returns `None` if the workspace lists no default members.
 fn is_default_member(course: &Course, name: &str) -> Option<bool> {
-    let text = rules::text::read(&course.root().join("Cargo.toml")).ok()?;
+    let text = formats::text::read(&course.root().join("Cargo.toml")).ok()?;
     let manifest: toml_edit::DocumentMut = text.parse().ok()?;
     let members = manifest.get("workspace")?.get("default-members")?;
     let mut paths = members.as_array()?.iter().filter_map(|it| it.as_str());

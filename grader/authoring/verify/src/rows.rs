@@ -1,8 +1,7 @@
 //! The rows and columns of the kill matrix.
 
+use mutation::mutant::{Cost, DiesBy};
 use verdict::score::{Points, Status};
-
-use crate::mutant::{Cost, DiesBy};
 
 /// Which tests kill which mutants.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use builds::report::Law;
+use builds::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
 use verdict::grade::{self, Built, grade_ours};
 use verdict::score::{self, Status};
 
 use super::lost_points::findings;
 use super::outcome::Outcome;
 use super::stub_values::called_by;
-use crate::report::Law;
-use crate::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
 
 /// How many tests run at once. On an empty solution, many just sleep until their deadline.
 const PARALLEL_TESTS: usize = 12;

@@ -1,11 +1,11 @@
 //! Part of check 2: a student's first build of the starter must have no warnings.
 
+use builds::report::Law;
+use builds::under_test::ExerciseUnderTest;
+use starter::derive::UNKEPT_LINTS;
 use verdict::compile;
 
 use super::outcome::Outcome;
-use crate::derive::UNKEPT_LINTS;
-use crate::report::Law;
-use crate::under_test::ExerciseUnderTest;
 
 pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Result<(), String> {
     // If either is missing, a more serious problem has already been reported.

@@ -1,16 +1,19 @@
 //! What can be checked without compiling: handout, lesson, contract, errata, concepts, and
 //! whether anything is still to be filled in.
 
-use rules::contract::{self, Contract};
-use verdict::course::{Course, Exercise};
+use builds::report::{Breach, ExerciseReport, Law};
+use course::{Course, Exercise};
+use generate::generated::relative_path;
+use generate::scaffold;
+use source_checks::contract::{self, Contract};
+use starter::public_tests;
+use texts::concepts::{self, Concepts};
+use texts::errata::{self, Errata};
+use texts::handout::{self, Handout, HandoutBreach, Passage};
+use texts::lesson;
 
 use super::uses;
-use crate::concepts::{self, Concepts};
-use crate::errata::{self, Errata};
-use crate::generated::relative_path;
-use crate::handout::{self, Handout, HandoutBreach, Passage};
-use crate::report::{Breach, ExerciseReport, Law};
-use crate::{lesson, public_tests, scaffold};
+use crate::modules;
 
 /// Runs the static checks of one exercise.
 pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
@@ -27,11 +30,22 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     check_lesson(course, &exercise, report);
     check_errata(course, &exercise, report);
     check_concepts(course, &exercise, report);
+    check_module_cycles(&exercise, report);
     let culprit = format!("crates/{name}/Cargo.toml");
     // A missing package is reported when the exercise is built.
     let problems = uses::problems(course, name, exercise.spec.tier).unwrap_or_default();
     for error in problems {
         report.breach(Law::Agreement, &culprit, error);
+    }
+}
+
+fn check_module_cycles(exercise: &Exercise, report: &mut ExerciseReport) {
+    // Opening the exercise reports a reference that cannot be read.
+    let Ok(reference) = exercise.reference() else {
+        return;
+    };
+    for cycle in modules::circles(&reference.without_tests(), source::ROOT_FILE) {
+        report.breach(Law::Handout, "the reference", cycle.to_string());
     }
 }
 
@@ -65,7 +79,7 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
         Err(error) => return report.breach(Law::Handout, &culprit, error.to_string()),
     };
     // Opening the exercise reports a contract or a public test that cannot be read.
-    let contract = rules::text::read(&exercise.contract_path()).unwrap_or_default();
+    let contract = formats::text::read(&exercise.contract_path()).unwrap_or_default();
     let too_long = handout::check_length(&handout, exercise.spec.handout_words);
     report
         .breaches

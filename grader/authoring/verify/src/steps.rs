@@ -5,13 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::{Files, SourceTree};
+use builds::under_test::{ExerciseUnderTest, Runnable};
+use course::{Exercise, Features, Step};
+use mutation::mutant::{self, Fit};
 use serde_json::json;
-use verdict::course::{Exercise, Features, Step};
+use source::{Files, SourceTree};
 use verdict::score::{self, Points, TestResult};
-
-use crate::mutant::{self, Fit};
-use crate::under_test::{ExerciseUnderTest, Runnable};
 
 /// The folder of an exercise with the patches that remove a step.
 pub(super) const FOLDER: &str = "steps";
@@ -186,7 +185,7 @@ pub(super) fn inputs(exercise: &Exercise, features: &Features) -> Files {
     for name in features.steps.iter().flat_map(|step| &step.patches) {
         for folder in [FOLDER, "mutants"] {
             let path = format!("{folder}/{name}.patch");
-            let text = rules::text::read(&exercise.folder.join(&path)).unwrap_or_default();
+            let text = formats::text::read(&exercise.folder.join(&path)).unwrap_or_default();
             let changed = text.lines().filter(|line| line.starts_with(['+', '-']));
             inputs.insert(path, changed.collect());
         }

@@ -2,16 +2,16 @@
 
 mod files;
 
+use builds::report::{ExerciseReport, Law};
+use builds::simulation::patches::mutant_names;
+use builds::simulation::{Check, SimulationError, Version, Workspace, write_if_changed};
+use builds::under_test::{ExerciseUnderTest, PreparedMutant};
+use course::SIMULATION;
+use mutation::mutant::STORIES_FILE;
 use spacetime::story::{FOLDER, Finding, Narration, Recording, main_finding};
-use verdict::course::SIMULATION;
+use texts::handout::Handout;
 
 use super::outcome::Outcome;
-use crate::handout::Handout;
-use crate::mutant::STORIES_FILE;
-use crate::report::{ExerciseReport, Law};
-use crate::simulation::patches::mutant_names;
-use crate::simulation::{Check, SimulationError, Version, Workspace, write_if_changed};
-use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
 /// Checks the exercise's stories. If `write` is set, it updates outdated recordings and figures
 /// instead of reporting them.
@@ -147,7 +147,7 @@ fn check_all(
     for (path, text) in files::derive(folder, &recordings).map_err(SimulationError::Invalid)? {
         if write {
             write_if_changed(&folder.join(path), text.as_bytes())?;
-        } else if !rules::text::read(&folder.join(&path))
+        } else if !formats::text::read(&folder.join(&path))
             .is_ok_and(|old| old.lines().eq(text.lines()))
         {
             let message = format!(

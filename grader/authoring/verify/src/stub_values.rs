@@ -3,9 +3,8 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::Files;
-
-use crate::syntax::functions_of;
+use source::Files;
+use source::syntax::functions_of;
 
 /// Returns the name and return value of each function in `stub` that `test` calls, in the order of
 /// the calls. `hidden` contains the test's file.
@@ -55,8 +54,9 @@ fn body_of(text: &str, name: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use source::Files;
+
     use super::called_by;
-    use rules::source::Files;
 
     #[test]
     fn the_stub_values_that_a_test_sees_are_found() {

@@ -1,12 +1,11 @@
 //! The checks that an exercise's syllabus version has in place of those on the handout, the lesson
 //! and the mutants' costs.
 
-use verdict::course::{Course, Exercise};
-
-use crate::errata::Errata;
-use crate::handout::Handout;
-use crate::public_tests;
-use crate::report::{ExerciseReport, Law};
+use builds::report::{ExerciseReport, Law};
+use course::{Course, Exercise};
+use starter::public_tests;
+use texts::errata::Errata;
+use texts::handout::Handout;
 
 const FILE: &str = "syllabus.json";
 const STATEMENT: &str = "syllabus/README.md";

@@ -6,15 +6,15 @@
 
 use std::collections::BTreeMap;
 
+use builds::report::{ExerciseReport, Law};
+use builds::under_test::{ExerciseUnderTest, Options, for_each_mutant};
+use course::{Course, Exercise};
+use mutation::mutant::{self, Cost, Mutant};
 use serde::{Deserialize, Serialize};
-use verdict::course::{Course, Exercise};
 use verdict::grade::HIDDEN;
 
 use super::costs::points_left;
 use super::digest::current_digest;
-use crate::mutant::{self, Cost, Mutant};
-use crate::report::{ExerciseReport, Law};
-use crate::under_test::{ExerciseUnderTest, Options, for_each_mutant};
 
 const FILE: &str = "mutants/syllabus-failures.json";
 
@@ -29,7 +29,7 @@ struct Record {
 impl Record {
     /// Returns the record if it covers today's code and all of the `mutants`.
     fn read_current(exercise: &Exercise, mutants: &[Mutant]) -> Option<Self> {
-        let text = rules::text::read(&exercise.folder.join(FILE)).ok()?;
+        let text = formats::text::read(&exercise.folder.join(FILE)).ok()?;
         let record: Self = serde_json::from_str(&text).ok()?;
         let is_complete = mutants
             .iter()

@@ -11,18 +11,18 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
+use builds::report::ExerciseReport;
+use builds::under_test::Options;
+use course::{Course, CourseError, Exercise, SIMULATION};
+use inputs::Snapshot;
+use mutation::mutant;
 use verdict::cache::Cache;
-use verdict::course::{Course, CourseError, Exercise, SIMULATION};
 
 use super::opening::resolve_names;
 use super::{
     course_files, features, generated, matrix, measured_costs, proposal, render, static_checks,
     steps, syllabus_mutants,
 };
-use crate::mutant;
-use crate::report::ExerciseReport;
-use crate::under_test::Options;
-use inputs::Snapshot;
 
 /// This repository's tests of what a released exercise must keep, such as its helpers' names.
 const CHECKOUT_TESTS: &str = "grader/tests/checkout";
@@ -110,7 +110,7 @@ impl Update<'_> {
         // Rewrite what follows from the sources alone.
         self.step("generated texts", None, || {
             // The course's own pages describe the full exercises, even with `--syllabus`.
-            crate::generated::write(&Course::find(root)?).map_err(Failure::finding)?;
+            generate::generated::write(&Course::find(root)?).map_err(Failure::finding)?;
             Ok(String::new())
         })?;
         let no_style = !root.join("rustfmt.toml").exists();
@@ -124,7 +124,7 @@ impl Update<'_> {
 
         // Run Cargo's checks, none of which reads the mutants.
         let code = inputs::of_code(self.course, self.name);
-        if rules::text::read(&root.join("Cargo.toml"))?.contains("[workspace.lints") {
+        if formats::text::read(&root.join("Cargo.toml"))?.contains("[workspace.lints") {
             let mut clippy = self.cargo("clippy");
             clippy.args(["--all-targets", "--", "--deny", "warnings"]);
             self.check("clippy", &code, || run(&mut clippy))?;
@@ -153,7 +153,7 @@ impl Update<'_> {
         let all = inputs::of_exercise(self.course, self.name);
         if root.join(CHECKOUT_TESTS).exists() {
             let mut tests = cargo(root);
-            tests.args("test -p grader --test checkout -- --skip modules::".split(' '));
+            tests.args("test -p grader-tests --test checkout -- --skip modules::".split(' '));
             tests.env("SPLITBRAIN_EXERCISE", self.name);
             self.check("checkout tests", &all, || run(&mut tests))?;
         }
@@ -274,7 +274,7 @@ impl Update<'_> {
             return Err(Failure::finding(problems.join("\n")));
         }
         // The handout's table of points depends on the result.
-        crate::generated::write(self.course).map_err(Failure::finding)?;
+        generate::generated::write(self.course).map_err(Failure::finding)?;
         Ok(String::new())
     }
 

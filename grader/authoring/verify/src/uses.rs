@@ -4,7 +4,7 @@
 //! references, and a workspace with the student's own solutions. Longer chains are forbidden,
 //! because one mistake could then break half the course.
 
-use verdict::course::{Course, CourseError};
+use course::{Course, CourseError};
 
 const CAPSTONE_TIER: u8 = 3;
 
@@ -49,9 +49,10 @@ pub(super) fn problems(
 
 #[cfg(test)]
 mod tests {
+    use course::Course;
+    use test_support::fixtures::write;
+
     use super::problems;
-    use crate::fixtures::write;
-    use verdict::course::Course;
 
     /// Creates a course from pairs of an exercise and its dependency.
     fn course(packages: &[(&str, &str)]) -> (tempfile::TempDir, Course) {

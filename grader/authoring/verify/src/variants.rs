@@ -1,9 +1,10 @@
 //! Check 11: tests must not require anything that the handout leaves open. Correct variants of the
 //! reference use that freedom, and must pass every test.
 
+use builds::report::Law;
+use builds::under_test::{ExerciseUnderTest, HANDOUT, PreparedMutant, Runnable};
+
 use super::outcome::Outcome;
-use crate::report::Law;
-use crate::under_test::{ExerciseUnderTest, HANDOUT, PreparedMutant, Runnable};
 
 /// Runs every hidden and public test on a variant, in the `shared` binary if it is there.
 pub(super) fn check<'a>(

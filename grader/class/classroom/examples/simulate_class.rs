@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use classroom::simulation::{self, Plan, Platform};
-use grader::course::Course;
+use course::Course;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {
     let mut arguments = std::env::args().skip(1);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use gradebook::{Student, StudentKey};
-use grader::tools::command;
+use sandbox::tools::command;
 
 use crate::message::{list, one_line};
 use crate::people::display_name;

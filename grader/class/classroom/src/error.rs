@@ -1,7 +1,7 @@
 //! The error type for grading a class.
 
+use course::CourseError;
 use gradebook::GradebookError;
-use grader::course::CourseError;
 use platforms::download::DownloadError;
 use platforms::roster::RosterError;
 

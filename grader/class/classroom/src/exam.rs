@@ -11,14 +11,14 @@ mod tests;
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
-use grader::authoring::exam::{Pool, Scope};
-use grader::course::{Course, Exercise};
-use grader::deep_stack::on_a_deep_stack;
-use grader::source::Files;
+use course::{Course, Exercise};
+use exam_questions::{Pool, Scope};
 use jiff::tz::TimeZone;
 use platforms::download::HandIn;
 use platforms::person::{Id, Person};
 use platforms::roster::attribute;
+use source::Files;
+use source::deep_stack::on_a_deep_stack;
 
 use crate::error::ClassError;
 use crate::opened::{Opened, replace_path};
@@ -111,7 +111,7 @@ impl Exam {
                 .map(|unclear| format!("{}: {}", unclear.hand_in.label, unclear.why)),
         );
 
-        let scratch = grader::private::temp_dir().map_err(ClassError::Scratch)?;
+        let scratch = verdict::private::temp_dir().map_err(ClassError::Scratch)?;
         let mut by_id: HashMap<&Id, Vec<&HandIn>> = HashMap::new();
         for upload in &found.hand_ins {
             for id in upload.counts_for().flat_map(|member| &member.ids) {

@@ -8,14 +8,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use gradebook::{Student, StudentKey};
-use grader::report::{self, Format, Style, html};
-use grader::score::Verdict;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::download::{HandIn, Platform};
 use platforms::feedback::{Feedback, FeedbackError, Layout, Writer, address};
 use platforms::note::Note;
 use platforms::person::Person;
 use platforms::table::Table;
+use verdict::report::{self, Format, Style, html};
+use verdict::score::Verdict;
 
 use self::earlier::Earlier;
 use self::edits::Edits;

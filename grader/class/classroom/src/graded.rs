@@ -4,13 +4,13 @@ mod platform;
 
 use std::collections::{BTreeMap, HashMap};
 
+use course::Course;
 use gradebook::{
     Attempt, Correction, Enrolment, Gradebook, GradebookError, Pending, Reported, Student,
     StudentKey,
 };
-use grader::course::Course;
-use grader::score::Outcome;
 use jiff::Timestamp;
+use verdict::score::Outcome;
 
 use self::platform::OnPlatform;
 pub(crate) use self::platform::Penalty;

@@ -10,7 +10,7 @@ use gradebook::rules::{Conditions, Counting};
 use gradebook::scheme::{Exact, Mark, Weighting};
 use gradebook::standing::standing;
 use gradebook::{Attempt, Correction, Standing};
-use grader::score::Points;
+use verdict::score::Points;
 
 /// Everything that one student has submitted for one exercise.
 #[derive(Clone)]

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use grader::course::Exercise;
-use grader::source::Files;
-use grader::submission::{self, Submission, SubmissionError};
-use grader::version::Versions;
+use course::Exercise;
+use formats::version::Versions;
 use platforms::download::{DownloadError, HandIn};
+use source::Files;
+use verdict::submission::{self, Submission, SubmissionError};
 
 use crate::order::Class;
 

@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use course::{Course, Exercise};
 use gradebook::Rules;
-use grader::course::{Course, Exercise};
-use grader::grade::Options;
 use platforms::download::{self, Download};
 use platforms::roster::Roster;
+use verdict::grade::Options;
 
 use crate::error::ClassError;
 use crate::people;

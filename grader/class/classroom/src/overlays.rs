@@ -5,9 +5,9 @@
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
 
+use course::{Course, CourseError, overlay_spec_text as spec_text};
 use gradebook::{Gradebook, GradebookError, Overlay};
-use grader::course::{Course, CourseError, overlay_spec_text as spec_text};
-use grader::source::Files;
+use source::Files;
 use tempfile::TempDir;
 
 use crate::run::Run;
@@ -372,7 +372,7 @@ fn read_named(
 
 fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
     let mut overlay = Overlay::default();
-    overlay.files = grader::course::overlay_files(folder, exercise)?;
+    overlay.files = course::overlay_files(folder, exercise)?;
     overlay.folder = Some(folder.canonicalize().unwrap_or_else(|_| folder.to_owned()));
     Ok(overlay)
 }
@@ -388,7 +388,7 @@ fn fits(course: &Course, exercise: &str, overlay: &Overlay) -> Result<bool, Over
 
 /// Whether `folder` still has the files of `overlay`.
 fn is_unchanged(folder: &Path, exercise: &str, overlay: &Overlay) -> bool {
-    grader::course::overlay_files(folder, exercise).is_ok_and(|files| files == overlay.files)
+    course::overlay_files(folder, exercise).is_ok_and(|files| files == overlay.files)
 }
 
 /// Applies the `overlays` to `course`. If an overlay's folder has changed, the stored copy is
@@ -405,7 +405,7 @@ fn apply<'a>(
             course = course.with_overlay_for(name, &origin, &origin);
             continue;
         }
-        let copy = grader::private::temp_dir()?;
+        let copy = verdict::private::temp_dir()?;
         let is_inside = |path: &str| {
             Path::new(path)
                 .components()

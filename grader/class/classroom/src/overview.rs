@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use gradebook::{Gradebook, GradebookError, Pending, Student, StudentKey, Ungraded};
-use grader::score::{Outcome, Row, Status, Verdict};
 use jiff::{Timestamp, Zoned};
+use verdict::score::{Outcome, Row, Status, Verdict};
 
 use crate::doubt::Kind;
 use crate::page::{self, Overview};

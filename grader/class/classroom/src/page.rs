@@ -19,8 +19,8 @@ pub use overview::{Correction, Criterion, Exercise, HandIn, Overview, Scale, Stu
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
-use grader::report::sanitize;
 use overview::StudentIndex;
+use verdict::report::sanitize;
 
 /// The level of the headings in the fragments that [`HandIn::report`] holds.
 pub const REPORT_HEADING: u8 = 4;
@@ -37,7 +37,7 @@ pub fn render(overview: &Overview) -> String {
 /// Renders the page with a [`mistakes::section`] for each exercise.
 pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
     let roster = StudentIndex::new(overview);
-    let style = format!("{}{STYLE}", grader::report::html::STYLE);
+    let style = format!("{}{STYLE}", verdict::report::html::STYLE);
     let title = match overview.title.trim() {
         "" => "Class".to_owned(),
         title => text(title),
@@ -106,7 +106,7 @@ fn text(raw: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use grader::score::Outcome;
+    use verdict::score::Outcome;
 
     use super::{Exercise, HandIn, Overview, Scale, Student, render};
 

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use gradebook::Correction;
 use gradebook::standing::Lateness;
-use grader::score::Points;
 use jiff::SignedDuration;
+use verdict::score::Points;
 
 use crate::standings::Entry;
 

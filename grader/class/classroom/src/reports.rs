@@ -5,9 +5,9 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use gradebook::{Gradebook, GradebookError};
-use grader::report::{html, junit};
 use platforms::feedback::FeedbackError;
 use platforms::note::Note;
+use verdict::report::{html, junit};
 
 use crate::page::{self, Overview, REPORT_HEADING};
 use crate::run::Run;

@@ -6,11 +6,11 @@ mod settings;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use course::Course;
 use gradebook::scheme::Weighting;
 use gradebook::{
     Basis, Directory, Gradebook, GradebookError, Reported, Rules, Student, StudentKey,
 };
-use grader::course::Course;
 use platforms::roster::Roster;
 
 pub(crate) use self::case::Case;

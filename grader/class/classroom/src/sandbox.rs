@@ -1,6 +1,6 @@
 //! Which submissions may be compiled and run on this machine.
 
-use grader::course::Exercise;
+use course::Exercise;
 
 /// Decides whether the order's profile is strict enough.
 pub trait Sandbox: Sync {

@@ -7,13 +7,13 @@ mod result;
 use std::collections::btree_map::{BTreeMap, Entry};
 use std::path::{Path, PathBuf};
 
+use course::Exercise;
 use gradebook::Rules;
-use grader::course::Exercise;
-use grader::deep_stack::on_a_deep_stack;
-use grader::export::ExportError;
-use grader::source::Files;
 use platforms::download::HandIn;
 use platforms::roster::attribute;
+use source::Files;
+use source::deep_stack::on_a_deep_stack;
+use starter::export::ExportError;
 
 pub use result::{Pair, Similarity, Work, read, summary};
 
@@ -212,7 +212,7 @@ fn read_class(
     let (roster, download) = class.open()?;
     let found = attribute(download, roster.as_ref());
     let unclear = found.unclear.iter().map(|unclear| &unclear.hand_in);
-    let scratch = grader::private::temp_dir().map_err(ClassError::Scratch)?;
+    let scratch = verdict::private::temp_dir().map_err(ClassError::Scratch)?;
     let mut left_out = Vec::new();
     for upload in found.hand_ins.iter().chain(unclear) {
         let opened = Opened::new(class, exercises, upload, scratch.path());

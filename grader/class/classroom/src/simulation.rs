@@ -10,8 +10,8 @@
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use grader::course::Course;
-use grader::parallel;
+use course::Course;
+use processes::parallel;
 use serde::{Deserialize, Serialize};
 
 mod archive;

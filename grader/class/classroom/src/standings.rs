@@ -3,14 +3,14 @@
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
+use course::{Course, Exercise};
 use gradebook::rules::Scale;
 use gradebook::standing::standing;
 use gradebook::{
     Change, Correction, Directory, Gradebook, GradebookError, Rules, Standing, Student, StudentKey,
 };
-use grader::course::{Course, Exercise};
-use grader::grade::scored_anew;
-use grader::score::{Outcome, Points, Verdict};
+use verdict::grade::scored_anew;
+use verdict::score::{Outcome, Points, Verdict};
 
 use crate::deadlines::{Deadlines, share_extension};
 use crate::doubt::{Doubts, Kind};

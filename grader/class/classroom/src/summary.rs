@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use gradebook::{Gradebook, GradebookError, Student};
-use grader::score::{Outcome, Status};
 use platforms::person::{Id, Person};
+use verdict::score::{Outcome, Status};
 
 use crate::message::{Group, information};
 use crate::page::stats::median;

@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
-use grader::score::{Outcome, Points, StudentTests, Verdict};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use platforms::grades::{self, Assignment, FillError, Flavour, Grade, Value};
 use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 use platforms::table::{Table, TableError};
+use verdict::score::{Outcome, Points, StudentTests, Verdict};
 
 use crate::message::one_line;
 use crate::reasons;
@@ -220,8 +220,8 @@ fn comment(entry: &Entry) -> String {
         });
     }
 
-    lines.extend(grader::report::next_step_lines(verdict));
-    lines.extend(grader::report::essential_rule_lines(verdict));
+    lines.extend(verdict::report::next_step_lines(verdict));
+    lines.extend(verdict::report::essential_rule_lines(verdict));
     if is_from_tests {
         lines.extend(reasons::all(entry));
     }

@@ -12,9 +12,9 @@ mod worksheets;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use course::Course;
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
 use gradebook::{Contradiction, Gradebook, GradebookError, Rules, Student};
-use grader::course::Course;
 use platforms::person::Person;
 use platforms::roster::{Roster, ScoresError};
 use platforms::table::TableError;

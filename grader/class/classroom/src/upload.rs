@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, StudentKey};
-use grader::score::Points;
 use jiff::Timestamp;
 use platforms::grades::{self, Filled, Grade, Records, Timing};
 use platforms::table::Table;
+use verdict::score::Points;
 
 use crate::doubt::Kind;
 use crate::standings::Standings;

@@ -5,17 +5,17 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use course::Exercise;
 use gradebook::{Gradebook, GradebookError, GradedAs, HandedIn};
-use grader::authoring::diagnosis::Diagnoser;
-use grader::course::Exercise;
-use grader::grade::{self, Examiner, digest_of, note_other_version};
-use grader::run::ShortenedBecause;
-use grader::score::{Outcome, Provenance, Verdict};
-use grader::source::Files;
-use grader::student_tests::{self, TestsGrader};
-use grader::submission::{Submission, SubmissionError};
 use jiff::Timestamp;
+use mutation::diagnosis::Diagnoser;
 use platforms::download::HandIn;
+use source::Files;
+use student_tests::TestsGrader;
+use verdict::grade::{self, Examiner, digest_of, note_other_version};
+use verdict::run::ShortenedBecause;
+use verdict::score::{Outcome, Provenance, Verdict};
+use verdict::submission::{Submission, SubmissionError};
 
 use crate::in_flight::InFlight;
 use crate::opened::{Opened, replace_path};

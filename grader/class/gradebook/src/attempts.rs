@@ -4,9 +4,9 @@ mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use grader::score::Verdict;
 use jiff::Timestamp;
 use rusqlite::{Row, params};
+use verdict::score::Verdict;
 
 pub(crate) use self::writing::record;
 use crate::error::GradebookError;

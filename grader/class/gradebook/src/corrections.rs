@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use grader::score::Points;
 use jiff::Timestamp;
 use rusqlite::types::{FromSql, FromSqlError, FromSqlResult, ToSqlOutput, ValueRef};
 use rusqlite::{ToSql, params};
 use serde::{Deserialize, Serialize};
+use verdict::score::Points;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;

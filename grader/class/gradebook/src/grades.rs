@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use grader::score::Points;
 use rusqlite::params;
+use verdict::score::Points;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;

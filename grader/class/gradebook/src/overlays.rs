@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use grader::source::Files;
 use rusqlite::params;
+use source::Files;
 
 use crate::error::GradebookError;
 use crate::store::Gradebook;

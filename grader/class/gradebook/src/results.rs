@@ -1,9 +1,9 @@
 //! Caches verdicts by fingerprint, so that identical submissions are graded only once.
 
-use grader::report::{Format, Style, json, render};
-use grader::score::Verdict;
-use grader::version::Version;
+use formats::version::Version;
 use rusqlite::{Connection, params};
+use verdict::report::{Format, Style, json, render};
+use verdict::score::Verdict;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;

@@ -9,8 +9,8 @@ mod typos;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use grader::course::Course;
-use grader::version::{Version, Versions};
+use course::Course;
+use formats::version::{Version, Versions};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
@@ -78,7 +78,7 @@ impl Rules {
     ///
     /// Fails if the file cannot be read, is not valid TOML, or has an unknown or invalid setting.
     pub fn read(path: &Path) -> Result<Self, RulesError> {
-        let bytes = grader::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
+        let bytes = formats::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
             RulesError::Unreadable {
                 path: path.to_owned(),
                 fault: error,

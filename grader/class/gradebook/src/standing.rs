@@ -1,7 +1,7 @@
 //! Applies deadlines, late penalties and corrections to a student's attempts.
 
-use grader::score::{Points, Verdict};
 use jiff::{SignedDuration, Span, Timestamp, Zoned};
+use verdict::score::{Points, Verdict};
 
 use crate::attempts::Attempt;
 use crate::corrections::Correction;

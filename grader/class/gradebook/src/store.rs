@@ -5,10 +5,10 @@ use std::convert::Infallible;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use grader::private;
 use jiff::Timestamp;
 use rusqlite::{Connection, ErrorCode, Params, Row, TransactionBehavior};
 use serde::de::DeserializeOwned;
+use verdict::private;
 
 use crate::error::GradebookError;
 use crate::schema::{APPLICATION_ID, MIGRATIONS, VERSION};

@@ -1,9 +1,9 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use grader::score::{Outcome, Points, Times, Verdict};
 use jiff::Timestamp;
 use platforms::person::{IdKind, Person};
+use verdict::score::{Outcome, Points, Times, Verdict};
 
 use crate::rules::Counting;
 use crate::standing::{Lateness, standing};
@@ -400,7 +400,7 @@ fn invalid_rules_are_refused_with_advice() {
 
 #[test]
 fn the_example_in_the_manual_is_understood() {
-    let manual = include_str!("../../../docs/reference/class-grading.md");
+    let manual = include_str!("../../../../docs/reference/class-grading.md");
     let (_, rest) = manual.split_once("```toml\n").unwrap();
     let (example, _) = rest.split_once("```").unwrap();
     let rules = parsed(example);
@@ -459,7 +459,7 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert!(book.result("result of b").unwrap().is_some());
         let seed = (number >= 4).then_some("our secret");
         assert_eq!(book.seed("quorum").unwrap().as_deref(), seed);
-        let version = (number >= 5).then_some(grader::version::Version::Syllabus);
+        let version = (number >= 5).then_some(formats::version::Version::Syllabus);
         assert_eq!(book.versions().unwrap().remove("leases"), version);
         let reason = (number >= 6).then_some(crate::Ungraded::ForOtherVersion);
         let ungraded = book.ungraded("quorum").unwrap().remove(&ada.key);

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use grader::version::{Version, Versions};
+use formats::version::{Version, Versions};
 use rusqlite::params;
 
 use crate::error::GradebookError;

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use verdict::course::{Course, Exercise};
+use course::{Course, Exercise};
 use walkdir::WalkDir;
 
 use super::error::GradescopeError;
@@ -42,7 +42,7 @@ pub(super) fn read_course(
     };
     let is_needed = |path: &str| {
         if is_within(path, "spec") {
-            return path != crate::errata::PAGE && !exercise_of(path).is_some_and(is_left_out);
+            return path != texts::errata::PAGE && !exercise_of(path).is_some_and(is_left_out);
         }
         // A package in the exercise's own folder is part of its hidden tests.
         if is_within(path, &own_folder) || ROOT_FILES.contains(&path) {

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use verdict::course::CourseError;
+use course::CourseError;
 
 /// Why no autograder was written.
 #[derive(Debug, thiserror::Error)]

@@ -1,7 +1,7 @@
 //! The scripts in the root of the zip.
 
+use course::{Course, Exercise};
 use sandbox::tools::first_line;
-use verdict::course::{Course, Exercise};
 use verdict::report::gradescope::Presentation;
 
 use super::settings::Settings;

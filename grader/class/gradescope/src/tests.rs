@@ -10,12 +10,12 @@ use std::io::Cursor;
 use std::path::Path;
 use std::process::Command;
 
+use course::Course;
 use test_support::files::copy_texts;
-use verdict::course::Course;
+use test_support::fixtures::{real_course, run, write};
 use zip::{CompressionMethod, ZipArchive};
 
 use super::{Archive, Packed, Settings, autograder};
-use crate::fixtures::{real_course, run, write};
 
 /// Writes a library whose manifest ends with `tables`.
 fn write_package(root: &Path, folder: &str, tables: &str) {
@@ -28,7 +28,7 @@ fn write_package(root: &Path, folder: &str, tables: &str) {
 /// A course with flat specs and the exercises `quorum` and `other`, in a git repository that tracks
 /// only its manifest.
 fn tiny_course(root: &Path) -> Course {
-    let tiny = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/gate/course");
+    let tiny = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/gate/course");
     copy_texts(&tiny, root, &str::to_owned);
     let file = root.join("spec/course.json");
     let mut data: serde_json::Value = serde_json::from_slice(&fs::read(&file).unwrap()).unwrap();
@@ -53,7 +53,7 @@ fn tiny_course(root: &Path) -> Course {
     write_package(root, "xtask/used", "");
     write_package(root, "xtask/unused", "");
     for arguments in [["init", "--quiet"], ["add", "Cargo.toml"]] {
-        let git = verdict::course::files::git(root).args(arguments).status();
+        let git = course::files::git(root).args(arguments).status();
         assert!(git.unwrap().success());
     }
     Course::find(root).unwrap()
@@ -113,7 +113,11 @@ fn cargo_loads_the_zip_of_every_exercise() {
         extract(&archive, source);
         assert_cargo_succeeds(LOAD, source, name);
         let root = source.join("course");
-        for unneeded in ["grader/classroom", "crates/README.md", "spec/ERRATA.md"] {
+        for unneeded in [
+            "grader/class/classroom",
+            "crates/README.md",
+            "spec/ERRATA.md",
+        ] {
             assert!(!root.join(unneeded).exists(), "{name} has {unneeded}");
         }
 
@@ -129,7 +133,7 @@ fn cargo_loads_the_zip_of_every_exercise() {
 fn the_lock_file_of_every_zip_fits_and_has_the_versions_of_the_course() {
     let course = real_course();
     let checksums = |root: &Path| -> Vec<String> {
-        let lock = rules::text::read(&root.join("Cargo.lock")).unwrap();
+        let lock = formats::text::read(&root.join("Cargo.lock")).unwrap();
         let checksums = lock.lines().filter(|line| line.starts_with("checksum"));
         checksums.map(str::to_owned).collect()
     };

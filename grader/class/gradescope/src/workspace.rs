@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
+use course::{Course, Exercise};
 use serde::Deserialize;
 use toml_edit::{Array, DocumentMut, Item, TableLike, value};
-use verdict::course::{Course, Exercise};
 
 use super::error::GradescopeError;
 
@@ -203,7 +203,7 @@ fn cargo(root: &Path, manifest: &Path, arguments: &[&str]) -> Result<Vec<u8>, St
 }
 
 fn parse(manifest: &Path) -> Result<DocumentMut, GradescopeError> {
-    rules::text::read(manifest)
+    formats::text::read(manifest)
         .map_err(|error| GradescopeError::read(manifest, error))?
         .parse()
         .map_err(|error| GradescopeError::unusable(manifest, format!("is not TOML: {error}")))

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::{Files, ROOT_FILE};
+use source::{Files, ROOT_FILE};
 
 use super::interface::Interface;
 use super::module_files::{ModuleFile, Walk, may_have_tests, words};

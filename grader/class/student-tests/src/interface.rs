@@ -3,9 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quote::ToTokens;
-use rules::source::{SourceTree, imports};
-
-use crate::syntax::{Modules, is_public, modules_of, name_of, resolve};
+use source::syntax::{Modules, is_public, modules_of, name_of, resolve};
+use source::{SourceTree, imports};
 
 /// Re-exports of re-exports are followed this far.
 const MAX_REEXPORT_DEPTH: usize = 8;

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use rules::time_limit::End;
+use processes::time_limit::End;
 use sandbox::{Ask, Ending, Observation, Runner};
 use verdict::compile::Binary;
 use verdict::fair_time;

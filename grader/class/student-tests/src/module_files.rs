@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{Files, SourceFile, SourceTree, SyntaxError, is_for_tests, resolve_path};
+use source::{Files, SourceFile, SourceTree, SyntaxError, is_for_tests, resolve_path};
 
 /// A file of a crate.
 pub(super) struct ModuleFile {

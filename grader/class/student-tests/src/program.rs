@@ -1,8 +1,8 @@
 //! Builds one crate of a student's tests against one library, without the pieces that are refused
 //! or do not compile.
 
-use rules::policy::Rules;
-use rules::source::Files;
+use source::Files;
+use source_checks::policy::Rules;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
 use verdict::fair_time::Budget;
 

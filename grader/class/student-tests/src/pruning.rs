@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use proc_macro2::{Delimiter, TokenTree};
-use rules::source::{Place, blank};
+use source::syntax::name_of;
+use source::{Place, blank};
 use syn::spanned::Spanned;
 
 use super::crates::TestCrate;
 use super::module_files::parse;
 use super::unit_tests::{is_a_test, is_test_code};
-use crate::syntax::name_of;
 
 /// Any further errors are handled in the next round.
 pub(super) const MAX_ERRORS: usize = 500;

@@ -4,12 +4,11 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use builds::under_test::{BuildError, ExerciseUnderTest, PUBLIC, Runnable};
+use processes::parallel;
 use verdict::cache::Cache;
 use verdict::grade::Case;
-use verdict::parallel;
 use verdict::score::{Status, TestResult};
-
-use crate::under_test::{BuildError, ExerciseUnderTest, PUBLIC, Runnable};
 
 /// The public tests find some mistakes only in some runs. They get more runs than a student's tests
 /// do, within this time.

@@ -1,8 +1,9 @@
 //! Applies the source policy to tests. Compared with solutions, tests may use a few more features,
 //! but must not measure types.
 
-use rules::policy::{self, Refusal, Rules};
-use rules::source::{Place, SourceFile, SourceTree, attributes_of};
+use source::lexed::Lexed;
+use source::{Place, SourceFile, SourceTree, attributes_of};
+use source_checks::policy::{self, Refusal, Rules};
 use syn::punctuated::Punctuated;
 use syn::spanned::Spanned;
 
@@ -10,7 +11,6 @@ use super::crates::TestCrate;
 use super::interface::Interface;
 use super::module_files::target_of;
 use super::pruning::{CodeError, MAX_ERRORS};
-use crate::lexed::Lexed;
 
 /// These rules protect the hidden tests, which are not compiled with a student's.
 const LIFTED_RULES: [&str; 4] = ["cfg-test", "main", "module-file", "thread-name"];

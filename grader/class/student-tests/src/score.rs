@@ -2,13 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use builds::under_test::ExerciseUnderTest;
+use mutation::mutant::Cost;
 use verdict::report::sanitize;
 
 use super::result::{GradedTest, GradedTests, Section};
 use super::suite::Suite;
 use super::versions::Version;
-use crate::mutant::Cost;
-use crate::under_test::ExerciseUnderTest;
 
 /// The maximum number of removed pieces that a report lists.
 const MAX_NAMED: usize = 50;

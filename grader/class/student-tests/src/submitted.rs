@@ -3,8 +3,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use rules::source::{Files, ROOT_FILE};
-use verdict::course::Course;
+use course::Course;
+use source::{Files, ROOT_FILE};
 use verdict::submission::{HandIn, SubmissionError};
 
 /// Tests that cannot be graded.
@@ -51,7 +51,7 @@ pub(super) fn files_at(path: &Path, course: &Course, exercise: &str) -> Result<F
         };
         return Ok(Files::from([(
             inner,
-            rules::text::read(path).map_err(unreadable)?,
+            formats::text::read(path).map_err(unreadable)?,
         )]));
     }
     let files = HandIn::open(path).and_then(|it| it.test_files_alone(exercise, course.entries()));

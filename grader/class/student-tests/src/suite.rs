@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use rules::deep_stack::on_a_deep_stack;
-use rules::source::resolve_path;
+use processes::parallel;
 use sandbox::Observation;
+use source::deep_stack::on_a_deep_stack;
+use source::resolve_path;
 use verdict::fair_time::Budget;
-use verdict::parallel;
 
 use super::crates::TestCrate;
 use super::libtest::{Sandbox, explain};

@@ -1,12 +1,12 @@
 //! Tests how a student's files are prepared for the compiler. The later steps are tested in
 //! `grader/tests/gate/students.rs`.
 
-use rules::policy::Rules;
+use source_checks::policy::Rules;
+use test_support::fixtures::{quorum_spec, tree};
 
 use super::crates::{self, TestCrate};
 use super::interface::Interface;
 use super::{pruning, refusals};
-use crate::fixtures::{quorum_spec, tree};
 
 const REFERENCE: &str = "
 mod clock { pub struct Clock; pub struct View<'a>(&'a Clock); pub(crate) fn peek() {} }
@@ -64,7 +64,7 @@ fn no_fault_in_one_file_turns_the_policy_off_for_another() {
             "tests/common/mod.rs:1: ",
             "tests/show.rs:2: `include_str!` is refused",
         ];
-        rules::deep_stack::on_a_deep_stack(|| check_left_out(&files, &expected)).unwrap();
+        source::deep_stack::on_a_deep_stack(|| check_left_out(&files, &expected)).unwrap();
     }
 }
 

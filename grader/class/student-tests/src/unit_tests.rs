@@ -8,12 +8,12 @@
 use std::collections::BTreeSet;
 
 use quote::ToTokens;
-use rules::source::{Edit, Files, Import, apply, attributes_of, imports, is_for_tests};
+use source::syntax::{is_public, name_of};
+use source::{Edit, Files, Import, apply, attributes_of, imports, is_for_tests};
 use syn::spanned::Spanned;
 
 use super::interface::Interface;
 use super::module_files::{ModuleFile, target_of, words};
-use crate::syntax::{is_public, name_of};
 
 /// The longest chain of helpers that is followed, which bounds the work for one student.
 const MAX_STEPS: usize = 32;

@@ -1,11 +1,11 @@
 //! The versions of an exercise on which students' tests run, compiled once as libraries.
 
-use rules::source::Files;
+use builds::under_test::{ExerciseUnderTest, PreparedMutant};
+use processes::parallel;
+use source::Files;
 use verdict::compile::{Binary, CompiledCrate, CrateCompiler};
-use verdict::parallel;
 
 use super::public_finds::{self, unusable};
-use crate::under_test::{ExerciseUnderTest, PreparedMutant};
 
 /// The library with the reference, and with all mutants and variants that change only function
 /// bodies.

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use rules::catalogue::{self, Catalogue};
-use rules::version::{Version, Versions};
+use formats::catalogue::{self, Catalogue};
+use formats::version::{Version, Versions};
 
 use super::read;
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use rules::outline::{Chapter, Outline, Part, Placement, Plan};
+use formats::outline::{Chapter, Outline, Part, Placement, Plan};
 
 /// The course's title, seed and exercises, from `spec/course.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::source::SyntaxError;
-use rules::spec::SpecError;
+use formats::spec::SpecError;
+use source::SyntaxError;
 
 /// Why the course or one of its exercises cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::source::{Files, SourceTree, names_of_tests};
-use rules::spec::{Criterion, Spec};
-use rules::version::Version;
+use formats::spec::{Criterion, Spec};
+use formats::version::Version;
+use source::{Files, SourceTree, names_of_tests};
 
 use super::{
     CourseError, Features, SyllabusVersion, overlay, read, read_optional, rust_files, scenarios,
@@ -197,7 +197,7 @@ impl Exercise {
     #[must_use]
     pub fn step_titles(&self) -> Vec<String> {
         let lesson = read(&self.version_folder().join("LESSON.md")).unwrap_or_default();
-        let steps = lesson.lines().filter_map(rules::text::numbered_heading);
+        let steps = lesson.lines().filter_map(formats::text::numbered_heading);
         steps.map(|(_, title)| title.to_owned()).collect()
     }
 

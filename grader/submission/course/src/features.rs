@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use rules::spec::{Criterion, Spec};
+use formats::spec::{Criterion, Spec};
 use serde::{Deserialize, Serialize};
 
 /// The contents of `features.json`. An exercise without that file has no entries.

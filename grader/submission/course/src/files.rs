@@ -203,7 +203,7 @@ mod tests {
         let root = tempfile::tempdir().unwrap();
         let root = root.path();
         write_course(root);
-        let ignore = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../.gitignore");
+        let ignore = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../.gitignore");
         fs::copy(ignore, root.join(".gitignore")).unwrap();
         run_git(root, &["init"]).unwrap();
         run_git(root, &["add", "--all"]).unwrap();

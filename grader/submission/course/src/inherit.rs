@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::spec::{Credit, Criterion, EssentialRule, Spec};
+use formats::spec::{Credit, Criterion, EssentialRule, Spec};
 
 /// A name with at most this many wrong letters is taken for a typing mistake.
 const MAX_TYPOS: usize = 2;

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::source::Files;
+use source::Files;
 use walkdir::{DirEntry, WalkDir};
 
 use super::spec_files::SPEC;
@@ -81,7 +81,7 @@ pub(super) fn check(overlay: &Path, exercises: &[Entry]) -> Result<(), CourseErr
             let own = files(overlay, package)?;
             check_all_are_read(overlay, &path, &own)?;
             for (inner, text) in own.iter().filter(|(inner, _)| inner.ends_with(".rs")) {
-                rules::source::check_depth(inner, text).map_err(|error| {
+                source::check_depth(inner, text).map_err(|error| {
                     CourseError::unreadable(overlay, format!("cannot be read: {error}"))
                 })?;
             }

@@ -6,8 +6,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use rules::source::Files;
 use serde::Deserialize;
+use source::Files;
 
 use super::{CourseError, read};
 

@@ -7,8 +7,8 @@ mod unique_keys;
 
 use std::path::Path;
 
-use rules::spec::{Criterion, Spec, SpecError};
-use rules::text::nearest;
+use formats::spec::{Criterion, Spec, SpecError};
+use formats::text::nearest;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
@@ -128,8 +128,8 @@ fn as_package(name: &Value) -> Option<String> {
 }
 
 fn parse(text: &str) -> Result<Fields, Problem> {
-    rules::json::from_str::<UniqueKeys>(text)?;
-    match rules::json::from_str(text)? {
+    formats::json::from_str::<UniqueKeys>(text)?;
+    match formats::json::from_str(text)? {
         Value::Object(fields) => Ok(fields),
         _ => Err(Problem::Shape),
     }
@@ -147,7 +147,7 @@ fn merge(course: &Spec, changes: Fields) -> Result<Value, Problem> {
             ("limits", Value::Object(changes)) => {
                 let mut limits = json!(course.limits);
                 for (limit, value) in changes {
-                    set::<rules::spec::Limits>(&mut limits, &limit, value)?;
+                    set::<formats::spec::Limits>(&mut limits, &limit, value)?;
                 }
                 limits
             }

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use rules::source::Files;
+use source::Files;
 
 use super::{CourseError, rust_files};
 

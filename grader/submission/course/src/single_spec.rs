@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use rules::listing::is_same_number;
+use formats::listing::is_same_number;
 
 use super::{Course, CourseError, short_spec};
 

@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::outline::Hours;
-use rules::spec::{Criterion, Spec};
+use formats::outline::Hours;
+use formats::spec::{Criterion, Spec};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use rules::source::names_of_tests;
-use rules::text::nearest;
+use formats::text::nearest;
+use source::names_of_tests;
 
 use super::inherit::file_of;
 use super::{CourseError, Exercise, rust_files};

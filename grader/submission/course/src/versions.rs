@@ -5,8 +5,8 @@
 
 use std::path::Path;
 
-use rules::exported::Record;
-use rules::version::{Version, Versions};
+use formats::exported::Record;
+use formats::version::{Version, Versions};
 
 use super::{Course, CourseError, compat, read};
 

@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
+use source::Files;
 
 use crate::catalogue;
-use crate::source::Files;
 use crate::version::{Version, Versions};
 
 mod comments;

@@ -14,19 +14,17 @@ use std::error::Error;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Instant;
 
+use course::Course;
 use matching::{Scope, Symptoms};
 use runs::{MutantRuns, TIME_LIMIT};
-use verdict::course::Course;
 use verdict::grade::Options;
 use verdict::report::sanitize;
 use verdict::score::{Finding, Verdict};
 
-pub use wording::story_command;
-#[cfg(feature = "authors")]
-pub use wording::story_figure;
+pub use wording::{story_command, story_figure};
 
 /// Looks for known mistakes in any number of verdicts. It holds syntax trees, so it must stay on
-/// one thread, which needs a [deep stack](rules::deep_stack).
+/// one thread, which needs a [deep stack](source::deep_stack).
 pub struct Diagnoser<'a> {
     course: &'a Course,
     options: Options,

@@ -55,7 +55,7 @@ impl Contract {
     ///
     /// Fails if the file cannot be read or is not a valid contract.
     pub fn load(path: &Path) -> Result<Self, ContractError> {
-        let text = crate::text::read(path).map_err(|error| ContractError {
+        let text = formats::text::read(path).map_err(|error| ContractError {
             path: path.to_owned(),
             line: 1,
             fault: format!("cannot be read: {error}; every exercise needs a contract"),

@@ -10,7 +10,7 @@
 //! `exit`, a field called `process` and a variable called `env` are fine, but a path into
 //! `std::env` is not.
 
-use crate::source::SourceTree;
+use source::SourceTree;
 
 mod attributes;
 mod calls;
@@ -31,15 +31,15 @@ mod shared_memory;
 mod signatures;
 mod tokens;
 
-pub use lints::neutralise;
-pub use permitted::{Rules, may_use};
-pub use rule::{ALL as RULES, Rule};
-
 use finding::{Doubt, Finding};
 use imports::Imports;
 use paths::Path;
 use plain_types::PlainTypes;
 use tokens::TokenList;
+
+pub use lints::neutralise;
+pub use permitted::{Rules, may_use};
+pub use rule::{ALL as RULES, Rule};
 
 /// The rule that refuses crates that the exercise does not list.
 pub const FOREIGN_CRATE: &Rule = rule::FOREIGN_CRATE;

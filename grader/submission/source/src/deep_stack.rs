@@ -23,7 +23,7 @@ pub enum DeepStackError {
 }
 
 /// Runs `work` in a new thread whose stack is large enough for any code that
-/// [`SourceTree::parse`](crate::source::SourceTree::parse) accepts.
+/// [`SourceTree::parse`](crate::SourceTree::parse) accepts.
 ///
 /// # Errors
 ///
@@ -56,31 +56,7 @@ fn panic_message(panic: &(dyn Any + Send)) -> String {
 
 #[cfg(test)]
 mod tests {
-    use std::path::Path;
-
     use super::{DeepStackError, on_a_deep_stack};
-    use crate::contract::{self, Contract};
-    use crate::policy::{self, Rules};
-    use crate::source::depth::tests::{BRANCHING_FORMS, FORMS, deepest};
-    use crate::source::{Files, ROOT_FILE, SourceTree};
-
-    #[test]
-    fn the_deepest_text_that_is_parsed_survives_every_check() {
-        for form in FORMS.iter().chain(BRANCHING_FORMS) {
-            let text = format!("pub struct A;\n{}", deepest(form));
-            let files = Files::from([(ROOT_FILE.to_owned(), text)]);
-            // The checks must return: a stack that overflows ends the whole process.
-            on_a_deep_stack(|| {
-                let tree = SourceTree::parse(&files).unwrap().without_tests();
-                let contract = "pub struct A; pub fn f(a: u8);";
-                let contract = Contract::parse(contract, Path::new("a.contract.rs")).unwrap();
-                let _ = policy::inspect(&tree, &Rules::default());
-                let _ = contract::check(&tree, &contract);
-                let _ = policy::neutralise(&tree);
-            })
-            .unwrap();
-        }
-    }
 
     #[test]
     fn work_that_panics_costs_only_its_own_result() {

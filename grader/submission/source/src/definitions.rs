@@ -138,7 +138,7 @@ impl<'a> Visit<'a> for Finder<'a, '_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::source::tree;
+    use crate::tree;
 
     #[test]
     fn only_code_that_is_not_constant_has_blocks() {

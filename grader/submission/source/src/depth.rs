@@ -241,4 +241,6 @@ impl Level {
 }
 
 #[cfg(test)]
-pub(crate) mod tests;
+mod forms;
+#[cfg(test)]
+mod tests;

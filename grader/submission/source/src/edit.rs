@@ -65,7 +65,7 @@ pub fn blank(text: &str) -> String {
 }
 
 /// Returns `text` with each of the `ranges` [blanked](blank). They must not overlap.
-pub(crate) fn blank_all(text: &str, ranges: Vec<Range<usize>>) -> String {
+pub fn blank_all(text: &str, ranges: Vec<Range<usize>>) -> String {
     let blanked = |range: Range<usize>| Edit::replace(range.clone(), blank(&text[range]));
     apply(text, ranges.into_iter().map(blanked).collect())
 }

@@ -138,7 +138,7 @@ fn too_deep(path: &str, place: Span) -> SyntaxError {
 }
 
 /// Derives a file's module path from its file path.
-pub(crate) fn module_of(path: &str) -> Vec<String> {
+pub fn module_of(path: &str) -> Vec<String> {
     let inner = path.strip_prefix("src/").unwrap_or(path);
     let inner = inner.strip_suffix(".rs").unwrap_or(inner);
     let inner = inner.strip_suffix("/mod").unwrap_or(inner);

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::{SourceFile, SourceTree};
 use syn::visit::Visit;
+
+use crate::{SourceFile, SourceTree};
 
 /// The name and visibility of an item that has both.
 pub fn name_of(item: &syn::Item) -> Option<(String, &syn::Visibility)> {

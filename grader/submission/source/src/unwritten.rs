@@ -77,7 +77,7 @@ fn placeholder(call: &syn::Macro) -> Option<&syn::Ident> {
 
 #[cfg(test)]
 mod tests {
-    use crate::source::tree;
+    use crate::tree;
 
     #[test]
     fn each_function_with_a_placeholder_is_listed_once() {

@@ -22,6 +22,10 @@ mod tuning;
 mod unlinked;
 mod warnings;
 
+use course::Course;
+use sandbox::{Command, Ending, Output, Profile, SandboxError};
+use setup::Setup;
+
 pub use diagnostics::{CrateError, Diagnostic, Side};
 pub use error::CompileError;
 pub use recipe::Recipe;
@@ -30,10 +34,6 @@ pub use test_crate::{CompiledCrate, CrateCompiler};
 pub(crate) use toolchain::Toolchain;
 pub use warnings::warnings;
 
-use sandbox::{Command, Ending, Output, Profile, SandboxError};
-use setup::Setup;
-
-use crate::course::Course;
 use crate::fair_time;
 use crate::stage::Staged;
 

@@ -1,10 +1,10 @@
 //! The `doctor` command, which checks whether this machine can grade and explains how to fix any
 //! problems.
 
+use course::Course;
 use sandbox::{Capabilities, Profile};
 
 use crate::compile::try_toolchain;
-use crate::course::Course;
 use crate::grade::Options;
 
 mod confinement;

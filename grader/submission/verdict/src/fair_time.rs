@@ -1,4 +1,4 @@
-//! Runs sandboxed processes under [`rules::time_limit`], so that waiting for a processor never
+//! Runs sandboxed processes under [`processes::time_limit`], so that waiting for a processor never
 //! counts against a submission.
 
 use std::cell::Cell;
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use rules::time_limit::{self, End, INTERVAL, Timer};
+use processes::time_limit::{self, End, INTERVAL, Timer};
 use sandbox::{Ask, Command, Observation, Output, Profile, Runner, SandboxError};
 
 thread_local! {

@@ -12,14 +12,14 @@ mod points;
 mod unfinished;
 mod verdict;
 
+use formats::spec::{Credit, Criterion, Spec};
+
 pub use finding_kind::FindingKind;
 pub use points::Points;
-pub use rules::source::Place;
+pub use source::Place;
 pub use verdict::{BrokenRule, Finding, Outcome, Provenance, Row, StudentTests, Times, Verdict};
 
 pub use crate::run::{FailureKind, Status, TestResult};
-
-use rules::spec::{Credit, Criterion, Spec};
 
 /// Scores each criterion of the spec, in the spec's order.
 ///
@@ -150,7 +150,7 @@ fn earned(criterion: &Criterion, passed: usize) -> Points {
 mod tests {
     use std::collections::BTreeMap;
 
-    use rules::spec::{Credit, Criterion};
+    use formats::spec::{Credit, Criterion};
 
     use super::{Points, Status, TestResult, broken_rules, earned, points_of, row};
 
@@ -188,14 +188,14 @@ mod tests {
 
     #[test]
     fn whoever_breaks_an_essential_rule_stays_below_passing() {
-        let path = "../tests/gate/course/spec/quorum.json";
-        let mut spec = rules::spec::Spec::load(path.as_ref()).unwrap();
+        let path = "../../tests/gate/course/spec/quorum.json";
+        let mut spec = formats::spec::Spec::load(path.as_ref()).unwrap();
         let failed = "decisions::a_majority_decides".to_owned();
         let passed = TestResult::ended("majorities::a_majority_is_more_than_half", Status::Passed);
         let results = BTreeMap::from([(passed.name.clone(), passed)]);
         spec.passing_score = 50;
         assert_eq!(points_of(&spec, &results), Points::whole(60));
-        spec.essential_rules = vec![rules::spec::EssentialRule {
+        spec.essential_rules = vec![formats::spec::EssentialRule {
             rule: "A majority decides.".to_owned(),
             tests: vec![failed.clone()],
         }];

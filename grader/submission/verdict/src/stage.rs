@@ -15,14 +15,14 @@ mod names;
 mod plan;
 mod suite;
 
+use source::{Files, ROOT_FILE};
+
 pub(crate) use harness::{IN_THE_BACKGROUND, PANIC_IN_DROP, with_selector};
 pub use mount::Insertion;
 pub(crate) use mount::first_item;
 pub use names::Names;
 pub use plan::{Plan, StagedTest};
 pub use suite::{Suite, SuiteError, TestFn};
-
-use rules::source::{Files, ROOT_FILE};
 
 /// A submission that has been written to disk for the compiler. Dropping it deletes the folder.
 #[derive(Debug)]

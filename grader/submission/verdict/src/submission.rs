@@ -6,10 +6,9 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::source::Files;
-use rules::version::Version;
-
-use crate::course::Entry;
+use course::Entry;
+use formats::version::Version;
+use source::Files;
 
 mod archive;
 mod bounds;

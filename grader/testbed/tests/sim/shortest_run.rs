@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use rules::rerun::{Line, Program, Rerun};
+use processes::rerun::{Line, Program, Rerun};
 use testbed::sim::{Io, RequestId, Search, Service, Sim};
 use testbed::strategy::{any, vec};
 use testbed::{Boot, Bounds, Cluster, Effects, Network, NodeId, Process, Step, Steps, ms};

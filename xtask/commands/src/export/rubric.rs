@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::catalogue::{self, Catalogue};
-use rules::exported::Record;
-use rules::spec::Spec;
-use verdict::course::{Course, overlay_files, overlay_spec_text};
+use course::{Course, overlay_files, overlay_spec_text};
+use formats::catalogue::{self, Catalogue};
+use formats::exported::Record;
+use formats::spec::Spec;
 
 use crate::args::ExportArgs;
 use crate::exit::Failure;
@@ -26,7 +26,7 @@ pub(super) fn apply(
     let workspace = arguments
         .to
         .as_deref()
-        .filter(|to| authoring::export::is_workspace(to));
+        .filter(|to| starter::export::is_workspace(to));
     let rules = read_rules(session.course(), workspace, arguments, host)?;
 
     // A spec is checked against its exercise's version, so the versions come first.
@@ -124,7 +124,7 @@ fn remembered_rules(workspace: &Path) -> Option<PathBuf> {
 }
 
 fn read_record(workspace: &Path) -> Option<Record> {
-    let text = rules::text::read(&workspace.join(Record::PATH)).ok()?;
+    let text = formats::text::read(&workspace.join(Record::PATH)).ok()?;
     serde_json::from_str(&text).ok()
 }
 
@@ -134,7 +134,7 @@ pub(super) struct Rubrics(BTreeMap<String, Spec>);
 impl Rubrics {
     /// Reads the workspace's rubrics. There are none if its catalogue cannot be read.
     pub(super) fn of(workspace: &Path) -> Self {
-        let text = rules::text::read(&workspace.join(catalogue::PATH)).unwrap_or_default();
+        let text = formats::text::read(&workspace.join(catalogue::PATH)).unwrap_or_default();
         let catalogue = serde_json::from_str::<Catalogue>(&text);
         let exercises = catalogue.map_or(Vec::new(), |it| it.exercises);
         let specs = exercises

@@ -1,4 +1,4 @@
-//! Runs the examples in `grader/classroom/clusters` with the real program, and with stand-ins for
+//! Runs the examples in `grader/class/classroom/clusters` with the real program, and with stand-ins for
 //! the job schedulers.
 
 use std::fs;
@@ -38,7 +38,9 @@ echo "123${CLUSTER:+;$CLUSTER}"
 const POINTS: [&str; 3] = ["ada 100", "bob 60", "cy "];
 
 fn example(name: &str) -> String {
-    let path = checkout().join("grader/classroom/clusters").join(name);
+    let path = checkout()
+        .join("grader/class/classroom/clusters")
+        .join(name);
     fs::read_to_string(path).unwrap()
 }
 

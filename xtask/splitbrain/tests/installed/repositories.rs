@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::Output;
 
-use grader::course::files::run_git;
+use course::files::run_git;
 
 use crate::{Machine, check, checkout};
 

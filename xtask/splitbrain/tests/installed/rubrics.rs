@@ -183,7 +183,7 @@ fn nothing_is_graded_or_exported_from_an_edited_reference() {
     let git = |words: &str| {
         let words = format!("-c user.name=Ada -c user.email=ada@example.org {words}");
         let words: Vec<&str> = words.split(' ').collect();
-        grader::course::files::run_git(&school.path(""), &words).unwrap();
+        course::files::run_git(&school.path(""), &words).unwrap();
     };
     git("init");
     git("add --all");

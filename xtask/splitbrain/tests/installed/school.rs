@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use grader::course::Course;
+use course::Course;
 use platforms::table::{Row, Table};
 use test_support::files::{copy_texts, write};
 

@@ -231,7 +231,7 @@ fn an_older_gradebook_asks_for_the_zone_if_this_computers_gives_other_points() {
 fn grading_again_supplies_what_an_early_gradebook_did_not_record() {
     let school = class("");
     let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
-    let sample = include_str!("../../../../grader/gradebook/src/tests/format-2.sql");
+    let sample = include_str!("../../../../grader/class/gradebook/src/tests/format-2.sql");
     gradebook.execute_batch(sample).unwrap();
     school.write("list.csv", "username,email\nada,ada@example.org\nbob,\n");
     let advice = "download the submissions and the roster again";

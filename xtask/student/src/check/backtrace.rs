@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use rules::rerun::Rerun;
-use rules::source::{Enclosing, Place};
+use processes::rerun::Rerun;
+use source::{Enclosing, Place};
 
 use crate::terminal::{FAINT, wrap};
 use crate::{excerpt, input, sources};

@@ -1,6 +1,6 @@
 //! Works out why a test has failed.
 
-use rules::rerun::{Finished, Program, Transcript};
+use processes::rerun::{Finished, Program, Transcript};
 
 use crate::excerpt;
 

@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
-use rules::catalogue::Exercise;
-use rules::rerun::{Program, STEP_SECONDS_VARIABLE};
-use rules::source::Files;
+use formats::catalogue::Exercise;
+use processes::rerun::{Program, STEP_SECONDS_VARIABLE};
+use source::Files;
 
 use super::backtrace;
 use super::cause::Kind;

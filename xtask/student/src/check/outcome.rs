@@ -1,6 +1,6 @@
 //! The result of a check.
 
-use rules::catalogue::{Exercise, PublicTest, section_number};
+use formats::catalogue::{Exercise, PublicTest, section_number};
 
 use super::cause::{Cause, Kind};
 use crate::history::Change;

@@ -1,9 +1,9 @@
 //! Checks the tests that the student has written or edited. They get a separate build, like that of
 //! `cargo test`, so that an error in them never counts against the solution.
 
-use rules::catalogue::Exercise;
-use rules::rerun::IsObsolete;
-use rules::source::Files;
+use formats::catalogue::Exercise;
+use processes::rerun::IsObsolete;
+use source::Files;
 
 use super::outcome::FailedTest;
 use super::test_process::{self, TestBinary};

@@ -1,7 +1,7 @@
 //! Formats the result of a check: a one-line summary, followed by the first problem.
 
-use rules::catalogue::Exercise;
-use rules::rerun::CAN_LIMIT_MEMORY;
+use formats::catalogue::Exercise;
+use processes::rerun::CAN_LIMIT_MEMORY;
 
 use super::cause::Kind;
 use super::evidence::describe_changes;

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use rules::catalogue::Exercise;
-use rules::contract::{self, Probes};
-use rules::exported::Given;
-use rules::policy::{self, Rules};
-use rules::source::{Files, SourceTree, SyntaxError};
+use formats::catalogue::Exercise;
+use formats::exported::Given;
+use source::{Files, SourceTree, SyntaxError};
+use source_checks::contract::{self, Probes};
+use source_checks::policy::{self, Rules};
 
 use super::outcome::{Checked, FailedTest, Outcome};
 use super::stage::{self, Earlier, Stage};

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::exported::{Given, checksum, read_at_most};
-use rules::source::{Files, ROOT_FILE};
+use formats::exported::{Given, checksum, read_at_most};
+use source::{Files, ROOT_FILE};
 
 use crate::cargo::{self, Build};
 use crate::exit::Failure;

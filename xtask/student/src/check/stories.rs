@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use rules::catalogue::Exercise;
-use rules::rerun::{END_MARK, IsObsolete, MARK_VARIABLE, Program};
+use formats::catalogue::Exercise;
+use processes::rerun::{END_MARK, IsObsolete, MARK_VARIABLE, Program};
 
 use super::cause::Kind;
 use super::outcome::FailedTest;

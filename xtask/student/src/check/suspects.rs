@@ -7,8 +7,8 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use rules::catalogue::{Exercise, PublicTest};
-use rules::source::{self, Definition, Edit, Files, ROOT_FILE, SourceTree};
+use formats::catalogue::{Exercise, PublicTest};
+use source::{Definition, Edit, Files, ROOT_FILE, SourceTree};
 
 use super::cause::Kind;
 use super::outcome::FailedTest;
@@ -40,7 +40,7 @@ pub fn rank(
     let library = sources::library(&workspace.folder(exercise)).ok()?.ok()?;
     let tree = SourceTree::parse(&library).ok()?.without_tests();
     let tree = tree.without_test_functions();
-    let tree = SourceTree::parse(&rules::policy::neutralise(&tree)).ok()?;
+    let tree = SourceTree::parse(&source_checks::policy::neutralise(&tree)).ok()?;
     let definitions = tree.definitions();
     let given = workspace.given(exercise).ok()?;
     let solution = Solution::new(workspace, exercise, &given).ok()?;
@@ -129,7 +129,7 @@ fn reached_blocks<'a>(
 ) -> Vec<BTreeSet<usize>> {
     let tests: Vec<_> = tests.collect();
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    rules::parallel::map(threads, &tests, |test| {
+    processes::parallel::map(threads, &tests, |test| {
         let mut program = binary.program_of(test);
         if kind == Kind::Hang {
             program.limit = HANG_LIMIT;

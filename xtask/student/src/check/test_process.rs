@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use rules::catalogue::{Exercise, PublicTest};
-use rules::rerun::{IsObsolete, Line, Program, STEP_SECONDS_VARIABLE, Transcript};
+use formats::catalogue::{Exercise, PublicTest};
+use processes::rerun::{IsObsolete, Line, Program, STEP_SECONDS_VARIABLE, Transcript};
 
 use super::cause::{Cause, Kind};
 use super::outcome::FailedTest;

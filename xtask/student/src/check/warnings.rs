@@ -1,7 +1,7 @@
 //! Selects the compiler warnings that may point to a mistake. Others arise only because the
 //! solution is unfinished, or because `check` removes the student's tests and lint attributes.
 
-use rules::source::{Enclosing, Files, Place, ROOT_FILE};
+use source::{Enclosing, Files, Place, ROOT_FILE};
 
 use crate::cargo::Diagnostic;
 

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use rules::catalogue::{self, Exercise};
-use rules::source::Files;
+use formats::catalogue::{self, Exercise};
 use serde::Deserialize;
+use source::Files;
 
 use crate::exit::Failure;
 use crate::history::History;

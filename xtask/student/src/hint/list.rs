@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use rules::catalogue::section_number;
-use rules::spec::{Criterion, Spec};
+use formats::catalogue::section_number;
+use formats::spec::{Criterion, Spec};
 
 pub struct Hint<'a> {
     pub criterion: &'a Criterion,

@@ -1,8 +1,8 @@
 //! Puts the hints for a failed test in order: those that its author has selected for it, and then
 //! the rest of its section.
 
-use rules::catalogue::{self, Exercise, HintsByTest, selected_hints};
-use rules::source::Files;
+use formats::catalogue::{self, Exercise, HintsByTest, selected_hints};
+use source::Files;
 
 use super::list::{Hint, all_hints, section_hints};
 use crate::check::FailedTest;

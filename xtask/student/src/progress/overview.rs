@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 use serde::Serialize;
 
 use crate::state::{Grade, Score, State};

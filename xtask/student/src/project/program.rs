@@ -2,8 +2,8 @@
 
 use std::process::Command;
 
-use rules::exported::PROJECTS;
-use rules::rerun::Program;
+use formats::exported::PROJECTS;
+use processes::rerun::Program;
 
 use super::{folder, package, saved_games};
 use crate::cargo::{self, Profile};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use rules::exported::{with_optimised_tests, with_project};
+use formats::exported::{with_optimised_tests, with_project};
 
 use super::{folder, package};
 use crate::exit::Failure;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::process::{Command, Stdio};
 
-use rules::rerun::{Program, STEP_SECONDS_VARIABLE};
+use processes::rerun::{Program, STEP_SECONDS_VARIABLE};
 use serde_json::json;
 
 use crate::exit::{Failure, SUCCESS};

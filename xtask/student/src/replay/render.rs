@@ -1,6 +1,6 @@
 //! Formats a replay: the calls, the student's output between them, and how the run ended.
 
-use rules::rerun::{Line, Rerun, Transcript};
+use processes::rerun::{Line, Rerun, Transcript};
 
 use crate::check::backtrace;
 use crate::excerpt::{self, last_lines};

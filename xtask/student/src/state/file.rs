@@ -5,7 +5,7 @@ use std::io::{ErrorKind, Write};
 use std::path::Path;
 use std::sync::Once;
 
-use rules::text::Undecodable;
+use formats::text::Undecodable;
 use serde::de::DeserializeOwned;
 
 use crate::exit::Failure;
@@ -22,7 +22,7 @@ const MIN_MARKER_LEN: usize = 7;
 /// Reads and decodes a file. Returns `None` if it does not exist.
 pub fn read(path: &Path, limit: u64) -> Result<Option<Result<String, Undecodable>>, Failure> {
     match input::read(path, limit)? {
-        Ok(bytes) => Ok(Some(rules::text::decode(&bytes))),
+        Ok(bytes) => Ok(Some(formats::text::decode(&bytes))),
         Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
         Err(error) => Err(Failure::setup(format!(
             "cannot read {}: {error}",

@@ -48,5 +48,5 @@ pub fn output(folder: &Path, arguments: &[&str]) -> Option<String> {
     if !child.wait().ok()?.success() || read.is_err() {
         return None;
     }
-    rules::text::decode(&bytes).ok()
+    formats::text::decode(&bytes).ok()
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use rules::exported::checksum;
+use formats::exported::checksum;
 
 use super::record::Entry;
 use super::{file, git, log};

@@ -3,7 +3,7 @@
 use std::fmt;
 use std::path::Path;
 
-use rules::exported::checksum;
+use formats::exported::checksum;
 use serde::de::{Error, MapAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Watches an exercise: shows the result of each check, and acts on the student's keys.
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 
 use super::events::{Event, Watcher};
 use super::finding::{self, Retest};

@@ -3,8 +3,8 @@
 use std::sync::Mutex;
 use std::time::Instant;
 
-use rules::catalogue::Exercise;
-use rules::rerun::{IsObsolete, Line};
+use formats::catalogue::Exercise;
+use processes::rerun::{IsObsolete, Line};
 
 use crate::check::{self, Cause, Kind};
 use crate::course::{self, Finding, LastGrade};

@@ -1,6 +1,6 @@
 //! The lines at the top of the screen, which show where the student is.
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 
 use crate::lesson::Step;
 use crate::progress;

@@ -3,8 +3,8 @@
 use std::process::Command;
 use std::time::Duration;
 
-use rules::exported::PROJECTS;
-use rules::rerun::{IsObsolete, supervise};
+use formats::exported::PROJECTS;
+use processes::rerun::{IsObsolete, supervise};
 
 use super::events::{Event, Watcher};
 use super::keyboard::{Key, Keyboard};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use rules::catalogue::Exercise;
+use formats::catalogue::Exercise;
 
 use super::finding::{self, Retest};
 use super::header;

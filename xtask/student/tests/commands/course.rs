@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use rules::source::Files;
-use verdict::course::Course;
+use course::Course;
+use source::Files;
 
 use crate::workspace::{Answer, cargo_in, checkout};
 

@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 
-use rules::exported::{CourseLink, Record};
+use formats::exported::{CourseLink, Record};
 
 use crate::computer::Computer;
 use crate::workspace::Workspace;

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use verdict::course::Course;
+use course::Course;
 
 use crate::computer::Computer;
 use crate::workspace::{Answer, Workspace, cargo_in, checkout};
@@ -105,7 +105,7 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     let [class, own] = ["class", "own"].map(beside);
     let cargo = |line| Answer::of(&mut cargo_in(own.root(), line)).expect(0, &[]);
     let course = Course::find(checkout()).unwrap();
-    authoring::export::export(&course, &["EX0".to_owned()], class.root()).unwrap();
+    starter::export::export(&course, &["EX0".to_owned()], class.root()).unwrap();
     class.git("init");
     class.commit();
 
@@ -116,7 +116,7 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
     cargo("update --workspace --offline");
     own.commit();
 
-    authoring::export::renew(&course, &["consistent-hash".to_owned()], class.root()).unwrap();
+    starter::export::renew(&course, &["consistent-hash".to_owned()], class.root()).unwrap();
     class.commit();
     own.git("tag before");
     for way in ["--rebase", "--no-rebase"] {

@@ -1,6 +1,6 @@
 //! Tests the archive that `submit` writes, and its warnings.
 
-use rules::version::Version;
+use formats::version::Version;
 use verdict::submission::{HandIn, Submission};
 
 use crate::workspace::{FIRST_STEPS, NODES, VOTES, Workspace};

@@ -103,7 +103,7 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
 
 /// Scripts a hidden test that fails with the solution's comment, until that comment is gone.
 fn set_hidden_test(workspace: &Workspace) {
-    let mut program = rules::rerun::Program::default();
+    let mut program = processes::rerun::Program::default();
     program.path = "/bin/sh".into();
     program.arguments = vec!["hidden.sh".to_owned()];
     program.folder = workspace.root();

@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 use std::time::{Duration, UNIX_EPOCH};
 
+use course::Course;
 use test_support::files;
-use verdict::course::Course;
 
 pub const NODES: &str = "crates/quorum/src/nodes.rs";
 pub const VOTES: &str = "crates/quorum/src/votes.rs";
@@ -118,7 +118,7 @@ impl Workspace {
             spec.replace("\"test_timeout_ms\": 2000", "\"test_timeout_ms\": 200000")
         });
         prepare(&workspace);
-        authoring::export::export(&workspace.course(), &[], &workspace.root()).unwrap();
+        starter::export::export(&workspace.course(), &[], &workspace.root()).unwrap();
         workspace
     }
 
@@ -127,8 +127,8 @@ impl Workspace {
         self.try_update().unwrap();
     }
 
-    pub fn try_update(&self) -> Result<(), authoring::export::ExportError> {
-        authoring::export::renew(&self.course(), &[], &self.root()).map(drop)
+    pub fn try_update(&self) -> Result<(), starter::export::ExportError> {
+        starter::export::renew(&self.course(), &[], &self.root()).map(drop)
     }
 
     /// Makes it a learner's workspace, which runs `program` for a grade.
@@ -138,7 +138,7 @@ impl Workspace {
 
     /// Runs `start` on the clone at `root`.
     pub fn start_at(&self, root: &Path, program: &Path) {
-        authoring::export::start(&self.course(), root, Some(program)).unwrap();
+        starter::export::start(&self.course(), root, Some(program)).unwrap();
     }
 
     /// The names of the files in `progress/`, which follow from their contents.

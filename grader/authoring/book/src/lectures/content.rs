@@ -4,7 +4,7 @@
 //! cannot run. Each shows the nodes' recorded states, until `assets/slides.js` has drawn the live
 //! figure's own picture in their place.
 
-use rules::spec::Question;
+use formats::spec::Question;
 use spacetime::story::{Frame, Recording};
 
 use super::super::markdown::escaped;

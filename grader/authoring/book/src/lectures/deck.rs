@@ -1,16 +1,17 @@
 //! Splits the Markdown of a deck into slides and notes. `docs/lectures/README.md` describes the
 //! format.
 
+use course::Course;
 use pulldown_cmark::{Event, Parser, Tag};
-use verdict::course::Course;
+use starter::markdown;
+use texts::handout::{Handout, HandoutBreach};
+use texts::lesson;
 
 use super::super::markdown::page_of;
 use super::super::story::escape_html;
 use super::super::unit::Unit;
 use super::content::Content;
 use super::{FOLDER, html, preview, references};
-use crate::handout::{Handout, HandoutBreach};
-use crate::{lesson, markdown};
 
 #[derive(Default)]
 struct Slide {

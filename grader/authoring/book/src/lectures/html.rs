@@ -2,9 +2,9 @@
 //! needs no escaping.
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
+use texts::handout::HandoutBreach;
 
 use super::super::story::escape_html;
-use crate::handout::HandoutBreach;
 
 /// Returns the address for a link's target, or `None` if the link is to be plain text.
 type Resolve<'a> = dyn Fn(&str) -> Option<String> + 'a;

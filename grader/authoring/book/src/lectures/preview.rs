@@ -5,16 +5,16 @@
 
 use std::ops::Range;
 
+use course::Course;
+use formats::spec::Question;
 use pulldown_cmark::{Event, Parser, Tag};
-use rules::spec::Question;
 use spacetime::story::{Frame, Recording, table, wrap};
-use verdict::course::Course;
+use starter::markdown::replaced;
 
 use super::super::markdown::escaped;
 use super::super::unit::Unit;
 use super::content::explained_answer;
 use super::references::{self, Reference, Runs};
-use crate::markdown::replaced;
 
 const START: &str = "generated: preview";
 const END: &str = "end generated";

@@ -1,11 +1,11 @@
 //! Parses the comments with which a slide shows a pause, a story, a playground or a quiz question.
 
-use rules::spec::Question;
+use course::Course;
+use formats::spec::Question;
 use spacetime::story::Recording;
-use verdict::course::Course;
+use starter::chapter;
 
 use super::super::unit::Unit;
-use crate::chapter;
 
 const KINDS: [&str; 4] = ["pause", "story", "playground", "quiz"];
 
@@ -46,7 +46,7 @@ pub(super) fn parse<'a>(
         "story" => find_story(target, units)?,
         "playground" => Reference::Playground(find_unit(target, units)?),
         "quiz" => Reference::Quiz(find_question(target, course, units)?),
-        _ => match rules::text::nearest(kind, KINDS) {
+        _ => match formats::text::nearest(kind, KINDS) {
             Some(intended) if !kind.contains(' ') => {
                 return Err(ReferenceError {
                     message: format!("slides have no `{kind}`"),

@@ -1,11 +1,11 @@
 use std::sync::LazyLock;
 
+use course::Course;
 use test_support::files::Folder;
-use verdict::course::Course;
+use test_support::fixtures::{real_course, write};
 
 use super::super::unit::Unit;
 use super::{deck, files, preview};
-use crate::fixtures::{real_course, write};
 
 static UNITS: LazyLock<Vec<Unit>> = LazyLock::new(|| {
     let course = real_course();

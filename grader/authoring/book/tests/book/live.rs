@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use authoring::book::{self, Edition, Live};
 use base64::prelude::{BASE64_STANDARD, Engine};
+use book::{Edition, Live};
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Fate, Finding, Highlight, RECORDED, Recording, main_finding};
 use test_support::browser::Browser;

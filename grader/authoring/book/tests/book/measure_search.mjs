@@ -2,14 +2,14 @@
 // It runs the page's own search on the simulations of a built book, and needs Node.js 20.19 or later.
 //
 //     cargo xtask book
-//     node grader/authoring/tests/book/measure_search.mjs target/book [EXERCISE…]
+//     node grader/authoring/book/tests/book/measure_search.mjs target/book [EXERCISE…]
 
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";
-import { FaultSearch } from "../../../stories/page/playground-search.js";
-import { wasmEngine } from "../../../stories/page/wasm.js";
-import { workerMain } from "../../../stories/page/worker.js";
+import { FaultSearch } from "../../../../stories/page/playground-search.js";
+import { wasmEngine } from "../../../../stories/page/wasm.js";
+import { workerMain } from "../../../../stories/page/worker.js";
 
 /** A search counts up from its seed, so these are far apart. */
 const SEEDS = [1_000_000, 2_000_000, 3_000_000, 4_000_000, 5_000_000];
@@ -58,7 +58,7 @@ const exercises = chosen.length > 0 ? chosen : pages.map((file) => file.slice(0,
 /** For each switch, the result of each seed. @type {(number | undefined)[][]} */
 const rows = [];
 for (const exercise of exercises) {
-  /** @type {import("../../../stories/page/book.js").Cluster} */
+  /** @type {import("../../../../stories/page/book.js").Cluster} */
   const cluster = runInNewContext(readFileSync(join(folder, `book/live/${exercise}.js`), "utf8"));
   const engines = cluster.modules.map((module) => wasmEngine(module));
   for (const rule of cluster.rules) {

@@ -106,7 +106,7 @@ pub(crate) fn size(browser: &mut Browser) -> serde_json::Value {
 
 #[test]
 fn each_point_is_about_a_recorded_story() {
-    let crates = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../crates");
+    let crates = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../crates");
     for (exercise, story, _) in POINTS {
         let recording = crates.join(format!("{exercise}/stories/recorded/{story}.json"));
         assert!(recording.exists(), "{} is missing", recording.display());

@@ -3,9 +3,9 @@
 use std::error::Error;
 use std::path::PathBuf;
 
-use rules::source::{Files, ROOT_FILE};
+use course::{Exercise, SIMULATION};
+use source::{Files, ROOT_FILE};
 use toml_edit::DocumentMut;
-use verdict::course::{Exercise, SIMULATION};
 
 use super::{Workspace, patches};
 
@@ -39,11 +39,11 @@ mod no_sockets {
     pub(crate) enum TcpListener {}
     pub(crate) enum TcpStream {}
     impl TcpListener {
-        pub(crate) async fn bind<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
-        pub(crate) async fn accept(&self) -> Result<(TcpStream, SocketAddr)> { match *self {} }
+        pub async fn bind<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
+        pub async fn accept(&self) -> Result<(TcpStream, SocketAddr)> { match *self {} }
     }
     impl TcpStream {
-        pub(crate) async fn connect<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
+        pub async fn connect<A>(_: A) -> Result<Self> { Err(Unsupported.into()) }
         pub(crate) fn set_nodelay(&self, _: bool) -> Result<()> { match *self {} }
     }
     impl AsyncRead for TcpStream {
@@ -59,15 +59,15 @@ mod no_sockets {
 
 #[derive(Debug, thiserror::Error)]
 #[error("Rust's target for WebAssembly is not installed; run `rustup target add {TARGET}`")]
-pub(crate) struct MissingTarget;
+pub struct MissingTarget;
 
 /// Returns whether the exercise has stories, and its simulation has not opted out of the browser.
-pub(crate) fn runs_in_browser(exercise: &Exercise) -> Result<bool, Box<dyn Error>> {
+pub fn runs_in_browser(exercise: &Exercise) -> Result<bool, Box<dyn Error>> {
     if patches::mutant_names(exercise)?.is_empty() {
         return Ok(false);
     }
     let path = exercise.folder.join(SIMULATION).join("Cargo.toml");
-    let manifest: DocumentMut = rules::text::read(&path)
+    let manifest: DocumentMut = formats::text::read(&path)
         .map_err(|error| format!("cannot read {}: {error}", path.display()))?
         .parse()?;
     let setting = ["package", "metadata", "splitbrain", "browser"]
@@ -84,7 +84,7 @@ impl Workspace<'_> {
     fn without_sockets(&self, sources: &Files) -> Result<Files, Box<dyn Error>> {
         let mut sources = sources.clone();
         let mut manifest: DocumentMut =
-            rules::text::read(&self.exercise.folder.join("Cargo.toml"))?.parse()?;
+            formats::text::read(&self.exercise.folder.join("Cargo.toml"))?.parse()?;
         let features = ["dependencies", "tokio", "features"]
             .into_iter()
             .try_fold(manifest.as_item_mut(), |table, key| table.get_mut(key))
@@ -102,7 +102,7 @@ impl Workspace<'_> {
         Ok(sources)
     }
 
-    pub(crate) fn compile_for_browser(&self, sources: &Files) -> Result<Vec<u8>, Box<dyn Error>> {
+    pub fn compile_for_browser(&self, sources: &Files) -> Result<Vec<u8>, Box<dyn Error>> {
         let mut cargo = self.cargo_build(&self.without_sockets(sources)?)?;
         cargo.args(["--release", "--target", TARGET]);
         cargo.args(PROFILE.map(|setting| format!("--config=profile.release.{setting}")));

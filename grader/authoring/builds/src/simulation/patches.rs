@@ -3,18 +3,17 @@
 use std::collections::BTreeMap;
 use std::error::Error;
 
-use rules::source::SourceTree;
-use verdict::course::{CourseError, Exercise};
-
-use crate::mutant::{self, Fit};
+use course::{CourseError, Exercise};
+use mutation::mutant::{self, Fit};
+use source::SourceTree;
 
 /// The names of the mutants, by story.
-pub(crate) fn mutant_names(exercise: &Exercise) -> Result<BTreeMap<String, String>, CourseError> {
+pub fn mutant_names(exercise: &Exercise) -> Result<BTreeMap<String, String>, CourseError> {
     let pairs = mutant::story_mutants(&exercise.folder)?;
     Ok(pairs.into_iter().collect())
 }
 
-pub(crate) fn fit_mutant(
+pub fn fit_mutant(
     exercise: &Exercise,
     name: &str,
     reference: &SourceTree,

@@ -1,6 +1,6 @@
 //! Compiles the course's own code, such as a mutant, together with test suites.
 
-use rules::source::{Files, Place};
+use source::{Files, Place};
 use verdict::grade::{BuildRequest, Built, HIDDEN, TestBinary, build};
 use verdict::stage::Suite;
 
@@ -11,7 +11,7 @@ pub(super) type Suites<'a> = &'a [(&'a str, &'a Suite)];
 
 /// An error that prevented a test binary from being built.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum BuildError {
+pub enum BuildError {
     /// The machine or the grader failed.
     #[error("{0}")]
     Internal(String),
@@ -21,7 +21,7 @@ pub(crate) enum BuildError {
 }
 
 /// Builds `files` with the hidden tests, as a submission is built.
-pub(crate) fn build_as_submission(
+pub fn build_as_submission(
     exercise: &ExerciseUnderTest,
     files: &Files,
     probes: Option<&str>,
@@ -38,7 +38,7 @@ pub(crate) fn build_as_submission(
 }
 
 /// Builds `files` with any `suites`, which may refer to the crate by its name.
-pub(crate) fn build_tests(
+pub fn build_tests(
     exercise: &ExerciseUnderTest,
     files: &Files,
     suites: Suites<'_>,

@@ -25,7 +25,7 @@ impl Options {
     }
 
     /// Returns the grading options for a task that runs in parallel with others.
-    pub(crate) fn single_job(&self) -> grade::Options {
+    pub fn single_job(&self) -> grade::Options {
         grade::Options {
             jobs: 1,
             ..self.grading.clone()
@@ -33,7 +33,7 @@ impl Options {
     }
 
     /// Returns the grading options for a run in which it only matters whether a test fails.
-    pub(crate) fn without_shrinking(&self) -> grade::Options {
+    pub fn without_shrinking(&self) -> grade::Options {
         grade::Options {
             shrink: false,
             ..self.grading.clone()
@@ -41,7 +41,7 @@ impl Options {
     }
 
     /// Combines [`Self::single_job`] and [`Self::without_shrinking`].
-    pub(crate) fn for_mutants(&self) -> grade::Options {
+    pub fn for_mutants(&self) -> grade::Options {
         grade::Options {
             shrink: false,
             ..self.single_job()

@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use rules::source::Files;
+use source::Files;
 use verdict::grade::{self, Case, NegativeControls, TestBinary};
 use verdict::score::{Status, TestResult};
 use verdict::stage::StagedTest;
@@ -14,20 +14,20 @@ use super::{ExerciseUnderTest, PreparedMutant};
 
 /// The number that switches no mutant on. A binary then runs the sources that it was built from:
 /// the reference in a shared binary, and the mutant in a binary of its own.
-pub(crate) const UNSWITCHED: u32 = 0;
+pub const UNSWITCHED: u32 = 0;
 /// The factor by which the deadline grows for a second run.
 const RETRY_FACTOR: u32 = 4;
 
 /// A test binary that is switched to one version of the exercise's code.
 #[derive(Clone)]
-pub(crate) struct Runnable<'a> {
-    pub(crate) exercise: &'a ExerciseUnderTest,
-    pub(crate) binary: Arc<TestBinary>,
+pub struct Runnable<'a> {
+    pub exercise: &'a ExerciseUnderTest,
+    pub binary: Arc<TestBinary>,
     number: u32,
 }
 
 impl<'a> Runnable<'a> {
-    pub(crate) fn new(exercise: &'a ExerciseUnderTest, binary: TestBinary) -> Self {
+    pub fn new(exercise: &'a ExerciseUnderTest, binary: TestBinary) -> Self {
         Self {
             exercise,
             binary: Arc::new(binary),
@@ -36,7 +36,7 @@ impl<'a> Runnable<'a> {
     }
 
     /// Builds `files` without the contract's conformance probes: a mutant may break the contract.
-    pub(crate) fn build(
+    pub fn build(
         exercise: &'a ExerciseUnderTest,
         files: &Files,
         suites: Suites<'_>,
@@ -45,7 +45,7 @@ impl<'a> Runnable<'a> {
     }
 
     /// Selects the version with this `number` in the same binary.
-    pub(crate) fn switch(&self, number: u32) -> Self {
+    pub fn switch(&self, number: u32) -> Self {
         Self {
             number,
             ..self.clone()
@@ -53,7 +53,7 @@ impl<'a> Runnable<'a> {
     }
 
     /// Selects `mutant` in this shared binary, or builds it with the `suites` if it is not folded.
-    pub(crate) fn switch_or_build(
+    pub fn switch_or_build(
         &self,
         mutant: &PreparedMutant,
         suites: Suites<'_>,
@@ -64,17 +64,17 @@ impl<'a> Runnable<'a> {
         }
     }
 
-    pub(crate) fn case(&self, test: &StagedTest) -> Case {
+    pub fn case(&self, test: &StagedTest) -> Case {
         self.exercise.kit.case(test, self.number)
     }
 
-    pub(crate) fn cases(&self, is_wanted: impl Fn(&StagedTest) -> bool) -> Vec<Case> {
+    pub fn cases(&self, is_wanted: impl Fn(&StagedTest) -> bool) -> Vec<Case> {
         let wanted = self.binary.tests.iter().filter(|test| is_wanted(test));
         wanted.map(|test| self.case(test)).collect()
     }
 
     /// Runs the cases. The course's own code is trusted, so it needs no negative controls.
-    pub(crate) fn run_with(
+    pub fn run_with(
         &self,
         cases: &[Case],
         options: &grade::Options,
@@ -85,22 +85,22 @@ impl<'a> Runnable<'a> {
     }
 
     /// Runs the cases one at a time, for a task that runs in parallel with others.
-    pub(crate) fn run(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
+    pub fn run(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
         self.run_with(cases, &self.exercise.options.for_mutants())
     }
 
     /// Runs the cases on all jobs, for a caller that tests one version after another.
-    pub(crate) fn run_in_parallel(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
+    pub fn run_in_parallel(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
         self.run_with(cases, &self.exercise.options.without_shrinking())
     }
 
-    pub(crate) fn run_case(&self, case: Case) -> Result<TestResult, String> {
+    pub fn run_case(&self, case: Case) -> Result<TestResult, String> {
         let result = self.run(&[case])?.pop();
         result.ok_or_else(|| "a test did not run".to_owned())
     }
 
     /// Runs a case that has timed out with a longer deadline, in case the machine was busy.
-    pub(crate) fn retry(&self, case: &Case) -> Result<TestResult, String> {
+    pub fn retry(&self, case: &Case) -> Result<TestResult, String> {
         let deadline = case.deadline * RETRY_FACTOR;
         self.run_case(Case {
             deadline,
@@ -109,7 +109,7 @@ impl<'a> Runnable<'a> {
     }
 
     /// Like [`Self::run`], but retries the cases that time out.
-    pub(crate) fn run_with_retry(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
+    pub fn run_with_retry(&self, cases: &[Case]) -> Result<Vec<TestResult>, String> {
         let mut results = self.run(cases)?;
         for (case, result) in cases.iter().zip(&mut results) {
             if result.status == Status::TimedOut {
@@ -122,7 +122,7 @@ impl<'a> Runnable<'a> {
 
 /// Calls `visit` with each mutant, starting with the folded ones. Returns a message for each binary
 /// that does not build, and for each call that fails.
-pub(crate) fn for_each_mutant(
+pub fn for_each_mutant(
     exercise: &ExerciseUnderTest,
     suites: Suites<'_>,
     mut visit: impl FnMut(&Runnable<'_>, &PreparedMutant) -> Result<(), String>,

@@ -1,9 +1,8 @@
 //! Generates the manual's table of rejected and surviving mutants.
 
+use course::Exercise;
+use mutation::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
 use serde::Deserialize;
-use verdict::course::Exercise;
-
-use crate::mutant::{SURVIVORS_FILE, Survivor, SurvivorKind};
 
 /// The part of `mutants/generated.json` that is counted.
 #[derive(Deserialize)]
@@ -44,13 +43,13 @@ pub(super) fn count_written(exercise: &Exercise) -> usize {
 }
 
 fn count_rejected(exercise: &Exercise) -> Option<usize> {
-    let text = rules::text::read(&exercise.folder.join("mutants/generated.json")).ok()?;
+    let text = formats::text::read(&exercise.folder.join("mutants/generated.json")).ok()?;
     let trial: Trial = serde_json::from_str(&text).ok()?;
     trial.viable.checked_sub(trial.survivors.len())
 }
 
 fn survivor_kinds(exercise: &Exercise) -> Vec<SurvivorKind> {
-    let text = rules::text::read(&exercise.folder.join(SURVIVORS_FILE)).unwrap_or_default();
+    let text = formats::text::read(&exercise.folder.join(SURVIVORS_FILE)).unwrap_or_default();
     let lines = text.lines().filter(|line| !line.trim().starts_with('#'));
     lines
         .filter_map(Survivor::parse)

@@ -1,10 +1,11 @@
 //! Generates the tables of parts, plans and mutants in the README and the manual.
 
-use rules::outline::{Hours, Outline, Placement};
-use verdict::course::{Course, CourseError, Entry, Exercise};
+use course::{Course, CourseError, Entry, Exercise};
+use formats::outline::{Hours, Outline, Placement};
+use starter::marked;
+use texts::errata;
 
 use super::{Generated, mutant_counts, syllabus};
-use crate::{errata, marked};
 
 /// The pages that may have generated tables. All of them are optional.
 pub(super) const PAGES: [&str; 5] = [
@@ -29,7 +30,7 @@ pub(super) fn page(
     path: &str,
     summaries: Summaries,
 ) -> Result<Option<Generated>, CourseError> {
-    let Ok(text) = rules::text::read(&course.root().join(path)) else {
+    let Ok(text) = formats::text::read(&course.root().join(path)) else {
         return Ok(None);
     };
     let mut text = marked::fill(&text, |kind| match kind {

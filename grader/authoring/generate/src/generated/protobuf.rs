@@ -7,8 +7,8 @@ use std::io;
 use std::path::Path;
 use std::process::Command;
 
-use rules::source::Files;
-use verdict::course::{Course, Exercise};
+use course::{Course, Exercise};
+use source::Files;
 use verdict::grade::digest_of;
 
 const DIGEST: &str = "proto/digest";
@@ -16,7 +16,7 @@ const DIGEST: &str = "proto/digest";
 /// Returns the path of the exercise's digest file if it is out of date.
 pub(super) fn out_of_date(course: &Course, exercise: &Exercise) -> Option<String> {
     let folder = &exercise.folder;
-    let found = rules::text::read(&folder.join(DIGEST)).unwrap_or_default();
+    let found = formats::text::read(&folder.join(DIGEST)).unwrap_or_default();
     if !folder.join("proto").is_dir() || found.trim() == digest(folder) {
         return None;
     }
@@ -47,12 +47,12 @@ fn digest(folder: &Path) -> String {
         for path in super::paths_in(&folder.join(inner)) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             if path.extension().is_some_and(|found| found == end) {
-                let text = rules::text::read(&path).unwrap_or_default();
+                let text = formats::text::read(&path).unwrap_or_default();
                 files.insert(format!("{inner}/{name}"), text);
             }
         }
     }
-    let parent = rules::text::read(&folder.join("src/proto.rs")).unwrap_or_default();
+    let parent = formats::text::read(&folder.join("src/proto.rs")).unwrap_or_default();
     files.insert("src/proto.rs".to_owned(), parent);
     digest_of(&files)
 }

@@ -3,13 +3,13 @@
 //!
 //! Each table is optional. A course gets it by putting its marker on a page.
 
-use rules::outline::Hours;
+use course::{Course, CourseError, Exercise};
+use formats::outline::Hours;
 use serde::Deserialize;
-use verdict::course::{Course, CourseError, Exercise};
+use starter::marked;
+use texts::errata::{self, Errata, ErrataError, Erratum};
 
 use super::mutant_counts::count_written;
-use crate::errata::{self, Errata, ErrataError, Erratum};
-use crate::marked;
 
 pub(super) const TABLE_PAGE: &str = "crates/README.md";
 
@@ -64,9 +64,9 @@ fn read_listings(course: &Course) -> Result<Vec<Listing>, CourseError> {
         path: path.clone(),
         fault,
     };
-    let text =
-        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
-    rules::json::from_str(&text)
+    let text = formats::text::read(&path)
+        .map_err(|error| unreadable(format!("cannot be read: {error}")))?;
+    formats::json::from_str(&text)
         .map_err(|error| unreadable(format!("is not a valid list of exercises: {error}")))
 }
 

@@ -2,8 +2,9 @@
 
 use std::path::PathBuf;
 
+use texts::concepts::ConceptsError;
+
 use super::name::NameError;
-use crate::concepts::ConceptsError;
 
 /// An error that prevented an exercise from being created.
 #[derive(Debug, thiserror::Error)]

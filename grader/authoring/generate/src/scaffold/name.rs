@@ -2,9 +2,8 @@
 
 use std::path::Path;
 
+use course::Course;
 use toml_edit::{DocumentMut, Item};
-
-use verdict::course::Course;
 
 /// A name that no exercise can have.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -64,13 +63,13 @@ pub(super) fn check(course: &Course, name: &str) -> Result<(), NameError> {
 }
 
 fn is_kebab_case(name: &str) -> bool {
-    name.starts_with(|first: char| first.is_ascii_lowercase()) && crate::mutant::is_name(name)
+    name.starts_with(|first: char| first.is_ascii_lowercase()) && mutation::mutant::is_name(name)
 }
 
 /// Whether the workspace lists a dependency of that name. A manifest that cannot be read is
 /// cargo's to complain about.
 fn is_dependency(root: &Path, name: &str) -> bool {
-    let text = rules::text::read(&root.join("Cargo.toml")).unwrap_or_default();
+    let text = formats::text::read(&root.join("Cargo.toml")).unwrap_or_default();
     let Ok(manifest) = text.parse::<DocumentMut>() else {
         return false;
     };

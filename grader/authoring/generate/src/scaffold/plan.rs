@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use verdict::course::{Course, CourseFile, Entry};
+use course::{Course, CourseFile, Entry};
 
 use super::error::ScaffoldError;
 
@@ -17,8 +17,8 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
         path: path.clone(),
         fault,
     };
-    let old =
-        rules::text::read(&path).map_err(|error| unreadable(format!("cannot be read: {error}")))?;
+    let old = formats::text::read(&path)
+        .map_err(|error| unreadable(format!("cannot be read: {error}")))?;
     let mut text = old.clone();
     let outline = course.outline();
     if !outline.complete.is_empty() && !outline.is_complete(name) {
@@ -68,7 +68,7 @@ fn title(name: &str) -> String {
 
 /// Appends `entry` to the list of exercises, or returns `None` if the file's layout prevents it.
 fn with_entry(text: &str, entry: &Entry) -> Option<String> {
-    let before: CourseFile = rules::json::from_str(text).ok()?;
+    let before: CourseFile = formats::json::from_str(text).ok()?;
     let end = text.rfind(']')?;
     let head = text[..end].trim_end();
     let comma = if head.ends_with('[') { "" } else { "," };
@@ -83,7 +83,7 @@ fn with_entry(text: &str, entry: &Entry) -> Option<String> {
     };
     let text = format!("{head}{comma}\n    {line}{tail}");
     // Parse the result to make sure that the entry went into the right list.
-    let after: CourseFile = rules::json::from_str(&text).ok()?;
+    let after: CourseFile = formats::json::from_str(&text).ok()?;
     let (last, others) = after.exercises.split_last()?;
     (last == entry && others == before.exercises).then_some(text)
 }

@@ -1,6 +1,6 @@
 //! The files of a new exercise.
 
-use verdict::course::Entry;
+use course::Entry;
 
 /// Builds an array that pairs each path in the checkout with the text of a file in `template/`.
 macro_rules! templates {

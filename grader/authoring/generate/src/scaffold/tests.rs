@@ -1,15 +1,15 @@
 use std::process::Command;
 
-use rules::contract::Contract;
+use course::Course;
+use mutation::mutant;
+use source_checks::contract::Contract;
 use test_support::files::Folder;
-use verdict::course::Course;
+use test_support::fixtures::{run, write};
+use texts::concepts;
+use texts::handout::{self, Handout};
 
 use super::{MARKER, ScaffoldError, new, unfilled};
-use crate::concepts;
-use crate::fixtures::{run, write};
 use crate::generated;
-use crate::handout::{self, Handout};
-use crate::mutant;
 
 const ROOT: &str = r#"[workspace]
 resolver = "3"

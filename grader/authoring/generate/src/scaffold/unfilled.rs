@@ -2,9 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use verdict::course::Course;
-
-use crate::marked;
+use course::Course;
+use starter::marked;
 
 /// The text that marks a placeholder.
 pub const MARKER: &str = "FILL IN";
@@ -65,7 +64,7 @@ fn writing_order(path: &Path, root: &Path) -> usize {
 }
 
 fn placeholders_in(path: &Path) -> Vec<Unfilled> {
-    let text = rules::text::read(path).unwrap_or_default();
+    let text = formats::text::read(path).unwrap_or_default();
     // Placeholders in generated text must be filled in at their source.
     marked::handwritten_lines(&text)
         .filter(|(_, line)| line.contains(MARKER))

@@ -1,9 +1,10 @@
 //! Generates the placeholder bodies that replace the solution.
 
+use source::syntax::mentions_impl;
+
 use super::empty::{EmptyValues, associated_type};
 use super::owner::Owner;
 use super::type_index::TypeIndex;
-use crate::syntax::mentions_impl;
 
 /// How the bodies of functions are filled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -2,9 +2,8 @@
 
 use std::ops::Range;
 
-use rules::source::Edit;
-
-use crate::lexed::Lexed;
+use source::Edit;
+use source::lexed::Lexed;
 
 /// Returns the bytes to delete in order to remove the item at `range`: its whole lines, with a
 /// trailing comment and the comments directly above it.

@@ -3,7 +3,9 @@
 use std::ops::Range;
 
 use quote::ToTokens;
-use rules::source::{Edit, SourceFile, attributes_of};
+use source::lexed::Lexed;
+use source::syntax::child;
+use source::{Edit, SourceFile, attributes_of};
 use syn::spanned::Spanned;
 
 use super::bodies::{Filling, fill};
@@ -14,8 +16,6 @@ use super::owner::Owner;
 use super::parameters;
 use super::retention::{Retention, RetentionPlan};
 use super::type_index::TypeIndex;
-use crate::lexed::Lexed;
-use crate::syntax::child;
 
 /// The edits for one file, and the problems that were found in it.
 #[derive(Default)]

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{self, Edit, SourceFile};
+use source::lexed::{Lexed, Token, TokenKind};
+use source::{Edit, SourceFile};
 use syn::spanned::Spanned;
 
 use super::error::Problem;
 use super::imports::{imports, is_local_root};
 use super::retention::RetentionPlan;
-use crate::lexed::{Lexed, Token, TokenKind};
 
 /// Reports each reference to a removed item that would remain after the `edits`.
 pub(super) fn check(

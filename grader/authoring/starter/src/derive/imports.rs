@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{Edit, apply};
+use source::lexed::{Lexed, TokenKind};
+use source::{Edit, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
 use super::comments::extend_to_lines;
 use super::retention::RetentionPlan;
-use crate::lexed::{Lexed, TokenKind};
 
 /// The width at which rustfmt breaks a line.
 pub(super) const WIDTH: usize = 100;
@@ -89,7 +89,7 @@ impl Pruner<'_> {
             let range = extend_to_lines(lexed, range, &[]);
             return Some(Edit::replace(range, ""));
         };
-        if tree.name_count == rules::source::imports(&import.tree).len() {
+        if tree.name_count == source::imports(&import.tree).len() {
             return None;
         }
         let start = lexed.line_start(range.start);

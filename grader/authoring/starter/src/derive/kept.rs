@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::contract::Contract;
+use source_checks::contract::Contract;
 
 /// The private items that the starter keeps because the contract names them. Public items are
 /// always kept.

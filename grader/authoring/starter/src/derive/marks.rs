@@ -4,11 +4,11 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use quote::ToTokens;
+use source::lexed::Lexed;
+use source::syntax::last_name;
 use syn::spanned::Spanned;
 
 use super::marker::Marker;
-use crate::lexed::Lexed;
-use crate::syntax::last_name;
 
 /// The name of the type that an impl is for, which is empty for a type such as a tuple.
 pub(super) fn self_name(ty: &syn::Type) -> String {

@@ -1,6 +1,6 @@
 //! Removes `mut` from the parameters of a function whose body was replaced.
 
-use rules::source::{Edit, apply};
+use source::{Edit, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rules::source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
+use source::syntax::{is_public, items_of, name_of};
+use source::{Edit, SourceFile, SourceTree, apply, attributes_of, imports};
 use syn::spanned::Spanned;
 
 use super::imports::is_local_root;
@@ -11,7 +12,6 @@ use super::marker::Marker;
 use super::marks::{mentions, self_name};
 use super::reach::exported;
 use super::tidy::tidy;
-use crate::syntax::{is_public, items_of, name_of};
 
 /// The attributes that belong in a contract. All others are implementation details.
 const CONTRACT_ATTRIBUTES: [&str; 6] = [
@@ -231,9 +231,10 @@ fn public_part_of_impl(
 mod tests {
     use std::path::Path;
 
+    use source_checks::contract::Contract;
+    use test_support::fixtures::tree;
+
     use super::contract_text;
-    use crate::fixtures::tree;
-    use rules::contract::Contract;
 
     #[test]
     fn a_contract_shows_what_is_public_and_nothing_of_the_solution() {

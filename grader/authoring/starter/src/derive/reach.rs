@@ -2,9 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{Import, SourceTree, imports};
-
-use crate::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
+use source::syntax::{Modules, child, is_public, modules_of, name_of, resolve};
+use source::{Import, SourceTree, imports};
 
 /// A module path with an item's name.
 pub(super) type ItemPath = (Vec<String>, String);
@@ -86,8 +85,9 @@ impl Reach<'_> {
 
 #[cfg(test)]
 mod tests {
+    use test_support::fixtures::tree;
+
     use super::exported;
-    use crate::fixtures::tree;
 
     #[test]
     fn what_is_public_or_re_exported_can_be_named() {

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use rules::source::{Edit, Files, SourceFile, SourceTree, apply};
+use source::lexed::Lexed;
+use source::{Edit, Files, SourceFile, SourceTree, apply};
 
 use super::error::DeriveError;
 use super::marker::Marker;
-use crate::lexed::Lexed;
 
 /// The reference with its regions replaced.
 pub(super) struct Stripped {
@@ -62,7 +62,7 @@ pub(super) fn strip(reference: &SourceTree) -> Result<Stripped, Vec<DeriveError>
     }
 
     let tree = reference.with_texts(&files).map_err(|errors| {
-        let convert = |error: rules::source::SyntaxError| DeriveError {
+        let convert = |error: source::SyntaxError| DeriveError {
             line: first_marker_line(reference, &error.path),
             message: format!(
                 "without its solution regions, the file is not valid Rust: {}",
@@ -177,8 +177,9 @@ fn first_marker_line(reference: &SourceTree, path: &str) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use test_support::fixtures::library;
+
     use super::strip;
-    use crate::fixtures::library;
 
     fn check(text: &str, expect: &str) {
         let stripped = strip(&library(text)).unwrap_or_else(|errors| panic!("{errors:?}"));

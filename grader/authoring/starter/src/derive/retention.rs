@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quote::ToTokens;
-use rules::source::{SourceFile, SourceTree, attributes_of, is_for_tests};
+use source::lexed::Lexed;
+use source::syntax::{child, is_public, last_name, name_of};
+use source::{SourceFile, SourceTree, attributes_of, is_for_tests};
 use syn::spanned::Spanned;
 
 use super::kept::{Kept, PublicTests};
 use super::marks::{given_comment, mentions, self_name};
 use super::reach::{ItemPath, exported};
-use crate::lexed::Lexed;
-use crate::syntax::{child, is_public, last_name, name_of};
 
 /// What becomes of an item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

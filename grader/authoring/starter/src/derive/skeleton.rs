@@ -1,8 +1,8 @@
 //! Turns a contract into a crate whose functions are empty. The starter of a syllabus version is
 //! derived from that crate, because the reference has a larger API.
 
-use rules::contract::{Contract, Item};
-use rules::source::{Edit, apply};
+use source::{Edit, apply};
+use source_checks::contract::{Contract, Item};
 use syn::spanned::Spanned;
 
 const PUBLIC_TESTS: &str = "\n#[cfg(test)]\n#[path = \"../public/mod.rs\"]\nmod public;\n";

@@ -2,11 +2,11 @@
 
 use std::process::Command;
 
-use rules::source::Files;
+use hard::HARD;
+use source::Files;
+use test_support::fixtures::{assert_messages, run, tree, write};
 
 use super::{Kept, PublicTests, default_stub, starter, starter_and_stub};
-use crate::fixtures::{assert_messages, run, tree, write};
-use hard::HARD;
 
 mod hard;
 

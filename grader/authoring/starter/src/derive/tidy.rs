@@ -1,6 +1,6 @@
 //! Cleans up the whitespace that removed code leaves behind.
 
-use crate::lexed::Lexed;
+use source::lexed::Lexed;
 
 /// Collapses repeated blank lines, and removes those just inside brackets and at both ends of the
 /// text. Tokens and comments are unchanged.

@@ -2,10 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::{SourceTree, attributes_of};
+use source::syntax::{derives_any, items_of};
+use source::{SourceTree, attributes_of};
 
 use super::marks::{self_name, trait_name};
-use crate::syntax::{derives_any, items_of};
 
 /// The crate's types and `const` functions, by name.
 #[derive(Debug, Default)]

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{Edit, Files, apply};
+use source::lexed::Lexed;
+use source::syntax::derives_any;
+use source::{Edit, Files, apply};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
-
-use crate::lexed::Lexed;
-use crate::syntax::derives_any;
 
 const ALLOW_DEAD_CODE: &str = "#[allow(dead_code)] // Until your code reads its fields.";
 
@@ -86,8 +85,9 @@ impl<'ast> Visit<'ast> for Finder<'_> {
 
 #[cfg(test)]
 mod tests {
+    use source::Files;
+
     use super::{ALLOW_DEAD_CODE, allow_unread_fields};
-    use rules::source::Files;
 
     fn check(text: &str, expect: &str) {
         let files = Files::from([("src/lib.rs".to_owned(), text.to_owned())]);

@@ -4,8 +4,8 @@
 use std::path::Path;
 
 use course::{Course, Exercise};
-use rules::outline::Chapter;
-use rules::source::Files;
+use formats::outline::Chapter;
+use source::Files;
 
 use super::error::ExportError;
 use super::exercise::{LESSON, first_page, read};

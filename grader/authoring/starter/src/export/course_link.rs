@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use course::Course;
-use rules::exported::CourseLink;
+use formats::exported::CourseLink;
 
 use super::destination::{relative_path, replace};
 use super::error::ExportError;

@@ -3,9 +3,9 @@
 use std::path::{Component, Path, PathBuf};
 use std::{fs, io};
 
-use rules::exported::{LARGEST_FILE, Record, read_at_most};
-use rules::source::Files;
+use formats::exported::{LARGEST_FILE, Record, read_at_most};
 use serde::de::DeserializeOwned;
+use source::Files;
 
 use super::error::ExportError;
 
@@ -188,7 +188,7 @@ pub(super) fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
 
 /// Reads a file of the workspace. Returns `None` if it is missing, too large or not text.
 pub(super) fn read_text(path: &Path) -> Option<String> {
-    rules::text::decode(&read_bytes(path).ok()?).ok()
+    formats::text::decode(&read_bytes(path).ok()?).ok()
 }
 
 /// Reads a file of the workspace. Returns `None` unless it is JSON of this type.

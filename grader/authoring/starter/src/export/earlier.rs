@@ -5,8 +5,8 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use course::Course;
-use rules::catalogue;
-use rules::exported::{Given, Record};
+use formats::catalogue;
+use formats::exported::{Given, Record};
 use serde::Deserialize;
 
 use super::destination::{is_inside, read_bytes, read_json, read_text};

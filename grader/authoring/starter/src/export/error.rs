@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use course::CourseError;
-use rules::contract::ContractError;
+use source_checks::contract::ContractError;
 
 use super::leak::Leak;
 use super::manifest::ManifestError;

@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use course::{Course, Exercise, SIMULATION};
-use rules::source::Files;
-use rules::version::Version;
+use formats::version::Version;
+use source::Files;
 
 use super::error::ExportError;
 use super::leak;
@@ -143,7 +143,7 @@ pub(super) fn read_below(
 }
 
 pub(super) fn read(path: &Path) -> Result<String, ExportError> {
-    rules::text::read(path).map_err(|error| ExportError::Read {
+    formats::text::read(path).map_err(|error| ExportError::Read {
         path: path.to_owned(),
         error,
     })

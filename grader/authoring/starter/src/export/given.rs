@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use course::{Exercise, SIMULATION};
-use rules::exported::{Given, Package};
-use rules::source::Files;
+use formats::exported::{Given, Package};
+use source::Files;
 
 use super::error::ExportError;
 use super::manifest;

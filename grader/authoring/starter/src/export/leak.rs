@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
-use rules::catalogue::{self, Catalogue};
-use rules::source::{Files, SourceTree};
+use formats::catalogue::{self, Catalogue};
+use source::{Files, SourceTree};
 
 mod solution;
 

@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::Path;
 
-use rules::catalogue;
-use rules::exported::{Given, Record, checksum};
-use rules::source::{Files, ROOT_FILE, read_modules};
+use formats::catalogue;
+use formats::exported::{Given, Record, checksum};
+use source::{Files, ROOT_FILE, read_modules};
 
 use super::destination::{read_text, remove_leftovers};
 use super::lock::{self, LOCK};

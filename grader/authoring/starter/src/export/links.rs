@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use pulldown_cmark::{Event, Options, Parser, Tag};
-use rules::source::Files;
+use source::Files;
 
 use crate::markdown::{label, plain, replaced};
 

@@ -18,7 +18,7 @@ pub(super) fn prune(workspace: &Path) -> Option<String> {
         .stdin(Stdio::null())
         .output();
     let bytes = std::fs::read(workspace.join(LOCK)).ok()?;
-    Some(rules::exported::checksum(&bytes))
+    Some(formats::exported::checksum(&bytes))
 }
 
 /// Returns the course's `new` lock file, with the versions that the student's `own` lock file has

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use course::Exercise;
-use rules::source::{Files, ROOT_FILE};
+use source::{Files, ROOT_FILE};
 use toml_edit::{Array, DocumentMut, Item, TableLike};
 
 use crate::derive::UNKEPT_LINTS;
@@ -81,7 +81,7 @@ pub(super) fn read(path: &Path) -> Result<DocumentMut, ManifestError> {
         path: path.to_owned(),
         fault,
     };
-    rules::text::read(path)
+    formats::text::read(path)
         .map_err(|error| invalid(format!("cannot be read: {error}")))?
         .parse()
         .map_err(|error| invalid(format!("is not TOML: {error}")))

@@ -8,9 +8,9 @@
 
 use std::path::Path;
 
-use rules::exported::checksum;
-use rules::source::Files;
-use rules::text::decode;
+use formats::exported::checksum;
+use formats::text::decode;
+use source::Files;
 use toml_edit::{Array, DocumentMut, Item, TableLike, Value};
 
 use super::destination::read_bytes;

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use course::{Course, CourseError};
-use rules::exported::Record;
+use formats::exported::Record;
 
 use super::destination::relative_path;
 

@@ -9,8 +9,14 @@ pub(super) fn try_map<T: Send, R: Send, E: Send>(
     work: impl Fn(T) -> Result<R, E> + Sync,
 ) -> Result<Vec<R>, E> {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    rules::parallel::run_on_stacks_of(STACK_BYTES, threads, items, || (), |(), item, _| work(item))
-        .expect("the system starts threads")
-        .into_iter()
-        .collect()
+    processes::parallel::run_on_stacks_of(
+        STACK_BYTES,
+        threads,
+        items,
+        || (),
+        |(), item, _| work(item),
+    )
+    .expect("the system starts threads")
+    .into_iter()
+    .collect()
 }

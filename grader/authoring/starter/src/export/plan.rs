@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::ErrorKind;
 use std::path::Path;
 
-use rules::exported::checksum;
-use rules::source::Files;
+use formats::exported::checksum;
+use source::Files;
 
 use super::destination::read_bytes;
 use super::earlier::Earlier;

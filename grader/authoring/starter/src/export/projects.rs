@@ -2,8 +2,8 @@
 
 use std::path::{Component, Path};
 
-use rules::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
-use rules::source::Files;
+use formats::exported::{PROJECTS, package_name, with_optimised_tests, with_project};
+use source::Files;
 use toml_edit::{Array, DocumentMut, Item, Value};
 
 use super::destination::read_text;

@@ -1,9 +1,9 @@
 //! Generates the workspace's README.
 
 use course::{Course, Exercise};
-use rules::outline::{Chapter, Placement, Step, working_time};
-use rules::policy::{RULES, Rule};
-use rules::source::Files;
+use formats::outline::{Chapter, Placement, Step, working_time};
+use source::Files;
+use source_checks::policy::{RULES, Rule};
 
 use super::exercise::first_page;
 use crate::chapter::{self, GLOSSARY};

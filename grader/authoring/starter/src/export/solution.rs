@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use course::Course;
-use rules::source::Files;
+use source::Files;
 
 use super::error::ExportError;
 use super::{destination, tools};

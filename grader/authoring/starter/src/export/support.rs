@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use course::{Course, CourseError, Exercise};
-use rules::source::Files;
+use source::Files;
 
 use super::error::ExportError;
 use super::exercise::read_below;

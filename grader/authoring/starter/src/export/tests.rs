@@ -3,9 +3,9 @@ use std::process::Command;
 
 use course::Course;
 use test_support::files::Folder;
+use test_support::fixtures::{run, write};
 
 use super::{ExportError, Files, destination, export, renew, select_exercises, workspace};
-use crate::fixtures::{run, write};
 
 pub(super) mod interruptions;
 mod links;
@@ -395,7 +395,7 @@ fn a_path_through_a_missing_folder_is_checked_where_it_leads() {
 fn a_write_neither_replaces_nor_removes_existing_files() {
     let elsewhere = Folder::with(&[("work/a", "mine")]);
     let to = |path: &str| elsewhere.path().join(path);
-    let files = crate::fixtures::files(&[("a", "1"), ("a/b", "2")]);
+    let files = test_support::fixtures::files(&[("a", "1"), ("a/b", "2")]);
     let error = destination::write(&to("missing/../work"), &files).unwrap_err();
     assert!(matches!(error, ExportError::Destination { .. }), "{error}");
     assert_eq!(elsewhere.read("work/a"), "mine");
@@ -405,7 +405,7 @@ fn a_write_neither_replaces_nor_removes_existing_files() {
 fn a_write_that_fails_leaves_the_folder_as_it_was() {
     let elsewhere = tempfile::tempdir().unwrap();
     // The last write fails, because its folder is a file.
-    let files = crate::fixtures::files(&[("a/b/c", "1"), ("a/d", "2"), ("a/d/e", "3")]);
+    let files = test_support::fixtures::files(&[("a/b/c", "1"), ("a/d", "2"), ("a/d/e", "3")]);
     for (name, there) in [("new", false), ("empty", true)] {
         let to: PathBuf = elsewhere.path().join(name);
         if there {

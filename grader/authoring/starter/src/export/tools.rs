@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use course::{Course, Exercise, SIMULATION};
-use rules::catalogue::{self, Catalogue, HintsByTest};
-use rules::outline::Outline;
-use rules::source::{Files, ROOT_FILE, SourceTree, read_modules};
+use formats::catalogue::{self, Catalogue, HintsByTest};
+use formats::outline::Outline;
+use source::{Files, ROOT_FILE, SourceTree, read_modules};
 use toml_edit::DocumentMut;
 
 use super::error::ExportError;
@@ -18,7 +18,7 @@ use crate::public_tests;
 /// The program that implements the students' commands.
 const STUDENT: &str = "student";
 /// The packages of the students' commands.
-const COMMANDS: [&str; 2] = [STUDENT, "rules"];
+const COMMANDS: [&str; 5] = [STUDENT, "formats", "processes", "source", "source-checks"];
 /// The package that lets a learner's workspace reuse the checkout's build of the commands.
 const LAUNCHER: &str = "launcher";
 /// The packages that simulations need.
@@ -208,7 +208,7 @@ fn hint_files(course: &Course, exercises: &[Exercise]) -> Result<Files, ExportEr
         if !path.exists() || exercise.is_of_syllabus() {
             continue;
         }
-        let by_name: HintsByTest = rules::json::from_str(&read(&path)?)
+        let by_name: HintsByTest = formats::json::from_str(&read(&path)?)
             .map_err(|error| ExportError::Read { path, error })?;
         let by_key: HintsByTest = by_name
             .into_iter()

@@ -6,8 +6,8 @@
 use std::path::Path;
 use std::{fs, io};
 
-use rules::exported::{Record, checksum};
-use rules::version::Version;
+use formats::exported::{Record, checksum};
+use formats::version::Version;
 use serde::{Deserialize, Serialize};
 
 use super::destination::{

@@ -5,10 +5,10 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::catalogue;
-use rules::exported::{Record, is_same_code};
-use rules::source::Files;
-use rules::version::Versions;
+use formats::catalogue;
+use formats::exported::{Record, is_same_code};
+use formats::version::Versions;
+use source::Files;
 
 use super::destination::{read_text, remove, replace, update_error, write_record};
 use super::earlier::{self, Earlier};

@@ -49,7 +49,7 @@ impl Handout {
     ///
     /// [`HandoutError`] if there is no such file or it is not UTF-8.
     pub fn read(path: &Path) -> Result<Self, HandoutError> {
-        let text = rules::text::read(path).map_err(|error| HandoutError {
+        let text = formats::text::read(path).map_err(|error| HandoutError {
             path: path.to_owned(),
             error,
         })?;

@@ -1,10 +1,10 @@
 //! Generates the parts of a handout that follow from the spec.
 
 use course::Features;
-use rules::catalogue::section_number;
-use rules::outline::{Placement, working_time};
-use rules::spec::{Credit, Criterion, EssentialRule, Spec};
-use rules::text::fill;
+use formats::catalogue::section_number;
+use formats::outline::{Placement, working_time};
+use formats::spec::{Credit, Criterion, EssentialRule, Spec};
+use formats::text::fill;
 
 /// The width at which text is wrapped, so that the Markdown source stays readable.
 const WIDTH: usize = 110;
@@ -230,8 +230,9 @@ fn item(sign: &str, text: &str) -> String {
 #[cfg(test)]
 mod tests {
 
+    use test_support::fixtures::quorum_spec;
+
     use super::part;
-    use crate::fixtures::quorum_spec;
 
     fn of(kind: &str) -> String {
         part(kind, &quorum_spec(), None).unwrap()

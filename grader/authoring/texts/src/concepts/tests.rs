@@ -1,9 +1,9 @@
-use rules::spec::Criterion;
-use rules::spec::{CoveredBy, Spec};
+use formats::spec::Criterion;
+use formats::spec::{CoveredBy, Spec};
 use test_support::files::Folder;
+use test_support::fixtures::{assert_messages, quorum_spec};
 
 use super::{Concepts, check, table};
-use crate::fixtures::{assert_messages, quorum_spec};
 
 fn spec(package: &str, rows: &[(&str, &[&str])]) -> Spec {
     let model = quorum_spec();

@@ -1,9 +1,8 @@
 //! The table of facts under the title.
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 use starter::handout::{Handout, HandoutBreach, Passage, Table};
-
-use crate::marked::is_generated;
+use starter::marked::is_generated;
 
 /// The rows, in the template's order.
 const ROWS: [&str; 9] = [

@@ -1,10 +1,10 @@
 //! Checks that a handwritten quiz matches the spec, and does not reveal the answers.
 
-use rules::spec::Question;
+use formats::spec::Question;
 use starter::handout::{Handout, HandoutBreach};
+use starter::marked::is_generated;
 
 use super::words::plain;
-use crate::marked::is_generated;
 
 pub(super) fn check(handout: &Handout, quiz: &[Question]) -> Vec<HandoutBreach> {
     let section = handout.section(7);

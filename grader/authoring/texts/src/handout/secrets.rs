@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 use starter::handout::{Handout, HandoutBreach};
 
 use super::words::line_of_word;
@@ -27,7 +27,7 @@ pub(super) fn check(
 
 /// Lists the hidden tests and mutants that `text` names, with line numbers. A function name that
 /// also appears in `public` is not secret.
-pub(crate) fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec<(usize, String)> {
+pub fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for test in spec.tests() {
         let sentence = test

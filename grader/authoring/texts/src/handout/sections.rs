@@ -1,6 +1,6 @@
 //! The sections of the template, and the passages that the spec points to.
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 use starter::handout::{Block, Handout, HandoutBreach, Passage, SECTIONS, section_number};
 
 use super::words::plain;

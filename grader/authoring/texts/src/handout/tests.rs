@@ -1,10 +1,10 @@
 use std::path::Path;
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 use test_support::files::Folder;
+use test_support::fixtures::assert_messages;
 
 use super::{Handout, check};
-use crate::fixtures::assert_messages;
 
 const CONTRACT: &str = "/// A majority.\npub fn majority(nodes: usize) -> usize;\n";
 

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use starter::markdown::images;
+
 use super::{Context, FILE};
 use crate::handout::paths::{WITHHELD, is_path};
 use crate::handout::{Handout, HandoutBreach, Link, anchors};
-use crate::markdown::images;
 
 pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreach> {
     let mut breaches = Vec::new();

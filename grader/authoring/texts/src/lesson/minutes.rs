@@ -1,10 +1,10 @@
 //! Checks that the times of a lesson's steps agree with the hours in the handout.
 
-use rules::outline::Hours;
+use formats::outline::Hours;
 
 /// Returns a message if the times in the "Your turn" headings do not add up to `hours`. Reading may
 /// take a quarter of the lower estimate. A lesson need not state any times.
-pub(crate) fn mismatch(lesson: &str, hours: Hours) -> Option<String> {
+pub fn mismatch(lesson: &str, hours: Hours) -> Option<String> {
     let total: u64 = lesson.lines().filter_map(minutes_of_step).sum();
     let min = u64::from(hours.0) * 45;
     let max = u64::from(hours.1) * 60;

@@ -2,12 +2,12 @@
 
 use std::cmp::Ordering;
 
-use rules::spec::Question;
+use formats::spec::Question;
 
 use crate::handout::HandoutBreach;
 
 /// Reports each guessing strategy that answers more than a third of the questions, rounded up.
-pub(crate) fn check(quiz: &[Question]) -> Vec<HandoutBreach> {
+pub fn check(quiz: &[Question]) -> Vec<HandoutBreach> {
     // With only two options the limit is a half, since one of them must be right that often.
     let options = quiz
         .iter()

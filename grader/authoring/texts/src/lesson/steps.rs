@@ -13,7 +13,7 @@ pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreac
         .passages
         .chunk_by(|_, next| next.heading.as_ref().is_some_and(is_subsection));
     let sections: Vec<_> = sections.collect();
-    let listed = rules::lesson::listed_filters(&lesson.text);
+    let listed = formats::lesson::listed_filters(&lesson.text);
 
     let mut has_steps = false;
     for (index, section) in sections.iter().enumerate() {

@@ -7,19 +7,19 @@ use std::path::Path;
 use super::{Context, commands};
 use crate::handout::{Handout, HandoutBreach};
 
-pub(crate) const START: &str = "<!-- story: ";
-pub(crate) const END: &str = "<!-- end story -->";
+pub const START: &str = "<!-- story: ";
+pub const END: &str = "<!-- end story -->";
 
 /// A story's figure in a lesson.
-pub(crate) struct Embedded<'a> {
-    pub(crate) name: &'a str,
+pub struct Embedded<'a> {
+    pub name: &'a str,
     line: usize,
     /// The byte range of the figure and its markers, or `None` if the end marker is missing.
-    pub(crate) place: Option<Range<usize>>,
+    pub place: Option<Range<usize>>,
 }
 
 /// Returns the stories that `text` embeds, in order.
-pub(crate) fn embedded(text: &str) -> impl Iterator<Item = Embedded<'_>> {
+pub fn embedded(text: &str) -> impl Iterator<Item = Embedded<'_>> {
     text.match_indices(START).filter_map(|(start, _)| {
         let inside = start + START.len();
         let own = text[inside..].split(START).next()?;
@@ -74,7 +74,7 @@ fn sections_by_story(folder: &Path) -> BTreeMap<String, Vec<String>> {
     let story = |entry: std::fs::DirEntry| {
         let file = entry.file_name();
         let name = file.to_str()?.strip_suffix(".story")?;
-        let text = rules::text::read(&entry.path()).ok()?;
+        let text = formats::text::read(&entry.path()).ok()?;
         let sections = text.lines().find_map(|line| line.strip_prefix("sections:"));
         let sections = sections.unwrap_or_default().split_whitespace();
         Some((name.to_owned(), sections.map(str::to_owned).collect()))

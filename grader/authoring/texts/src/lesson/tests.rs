@@ -1,7 +1,7 @@
-use rules::spec::Question;
+use formats::spec::Question;
+use test_support::fixtures::{real_course, write};
 
 use super::{Context, check, check_in, quiz};
-use crate::fixtures::{real_course, write};
 use crate::handout::Handout;
 
 const LESSON: &str = "\

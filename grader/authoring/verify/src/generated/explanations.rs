@@ -3,9 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use verdict::course::Exercise;
-
-use crate::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
+use course::Exercise;
+use mutation::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
 
 /// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording
 /// in a function.
@@ -32,13 +31,13 @@ impl Explanations {
         let path = exercise.folder.join(FILE);
         if !path.exists() {
             let lines =
-                rules::text::read(&exercise.folder.join(FILE_WITHOUT_KINDS)).unwrap_or_default();
+                formats::text::read(&exercise.folder.join(FILE_WITHOUT_KINDS)).unwrap_or_default();
             return Ok(Self::WithoutKinds { lines });
         }
-        let lines =
-            rules::text::read(&path).map_err(|error| format!("{FILE} cannot be read: {error}"))?;
+        let lines = formats::text::read(&path)
+            .map_err(|error| format!("{FILE} cannot be read: {error}"))?;
         // Another check reports a handout that cannot be read.
-        let handout = plain(&rules::text::read(&exercise.handout_path()).unwrap_or_default());
+        let handout = plain(&formats::text::read(&exercise.handout_path()).unwrap_or_default());
         Ok(Self::WithKinds { lines, handout })
     }
 

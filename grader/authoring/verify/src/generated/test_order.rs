@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use crate::mutant::Fit;
+use mutation::mutant::Fit;
 
 /// The overhead of starting a test.
 const STARTUP_TIME: Duration = Duration::from_millis(10);
@@ -66,9 +66,10 @@ impl<'a> TestOrder<'a> {
 mod tests {
     use std::time::Duration;
 
+    use mutation::mutant::generate;
+    use test_support::fixtures::library;
+
     use super::TestOrder;
-    use crate::fixtures::library;
-    use crate::mutant::generate;
 
     #[test]
     fn the_fastest_test_runs_first_until_another_rejects_mutants_of_the_same_function() {

@@ -2,15 +2,15 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::{Files, SourceTree};
+use builds::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
+use mutation::mutant::{self, Candidate, Fit, Generation};
+use source::{Files, SourceTree};
 use verdict::compile::{Diagnostic, Side};
 use verdict::grade::{Built, Case, TestBinary};
 
 use super::test_order::TestOrder;
 use super::timed_tests::{TimedResult, TimedTests};
-use crate::mutant::{self, Candidate, Fit, Generation};
-use crate::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
-use crate::verify::reach::{self, PROBED, Reach};
+use crate::reach::{self, PROBED, Reach};
 
 /// How many mutants share a binary: more make the compiler slow.
 const MUTANTS_PER_BINARY: usize = 600;

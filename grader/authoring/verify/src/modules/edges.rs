@@ -1,6 +1,6 @@
 //! Collects the dependencies between modules from the paths in their code.
 
-use rules::source::imports;
+use source::imports;
 use syn::ext::IdentExt as _;
 use syn::parse::{ParseStream, Parser as _};
 use syn::visit::{self, Visit};

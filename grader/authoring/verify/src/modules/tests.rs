@@ -1,4 +1,4 @@
-use rules::source::{Files, SourceTree};
+use source::{Files, SourceTree};
 
 use super::{circles, dependencies};
 

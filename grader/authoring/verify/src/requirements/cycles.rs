@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use rules::source::{Files, SourceTree};
+use source::{Files, SourceTree};
 
 use crate::modules::{self, Circle};
 
@@ -35,7 +35,7 @@ fn with_included(folder: &Path, file: &str, parents: &[&str]) -> String {
         return String::new();
     }
     let parents = [parents, &[file]].concat();
-    let text = rules::text::read(&folder.join(file)).unwrap_or_default();
+    let text = formats::text::read(&folder.join(file)).unwrap_or_default();
     let arguments_of = |call| {
         let calls = text.split(call).skip(1);
         calls.filter_map(|rest| Some(rest.split_once(");")?.0))
@@ -63,7 +63,7 @@ mod tests {
         let exercise = tempfile::tempdir().unwrap();
         let folder = exercise.path().join(name);
         for (file, text) in files {
-            crate::fixtures::write(&folder, file, text);
+            test_support::fixtures::write(&folder, file, text);
         }
         super::in_folder(&folder).len()
     }

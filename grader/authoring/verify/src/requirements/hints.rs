@@ -1,11 +1,10 @@
 //! Checks that tests select only hints that exist, and that each test of a core or strict exercise
 //! has a hint.
 
-use rules::catalogue::{HintsByTest, section_number, selected_hints};
-use rules::spec::Spec;
-use verdict::course::{Course, Exercise};
-
-use crate::report::{ExerciseReport, Law};
+use builds::report::{ExerciseReport, Law};
+use course::{Course, Exercise};
+use formats::catalogue::{HintsByTest, section_number, selected_hints};
+use formats::spec::Spec;
 
 pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     let spec = &exercise.spec;
@@ -36,8 +35,8 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
 
     let path = course.hints_path_of(&exercise.name);
     let mut breach = |message| report.breach(Law::Agreement, &path.to_string_lossy(), message);
-    let text = rules::text::read(&path).unwrap_or_else(|_| "{}".to_owned());
-    let mut table: HintsByTest = match rules::json::from_str(&text) {
+    let text = formats::text::read(&path).unwrap_or_else(|_| "{}".to_owned());
+    let mut table: HintsByTest = match formats::json::from_str(&text) {
         Ok(table) => table,
         Err(error) => return breach(format!("cannot be read: {error}")),
     };

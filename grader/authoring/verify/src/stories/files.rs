@@ -3,12 +3,11 @@
 
 use std::path::Path;
 
-use rules::source::Files;
+use source::Files;
 use spacetime::story::{FOLDER, RECORDED, Recording};
-
-use crate::lesson::FILE as LESSON;
-use crate::lesson::stories::{END, Embedded, START, embedded};
-use crate::markdown::replaced;
+use starter::markdown::replaced;
+use texts::lesson::FILE as LESSON;
+use texts::lesson::stories::{END, Embedded, START, embedded};
 
 /// Returns the expected content of each file, by its path inside the `exercise` folder.
 pub(super) fn derive(exercise: &Path, recordings: &[Recording]) -> Result<Files, String> {
@@ -23,7 +22,7 @@ pub(super) fn derive(exercise: &Path, recordings: &[Recording]) -> Result<Files,
         );
     }
     if exercise.join(LESSON).exists() {
-        let lesson = rules::text::read(&exercise.join(LESSON))
+        let lesson = formats::text::read(&exercise.join(LESSON))
             .map_err(|error| format!("cannot read {LESSON}: {error}"))?;
         files.insert(LESSON.to_owned(), with_figures(&lesson, recordings)?);
     }

@@ -1,8 +1,8 @@
 //! Detects changes to the course's files by their sizes and modification times, as Cargo does.
 
-use rules::source::Files;
+use course::Course;
 use sandbox::tools::first_line;
-use verdict::course::Course;
+use source::Files;
 use verdict::grade::digest_of;
 use walkdir::WalkDir;
 
@@ -73,7 +73,7 @@ fn inputs(course: &Course, name: &str) -> Files {
                 Some("rs") => "../",
                 _ => continue,
             };
-            let text = rules::text::read(&course.root().join(path)).unwrap_or_default();
+            let text = formats::text::read(&course.root().join(path)).unwrap_or_default();
             pending.extend(unrelated.extract_if(.., |it| text.contains(&format!("{prefix}{it}"))));
         }
     }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use grader::authoring::exam::{Case, OpenQuestion, Pool, Topic};
+use exam_questions::{Case, OpenQuestion, Pool, Topic};
 use platforms::person::Person;
 use sha2::{Digest, Sha256};
 

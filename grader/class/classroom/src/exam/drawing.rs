@@ -2,7 +2,7 @@
 //! Text is wrapped here instead of in the browser, so that the height is known before a sheet is
 //! chosen. Screen readers get the same steps as a table.
 
-use grader::authoring::exam::reaction;
+use exam_questions::reaction;
 use maud::{Markup, html};
 use spacetime::story::{Event, Node, Trace};
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use grader::authoring::exam::{Pool, Scope};
+use exam_questions::{Pool, Scope};
 use platforms::note::list;
 use platforms::person::Person;
 

@@ -1,6 +1,6 @@
 //! Renders the sheets and the key as HTML. `printed` parses this markup, so keep the two in step.
 
-use grader::authoring::exam::Place;
+use exam_questions::Place;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::note::one_line;
 use platforms::person::Person;

@@ -11,8 +11,8 @@ use std::collections::{BTreeSet, HashMap};
 use std::io::ErrorKind;
 use std::path::Path;
 
-use grader::authoring::exam::OpenQuestion;
-use grader::text::{Undecodable, decode, read_at_most};
+use exam_questions::OpenQuestion;
+use formats::text::{Undecodable, decode, read_at_most};
 use platforms::note::one_line;
 use platforms::person::Person;
 

@@ -1,8 +1,8 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use grader::authoring::exam::{Case, OpenQuestion, Pool, Scope, Topic};
-use grader::course::Course;
+use course::Course;
+use exam_questions::{Case, OpenQuestion, Pool, Scope, Topic};
 use platforms::person::{Id, IdKind, Person};
 use spacetime::story::{Event, Node, Step};
 

@@ -118,7 +118,7 @@ impl Earlier {
     /// Reads the Markdown file and the HTML page at `prefix`.
     fn read(&self, prefix: &str) -> Option<(String, String)> {
         let read = |name| {
-            let bytes = grader::text::read_at_most(&self.path(prefix, name), MAX_FILE_MB);
+            let bytes = formats::text::read_at_most(&self.path(prefix, name), MAX_FILE_MB);
             String::from_utf8(bytes.ok()?).ok()
         };
         read(MARKDOWN).zip(read(PAGE))

@@ -8,9 +8,9 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use grader::private;
 use platforms::feedback::Feedback;
 use platforms::note::Note;
+use verdict::private;
 use zip::ZipArchive;
 
 use super::{MARKDOWN, MAX_FILE_MB, PAGE, stamp};
@@ -114,7 +114,7 @@ impl Edits {
         let mut read = |name: &str| {
             let name = format!("{prefix}{name}");
             let Place::Zip { archive, .. } = &mut self.place else {
-                return grader::text::read_at_most(&self.to.join(name), MAX_FILE_MB).ok();
+                return formats::text::read_at_most(&self.to.join(name), MAX_FILE_MB).ok();
             };
             let mut bytes = Vec::new();
             let mut file = archive.by_name(&name).ok()?.take(MAX_FILE_MB << 20);

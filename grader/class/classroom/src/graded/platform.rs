@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, HashMap};
 
 use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::{Gradebook, GradebookError, PlatformGrade, Rules, Student, StudentKey};
-use grader::score::Points;
 use platforms::grades::{Kept, Record, Sent, canvas_user};
 use platforms::person::{Id, IdKind};
+use verdict::score::Points;
 
 /// What Canvas's late policy has done to a late submission. It deducts points only after our
 /// upload, so the penalty is known only from a later export.

@@ -1,8 +1,8 @@
 //! Lists the submissions that the instructor should review, starting with the grader's own
 //! failures.
 
-use grader::score::Outcome;
 use maud::{Markup, html};
+use verdict::score::Outcome;
 
 use super::overview::{HandIn, Overview, StudentIndex, report_anchor};
 use super::text;

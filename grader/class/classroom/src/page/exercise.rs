@@ -222,7 +222,7 @@ fn never_passed(tests: &[Test]) -> Markup {
                      Check both." }
                 ul { @for test in tests {
                     li {
-                        (text(&grader::report::sentence(&test.name)))
+                        (text(&verdict::report::sentence(&test.name)))
                         span.quiet { " (" (text(&test.criterion)) ", ran for " (test.ran) ")" }
                     }
                 } }

@@ -4,9 +4,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use grader::authoring::diagnosis::{story_command, story_figure};
-use grader::score::{Finding, Outcome, Verdict};
 use maud::{Markup, html};
+use mutation::diagnosis::{story_command, story_figure};
+use verdict::score::{Finding, Outcome, Verdict};
 
 use super::format::{count, prose};
 use super::text;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use grader::score::Outcome;
 use serde::{Deserialize, Serialize};
+use verdict::score::Outcome;
 
 /// A class and its submissions.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -86,7 +86,7 @@ pub struct HandIn {
     pub remarks: Vec<String>,
     /// The seconds that grading it took.
     pub seconds: f64,
-    /// The HTML from [`grader::report::html::fragment`], with headings at level
+    /// The HTML from [`verdict::report::html::fragment`], with headings at level
     /// [`super::REPORT_HEADING`]. It is inserted without escaping.
     pub report: String,
 }

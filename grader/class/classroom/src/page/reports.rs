@@ -1,7 +1,7 @@
 //! Renders each submission's report in a collapsed section.
 
-use grader::score::Outcome;
 use maud::{Markup, PreEscaped, html};
+use verdict::score::Outcome;
 
 use super::format::number;
 use super::overview::{Exercise, HandIn, Overview, StudentIndex, anchor, report_anchor};

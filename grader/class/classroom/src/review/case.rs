@@ -5,7 +5,7 @@ use gradebook::standing::{Lateness, standing};
 use gradebook::{
     Attempt, Basis, Correction, Pending, PlatformGrade, Rules, Standing, Student, Ungraded,
 };
-use grader::score::Points;
+use verdict::score::Points;
 
 use crate::doubt::Kind;
 use crate::graded::{Graded, Penalty};

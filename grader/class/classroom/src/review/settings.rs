@@ -3,10 +3,10 @@
 
 use std::collections::BTreeSet;
 
+use course::Course;
+use formats::version::Version;
 use gradebook::rules::end_of_minute;
 use gradebook::{Attempt, Directory, Gradebook, GradebookError, Reach, Rules, Ungraded};
-use grader::course::Course;
-use grader::version::Version;
 use jiff::Zoned;
 
 use super::case::Case;

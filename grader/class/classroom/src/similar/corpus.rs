@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use grader::course::Exercise;
-use grader::private;
-use grader::source::{Files, SourceTree};
+use course::Exercise;
+use source::{Files, SourceTree};
+use verdict::private;
 
 use super::SimilarError;
 
@@ -44,7 +44,7 @@ impl Corpus {
             from_class: 0,
         };
         corpus.write_key()?;
-        corpus.write_sources("base", &grader::export::starter(exercise)?)?;
+        corpus.write_sources("base", &starter::export::starter(exercise)?)?;
         Ok(corpus)
     }
 

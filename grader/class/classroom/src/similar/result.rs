@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use grader::report::sanitize;
 use serde::{Deserialize, Serialize};
+use verdict::report::sanitize;
 
 use super::{Compared, SimilarError, corpus};
 use crate::message::one_line;
@@ -71,7 +71,7 @@ pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
     }
     files.sort();
     let read = files.iter().map(|path| {
-        let bytes = grader::text::read_at_most(path, MAX_FILE_MB);
+        let bytes = formats::text::read_at_most(path, MAX_FILE_MB);
         let bytes = bytes.map_err(|error| to_error(path, error.to_string()))?;
         serde_json::from_slice(&bytes).map_err(|error| to_error(path, error.to_string()))
     });

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use grader::course::Course;
+use course::Course;
 
 use super::archive::ZipCache;
 use super::error::SimulationError;

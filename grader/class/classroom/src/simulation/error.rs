@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use grader::contract::ContractError;
-use grader::course::CourseError;
+use course::CourseError;
+use source_checks::contract::ContractError;
 
 use super::MOST_STUDENTS;
 

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use grader::score::{Outcome, Points, Verdict};
 use serde::{Deserialize, Serialize};
+use verdict::score::{Outcome, Points, Verdict};
 
 use super::kind::Kind;
 use super::student::Student;

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use grader::source::SourceTree;
+use source::SourceTree;
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
@@ -123,7 +123,7 @@ pub(super) fn changed<'a>(
 
 #[cfg(test)]
 mod tests {
-    use grader::source::{Files, SourceTree};
+    use source::{Files, SourceTree};
 
     use super::{Function, changed, find_all};
 

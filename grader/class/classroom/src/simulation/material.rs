@@ -3,13 +3,13 @@
 use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use grader::contract::Contract;
-use grader::course::Exercise;
-use grader::derive::{self, Kept, PublicTests};
-use grader::mutant::{self, DiesBy};
-use grader::score::{self, Points, Status, TestResult};
-use grader::source::{Edit, Files, SourceTree, apply};
-use grader::spec::Spec;
+use course::Exercise;
+use formats::spec::Spec;
+use mutation::mutant::{self, DiesBy};
+use source::{Edit, Files, SourceTree, apply};
+use source_checks::contract::Contract;
+use starter::derive::{self, Kept, PublicTests};
+use verdict::score::{self, Points, Status, TestResult};
 
 use super::error::SimulationError;
 use super::functions::{self, Function};

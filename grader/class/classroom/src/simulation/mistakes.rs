@@ -1,6 +1,6 @@
 //! Ways to break a correct solution: invalid or forbidden code, and badly saved or packed files.
 
-use grader::score::Outcome;
+use verdict::score::Outcome;
 
 use super::expected::Answer;
 use super::random::Random;

@@ -1,6 +1,6 @@
 //! Adds comments that make each student's sources unique.
 
-use grader::source::Files;
+use source::Files;
 
 use super::mistakes::LIBRARY;
 use super::random::Random;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use grader::source::Files;
+use source::Files;
 
 use super::expected::Answer;
 use super::kind::Kind;

@@ -3,9 +3,9 @@
 use std::cell::OnceCell;
 use std::collections::BTreeSet;
 
-use grader::course::Course;
-use grader::score::{Outcome, Points};
-use grader::source::{Edit, Files};
+use course::Course;
+use source::{Edit, Files};
+use verdict::score::{Outcome, Points};
 
 use super::deck;
 use super::error::SimulationError;

@@ -6,7 +6,7 @@ use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::scheme::{Mark, Score, Weighting};
 use gradebook::standing::Lateness;
 use gradebook::{PlatformGrade, Standing, Student, Ungraded};
-use grader::score::{Outcome, Points};
+use verdict::score::{Outcome, Points};
 
 use super::finality::Finality;
 use super::{Cell, Notes, Topic};

@@ -9,8 +9,8 @@ mod settings;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use course::Course;
 use gradebook::{Contradiction, Gradebook, Rules};
-use grader::course::Course;
 use platforms::grades::Flavour;
 use platforms::table::Table;
 use tempfile::TempDir;
@@ -22,7 +22,7 @@ const PACKAGE: &str = env!("CARGO_MANIFEST_DIR");
 
 /// Opens the gradebook that `sql` creates, together with the small course that it was graded in.
 fn open(sql: &str) -> (Gradebook, Course, TempDir) {
-    let course = Course::find(&Path::new(PACKAGE).join("../tests/gate/course")).unwrap();
+    let course = Course::find(&Path::new(PACKAGE).join("../../tests/gate/course")).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("gradebook.db");
     let old = rusqlite::Connection::open(&path).unwrap();

@@ -9,21 +9,21 @@ use classroom::simulation::{self, Expectations, ExpectedHandIn, Plan, Platform};
 use classroom::{
     ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings, summary, tables,
 };
+use course::{Course, Exercise};
 use gradebook::{Gradebook, Rules};
-use grader::compile::Recipe;
-use grader::course::{Course, Exercise};
-use grader::grade::Options;
-use grader::sandbox::Profile;
-use grader::score::Verdict;
 use jiff::tz::TimeZone;
 use platforms::grades::Flavour;
 use platforms::table::Table;
+use sandbox::Profile;
 use tempfile::TempDir;
 use test_support::files::{copy_texts, write};
+use verdict::compile::Recipe;
+use verdict::grade::Options;
+use verdict::score::Verdict;
 
 /// The exercise of the tiny course.
 const EXERCISE: &str = "quorum";
-const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../tests/gate/course");
+const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/gate/course");
 pub const GRADEBOOK: &str = "class.db";
 pub const SIMULATED_ROSTER: &str = "simulated/quorum.csv";
 

@@ -1,10 +1,10 @@
 //! A class whose mistakes the mutants explain, or only resemble.
 
 use classroom::Reports;
+use course::Course;
 use gradebook::Rules;
-use grader::course::Course;
-use grader::report::{Format, Style, render};
-use grader::score::Verdict;
+use verdict::report::{Format, Style, render};
+use verdict::score::Verdict;
 
 use crate::class::Class;
 

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 
 use classroom::simulation::{Answer, Plan, Platform};
-use grader::grade::{Options, grade_all};
-use grader::sandbox;
+use verdict::grade::{Options, grade_all};
 
 use crate::two_exercises::TwoExercises;
 

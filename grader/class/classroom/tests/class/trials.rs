@@ -21,7 +21,7 @@ const GRADE: &str = "SPLITBRAIN_TEST_CLASS";
 const KILLS: &str = "SPLITBRAIN_TEST_KILLS";
 
 pub fn run() -> ! {
-    grader::become_helper_if_asked();
+    verdict::become_helper_if_asked();
     if let Some(folder) = std::env::var_os(GRADE) {
         let folder = Path::new(&folder);
         let rosters = [folder.join(SIMULATED_ROSTER)];

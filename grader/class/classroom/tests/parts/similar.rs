@@ -7,8 +7,8 @@ use std::process::{Command, Stdio};
 use classroom::Class;
 use classroom::page::{self, Overview};
 use classroom::similar::{self, Compared, OtherWork, SimilarError};
-use grader::course::Course;
-use grader::source::Files;
+use course::Course;
+use source::Files;
 
 fn course() -> Course {
     Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -31,7 +31,7 @@ fn hand_in(class: &Path, student: &str, files: &Files) {
 
 /// A solution of `vector-clock` that is built differently from the reference.
 fn independent() -> Files {
-    let text = include_str!("../../../tests/submissions/correct-alternative/src/lib.rs");
+    let text = include_str!("../../../../tests/submissions/correct-alternative/src/lib.rs");
     one_file("src/lib.rs", text)
 }
 
@@ -81,7 +81,7 @@ fn a_disguised_copy_is_found_but_no_independent_solution_and_no_starter() {
         .iter()
         .map(|(path, text)| (path.clone(), disguise(text)))
         .collect();
-    let starter = grader::export::starter(&exercise).unwrap();
+    let starter = starter::export::starter(&exercise).unwrap();
     for (student, files) in [
         ("ada", &original),
         ("bob", &independent()),
@@ -145,7 +145,7 @@ fn owners_of_pairs(compared: &Compared) -> Vec<[&str; 2]> {
 #[test]
 #[ignore = "needs copydetect; CI runs it"]
 fn given_code_does_not_count_however_it_is_formatted() {
-    let starter = grader::export::starter(&course().exercise("tonic-grpc").unwrap()).unwrap();
+    let starter = starter::export::starter(&course().exercise("tonic-grpc").unwrap()).unwrap();
     let folder = tempfile::tempdir().unwrap();
     let class = folder.path().join("class");
     for (students, settings) in [

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use classroom::simulation::{self, Answer, EXPECTED, ExerciseExpectations, Kind, Plan, Platform};
-use grader::submission::HandIn;
 use platforms::download::{self, Options};
 use platforms::person::IdKind;
 use platforms::roster::{Roster, attribute};
+use verdict::submission::HandIn;
 
 use crate::two_exercises::TwoExercises;
 

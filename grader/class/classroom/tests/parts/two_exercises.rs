@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use classroom::simulation::{self, Expectations, Plan};
-use grader::course::Course;
+use course::Course;
 use test_support::files::copy_texts;
 
 /// A course in a folder of its own.
@@ -15,7 +15,7 @@ impl TwoExercises {
     pub fn new() -> Self {
         let folder = tempfile::tempdir().expect("there is room for a tiny course");
         let course = Self { folder };
-        let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/gate/course");
+        let from = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/gate/course");
         copy_texts(&from, course.folder.path(), &str::to_owned);
         let rename = |text: &str| text.replace("quorum", "leases").replace("EX00", "EX01");
         for part in [

@@ -3,9 +3,9 @@
 use std::borrow::Borrow;
 use std::collections::BTreeMap;
 
-use grader::score::Verdict;
 use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, params};
+use verdict::score::Verdict;
 
 use super::{HandedIn, parse_times};
 use crate::identity::StudentKey;

@@ -5,8 +5,8 @@
 
 use std::fmt;
 
-use grader::report::sanitize::is_treacherous;
 use toml::value::Datetime;
+use verdict::report::sanitize::is_treacherous;
 
 /// The likely reason why a line was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

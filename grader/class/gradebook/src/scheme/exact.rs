@@ -5,12 +5,12 @@ use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, Div, Mul, Sub};
 
-use grader::score::Points;
 use num_rational::BigRational;
 use num_traits::{Signed, ToPrimitive, Zero};
 use platforms::number::Number;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
+use verdict::score::Points;
 
 use super::Rounding;
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use grader::course::Course;
-use grader::rules::outline::{Outline, Plan};
+use course::Course;
+use formats::outline::{Outline, Plan};
 
 use super::{Exact, Excuse, Scheme, WrittenGroup};
 
@@ -413,7 +413,7 @@ fn check_known<'a>(
     if known.clone().any(|known| known == name) {
         return Ok(());
     }
-    let advice = match grader::text::nearest(name, known) {
+    let advice = match formats::text::nearest(name, known) {
         Some(nearest) => format!("the nearest name is `{nearest}`"),
         None => "correct or remove it".to_owned(),
     };

@@ -297,7 +297,7 @@ fn an_invalid_scheme_is_refused_with_the_cause() {
 
 #[test]
 fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
-    let course = grader::course::Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
+    let course = course::Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
     let weights = |text: &str| -> Vec<String> {
         let rules = Rules::parse(text, Path::new("class.toml")).unwrap();
         let weighting = rules.scheme().unwrap().resolve(&course).unwrap();
@@ -313,11 +313,11 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     assert_eq!(plan("core"), plan("14-weeks"));
     for (page, expected) in [
         (
-            include_str!("../../../../docs/reference/final-marks.md"),
+            include_str!("../../../../../docs/reference/final-marks.md"),
             &["raft-core 2", "gossip-mesh 1.5"][..],
         ),
         (
-            include_str!("../../../../docs/teaching.md"),
+            include_str!("../../../../../docs/teaching.md"),
             &["raft-core 2"],
         ),
     ] {

@@ -8,15 +8,15 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
+use course::Course;
 use serde_json::Value;
 use test_support::files::{Folder, copy};
 use test_support::kernel;
-use verdict::course::Course;
 use verdict::report::gradescope::Visibility;
 
 use super::scripts::write_program;
 use super::{real_course, unpack, write};
-use crate::gradescope::Settings;
+use crate::Settings;
 
 /// Runs a program where namespaces are refused, as in Docker. The limit holds only in the namespace
 /// that it makes.
@@ -215,7 +215,7 @@ fn set_times(folder: &Path, seconds: impl Fn(Duration) -> u64) {
 /// Runs a command that must succeed, and returns its standard output and error.
 fn run(mut command: Command, what: &str) -> String {
     let began = Instant::now();
-    let log = crate::fixtures::run(&mut command);
+    let log = test_support::fixtures::run(&mut command);
     println!("{what} took {:.0?}", began.elapsed());
     log
 }
@@ -296,7 +296,7 @@ fn with_loopback(course: &Course, image: &Image) {
     let mutant = course
         .folder_of("service-registry")
         .join("mutants/network-never-asked.patch");
-    let mut git = verdict::course::files::git(&folder);
+    let mut git = course::files::git(&folder);
     git.arg("apply").arg(mutant);
     run(git, "git apply");
     let (results, log) = image.grade("service-registry-wrong", &[]);

@@ -2,9 +2,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::path::Path;
 
-use rules::source::names_of_tests;
-use rules::spec::Spec;
+use formats::spec::Spec;
 use serde_json::{Value, json};
+use source::names_of_tests;
 
 use super::Inheritance;
 use crate::{Course, Exercise, short_spec};

@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 use serde_json::json;
 
 use crate::Course;

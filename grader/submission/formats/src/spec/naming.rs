@@ -67,7 +67,7 @@ mod tests {
 
     #[test]
     fn a_criterion_has_the_tests_of_its_file_but_those_that_another_names() {
-        let mut spec = Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
+        let mut spec = Spec::load("../../tests/gate/course/spec/quorum.json".as_ref()).unwrap();
         spec.criteria[0].tests = Vec::new();
         spec.criteria[1].tests = vec!["votes".to_owned(), "majorities::b".to_owned()];
         spec.essential_rules = vec![EssentialRule {

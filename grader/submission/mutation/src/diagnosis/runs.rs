@@ -5,9 +5,9 @@ use std::collections::btree_map::Entry;
 use std::error::Error;
 use std::time::{Duration, Instant};
 
-use rules::source::SourceTree;
+use course::Course;
+use source::SourceTree;
 use verdict::cache::Cache;
-use verdict::course::Course;
 use verdict::grade::{
     self, BuildContext, BuildRequest, Built, HIDDEN, NegativeControls, Options, Prepared,
     TestBinary, digest_of,

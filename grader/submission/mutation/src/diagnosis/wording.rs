@@ -46,12 +46,12 @@ pub fn story_command(finding: &Finding) -> Option<&str> {
 }
 
 /// Draws the story of a diagnosed mistake as text, if the exercise in `folder` has one.
-#[cfg(feature = "authors")]
 #[must_use]
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {
     use spacetime::story::{FOLDER, RECORDED, Recording};
 
     let story = finding.story_name()?;
-    let json = rules::text::read(&folder.join(format!("{FOLDER}/{RECORDED}/{story}.json"))).ok()?;
+    let json =
+        formats::text::read(&folder.join(format!("{FOLDER}/{RECORDED}/{story}.json"))).ok()?;
     Some(serde_json::from_str::<Recording>(&json).ok()?.figure())
 }

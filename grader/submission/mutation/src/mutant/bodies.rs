@@ -4,13 +4,13 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use rules::source::{Edit, Files, SourceTree, apply};
+use source::lexed::{Lexed, Token, TokenKind};
+use source::{Edit, Files, SourceTree, apply};
 
 use super::changes::{Body, Change};
 use super::outline::{Function, Import, Key, Outline, Scope, Slot};
 use super::outlined::Outlined;
 use super::walk::add_file;
-use crate::lexed::{Lexed, Token, TokenKind};
 
 /// Returns the function bodies that `changes` replace in the reference.
 ///

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use rules::source::Edit;
+use source::Edit;
 
 /// The edits that a mutant makes to a reference. They are valid only for the source tree that they
 /// were computed from, with or without its unit tests.
@@ -28,7 +28,7 @@ impl Fit {
 
     /// Returns the file and offset of each replaced body, or nothing if the mutant cannot be
     /// folded.
-    pub(crate) fn functions(&self) -> impl Iterator<Item = (&str, usize)> {
+    pub fn functions(&self) -> impl Iterator<Item = (&str, usize)> {
         let bodies = self.bodies.iter().flatten();
         bodies.map(|body| (body.path.as_str(), body.range.start))
     }

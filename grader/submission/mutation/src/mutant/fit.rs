@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use rules::source::{Edit, Files, SourceTree, apply};
-use verdict::course::CourseError;
+use course::CourseError;
+use source::{Edit, Files, SourceTree, apply};
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use rules::source::{Edit, Files, SourceTree, apply};
+use source::{Edit, Files, SourceTree, apply};
 
 use super::changes::{Body, Fit};
 
@@ -49,7 +49,7 @@ pub fn fold(tree: &SourceTree, fits: &[(u32, &Fit)], selector: &str) -> Files {
 
 /// Returns the number of the mutant whose body contains `line` of a file that [`fold`] wrote, or
 /// `None` if the line belongs to the reference. This attributes compiler errors to mutants.
-pub(crate) fn number_at_line(folded: &str, line: usize) -> Option<u32> {
+pub fn number_at_line(folded: &str, line: usize) -> Option<u32> {
     // The arms that `fold` writes start in the first column, unlike those of formatted code. The
     // last one up to `line` contains that line.
     let lines = folded.lines().take(line);
@@ -84,12 +84,13 @@ impl Function<'_> {
 mod tests {
     use std::process::Command;
 
+    use source::SourceTree;
+    use test_support::files::Folder;
+    use test_support::fixtures::{library, run};
+
     use super::{fold, number_at_line};
-    use crate::fixtures::{library, run};
     use crate::mutant::Fit;
     use crate::mutant::fit::fit_to;
-    use rules::source::SourceTree;
-    use test_support::files::Folder;
 
     fn fitted(mutated: &str, tree: &SourceTree) -> Fit {
         fit_to(tree, &library(mutated).texts())

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use rules::source::SourceTree;
+use source::SourceTree;
+use source::lexed::Lexed;
 
 use super::outline::Outline;
 use super::walk::add_file;
-use crate::lexed::Lexed;
 
 /// The tokens of each file, and the outline of the whole crate.
 pub(super) struct Outlined<'a> {

@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use diffy::patch_set::{FileOperation, ParseOptions, PatchKind, PatchSet};
 use diffy::{Line, Patch};
 use similar::{Algorithm, DiffOp, capture_diff_slices};
-
-use rules::source::{Edit, SourceTree};
+use source::{Edit, SourceTree};
 
 use super::changes::Change;
 use super::header::{ParseError, starts_diff};
@@ -331,9 +330,10 @@ fn function_above(text: &str, number: usize) -> Option<&str> {
 mod tests {
     use std::collections::BTreeMap;
 
+    use source::{SourceTree, apply};
+    use test_support::fixtures::tree;
+
     use super::{between, changes};
-    use crate::fixtures::tree;
-    use rules::source::{SourceTree, apply};
 
     const OLD: &str =
         "fn a() {\n    one();\n    two();\n    three();\n}\n\nfn b() {\n    four();\n}\n";

@@ -41,7 +41,7 @@ impl Mutant {
     ///
     /// Fails if the file cannot be read, or is not a valid mutant.
     pub fn load(path: &Path) -> Result<Self, MutantError> {
-        let text = rules::text::read(path).map_err(|error| MutantError::Unreadable {
+        let text = formats::text::read(path).map_err(|error| MutantError::Unreadable {
             path: path.to_owned(),
             error: error.to_string(),
         })?;

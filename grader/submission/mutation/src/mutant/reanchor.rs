@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::source::{SourceTree, apply};
+use source::{SourceTree, apply};
 
 use super::folder::load_folder;
 use super::header::above_diff;
@@ -48,8 +48,9 @@ fn anchored(mutant: &Mutant, reference: &SourceTree) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use test_support::fixtures::library;
+
     use super::reanchor;
-    use crate::fixtures::library;
 
     const PATCH: &str = "\
 # T

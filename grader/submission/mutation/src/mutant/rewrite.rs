@@ -1,6 +1,6 @@
 //! Updates the `Killed by`, `Dies by` and `Costs` fields in a mutant's header.
 
-use rules::text::fill;
+use formats::text::fill;
 
 use super::header::{COSTS, Cost, DIES_BY, DiesBy, KILLED_BY, known_key, lines};
 

@@ -4,14 +4,14 @@
 
 use std::path::Path;
 
-use verdict::course::CourseError;
+use course::CourseError;
 
 use crate::optional_file;
 
-pub(crate) const STORIES_FILE: &str = "mutants/stories.txt";
+pub const STORIES_FILE: &str = "mutants/stories.txt";
 
 /// Returns the pairs of a story's name and its mutant's name for the exercise in `folder`.
-pub(crate) fn story_mutants(folder: &Path) -> Result<Vec<(String, String)>, CourseError> {
+pub fn story_mutants(folder: &Path) -> Result<Vec<(String, String)>, CourseError> {
     let text = optional_file::read(&folder.join(STORIES_FILE))?.unwrap_or_default();
     Ok(text
         .lines()

@@ -1,9 +1,9 @@
 //! A line of `mutants/survivors.txt`, which says why a generated mutant passes every test.
 
-pub(crate) const SURVIVORS_FILE: &str = "mutants/survivors.txt";
+pub const SURVIVORS_FILE: &str = "mutants/survivors.txt";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum SurvivorKind {
+pub enum SurvivorKind {
     /// No caller can see the change.
     Equivalent,
     /// A caller can see it, and the handout allows it.
@@ -12,16 +12,16 @@ pub(crate) enum SurvivorKind {
     Gap,
 }
 
-pub(crate) struct Survivor<'a> {
-    pub(crate) name: &'a str,
-    pub(crate) kind: SurvivorKind,
-    pub(crate) reason: &'a str,
+pub struct Survivor<'a> {
+    pub name: &'a str,
+    pub kind: SurvivorKind,
+    pub reason: &'a str,
 }
 
 impl<'a> Survivor<'a> {
     /// Reads `MUTANT: KIND: REASON`. The first kind in the line counts, since the reason may
     /// mention another.
-    pub(crate) fn parse(line: &'a str) -> Option<Self> {
+    pub fn parse(line: &'a str) -> Option<Self> {
         let kinds = [
             (": equivalent: ", SurvivorKind::Equivalent),
             (": unspecified: ", SurvivorKind::Unspecified),

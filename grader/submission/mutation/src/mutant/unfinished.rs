@@ -1,6 +1,6 @@
 //! Turns the reference into a solution that is correct but unfinished.
 
-use rules::source::{Edit, SourceTree};
+use source::{Edit, SourceTree};
 
 use super::bodies::bodies;
 use super::changes::{Change, Fit};
@@ -13,7 +13,7 @@ use super::outlined::Outlined;
 /// # Errors
 ///
 /// Describes a function that the `reference` lacks, or a patch that conflicts with an earlier one.
-pub(crate) fn leave_unfinished(
+pub fn leave_unfinished(
     reference: &SourceTree,
     functions: &[String],
     patches: &[&Fit],
@@ -23,10 +23,7 @@ pub(crate) fn leave_unfinished(
 }
 
 /// Makes each of the `functions` begin with a call of [`PROBE`], whose site is its index.
-pub(crate) fn probe_functions(
-    reference: &SourceTree,
-    functions: &[&String],
-) -> Result<Fit, String> {
+pub fn probe_functions(reference: &SourceTree, functions: &[&String]) -> Result<Fit, String> {
     let calls = (0..).map(|site| format!("crate::{PROBE}({site});"));
     prepend(reference, functions.iter().copied().zip(calls), &[])
 }

@@ -1,11 +1,11 @@
 //! Builds the outline of a file from its syntax tree.
 
 use quote::ToTokens;
-use rules::source::{self, imports};
+use source::imports;
+use source::syntax::{child, mentions_impl};
 use syn::spanned::Spanned;
 
 use super::outline::{Function, Import, Key, Kind, Module, Outline, Scope, Slot};
-use crate::syntax::{child, mentions_impl};
 
 /// Takes the items of one file apart and adds them to `outline`.
 pub(super) fn add_file(outline: &mut Outline, ast: &syn::File, file: &str, module: &[String]) {

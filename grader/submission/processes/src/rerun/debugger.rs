@@ -5,9 +5,10 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
+use source::Place;
+
 use super::output::own_frame;
 use super::{CAN_LIMIT_MEMORY, Program, RUN_LIMIT, Rerun, process};
-use crate::source::Place;
 
 /// The extra time that gdb gets to read the debug information, even on a busy machine.
 const STARTUP_TIME: Duration = Duration::from_secs(20);

@@ -3,8 +3,9 @@
 
 use std::path::Path;
 
+use source::Place;
+
 use super::END_MARK;
-use crate::source::Place;
 
 const CALL_MARK: &str = "▶ ";
 

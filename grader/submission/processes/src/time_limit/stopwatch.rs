@@ -13,7 +13,7 @@ pub(crate) struct Stopwatch {
 }
 
 impl Stopwatch {
-    pub(crate) fn start() -> Self {
+    pub fn start() -> Self {
         Self {
             last_reading: Instant::now(),
             elapsed: Duration::ZERO,
@@ -21,7 +21,7 @@ impl Stopwatch {
         }
     }
 
-    pub(crate) fn read(&mut self) -> Duration {
+    pub fn read(&mut self) -> Duration {
         self.read_at(Instant::now())
     }
 

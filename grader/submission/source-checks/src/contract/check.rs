@@ -4,7 +4,7 @@
 //! A wrong message is worse than none, so these checks report only what is certain. Where aliases,
 //! imports or macros leave doubt, the conformance probes decide.
 
-use crate::source::SourceTree;
+use source::SourceTree;
 
 use super::model::{Contract, Item};
 use super::resolve::exported_name;
@@ -17,9 +17,9 @@ mod functions;
 mod root;
 mod traits;
 
-pub use breach::Breach;
-
 use checker::Checker;
+
+pub use breach::Breach;
 
 /// Lists the certain differences between `tree` and `contract`. The tree's own tests must already
 /// have been removed. Aliases come first, followed by the other items in the contract's order.

@@ -6,10 +6,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use source::{attributes_of, imports, name_of};
 use syn::{Ident, Item, Type, Visibility};
 
 use super::aliases::MAX_ALIAS_DEPTH;
-use crate::source::{attributes_of, imports, name_of};
 
 /// The maximum number of imports that are followed for one path.
 const MAX_STEPS: usize = 500;

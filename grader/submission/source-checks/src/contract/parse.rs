@@ -8,7 +8,7 @@ use super::model::{Contract, Data, Function, Implementation, Item, Methods};
 
 /// Parses a contract's text.
 pub(super) fn parse_contract(text: &str) -> syn::Result<Contract> {
-    let file = crate::source::parse_file(text).map_err(|error| {
+    let file = source::parse_file(text).map_err(|error| {
         let advice = "a contract must be valid Rust, except that its functions end in `;`";
         Error::new(error.span(), format!("{error}; {advice}"))
     })?;

@@ -3,8 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use source::imports;
+
 use super::model::{Contract, Item};
-use crate::source::imports;
 
 /// The names of Rust's primitive types.
 pub(crate) const PRIMITIVES: [&str; 17] = [

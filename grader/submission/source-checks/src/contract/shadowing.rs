@@ -9,11 +9,11 @@ use std::collections::BTreeSet;
 use std::str::FromStr;
 
 use proc_macro2::{Delimiter, TokenStream, TokenTree};
+use source::{Edit, Files, ROOT_FILE, SourceTree, apply};
 
 use super::model::{Contract, Item, derives, type_name};
 use super::resolve::exported_name;
 use super::survey::{Found, Method, Survey};
-use crate::source::{Edit, Files, ROOT_FILE, SourceTree, apply};
 
 const MODULE: &str = "__submission";
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::source::{SourceFile, SourceTree, imports, name_of};
+use source::{SourceFile, SourceTree, imports, name_of};
 
 use super::aliases::{Aliases, MAX_ALIAS_DEPTH};
 use super::model::{is_called, last_name, type_name};

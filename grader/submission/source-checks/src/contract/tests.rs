@@ -1,7 +1,8 @@
 use std::path::Path;
 
+use test_support::fixtures::tree;
+
 use super::{Contract, check, differences};
-use crate::source::tree;
 
 mod checked;
 mod honest;

@@ -1,9 +1,8 @@
 //! Refuses forbidden keywords, and the two kinds of types that can trigger a soundness bug in the
 //! compiler.
 
+use formats::spec::Permission;
 use proc_macro2::Delimiter;
-
-use crate::spec::Permission;
 
 use super::finding::Finding;
 use super::permitted::Rules;

@@ -2,10 +2,9 @@
 
 use std::ops::Range;
 
+use source::{Files, SourceTree, blank_all};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
-
-use crate::source::{Files, SourceTree, blank_all};
 
 /// The attributes that set a lint's level.
 pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn"];

@@ -1,8 +1,7 @@
 //! Finds modules whose files are missing from the submission.
 
+use source::{SourceFile, SourceTree, files_of_module, name_of};
 use syn::spanned::Spanned;
-
-use crate::source::{SourceFile, SourceTree, files_of_module, name_of};
 
 use super::finding::Finding;
 use super::rule;

@@ -4,16 +4,15 @@
 //! their own modules and have no glob imports, so they never see such an item. The conformance
 //! probes use fully qualified paths, so they are not affected either.
 
+use source::{ROOT_FILE, SourceFile, name_of};
 use syn::visit::Visit;
-
-use crate::contract::{DERIVED_ONLY, PRIMITIVES};
-use crate::source::{ROOT_FILE, SourceFile, name_of};
 
 use super::finding::Finding;
 use super::paths::{Path, Rename};
 use super::permitted::Rules;
 use super::tokens::{Place, TokenList};
 use super::{macros, reach, rule};
+use crate::contract::{DERIVED_ONLY, PRIMITIVES};
 
 const CRATES: [&str; 4] = ["std", "core", "alloc", "proc_macro"];
 

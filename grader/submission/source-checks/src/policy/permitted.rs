@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::spec::{Permission, Spec};
+use formats::spec::{Permission, Spec};
 
 /// The crates and features that an exercise permits.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

@@ -7,11 +7,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use proc_macro2::Span;
+use source::{SourceTree, name_of};
 use syn::visit::{self, Visit};
 use syn::{GenericArgument, PathArguments, Type, TypeParamBound};
-
-use crate::contract::PRIMITIVES;
-use crate::source::{SourceTree, name_of};
 
 use super::finding::Doubt;
 use super::forwarding;
@@ -20,6 +18,7 @@ use super::names::is_a_crate;
 use super::paths::Path;
 use super::permitted::Rules;
 use super::tokens::{Place, TokenList};
+use crate::contract::PRIMITIVES;
 
 /// Standard types that have no lifetime parameter, and put no lifetime bound on their arguments.
 const PLAIN_STANDARD_TYPES: [&str; 17] = [

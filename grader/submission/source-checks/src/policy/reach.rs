@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::spec::Permission;
+use formats::spec::Permission;
 
 use super::finding::Finding;
 use super::imports::Imports;

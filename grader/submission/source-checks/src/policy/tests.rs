@@ -1,8 +1,10 @@
 use std::collections::BTreeSet;
 
+use formats::spec::Permission;
+use source::ROOT_FILE;
+use test_support::fixtures::tree;
+
 use super::{Refusal, Rules, inspect, inspect_with_tags, neutralise};
-use crate::source::{ROOT_FILE, tree};
-use crate::spec::Permission;
 
 mod honest;
 mod refused;

@@ -1,9 +1,9 @@
 //! Parses the compiler's errors, maps them to the student's own files and lines, and removes
 //! details of the hidden tests.
 
-use rules::source::{Files, Place, resolve_path};
 use sandbox::Output;
 use serde::Deserialize;
+use source::{Files, Place, resolve_path};
 
 use super::unlinked;
 use crate::stage::Staged;
@@ -345,7 +345,7 @@ impl Reader<'_> {
     fn student_side(&self, span: &Span) -> Option<Side> {
         let file = Staged::student_file(&span.file_name)?;
         let insertion = &self.staged.insertion;
-        let is_root = file == rules::source::ROOT_FILE;
+        let is_root = file == source::ROOT_FILE;
         let column = if is_root {
             insertion.column_for_student(span.line_start, span.column_start)?
         } else {

@@ -1,7 +1,7 @@
 //! Hashes several inputs into one fingerprint.
 
 use hmac_sha256::Hash as Sha256;
-use rules::source::Files;
+use source::Files;
 
 /// A hash of a sequence of parts, which changes if any part does.
 #[derive(Default)]

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use course::CourseError;
 use sandbox::SandboxError;
 
 use super::diagnostics::LIBRARY_ERROR_CODES;
-use crate::course::CourseError;
 use crate::stage::StageError;
 
 /// A compilation failure that was caused by the course, the grader or the machine.

@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use course::{Course, Exercise};
 use toml_edit::{DocumentMut, Item};
 
 use super::digest::Digest;
 use super::error::CompileError;
 use super::lock;
-use crate::course::{Course, Exercise};
 
 /// The version of the recording method. Changing it invalidates all cached recipes.
 const RECORDING_VERSION: u8 = 4;

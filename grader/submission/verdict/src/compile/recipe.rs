@@ -13,6 +13,7 @@ mod usable;
 
 use std::path::{Path, PathBuf};
 
+use course::{Course, Exercise};
 use serde::{Deserialize, Serialize};
 
 use super::error::CompileError;
@@ -23,7 +24,6 @@ use super::settings;
 use super::toolchain::{Toolchain, Tools};
 use super::tuning::Tuning;
 use crate::cache::Cache;
-use crate::course::{Course, Exercise};
 
 /// The recorded `rustc` command for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
-use rules::time_limit::End;
+use processes::time_limit::End;
 use sandbox::{Ask, Command, Ending, Limits, Profile, Runner, RunnerSpec, SandboxError, Trouble};
 
 use super::error::CompileError;

@@ -6,8 +6,8 @@
 
 use std::path::Path;
 
-use rules::source::{Files, ROOT_FILE};
 use sandbox::Profile;
+use source::{Files, ROOT_FILE};
 
 use super::diagnostics::{self, CrateError, LIBRARY_ERROR_CODES};
 use super::error::CompileError;

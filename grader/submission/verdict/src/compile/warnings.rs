@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use rules::source::{Files, ROOT_FILE};
 use sandbox::{Command, Profile};
+use source::{Files, ROOT_FILE};
 
 use super::error::CompileError;
 use super::recipe::Recipe;

@@ -1,7 +1,8 @@
 //! Checks that the course's exercises can be loaded.
 
+use course::Course;
+
 use super::finding::{Finding, State};
-use crate::course::Course;
 
 pub(super) fn examine(course: &Course) -> Vec<Finding> {
     let written = course.written();

@@ -1,6 +1,6 @@
 //! Formats the doctor's findings for the terminal.
 
-use rules::text::fill;
+use formats::text::fill;
 
 use super::finding::{Finding, State, is_fit};
 

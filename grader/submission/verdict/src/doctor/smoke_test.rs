@@ -3,10 +3,10 @@
 use std::path::Path;
 use std::time::Instant;
 
-use rules::source::{Files, ROOT_FILE};
+use course::Course;
+use source::{Files, ROOT_FILE};
 
 use super::finding::{Finding, State};
-use crate::course::Course;
 use crate::grade::{BuildRequest, Built, NegativeControls, Options, Prepared, build, run};
 use crate::score::Status;
 use crate::stage::{Names, Suite};

@@ -1,10 +1,10 @@
 use std::path::Path;
 
+use course::Course;
 use sandbox::{Capabilities, Missing, Profile, SandboxError};
 
 use super::{Finding, State, confinement, exercises, is_fit, machine, render, toolchain};
 use crate::compile::CompileError;
-use crate::course::Course;
 
 #[track_caller]
 fn check(finding: &Finding, state: State, said: &str) {

@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use course::Course;
 use sandbox::Profile;
 use sandbox::tools::first_line;
 
 use super::finding::{FIX_THE_MACHINE, Finding, State, is_fit};
 use crate::compile::{CompileError, try_toolchain};
-use crate::course::Course;
 
 const GET_RUST: &str = "install Rust from https://rustup.rs, or run `rustup update`";
 

@@ -1,8 +1,8 @@
 //! Checks a submission against the policy and the contract before it is compiled.
 
-use rules::contract::{self, Contract};
-use rules::policy::{self, Rules};
-use rules::source::{Files, SourceTree};
+use source::{Files, SourceTree};
+use source_checks::contract::{self, Contract};
+use source_checks::policy::{self, Rules};
 
 use super::stopped::Stopped;
 use super::wording;

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use rules::contract::{Contract, Item};
-use rules::source::{Enclosing, Files, SourceTree};
+use course::Course;
+use source::{Enclosing, Files, SourceTree};
+use source_checks::contract::{Contract, Item};
 
-use crate::course::Course;
 use crate::run::is_todo;
 use crate::score::{Finding, FindingKind, Outcome, Place, Points, TestResult, Verdict};
 
@@ -108,7 +108,7 @@ pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Optio
         rows.find(|row| row.tests.iter().any(|test| test.name == *name))
     });
     let headings = rows.map(|row| row.passage.as_str());
-    let command = rules::stories::why_command(&verdict.exercise, folder, headings)?;
+    let command = formats::stories::why_command(&verdict.exercise, folder, headings)?;
     let message = "this command shows what goes wrong without the rule, and then runs the same \
          story on your code";
     let subject = FindingKind::EssentialRule.title();

@@ -2,8 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use rules::deep_stack::{DeepStackError, on_a_deep_stack};
+use course::{Course, CourseError};
 use sandbox::tools::command;
+use source::deep_stack::{DeepStackError, on_a_deep_stack};
 
 use super::examiner::Examiner;
 use super::options::Options;
@@ -11,7 +12,6 @@ use super::provenance;
 use super::stopped::Stopped;
 use super::syllabus_notes::note_other_version;
 use super::verdict::{for_other_version, stopped, verdict_without_spec};
-use crate::course::{Course, CourseError};
 use crate::score::{Outcome, Verdict};
 use crate::submission::{HandIn, Submission, SubmissionError};
 

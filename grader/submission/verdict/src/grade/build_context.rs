@@ -4,11 +4,11 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use rules::contract::Probes;
-use rules::spec::Spec;
+use course::Exercise;
+use formats::spec::Spec;
+use source_checks::contract::Probes;
 
 use crate::compile::Recipe;
-use crate::course::Exercise;
 use crate::run::Case;
 use crate::stage::{StagedTest, Suite};
 use crate::workplace::Workplace;

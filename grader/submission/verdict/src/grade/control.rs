@@ -5,9 +5,10 @@
 //! not be the submission's own. Where possible, its result is cached until the tests, the reference
 //! or the toolchain change.
 
-use rules::source::Files;
+use course::Exercise;
 use sandbox::Profile;
 use serde::{Deserialize, Serialize};
+use source::Files;
 
 use super::admission::sources;
 use super::judge::{BuildError, Built, TestBinary, build_hidden};
@@ -15,7 +16,6 @@ use super::prepared::Prepared;
 use super::stopped::Stopped;
 use crate::cache::Cache;
 use crate::compile::{Diagnostic, Side, digest::Digest};
-use crate::course::Exercise;
 use crate::score::{Outcome, Place};
 
 /// Who may read a verdict.

@@ -4,14 +4,14 @@
 use std::path::Path;
 use std::time::Duration;
 
-use rules::rerun::Program;
+use course::{Course, Exercise};
+use processes::rerun::Program;
 
 use super::judge::{HIDDEN, SEED_VARIABLE};
 use super::options::Options;
 use super::pipeline::admit;
 use super::prepared::Prepared;
 use crate::compile;
-use crate::course::{Course, Exercise};
 use crate::stage::{self, Names, Plan, StagedTest};
 use crate::submission::Submission;
 
@@ -49,7 +49,7 @@ impl DebugBuild {
     /// Compiles the sources at `path`, which is a crate's folder or its `src` folder.
     ///
     /// The program stays in the course's work folder until the exercise's next debug build. Call
-    /// this on a thread with a [deep stack](rules::deep_stack).
+    /// this on a thread with a [deep stack](source::deep_stack).
     ///
     /// # Errors
     ///
@@ -117,7 +117,7 @@ impl DebugBuild {
         let is_meant = |test: &&&str| **test == name || test.ends_with(&format!("::{name}"));
         let found = tests.iter().find(is_meant).map(ToString::to_string);
         found.ok_or_else(|| {
-            let advice = match rules::text::nearest(name, tests.iter().copied()) {
+            let advice = match formats::text::nearest(name, tests.iter().copied()) {
                 Some(near) => format!("did you mean `{near}`?"),
                 None => "copy the command from the output of `check` or `grade`".to_owned(),
             };

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
 
-use rules::source::Files;
+use course::{Course, Exercise};
+use source::Files;
 
 use super::advice;
 use super::control::{self, Audience};
@@ -17,7 +18,6 @@ use super::stopped::Stopped;
 use super::syllabus_notes;
 use super::verdict::stopped;
 use crate::compile::digest::Digest;
-use crate::course::{Course, Exercise};
 use crate::score::{Outcome, Verdict};
 use crate::submission::{Submission, SubmissionError, Unusable};
 
@@ -37,7 +37,7 @@ pub fn digest_of(files: &Files) -> String {
 /// Grades any number of submissions, one after another.
 ///
 /// An examiner holds syntax trees, so it cannot move between threads. Its thread needs a [deep
-/// stack](rules::deep_stack).
+/// stack](source::deep_stack).
 pub struct Examiner<'a> {
     course: &'a Course,
     options: Options,
@@ -140,7 +140,7 @@ impl<'a> Examiner<'a> {
         }
         // If the overlay's spec refuses the reference, the control will report that.
         let reference = control::admit_reference(prepared).unwrap_or_default();
-        let network = exercise.spec.permits(rules::spec::Permission::Network);
+        let network = exercise.spec.permits(formats::spec::Permission::Network);
         Some(format!(
             "{} {network}",
             self.fingerprint(exercise, &reference)?

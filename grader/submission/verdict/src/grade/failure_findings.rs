@@ -1,6 +1,6 @@
 //! Builds the findings at the top of a report, one for each distinct reason why tests failed.
 
-use rules::source::{Enclosing, Files};
+use source::{Enclosing, Files};
 
 use crate::report::{sanitize, sentence};
 use crate::run::Status;
@@ -89,7 +89,7 @@ fn details(group: &FailureGroup<'_>) -> String {
 
 #[cfg(test)]
 mod tests {
-    use rules::spec::EssentialRule;
+    use formats::spec::EssentialRule;
     use spacetime::failure::{Kind, Record};
 
     use super::super::tests::{quorum, shown, shown_briefly, verdict_of};

@@ -13,8 +13,8 @@ use std::error::Error;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-use rules::deep_stack::on_a_deep_stack;
-use rules::source::{Files, ROOT_FILE};
+use source::deep_stack::on_a_deep_stack;
+use source::{Files, ROOT_FILE};
 
 use super::build_context::BuildContext;
 use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build_hidden, build_with_recipe};

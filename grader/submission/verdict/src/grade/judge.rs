@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use rules::source::Files;
-use rules::spec::Permission;
+use formats::spec::Permission;
 use sandbox::{Limits, Profile, RunnerSpec, SandboxError};
+use source::Files;
 
 use super::build_context::BuildContext;
 use super::options::Options;
@@ -164,7 +164,7 @@ pub fn runner_spec(context: &BuildContext, binary: &Path, options: &Options) -> 
     }
 }
 
-fn sandbox_limits(spec: &rules::spec::Spec) -> Limits {
+fn sandbox_limits(spec: &formats::spec::Spec) -> Limits {
     Limits {
         memory_mib: spec.limits.memory_mib,
         cpu_seconds: spec.limits.cpu_seconds,

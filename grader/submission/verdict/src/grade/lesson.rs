@@ -3,10 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use rules::source::Unwritten;
-use rules::spec::Spec;
+use course::Step;
+use formats::spec::Spec;
+use source::Unwritten;
 
-use crate::course::Step;
 use crate::score::{self, Points, Row, TestResult};
 
 /// A submission's way through the lesson. Steps are given by their index.

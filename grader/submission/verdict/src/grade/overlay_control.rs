@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
-use rules::spec::Permission;
+use formats::spec::Permission;
 
 use super::control;
 use super::judge::run;

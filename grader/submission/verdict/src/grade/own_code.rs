@@ -5,13 +5,13 @@ use std::cell::LazyCell;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use rules::rerun::{Crash, Line, Rerun};
-use rules::source::{Enclosing, Files};
+use course::{Course, Exercise};
+use processes::rerun::{Crash, Line, Rerun};
+use source::{Enclosing, Files};
 
 use super::debug_build::DebugBuild;
 use super::failure_findings;
 use super::options::Options;
-use crate::course::{Course, Exercise};
 use crate::run::Status;
 use crate::score::failure_group::FailureGroup;
 use crate::score::{Finding, FindingKind, Place, Verdict};
@@ -28,7 +28,7 @@ const LOOP_LINE_BUDGET: usize = 28;
 ///
 /// If the tests could not locate a panic or a hang, or the call that led to it, this reruns the
 /// test in a debug build to find out. If that fails, the finding simply lacks those details. Call
-/// this on a thread with a [deep stack](rules::deep_stack).
+/// this on a thread with a [deep stack](source::deep_stack).
 pub fn add_backtraces_and_commands(
     verdict: &mut Verdict,
     course: &Course,

@@ -1,12 +1,12 @@
 //! Loads everything that is needed to grade an exercise, once for all of its submissions.
 
-use rules::contract::{self, Contract, ContractError};
-use rules::policy::Rules;
-use rules::spec::Spec;
+use course::{Course, CourseError, Exercise};
+use formats::spec::Spec;
+use source_checks::contract::{self, Contract, ContractError};
+use source_checks::policy::Rules;
 
 use super::build_context::BuildContext;
 use crate::compile::{CompileError, Recipe};
-use crate::course::{Course, CourseError, Exercise};
 use crate::stage::{Suite, SuiteError};
 use crate::workplace::{Workplace, WorkplaceError};
 

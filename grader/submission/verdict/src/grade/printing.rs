@@ -4,7 +4,7 @@
 //! function a million times. A test that printed a lot and may have been too slow is therefore run
 //! again, on a build in which the submission's printing macros do nothing.
 
-use rules::source::{Files, ROOT_FILE};
+use source::{Files, ROOT_FILE};
 
 use crate::run::FailureKind;
 use crate::score::TestResult;

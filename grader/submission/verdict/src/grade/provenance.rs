@@ -4,10 +4,10 @@
 use std::path::Path;
 use std::time::SystemTime;
 
+use course::Course;
 use sandbox::tools::first_line;
 
 use crate::compile::Toolchain;
-use crate::course::Course;
 use crate::score::Provenance;
 
 /// Returns the current time and the versions of the course and the compiler.

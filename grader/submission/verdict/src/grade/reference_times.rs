@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use rules::deep_stack::on_a_deep_stack;
-use rules::source::Files;
+use source::Files;
+use source::deep_stack::on_a_deep_stack;
 
 use super::build_context::BuildContext;
 use super::judge::{Built, build_hidden, run_within};

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use course::Exercise;
 use sandbox::SandboxError;
 use sandbox::tools::command;
 
 use super::judge::BuildError;
 use crate::compile::CompileError;
-use crate::course::Exercise;
 use crate::score::{Finding, Outcome};
 use crate::submission::quoted;
 

@@ -4,12 +4,12 @@
 
 use std::path::Path;
 
-use rules::contract::{self, Contract};
-use rules::source::{Files, SourceTree};
-use rules::version::Version;
+use course::{Course, Exercise};
+use formats::version::Version;
 use sandbox::tools::command;
+use source::{Files, SourceTree};
+use source_checks::contract::{self, Contract};
 
-use crate::course::{Course, Exercise};
 use crate::score::{Finding, Outcome, Verdict};
 use crate::submission::quoted;
 

@@ -69,7 +69,7 @@ fn foreign_character(text: &str, line: usize, column: usize) -> Option<SyntaxHin
 
 #[cfg(test)]
 mod tests {
-    use rules::source::{Files, SourceTree};
+    use source::{Files, SourceTree};
 
     use super::{SyntaxHint, explain};
 

@@ -1,10 +1,10 @@
 use std::path::Path;
 
-use rules::contract::Contract;
-use rules::deep_stack::on_a_deep_stack;
-use rules::policy::Rules;
-use rules::source::{Files, ROOT_FILE};
-use rules::spec::Spec;
+use formats::spec::Spec;
+use source::deep_stack::on_a_deep_stack;
+use source::{Files, ROOT_FILE};
+use source_checks::contract::Contract;
+use source_checks::policy::Rules;
 
 use super::admission::sources;
 use super::stopped::Stopped;
@@ -14,7 +14,7 @@ use crate::score::{Outcome, TestResult, Verdict};
 
 /// Returns the spec of the tiny course's exercise.
 pub(super) fn quorum() -> Spec {
-    Spec::load("../tests/gate/course/spec/quorum.json".as_ref()).unwrap()
+    Spec::load("../../tests/gate/course/spec/quorum.json".as_ref()).unwrap()
 }
 
 /// Returns the verdict, with its findings, on a submission with these `files` and `results`.

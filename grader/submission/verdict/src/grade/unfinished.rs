@@ -1,12 +1,12 @@
 //! Notes in each failed test which unfinished work it is waiting for. A report needs these notes
 //! because it has neither the sources nor the lesson.
 
-use rules::source::{Files, SourceTree, Unwritten};
-use rules::spec::Spec;
+use course::{Exercise, Features};
+use formats::spec::Spec;
+use source::{Files, SourceTree, Unwritten};
 use spacetime::failure::LessonStep;
 
 use super::lesson::Progress;
-use crate::course::{Exercise, Features};
 use crate::score::{FailureKind, TestResult};
 
 /// Adds the notes to the `results` of the submission with these `files`.

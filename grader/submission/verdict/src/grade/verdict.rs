@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::time::Instant;
 
-use rules::spec::Spec;
+use formats::spec::Spec;
 
 use super::options::Options;
 use super::stopped::Stopped;

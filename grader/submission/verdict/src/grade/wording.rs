@@ -1,8 +1,8 @@
 //! Turns the errors of each stage into the findings and the summary of a verdict.
 
-use rules::contract::Breach;
-use rules::policy::{self, Refusal};
-use rules::source::{Files, SyntaxError};
+use source::{Files, SyntaxError};
+use source_checks::contract::Breach;
+use source_checks::policy::{self, Refusal};
 
 use super::build_context::BuildContext;
 use super::stopped::Stopped;

@@ -1,7 +1,7 @@
 //! Lays out terminal text in lines of a given width, with or without colour.
 
 use anstyle::{AnsiColor, Style as Colours};
-use rules::text::fill;
+use formats::text::fill;
 use unicode_width::UnicodeWidthStr;
 
 use super::format::Style;

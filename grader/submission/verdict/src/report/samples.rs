@@ -1,6 +1,6 @@
 //! Verdicts as real submissions earn them, for the tests of the reports.
 
-use rules::spec::Credit;
+use formats::spec::Credit;
 use spacetime::{Lane, Row as Step, Run};
 
 use crate::score::{

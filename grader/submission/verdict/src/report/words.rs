@@ -1,6 +1,6 @@
 //! The wording that all report formats share.
 
-use rules::spec::Credit;
+use formats::spec::Credit;
 
 use super::sanitize;
 use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};

@@ -4,8 +4,8 @@
 //! [`Record`] can read. Tests in overlays and students' code may panic with any text at all. This
 //! module turns those messages into a [`Failure`] for the later stages.
 
-use rules::source::Place;
 use sandbox::{Observation, PanicReport};
+use source::Place;
 use spacetime::Run;
 use spacetime::failure::{Kind, Record};
 use spacetime::phrase::{PANICS_TOO_OFTEN, is_about_a_refused_thread};

@@ -1,8 +1,8 @@
 //! The result of one test. The same type is used from the sandbox through to the gradebook.
 
-use rules::source::Place;
 use sandbox::{Ending, Observation};
 use serde::{Deserialize, Serialize};
+use source::Place;
 use spacetime::Run;
 use spacetime::failure::Record;
 

@@ -3,7 +3,7 @@
 //! Other programs construct [`Finding`], so it cannot get more fields. Gradebooks store these
 //! phrases and older workspaces look for them, so the wording must not change either.
 
-use rules::rerun::replay_command;
+use processes::rerun::replay_command;
 
 use super::finding_kind::FindingKind;
 use super::verdict::Finding;

@@ -1,9 +1,10 @@
 //! Stores the diagnosis of a known mistake as a finding, so that every report shows it. The package
 //! `authoring` makes the diagnosis.
 
+use course::Course;
+
 use super::points::Points;
 use super::verdict::{Finding, Outcome, Verdict};
-use crate::course::Course;
 use crate::run::Status;
 
 impl Verdict {

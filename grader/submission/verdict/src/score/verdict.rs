@@ -1,8 +1,8 @@
 //! The verdict on one submission, which is the data behind every report.
 
-use rules::source::Place;
-use rules::spec::Credit;
+use formats::spec::Credit;
 use serde::{Deserialize, Serialize};
+use source::Place;
 
 use super::finding_kind::{self, FindingKind};
 use super::points::Points;

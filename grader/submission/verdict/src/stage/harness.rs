@@ -1,7 +1,7 @@
 //! Generates the hidden side: the test suites, a table of their tests, and the harness that runs
 //! them.
 
-use rules::source::{Files, ROOT_FILE};
+use source::{Files, ROOT_FILE};
 use spacetime::failure::Kind;
 
 use super::names::Names;

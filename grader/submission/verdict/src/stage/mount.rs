@@ -1,6 +1,6 @@
 //! Inserts the declaration of the hidden side into the student's root file.
 
-use rules::source::ROOT_FILE;
+use source::ROOT_FILE;
 use syn::spanned::Spanned;
 
 use super::plan::Plan;

@@ -1,6 +1,6 @@
 //! The input to staging, and the description of a staged test.
 
-use rules::source::Files;
+use source::Files;
 
 use super::names::Names;
 use super::suite::Suite;

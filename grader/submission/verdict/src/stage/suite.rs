@@ -4,10 +4,9 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use proc_macro2::Span;
+use source::{Edit, Files, apply, blank, parse_file, resolve_path};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
-
-use rules::source::{Edit, Files, apply, blank, parse_file, resolve_path};
 
 /// A test suite, rewritten for the grader's harness: the test attributes are removed, and the test
 /// functions are visible in the crate.

@@ -1,6 +1,6 @@
 use std::path::Path;
 
-use rules::source::Files;
+use source::Files;
 
 use super::suite::Runtime;
 use super::{Insertion, Names, Plan, Staged, Suite, stage};

@@ -2,7 +2,6 @@
 
 use super::label::exercise_named;
 use super::listing::Listing;
-use crate::course;
 
 /// A library crate in a listing.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,14 +5,13 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::Files;
+use source::Files;
 
 use super::candidate::{Candidate, Identity, find_crates, identity};
 use super::error::{SubmissionError, Unusable};
 use super::library;
 use super::listing::Listing;
 use super::no_library;
-use crate::course;
 
 /// The maximum number of candidates that are compared. More than this are probably the submissions
 /// of a whole class.

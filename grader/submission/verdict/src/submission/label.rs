@@ -1,6 +1,6 @@
 //! Matches the name of a folder, an archive or a package to an exercise.
 
-use crate::course::Entry;
+use course::Entry;
 
 /// Returns the exercise whose package name or number appears in `name`, ignoring case, punctuation
 /// and any surrounding text.
@@ -42,8 +42,9 @@ fn contains_sequence(words: &[String], wanted: &[String]) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use course::Entry;
+
     use super::exercise_named;
-    use crate::course::Entry;
 
     #[track_caller]
     fn check(name: &str, expect: Option<&str>) {

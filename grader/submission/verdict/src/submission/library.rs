@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{self, Files, ROOT_FILE};
+use source::{Files, ROOT_FILE};
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::error::{SubmissionError, Unusable};

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use rules::version::Version;
+use formats::version::Version;
 
 use super::bounds::LARGEST_FILE;
 use super::error::{SubmissionError, Unusable};

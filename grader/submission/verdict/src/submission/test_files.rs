@@ -1,6 +1,6 @@
 //! Reads the files that may contain a student's own tests.
 
-use rules::source::Files;
+use source::Files;
 
 use super::bounds::{LARGEST_SUBMISSION, MOST_FILES};
 use super::candidate::Candidate;

@@ -3,8 +3,9 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use course::Entry;
+
 use super::{HandIn, LARGEST_FILE, Submission, SubmissionError, Unusable};
-use crate::course::Entry;
 
 /// Files by their paths.
 type Found<'a> = &'a [(&'a str, &'a [u8])];

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use rules::exported::is_supplied;
-use rules::source::Files;
+use formats::exported::is_supplied;
+use source::Files;
 
 use super::candidate::Candidate;
 use super::listing::Listing;

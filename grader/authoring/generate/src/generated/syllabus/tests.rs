@@ -1,12 +1,15 @@
+use course::Course;
+use mutation::mutant;
 use pulldown_cmark::{Event, Options, Parser, TagEnd};
 use serde_json::json;
 use test_support::files::Folder;
-use verdict::course::Course;
+use test_support::fixtures::{real_course, write};
+use texts::errata;
 use verdict::stage::Suite;
 
 use super::{TABLE_PAGE, read_listings};
-use crate::fixtures::{real_course, write};
-use crate::{errata, generated, mutant, scaffold};
+use crate::generated;
+use crate::scaffold;
 
 const PAGES: [&str; 3] = ["README.md", TABLE_PAGE, errata::PAGE];
 
@@ -38,7 +41,7 @@ fn add_pages(course: &Course, syllabus: &str) {
 }
 
 fn read(course: &Course, page: &str) -> String {
-    rules::text::read(&course.root().join(page)).unwrap()
+    formats::text::read(&course.root().join(page)).unwrap()
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::source::{SourceFile, SourceTree};
+use source::{SourceFile, SourceTree};
 use syn::spanned::Spanned;
 use syn::visit::Visit;
 
@@ -157,8 +157,9 @@ impl<'ast> Visit<'ast> for Bodies<'_> {
 
 #[cfg(test)]
 mod tests {
+    use test_support::fixtures::library;
+
     use super::classify_lines;
-    use crate::fixtures::library;
 
     #[test]
     fn the_spaces_in_a_marker_do_not_change_which_lines_are_secret() {

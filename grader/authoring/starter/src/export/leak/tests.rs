@@ -1,6 +1,7 @@
+use source::Files;
+use test_support::fixtures::{files, library, tree};
+
 use super::{Withheld, find};
-use crate::fixtures::{files, library, tree};
-use rules::source::Files;
 
 const REFERENCE: &str = "\
 //! Quorums, which are more than half.

@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use course::Course;
-use rules::exported::Record;
-use rules::source::Files;
-use rules::version::Version::{self, Full, Syllabus};
+use formats::exported::Record;
+use formats::version::Version::{self, Full, Syllabus};
+use source::Files;
 use test_support::files::Folder;
 
 use super::{REFERENCE, course, write};
@@ -296,7 +296,7 @@ fn a_move_that_release_0_6_0_has_left_unfinished_is_completed_or_taken_back() {
                 state.insert(HANDOUT.to_owned(), "# An earlier edition\n".to_owned());
             }
             let is_finished =
-                state[Record::PATH].contains(&rules::exported::checksum(after[LIB].as_bytes()));
+                state[Record::PATH].contains(&formats::exported::checksum(after[LIB].as_bytes()));
             for (version, expected) in [(from, &before), (to, &after)] {
                 if !is_finished {
                     fixture.reset(&state);

@@ -4,11 +4,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use course::Course;
-use rules::exported::is_supplied;
-use rules::source::Files;
+use formats::exported::is_supplied;
+use source::Files;
+use test_support::fixtures::real_course;
 
 use crate::export::assemble;
-use crate::fixtures::real_course;
 use crate::handout::{Handout, anchors};
 use crate::markdown::plain;
 

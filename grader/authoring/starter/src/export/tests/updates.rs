@@ -5,7 +5,7 @@ mod projects;
 use std::path::PathBuf;
 
 use course::Course;
-use rules::exported::{Given, Record};
+use formats::exported::{Given, Record};
 use test_support::files::Folder;
 
 use super::{MANIFEST, SPEC, course, write};
@@ -398,7 +398,7 @@ fn a_record_cannot_name_a_file_outside_of_the_workspace() {
     let fixture = Fixture::new();
     let mut record: Record = serde_json::from_str(&fixture.read(Record::PATH)).unwrap();
     fixture.edit("../notes.txt", "mine");
-    let sum = rules::exported::checksum(b"mine");
+    let sum = formats::exported::checksum(b"mine");
     record.files.insert("../notes.txt".to_owned(), sum);
     fixture.edit(Record::PATH, &serde_json::to_string(&record).unwrap());
     fixture.update();

@@ -2,14 +2,14 @@
 
 use std::path::Path;
 
+use course::Course;
 use gradebook::{Gradebook, HandedIn, Rules};
-use grader::course::Course;
-use grader::score::{Outcome, Times, Verdict};
 use jiff::{Timestamp, ToSpan};
 use platforms::grades::Flavour;
 use platforms::person::{IdKind, Person};
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
+use verdict::score::{Outcome, Times, Verdict};
 
 use super::{cells, term};
 

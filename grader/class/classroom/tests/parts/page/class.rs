@@ -3,9 +3,9 @@
 use classroom::page::{
     Correction, Criterion, Exercise, HandIn, Overview, REPORT_HEADING, Scale, Student, Test,
 };
-use grader::report::html::fragment;
-use grader::score::{Outcome, Place, Points, Row, Status, TestResult, Times, Verdict};
-use grader::spec::Credit;
+use formats::spec::Credit;
+use verdict::report::html::fragment;
+use verdict::score::{Outcome, Place, Points, Row, Status, TestResult, Times, Verdict};
 
 /// A name that attempts HTML injection.
 pub const HOSTILE: &str = "<script>alert(1)</script>";

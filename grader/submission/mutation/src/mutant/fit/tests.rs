@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
-use rules::source::SourceTree;
+use source::SourceTree;
+use test_support::fixtures::tree;
 
 use super::{fit, fit_to, splice};
-use crate::fixtures::tree;
 use crate::mutant::Mutant;
 
 const ROOT: &str = "\

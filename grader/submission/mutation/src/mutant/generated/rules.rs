@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use source::Edit;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 
-use rules::source::Edit;
-
 /// Which rules make mutants.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum RuleSet {
+pub enum RuleSet {
     /// Operators, statements, conditions, loops and whole bodies.
     Basic,
     /// Constants and match arms too.

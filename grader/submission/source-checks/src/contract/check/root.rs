@@ -1,6 +1,6 @@
 //! Checks the items that the crate's root must export.
 
-use crate::source::module_of;
+use source::module_of;
 
 use super::super::model::{Item, text};
 use super::super::modules::Namespace;

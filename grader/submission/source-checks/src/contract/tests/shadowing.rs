@@ -2,9 +2,11 @@
 
 use std::process::Command;
 
+use source::ROOT_FILE;
+use test_support::fixtures::tree;
+
 use super::contract;
 use crate::contract::{hide_shadowing_methods, shadows_trait_methods};
-use crate::source::{ROOT_FILE, tree};
 
 const CONTRACT: &str = "#[derive(Default)] pub struct Clock(pub u8);\n\
     pub trait Merge { fn merge(&self) -> u8; fn size(&self) -> u8 { 1 } }\n\

@@ -1,7 +1,7 @@
 //! Tests which parts of the compiler's output are reported to the student.
 
-use rules::source::{Files, ROOT_FILE};
 use serde_json::{Value, json};
+use source::{Files, ROOT_FILE};
 
 use super::{Diagnostic, Side, read};
 use crate::stage::{Names, Plan, Staged, stage};

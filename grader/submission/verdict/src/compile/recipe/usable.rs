@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use rules::source::{Files, ROOT_FILE};
 use sandbox::Profile;
+use source::{Files, ROOT_FILE};
 
 use super::Recipe;
 use crate::compile::{CompileError, Compiled, Diagnostic, compile};

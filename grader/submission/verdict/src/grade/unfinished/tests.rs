@@ -1,8 +1,8 @@
 //! Grades made-up results in an exercise with three steps: counting, deciding and reporting.
 
-use rules::source::{Files, Place, ROOT_FILE};
-use rules::spec::{Criterion, EssentialRule, Spec};
+use formats::spec::{Criterion, EssentialRule, Spec};
 use serde_json::json;
+use source::{Files, Place, ROOT_FILE};
 use spacetime::failure::{Kind, Record};
 
 use super::super::scored_anew;

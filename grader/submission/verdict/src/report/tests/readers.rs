@@ -31,7 +31,10 @@ fn reads(program: &str, arguments: &[&str], file: &Path) -> String {
 fn json_fits_its_schema() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("report.json");
-    let schema = concat!(env!("CARGO_MANIFEST_DIR"), "/../../spec/report.schema.json");
+    let schema = concat!(
+        env!("CARGO_MANIFEST_DIR"),
+        "/../../../spec/report.schema.json"
+    );
     let arguments = ["--schemafile", schema];
 
     for verdicts in classes().into_iter().chain([Vec::new()]) {

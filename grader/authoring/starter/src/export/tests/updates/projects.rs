@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use rules::exported::{Record, with_project};
+use formats::exported::{Record, with_project};
 
 use super::super::{MANIFEST, ROOT};
 use super::{Fixture, NONE};

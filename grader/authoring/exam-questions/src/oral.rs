@@ -12,11 +12,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use quote::ToTokens;
-use rules::source::{Files, SourceFile, SourceTree};
+use source::syntax::functions_of;
+use source::{Files, SourceFile, SourceTree};
 use spacetime::story::Narration;
 
 use super::decisions;
-use crate::syntax::functions_of;
 
 const MAX_PLACES: usize = 3;
 const LINES_QUOTED: usize = 12;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use rules::outline::{Chapter, Outline, Placement};
+use formats::outline::{Chapter, Outline, Placement};
 
 use super::OpenQuestion;
 
@@ -92,9 +92,10 @@ fn spaced(text: &str) -> String {
 #[cfg(test)]
 mod tests {
 
+    use test_support::fixtures::real_course;
+
     use super::super::open;
     use super::Scope;
-    use crate::fixtures::real_course;
 
     #[test]
     fn a_question_waits_until_its_subject_has_been_taught() {

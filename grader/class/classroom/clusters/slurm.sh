@@ -1,7 +1,7 @@
 #!/bin/sh
 # Grades a class as a job array of Slurm, and merges the results when all parts are done:
 #
-#   PARTS=8 CPUS=2 grader/classroom/clusters/slurm.sh hw1.zip /shared/results [EXERCISE...] [--roster FILE...]
+#   PARTS=8 CPUS=2 grader/class/classroom/clusters/slurm.sh hw1.zip /shared/results [EXERCISE...] [--roster FILE...]
 #
 # The words after the two paths go to `splitbrain grade`. Options of sbatch come from its variables, such as
 # SBATCH_PARTITION and SBATCH_TIMELIMIT. Each processor needs 1 GB or more: SBATCH_MEM_PER_CPU=2G is safe.

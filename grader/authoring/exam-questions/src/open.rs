@@ -19,7 +19,7 @@ pub struct OpenQuestion {
     pub links: Vec<String>,
 }
 
-pub(crate) fn read(lesson: &str) -> Vec<OpenQuestion> {
+pub fn read(lesson: &str) -> Vec<OpenQuestion> {
     let section = lesson
         .split("\n## ")
         .find(|it| it.starts_with("To think about"));

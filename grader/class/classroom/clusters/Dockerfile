@@ -1,6 +1,6 @@
 # The image for kubernetes.yaml. It holds the solutions and hidden tests, so keep it private. In a fresh clone of the course:
 #
-#   docker build -f grader/classroom/clusters/Dockerfile --build-arg EXERCISES="vector-clock raft-core" -t IMAGE .
+#   docker build -f grader/class/classroom/clusters/Dockerfile --build-arg EXERCISES="vector-clock raft-core" -t IMAGE .
 FROM rust:1.95-bookworm AS build
 COPY . /course
 RUN cargo install --locked --path /course/xtask/splitbrain --root /usr/local
