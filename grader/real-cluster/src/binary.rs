@@ -10,7 +10,7 @@ use crate::text::Value;
 const MIN_LEN: usize = 2 << 10;
 
 /// Returns `None` if the value is small, or if it would not be read back as it is.
-pub fn encode<T: Value>(value: &T) -> Option<Vec<u8>> {
+pub(crate) fn encode<T: Value>(value: &T) -> Option<Vec<u8>> {
     let bytes = postcard::to_allocvec(value).ok()?;
     if bytes.len() < MIN_LEN {
         return None;

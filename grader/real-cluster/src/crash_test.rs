@@ -54,7 +54,7 @@ impl Totals {
     }
 }
 
-pub fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> {
+pub(crate) fn run<S: Portable>(sim: &Sim<S>, mut options: Options) -> Result<ExitCode> {
     let settings = sim.settings();
     options.addresses = free_addresses(sim.node_count())?;
     options.sync_delay.get_or_insert(SYNC_DELAY);

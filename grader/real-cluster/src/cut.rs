@@ -18,7 +18,7 @@ const PATIENCE: Duration = Duration::from_secs(2);
 /// Tells the node at `address` that the nodes of `side` are cut off from the others. An empty `side`
 /// heals the network. Returns the number of messages that the node has sent since the previous
 /// announcement, or `None` if it does not respond.
-pub fn announce(side: &[NodeId], address: SocketAddr) -> Result<Option<u64>> {
+pub(crate) fn announce(side: &[NodeId], address: SocketAddr) -> Result<Option<u64>> {
     let client = Client {
         addresses: vec![address],
         retry_after: None,
@@ -31,7 +31,7 @@ pub fn announce(side: &[NodeId], address: SocketAddr) -> Result<Option<u64>> {
     })
 }
 
-pub fn run(side: &[NodeId], options: &Options) -> Result<ExitCode> {
+pub(crate) fn run(side: &[NodeId], options: &Options) -> Result<ExitCode> {
     let mut silent = Vec::new();
     for (id, address) in (1..).zip(&options.addresses) {
         if announce(side, *address)?.is_none() {
@@ -56,7 +56,7 @@ pub fn run(side: &[NodeId], options: &Options) -> Result<ExitCode> {
 }
 
 /// Returns a phrase such as "node 1" or "nodes 2 and 3".
-pub fn name_nodes(ids: &[NodeId]) -> String {
+pub(crate) fn name_nodes(ids: &[NodeId]) -> String {
     let plural = if ids.len() == 1 { "" } else { "s" };
     format!("node{plural} {}", stories::and_list(ids))
 }

@@ -71,7 +71,7 @@ impl Card {
 }
 
 /// A node's card, which the threads of its connections share.
-pub struct Identity {
+pub(crate) struct Identity {
     card: Mutex<Card>,
     log: Arc<Log>,
     /// The peers that have been reported for linking to this node with the wrong file.
@@ -79,7 +79,7 @@ pub struct Identity {
 }
 
 /// What to do after [`Identity::receive`].
-pub enum Reception {
+pub(crate) enum Reception {
     /// The line is an ordinary packet.
     Packet,
     Reply(Vec<u8>),
@@ -90,7 +90,7 @@ pub enum Reception {
 
 impl Identity {
     /// Gives the file of `node` an id, unless it has one.
-    pub fn new<R>(
+    pub(crate) fn new<R>(
         node: NodeId,
         log: Arc<Log>,
         contents: &Contents<R>,
@@ -130,12 +130,12 @@ impl Identity {
     }
 
     /// Returns the line with which this node opens a link.
-    pub fn introduction(&self) -> Vec<u8> {
+    pub(crate) fn introduction(&self) -> Vec<u8> {
         self.line(INTRODUCTION)
     }
 
     /// Handles `line` if it holds a peer's card.
-    pub fn receive(&self, line: &[u8]) -> Reception {
+    pub(crate) fn receive(&self, line: &[u8]) -> Reception {
         let card_after = |prefix: &str| text::decode(line.strip_prefix(prefix.as_bytes())?).ok();
         if let Some(other) = card_after(QUESTION) {
             self.meet(&other);
@@ -169,7 +169,7 @@ impl Identity {
 
     /// Returns once the node may boot, and fails if it has the wrong file. If it has to wait for
     /// other nodes, it tells the user through `say`.
-    pub fn confirm(&self, options: &Options, say: impl Fn(String)) -> Result<()> {
+    pub(crate) fn confirm(&self, options: &Options, say: impl Fn(String)) -> Result<()> {
         let node = self.card().node;
         let peers = (1..).zip(options.addresses.iter().copied());
         let peers: BTreeMap<_, _> = peers.filter(|(peer, _)| *peer != node).collect();

@@ -3,7 +3,7 @@
 //! A `HashMap` and its copy list their entries in different orders, so some orders are ignored.
 
 /// Whether the texts are equal, apart from the order of the items between the `unordered` brackets.
-pub fn are_alike(one: &str, other: &str, unordered: &[char]) -> bool {
+pub(crate) fn are_alike(one: &str, other: &str, unordered: &[char]) -> bool {
     one == other || sorted(one, unordered) == sorted(other, unordered)
 }
 

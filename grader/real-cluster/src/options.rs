@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail, ensure};
 use lexopt::prelude::*;
 use testbed::sim::{NodeId, RequestId};
 
-pub const HELP: &str = "\
+pub(crate) const HELP: &str = "\
 These commands run the protocol as real processes:
 
   cluster                 Start all nodes, and restart any that is killed
@@ -33,7 +33,7 @@ These commands run the protocol as real processes:
 Exit codes: 0 success; 1 no response, or a failed test; 2 the arguments are wrong;
 3 a node cannot run, or the test cannot decide.";
 
-pub enum Action {
+pub(crate) enum Action {
     Cluster,
     Node(NodeId),
     Request(String),
@@ -43,7 +43,7 @@ pub enum Action {
 }
 
 #[derive(Clone)]
-pub struct Options {
+pub(crate) struct Options {
     /// The addresses of the nodes 1, 2, 3 and so on.
     pub addresses: Vec<SocketAddr>,
     pub data: PathBuf,
@@ -58,7 +58,7 @@ pub struct Options {
 
 impl Options {
     /// Returns `None` if the arguments do not begin with one of this package's commands.
-    pub fn parse(arguments: Vec<OsString>, nodes: u64) -> Result<Option<(Action, Self)>> {
+    pub(crate) fn parse(arguments: Vec<OsString>, nodes: u64) -> Result<Option<(Action, Self)>> {
         let node_id = |value: OsString| {
             let id = value.parse().ok().filter(|id| (1..=nodes).contains(id));
             id.with_context(|| format!("there is no node {value:?}; the ids are 1 to {nodes}"))
@@ -130,18 +130,18 @@ impl Options {
         Ok(Some((action, options)))
     }
 
-    pub fn address(&self, id: NodeId) -> SocketAddr {
+    pub(crate) fn address(&self, id: NodeId) -> SocketAddr {
         self.addresses[id as usize - 1]
     }
 
     /// Returns the file in which `crash-test` keeps what a node prints.
-    pub fn output_file(&self, id: NodeId) -> PathBuf {
+    pub(crate) fn output_file(&self, id: NodeId) -> PathBuf {
         self.data.join(format!("node-{id}.out"))
     }
 }
 
 /// Returns addresses on loopback, with consecutive ports.
-pub fn loopback(first_port: u16, nodes: u64) -> Result<Vec<SocketAddr>> {
+pub(crate) fn loopback(first_port: u16, nodes: u64) -> Result<Vec<SocketAddr>> {
     let highest = 65_536 - nodes;
     ensure!(
         (1..=highest).contains(&first_port.into()),

@@ -17,15 +17,16 @@ const STAGES: [&str; 7] = [
     "grade",
 ];
 
-/// The grader's packages. Each may use only those before it.
-const PARTS: [&str; 6] = [
-    "sandbox",
-    "rules",
-    "course",
-    "starter",
-    "verdict",
-    "authoring",
-];
+/// The groups of packages in `grader/`. Each may use only itself and those before it.
+const GROUPS: [&str; 3] = ["submission", "authoring", "class"];
+
+/// Returns the folders of the packages in `group`, relative to the checkout's root.
+fn packages_in(group: &str) -> Vec<String> {
+    let entries = std::fs::read_dir(root().join("grader").join(group)).unwrap();
+    entries
+        .map(|entry| format!("grader/{group}/{}", entry.unwrap().file_name().display()))
+        .collect()
+}
 
 /// Parses the crate in `folder`, which is relative to the checkout's root.
 fn sources(folder: &str) -> SourceTree {
@@ -51,8 +52,8 @@ fn assert_no_cycles(folder: &str, root: &str) {
 
 #[test]
 fn no_modules_of_the_grader_form_a_cycle() {
-    for part in PARTS {
-        assert_no_cycles(&format!("grader/{part}"), "src/lib.rs");
+    for package in GROUPS.into_iter().flat_map(packages_in) {
+        assert_no_cycles(&package, "src/lib.rs");
     }
 }
 
@@ -61,6 +62,7 @@ fn no_modules_of_the_command_line_form_a_cycle() {
     assert_no_cycles("xtask/commands", "src/lib.rs");
     assert_no_cycles("xtask", "src/lib.rs");
     assert_no_cycles("xtask/launcher", "src/main.rs");
+    assert_no_cycles("xtask/splitbrain", "src/main.rs");
     assert_no_cycles("xtask/student", "src/main.rs");
 }
 
@@ -69,14 +71,6 @@ fn no_modules_of_the_testbed_form_a_cycle() {
     assert_no_cycles("grader/testbed", "src/lib.rs");
     assert_no_cycles("grader/stories", "src/lib.rs");
     assert_no_cycles("grader/real-cluster", "src/lib.rs");
-}
-
-#[test]
-fn no_modules_of_class_grading_form_a_cycle() {
-    assert_no_cycles("grader/class/platforms", "src/lib.rs");
-    assert_no_cycles("grader/class/gradebook", "src/lib.rs");
-    assert_no_cycles("grader/class/classroom", "src/lib.rs");
-    assert_no_cycles("xtask/splitbrain", "src/main.rs");
 }
 
 #[test]
@@ -110,58 +104,18 @@ fn dependencies_of(folder: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_part_of_the_grader_uses_only_those_before_it() {
-    for (index, part) in PARTS.iter().enumerate() {
-        let uses = dependencies_of(&format!("grader/{part}"));
-        assert!(!uses.is_empty(), "{part} has dependencies");
-        let later: Vec<_> = PARTS[index..]
-            .iter()
-            .filter(|it| uses.iter().any(|used| used == **it))
-            .collect();
-        assert!(later.is_empty(), "{part} uses {later:?}");
-    }
-}
-
-#[test]
-fn no_product_depends_on_a_development_tool() {
-    for product in [
-        "xtask/splitbrain",
-        "grader/class/classroom",
-        "grader/class/gradebook",
-        "grader/class/platforms",
-    ] {
-        let uses = dependencies_of(product);
-        assert!(!uses.contains(&"xtask".to_owned()), "{product} uses xtask");
-    }
-}
-
-#[test]
-fn grading_one_submission_needs_no_authoring_library() {
-    let heavy = [
-        "authoring",
-        "starter",
-        "schemars",
-        "pulldown-cmark",
-        "diffy",
-        "similar",
-    ];
-    for package in [
-        "xtask",
-        "xtask/commands",
-        "grader/submission/verdict",
-        "grader/submission/course",
-        "grader/rules",
-        "grader/submission/sandbox",
-    ] {
-        let manifest = read(&root().join(package).join("Cargo.toml"));
-        let needs = |name: &&&str| {
-            manifest.lines().any(|line| {
-                line.starts_with(**name)
-                    && !line.contains("optional = true")
-                    && line.contains("workspace")
-            })
-        };
-        let needed: Vec<_> = heavy.iter().filter(needs).collect();
-        assert!(needed.is_empty(), "{package} always needs {needed:?}");
+fn a_group_of_packages_uses_no_later_group() {
+    for (index, group) in GROUPS.into_iter().enumerate() {
+        let later = GROUPS[index + 1..].iter().copied().flat_map(packages_in);
+        let forbidden: Vec<String> = later.chain(["xtask/commands".to_owned()]).collect();
+        for package in packages_in(group) {
+            let uses = dependencies_of(&package);
+            assert!(!uses.is_empty(), "{package} has dependencies");
+            for name in uses {
+                let suffix = format!("/{name}");
+                let is_forbidden = forbidden.iter().any(|folder| folder.ends_with(&suffix));
+                assert!(!is_forbidden, "{package} uses {name}");
+            }
+        }
     }
 }

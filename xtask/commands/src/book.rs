@@ -13,7 +13,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let course = session.course();
     // The two editions use separate folders, so that the instructors' notes are not published by

@@ -8,7 +8,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &ConceptsArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &ConceptsArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let table = concepts::overview(session.course(), &arguments.exercises)
         .map_err(|error| session.failure(&error))?;

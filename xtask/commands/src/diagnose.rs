@@ -12,7 +12,12 @@ use crate::output;
 use crate::session::Session;
 
 /// Adds known mistakes to the `verdicts`. On any error, it prints a note and leaves them unchanged.
-pub fn add_to(verdicts: &mut [Verdict], course: &Course, options: &Options, host: &dyn Host) {
+pub(crate) fn add_to(
+    verdicts: &mut [Verdict],
+    course: &Course,
+    options: &Options,
+    host: &dyn Host,
+) {
     let mut verdicts: Vec<&mut Verdict> = verdicts.iter_mut().collect();
     verdicts.retain(|verdict| verdict.is_diagnosable_in(course));
     if !verdicts.is_empty()
@@ -89,7 +94,7 @@ fn try_add(
 }
 
 /// Copies verdicts from standard input to standard output, and adds their known mistakes.
-pub fn run(arguments: &DiagnoseArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &DiagnoseArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut verdicts: Vec<Verdict> =
         serde_json::from_reader(std::io::stdin().lock()).map_err(Failure::usage)?;
     let session = Session::new(host)?.with_overlay(arguments.overlay.as_deref())?;

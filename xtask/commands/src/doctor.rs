@@ -7,7 +7,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let findings =
         session.with_progress(None, |options| doctor::examine(session.course(), &options));

@@ -124,7 +124,6 @@ impl FileRoles {
 
 /// Shortens `missing/../work` to `work` if the folder `missing` does not exist. A check of the long
 /// path would find nothing there, but a command that creates its folders would write to `work`.
-#[must_use]
 pub fn without_detours(path: &Path) -> PathBuf {
     let mut direct = PathBuf::new();
     for part in path.components() {

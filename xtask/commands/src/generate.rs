@@ -8,7 +8,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &GenerateArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &GenerateArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     if arguments.check {
         let stale = generated::out_of_date(session.course());

@@ -20,7 +20,7 @@ use crate::output;
 use crate::sandboxing;
 use crate::session::{Session, print_notes_on_specs};
 
-pub fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     if arguments.whole_class.final_marks.is_some() {
         return host.grade_class(arguments);
     }
@@ -136,7 +136,12 @@ fn grade_solutions(
 
 /// Grades a learner's own code in `folder`, and writes the JSON report to the file `json`. The
 /// workspace reads that file to record the grade.
-pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run_own(
+    name: &str,
+    folder: &Path,
+    json: &Path,
+    host: &dyn Host,
+) -> Result<u8, Failure> {
     let outlet = Outlet::open(json).map_err(Failure::setup)?;
     let session = session_for_own(folder, host)?;
     let names = [name.to_owned()];
@@ -177,7 +182,7 @@ pub fn run_own(name: &str, folder: &Path, json: &Path, host: &dyn Host) -> Resul
 
 /// Builds a hidden `test` against a learner's own code in `folder`. The file `json` receives the
 /// command with which the workspace then runs the test.
-pub fn build_own(
+pub(crate) fn build_own(
     name: &str,
     folder: &Path,
     test: &str,

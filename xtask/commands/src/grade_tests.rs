@@ -17,7 +17,7 @@ use crate::output;
 use crate::sandboxing;
 use crate::session::Session;
 
-pub fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8, Failure> {
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
             "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
@@ -59,7 +59,12 @@ pub fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8,
 
 /// Adds the score for the student's own tests in the submission at `path` to `verdict`. The verdict
 /// is unchanged if the spec does not grade such tests, or if the hidden tests did not run.
-pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::Options) -> Verdict {
+pub(crate) fn add_to(
+    verdict: Verdict,
+    course: &Course,
+    path: &Path,
+    options: &grade::Options,
+) -> Verdict {
     let Ok(exercise) = course.exercise(&verdict.exercise) else {
         return verdict;
     };

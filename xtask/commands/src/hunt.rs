@@ -8,7 +8,7 @@ use crate::host::Host;
 use crate::session::Session;
 use crate::{output, play};
 
-pub fn run(arguments: &HuntArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &HuntArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let exercise = session.playable(&arguments.exercise)?;
     let hunts = builds::hunt::load(&exercise).map_err(Failure::setup)?;

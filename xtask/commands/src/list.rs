@@ -5,7 +5,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(host: &dyn Host) -> Result<u8, Failure> {
     output::print(&Session::new(host)?.course().listing())?;
     Ok(SUCCESS)
 }

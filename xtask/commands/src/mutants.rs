@@ -10,7 +10,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     if arguments.messages {
         return print_messages(&session, arguments);

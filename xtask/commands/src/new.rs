@@ -9,7 +9,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &NewArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &NewArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?;
     let created = scaffold::new(session.checkout()?, &arguments.name)
         .map_err(|error| Failure::usage_if(error.is_usage(), error))?;

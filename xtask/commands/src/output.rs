@@ -12,7 +12,7 @@ use crate::args::GradeArgs;
 use crate::exit::Failure;
 
 /// The width of a report that is written to a file.
-pub const WIDTH_OF_A_FILE: usize = 100;
+pub(crate) const WIDTH_OF_A_FILE: usize = 100;
 /// The width to assume if the terminal does not report its size.
 const DEFAULT_WIDTH: usize = 80;
 

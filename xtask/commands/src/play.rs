@@ -13,7 +13,7 @@ use crate::exit::{Failure, SETUP_FAULT, USAGE};
 use crate::host::Host;
 use crate::session::Session;
 
-pub fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> {
     let port = arguments.port.map(|port| port.to_string());
     let mut words = vec!["play"];
     if let Some(seed) = &arguments.seed {
@@ -28,7 +28,7 @@ pub fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> {
     run_simulation(&arguments.exercise, &words, host)
 }
 
-pub fn why(arguments: &WhyArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn why(arguments: &WhyArgs, host: &dyn Host) -> Result<u8, Failure> {
     let mut words = vec!["why"];
     words.extend(arguments.story.as_deref());
     run_simulation(&arguments.exercise, &words, host)
@@ -85,7 +85,7 @@ fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
 
 /// Returns the exit code for a simulation that has ended. Its own codes go up to [`USAGE`], and
 /// anything else, such as a panic or a signal, counts as a fault of the course.
-pub fn exit_code(status: ExitStatus) -> u8 {
+pub(crate) fn exit_code(status: ExitStatus) -> u8 {
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     code.filter(|code| *code <= USAGE).unwrap_or(SETUP_FAULT)
 }

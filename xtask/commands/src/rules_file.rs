@@ -9,8 +9,6 @@ pub const NAME: &str = "class.toml";
 
 /// Checks that no other file beside `expected` was plainly meant to be that file.
 ///
-/// # Errors
-///
 /// There is such a file. The message says how to rename it.
 pub fn refuse_misnamed(expected: &Path) -> Result<(), Failure> {
     let folder = Path::new(".").join(expected.with_file_name(""));

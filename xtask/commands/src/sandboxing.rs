@@ -25,8 +25,6 @@ pub struct Confinement {
 impl Confinement {
     /// Uses the profile that the user has `chosen`, or else the strictest one that works here.
     ///
-    /// # Errors
-    ///
     /// Fails if the machine's capabilities cannot be probed.
     pub fn new(chosen: Option<Profile>) -> Result<Self, Failure> {
         match chosen {
@@ -55,14 +53,12 @@ impl Confinement {
     }
 
     /// The profile for the exercises that [`permits`](Self::permits) accepts.
-    #[must_use]
     pub fn profile(&self) -> Profile {
         self.profile
     }
 
     /// Whether untrusted code for this exercise may run here. Tests that open sockets need a
     /// private network, which only `full` provides.
-    #[must_use]
     pub fn permits(&self, spec: &Spec) -> bool {
         self.limited_machine.as_ref().is_none_or(|machine| {
             machine.supports(Profile::Contained) && !spec.permits(Permission::Network)
@@ -91,7 +87,6 @@ impl Confinement {
 
     /// Returns the error that explains why submissions for these `exercises` cannot run here, and
     /// what to do about it.
-    #[must_use]
     pub fn refusal(&self, exercises: &[String]) -> Failure {
         let names: Vec<String> = exercises.iter().map(|name| format!("`{name}`")).collect();
         let names = names.join(", ");

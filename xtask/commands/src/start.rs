@@ -11,7 +11,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &StartArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &StartArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .with_full(arguments.full, &arguments.exercises)?;
@@ -31,11 +31,11 @@ pub fn run(arguments: &StartArgs, host: &dyn Host) -> Result<u8, Failure> {
     Ok(SUCCESS)
 }
 
-pub fn write_solution(exercise: &str, to: &Path, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn write_solution(exercise: &str, to: &Path, host: &dyn Host) -> Result<u8, Failure> {
     export::write_solution(Session::new(host)?.course(), exercise, to).map_err(export_failure)?;
     Ok(SUCCESS)
 }
 
-pub fn export_failure(error: ExportError) -> Failure {
+pub(crate) fn export_failure(error: ExportError) -> Failure {
     Failure::usage_if(error.is_usage(), error)
 }

@@ -11,7 +11,7 @@ use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
     let session = Session::new(host)?.with_syllabus(arguments.syllabus, &arguments.exercises)?;
     let options = |grading| verify::Options {
         grading,

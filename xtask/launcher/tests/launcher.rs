@@ -21,9 +21,15 @@ impl Machine {
         };
         for package in [
             "checkout/xtask/student",
-            "checkout/grader/rules",
+            "checkout/grader/submission/formats",
+            "checkout/grader/submission/processes",
+            "checkout/grader/submission/source",
+            "checkout/grader/submission/source-checks",
             "workspace/tools/student",
-            "workspace/tools/rules",
+            "workspace/tools/formats",
+            "workspace/tools/processes",
+            "workspace/tools/source",
+            "workspace/tools/source-checks",
         ] {
             machine.write(&format!("{package}/Cargo.toml"), "");
             machine.write(&format!("{package}/src/inner/module.rs"), "// as given");
@@ -197,7 +203,12 @@ fn for_a_first_grade_the_grader_is_built_together_with_the_commands() {
 #[test]
 fn a_workspace_builds_its_commands_itself_if_the_checkout_would_build_others() {
     let changes: [fn(&Machine); 4] = [
-        |machine| machine.write("checkout/grader/rules/src/inner/module.rs", "// updated"),
+        |machine| {
+            machine.write(
+                "checkout/grader/submission/source/src/inner/module.rs",
+                "// updated",
+            )
+        },
         |machine| machine.write("workspace/tools/student/src/inner/module.rs", "// edited"),
         |machine| fs::remove_dir_all(machine.path("checkout")).unwrap(),
         |machine| fs::remove_dir_all(machine.path("workspace/target")).unwrap(),

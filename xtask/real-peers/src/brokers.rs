@@ -42,10 +42,6 @@ pub struct Broker {
 
 impl Broker {
     /// Starts `nats-server` without JetStream.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn nats() -> io::Result<Self> {
         let probe = Probe {
             port: free_port()?,
@@ -67,10 +63,6 @@ impl Broker {
     }
 
     /// Starts `redis-server`, configured to sync each write before it answers.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn redis() -> io::Result<Self> {
         Self::redis_with(&[
             "--save",
@@ -84,10 +76,6 @@ impl Broker {
 
     /// Starts `redis-server` with its defaults, so a crash loses all writes since the last
     /// snapshot.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn redis_with_defaults() -> io::Result<Self> {
         Self::redis_with(&[])
     }
@@ -114,10 +102,6 @@ impl Broker {
     }
 
     /// Starts `rabbitmq-server` without plugins, along with the `epmd` that it needs.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn rabbitmq() -> io::Result<Self> {
         let epmd_port = free_port()?;
         let command = |_: &Path| {
@@ -180,16 +164,11 @@ impl Broker {
     }
 
     /// The URL for clients.
-    #[must_use]
     pub fn url(&self) -> String {
         format!("{}://127.0.0.1:{}", self.scheme, self.probe.port)
     }
 
     /// Ends the broker with SIGKILL, starts it on the same data, and waits until it serves clients.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn kill_and_restart(&mut self) -> io::Result<()> {
         self.server.kill()?;
         self.server.restart(|| self.probe.succeeds())
@@ -197,10 +176,6 @@ impl Broker {
 
     /// Works like [`kill_and_restart`](Self::kill_and_restart), but sets the memory limit so low
     /// that RabbitMQ blocks all publishers.
-    ///
-    /// # Errors
-    ///
-    /// As for [`Server::start`].
     pub fn restart_rabbitmq_with_memory_alarm(&mut self) -> io::Result<()> {
         let config = self.server.folder().join("config_file.conf");
         std::fs::write(config, "vm_memory_high_watermark.absolute = 1MB\n")?;

@@ -25,7 +25,6 @@ const AXE: &str = "../../target/tools/node_modules/axe-core/axe.min.js";
 
 /// Returns the name of the browser on the `PATH`. The headless shell is preferred: it is Chromium
 /// without the user interface, and needs about half the processor time.
-#[must_use]
 pub fn program() -> &'static str {
     const HEADLESS_SHELL: &str = "chromium-headless-shell";
     let path = std::env::var_os("PATH").unwrap_or_default();

@@ -62,7 +62,7 @@ fn start_is_built_without_the_grader() {
 
 #[test]
 fn the_first_grade_is_built_without_diagnosis() {
-    let later = ["authoring", "diffy"];
+    let later = ["mutation", "diffy"];
     let all = trees(&PROGRAMS);
     assert_eq!(among(&all, &later), [""; 0]);
 }

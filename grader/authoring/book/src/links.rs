@@ -29,10 +29,6 @@ impl fmt::Display for DeadLink {
 }
 
 /// Returns the dead links in all pages below the folder `html`. External links are not checked.
-///
-/// # Errors
-///
-/// Fails if the folder or a page cannot be read.
 pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
     // Pages are looked up by path, so their paths must not contain `.` or `..`.
     let html = &html.canonicalize().map_err(super::file_error(html))?;

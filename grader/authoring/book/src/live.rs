@@ -68,7 +68,6 @@ pub struct Live {
 
 /// Why a book's figures cannot run.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum LiveError {
     /// Rust's standard library for WebAssembly is not installed.
     #[error("{MissingTarget}")]
@@ -176,8 +175,6 @@ impl Live {
     /// Compiles every exercise whose stories can run in a browser. `begins` is called with the name
     /// of each.
     ///
-    /// # Errors
-    ///
     /// Fails if Rust's WebAssembly target is not installed, or an exercise cannot be built.
     pub fn build(
         course: &Course,
@@ -198,8 +195,6 @@ impl Live {
     }
 
     /// Returns how many exercises [`Self::build`] will compile.
-    #[doc(hidden)]
-    #[must_use]
     pub fn exercise_count(course: &Course) -> usize {
         course
             .written()

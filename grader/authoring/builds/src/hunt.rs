@@ -17,10 +17,6 @@ pub struct Hunt {
 
 /// Returns an exercise's hunts. Their order is fixed but scrambled, so that a hunt's number does
 /// not give away its story.
-///
-/// # Errors
-///
-/// Fails if `mutants/stories.txt` exists but cannot be read.
 pub fn load(exercise: &Exercise) -> Result<Vec<Hunt>, CourseError> {
     let pairs = patches::mutant_names(exercise)?.into_iter();
     let mut hunts: Vec<_> = pairs
@@ -31,15 +27,12 @@ pub fn load(exercise: &Exercise) -> Result<Vec<Hunt>, CourseError> {
 }
 
 /// Like [`load`], but returns no hunts if they cannot be read.
-#[must_use]
 pub fn all(exercise: &Exercise) -> Vec<Hunt> {
     load(exercise).unwrap_or_default()
 }
 
 impl Hunt {
     /// Builds the game in the course's work folder, and returns the command that starts it.
-    ///
-    /// # Errors
     ///
     /// Fails if a mutant does not apply, or the simulation cannot be built or run.
     pub fn build(&self, course: &Course, exercise: &Exercise) -> Result<Command, Box<dyn Error>> {

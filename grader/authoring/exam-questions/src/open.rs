@@ -9,7 +9,6 @@ const NOT_EXAMINED: &str = "<!-- exam: no -->";
 
 /// A question from the end of a lesson. Its texts are plain, except for code between backticks.
 #[derive(Debug, Clone, Default, PartialEq)]
-#[non_exhaustive]
 pub struct OpenQuestion {
     /// The question, for the exam sheet.
     pub question: String,

@@ -32,7 +32,6 @@ type Words = BTreeSet<String>;
 
 /// A function to ask about.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Place {
     /// The function's file, such as `src/lib.rs`.
     pub path: String,

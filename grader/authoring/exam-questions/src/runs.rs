@@ -13,7 +13,6 @@ use spacetime::story::{Event, Finding, Trace};
 
 /// A run, and the step that a question is about.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct Case {
     /// The mutant's run. Before `step`, it is the reference's too.
     pub trace: Trace,
@@ -42,7 +41,6 @@ pub(super) struct Selection {
 }
 
 /// Describes what a step changes and sends.
-#[must_use]
 pub fn reaction(trace: &Trace, index: usize) -> String {
     let step = &trace.steps[index];
     let before = trace.before(index);

@@ -16,14 +16,11 @@ pub struct Scope {
 
 impl Scope {
     /// Creates a scope with the exercise and its direct and indirect prerequisites.
-    #[must_use]
     pub fn of_exercise(outline: &Outline, exercise: &str) -> Self {
         Self::of_taught(outline, vec![exercise])
     }
 
     /// Like [`Self::of_exercise`], but includes the exercises that come earlier in `plan`.
-    ///
-    /// # Errors
     ///
     /// There is no such plan, or the exercise is not in it.
     pub fn in_plan(outline: &Outline, exercise: &str, plan: &str) -> Result<Self, String> {
@@ -67,7 +64,6 @@ impl Scope {
 
     /// Whether the question neither names nor links to anything that was not taught. Its answer may
     /// point ahead.
-    #[must_use]
     pub fn allows(&self, question: &OpenQuestion) -> bool {
         let text = spaced(&format!(
             "{} {}",

@@ -49,7 +49,6 @@ type Generated = (String, String);
 
 /// Returns the paths of the generated files that are out of date. Files that depend on an
 /// unreadable spec are skipped, since their correct content is unknown.
-#[must_use]
 pub fn out_of_date(course: &Course) -> Vec<String> {
     stale_paths(course, Summaries::Fill)
 }
@@ -91,8 +90,6 @@ fn stale_paths(course: &Course, summaries: Summaries) -> Vec<String> {
 
 /// Rewrites the generated files that are out of date, and returns their paths.
 ///
-/// # Errors
-///
 /// Fails if a file cannot be written, or if a source is invalid, in which case nothing is written.
 pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
     let mut files = schemas();
@@ -130,8 +127,6 @@ pub fn write(course: &Course) -> Result<Vec<String>, GenerateError> {
 }
 
 /// Writes the contract of an exercise from its reference, and returns its path.
-///
-/// # Errors
 ///
 /// Fails if the exercise already has a contract, or cannot be read.
 pub fn write_contract(course: &Course, name: &str) -> Result<String, GenerateError> {

@@ -27,8 +27,6 @@ pub struct Created {
 /// Creates the crate, handout, spec and contract of the exercise `name`, and adds it to
 /// `spec/course.json` unless it is already listed.
 ///
-/// # Errors
-///
 /// Fails if the name is invalid or taken, or a file cannot be read or written. The checkout is then
 /// left unchanged.
 pub fn new(course: &Course, name: &str) -> Result<Created, ScaffoldError> {

@@ -43,7 +43,6 @@ use bodies::Filling;
 pub use error::DeriveError;
 pub use kept::{Kept, PublicTests};
 pub(crate) use marker::Marker;
-#[doc(hidden)]
 pub use marker::is_marker;
 pub use prototype::contract_text;
 pub(crate) use skeleton::skeleton;
@@ -54,8 +53,6 @@ pub const UNKEPT_LINTS: [&str; 1] = ["unused_variables"];
 
 /// Derives the starter code. Function bodies become `todo!()`, and private items are removed unless
 /// the contract names them.
-///
-/// # Errors
 ///
 /// Returns every problem found, such as unbalanced markers, a function that cannot compile with
 /// `todo!()`, or remaining code that refers to a removed item.
@@ -69,10 +66,6 @@ pub fn starter(
 
 /// Like [`starter`], but each function returns an empty value such as `0` or `None`. It falls back
 /// to `todo!()` if no such value can be written for the return type.
-///
-/// # Errors
-///
-/// As [`starter`].
 pub fn default_stub(
     reference: &SourceTree,
     kept: &Kept,
@@ -84,10 +77,6 @@ pub fn default_stub(
 /// Combines the [`starter`] and the [`default_stub`] in one crate, to save a compilation. It
 /// behaves as the starter if the `u32` expression `selector` is 0, and as the stub otherwise. A
 /// `const fn`, or a function that returns `impl Trait`, always gets the stub's body.
-///
-/// # Errors
-///
-/// As [`starter`].
 pub fn starter_and_stub(
     reference: &SourceTree,
     kept: &Kept,

@@ -1,10 +1,9 @@
-//! Parses a handout or a lesson into passages, which the package `authoring` checks.
+//! Parses a handout or a lesson into passages, which the package `texts` checks.
 
 mod breach;
 mod contents;
 mod document;
 mod example;
-#[doc(hidden)]
 pub mod generated;
 mod parse;
 

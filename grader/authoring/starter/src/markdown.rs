@@ -7,7 +7,6 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 /// An image in a Markdown text.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Image {
     /// The path or address of the image's file.
     pub target: String,

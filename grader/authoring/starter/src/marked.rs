@@ -30,7 +30,6 @@ pub fn fill(text: &str, part: impl Fn(&str) -> Option<String>) -> String {
 }
 
 /// Whether `text` has a generated region of this `kind`.
-#[must_use]
 pub fn is_generated(text: &str, kind: &str) -> bool {
     let mut lines = text.lines().filter_map(parse_opening);
     lines.any(|(found, ..)| found == kind)

@@ -21,7 +21,6 @@ pub struct Problem {
     pub message: String,
 }
 
-#[doc(hidden)]
 pub use Problem as Fault;
 
 struct DeclaredTest {
@@ -32,7 +31,6 @@ struct DeclaredTest {
 }
 
 /// Lists the tests in `files`, in the order of the handout. Tests without a section come last.
-#[must_use]
 pub fn list(files: &Files, handout: &Handout) -> Vec<PublicTest> {
     let heading_of = |test: &DeclaredTest| find_heading(handout, test.section.as_ref()?);
     let mut tests = declared_tests(files);
@@ -57,7 +55,6 @@ pub(crate) fn sort_by_lesson(tests: &mut [PublicTest], package: &str, lesson: &s
 
 /// Checks the tests' sections and assertion messages. Suites in which no test names a section are
 /// exempt, because version 0.1.0 required neither.
-#[must_use]
 pub fn faults(files: &Files, handout: &Handout) -> Vec<Problem> {
     let tests = declared_tests(files);
     if tests.iter().all(|test| test.section.is_none()) {

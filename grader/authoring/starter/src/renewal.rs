@@ -64,8 +64,6 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
 
 /// Says which version each of the `exercises` in the workspace at `to` has, unless all are full.
 /// If `all_were_wanted`, it also names those that could not be added beside them.
-#[doc(hidden)]
-#[must_use]
 pub fn describe_versions(
     course: &Course,
     exercises: &[String],

@@ -11,10 +11,6 @@ use crate::renewal::{describe, describe_versions};
 /// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do
 /// next. The workspace will call `program` for a grade; without one, it calls `cargo xtask`
 /// in the course.
-///
-/// # Errors
-///
-/// As for [`export::start`].
 pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
     let course = &course.clone().or_versions_of(to)?;

@@ -29,8 +29,6 @@ pub struct ConceptsError {
 impl Concepts {
     /// Reads the codes at `path`: a JSON object from package to a list of codes.
     ///
-    /// # Errors
-    ///
     /// Fails if the file is unreadable or malformed, or lists a code twice for one package.
     pub fn load(path: &Path) -> Result<Self, ConceptsError> {
         let unusable = |fault: String| ConceptsError {
@@ -53,7 +51,6 @@ impl Concepts {
     }
 
     /// The codes of a package; none if the file does not know it.
-    #[must_use]
     pub fn of(&self, package: &str) -> &[String] {
         self.codes.get(package).map_or(&[], Vec::as_slice)
     }
@@ -64,7 +61,6 @@ impl Concepts {
     }
 
     /// Every code of every package, each once.
-    #[must_use]
     pub fn all(&self) -> BTreeSet<&str> {
         self.codes.values().flatten().map(String::as_str).collect()
     }
@@ -73,7 +69,6 @@ impl Concepts {
 /// Checks that `spec` covers exactly the `codes` assigned to it, and returns a message for each
 /// problem. An exercise with no assigned codes may use any. `known_exercises` are the packages that
 /// `covered_by` may name.
-#[must_use]
 pub fn check(spec: &Spec, codes: &[String], known_exercises: &[&str]) -> Vec<String> {
     let mut messages: Vec<String> = codes
         .iter()
@@ -162,8 +157,6 @@ fn covered_by<'a>(spec: &'a Spec, code: &str) -> Option<&'a str> {
 /// What `cargo xtask concepts` prints: the table of the exercises called `names`, or of all that
 /// have a spec, and the counts over the whole course.
 ///
-/// # Errors
-///
 /// A name is unknown, or one of the files cannot be used.
 pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError> {
     let concepts = Concepts::load(&course.concepts_path())
@@ -186,7 +179,6 @@ pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError
 
 /// Lists the codes of each exercise in `shown`, with the criteria that bind them. The last line
 /// counts how many of all codes the `written` exercises cover.
-#[must_use]
 pub fn table(concepts: &Concepts, shown: &[Spec], written: &[Spec]) -> String {
     let mut page = String::new();
     for spec in shown {

@@ -58,8 +58,6 @@ pub struct ErrataError {
 impl Errata {
     /// Reads and checks the errata at `path`.
     ///
-    /// # Errors
-    ///
     /// Fails if the file is unreadable or malformed, repeats an ID, or has an empty field.
     pub fn load(path: &Path) -> Result<Self, ErrataError> {
         let unusable = |fault: String| ErrataError {
@@ -93,7 +91,6 @@ impl Errata {
     }
 
     /// The JSON schema of the file, pretty-printed.
-    #[must_use]
     pub fn schema_text() -> String {
         let schema = schemars::schema_for!(Self);
         serde_json::to_string_pretty(&schema).expect("a schema is JSON") + "\n"
@@ -142,7 +139,6 @@ impl Erratum {
 ///
 /// Naming a new type or trait covers its members too. It is optional to name an item that only the
 /// syllabus has, such as a private field.
-#[must_use]
 pub fn check(
     differences: &[String],
     of_syllabus: &[String],

@@ -24,7 +24,6 @@ pub use starter::handout::{anchors, section_number};
 
 /// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a
 /// handout that has more words than that.
-#[must_use]
 pub fn check_length(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
     length::check(handout, max_words)
 }
@@ -33,7 +32,6 @@ pub fn check_length(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBre
 ///
 /// Paths in the handout may be relative to the exercise's `folder` or to the checkout's `root`. The
 /// usage example is checked separately, by [`Handout::usage_example`].
-#[must_use]
 pub fn check(
     handout: &Handout,
     spec: &Spec,

@@ -20,7 +20,6 @@ use super::{costs, essential};
 
 /// What the public tests and the stories of one exercise find.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct AtHome {
     /// Each mutant with what rejects it, and the counts.
     pub text: String,
@@ -30,8 +29,6 @@ pub struct AtHome {
 
 /// Runs the public tests and the stories of the exercises in `names` on all mutants and correct
 /// variants. With `write`, it also records the stories again.
-///
-/// # Errors
 ///
 /// Fails if an exercise name is unknown.
 pub fn at_home(

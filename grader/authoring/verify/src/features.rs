@@ -83,10 +83,7 @@ enum Lacks {
 /// Runs the hidden tests on each unfinished solution that the file describes, and stores the
 /// results, unless it is up to date. Returns the problems that kept it from doing so.
 ///
-/// # Errors
-///
 /// Fails if the file is invalid, or cannot be written.
-#[doc(hidden)]
 pub fn update_features(
     course: &Course,
     exercise: &Exercise,

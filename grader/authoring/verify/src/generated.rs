@@ -46,14 +46,12 @@ impl Generated {
     }
 
     /// Whether the tests reject, or the author explains, enough of them.
-    #[must_use]
     pub fn is_enough(&self) -> bool {
         self.trouble.is_none() && self.tally.problems.is_empty()
     }
 
     /// The result as text: the numbers, the survivors without an explanation, and what the author
     /// has to do.
-    #[must_use]
     pub fn render(&self) -> String {
         let mut text = format!(
             "{}: {} mutants made, {} compile, {}\n",
@@ -77,8 +75,6 @@ impl Generated {
 
 /// Generates mutants for the exercises in `names`, and runs the hidden tests on them.
 ///
-/// # Errors
-///
 /// Fails if an exercise name is unknown.
 pub fn try_generated(
     course: &Course,
@@ -91,8 +87,6 @@ pub fn try_generated(
 /// Works like [`try_generated`], but assumes that the recorded survivors still survive. They would
 /// take most of the time, since each runs with every test that reaches it. The result can only
 /// understate what the tests reject.
-///
-/// # Errors
 ///
 /// Fails if an exercise name is unknown.
 pub fn try_generated_keeping_survivors(
@@ -125,10 +119,6 @@ fn try_exercises(
 }
 
 /// Stores the results in the exercise's folder for `verify`. Returns the file's path if it changed.
-///
-/// # Errors
-///
-/// Fails if the file cannot be written.
 pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option<PathBuf>> {
     match (&generated.record, course.exercise(&generated.exercise)) {
         (Some(record), Ok(exercise)) => record.write(&exercise.folder),

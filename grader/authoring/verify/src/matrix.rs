@@ -20,8 +20,6 @@ const REPEATS: usize = 10;
 
 /// Computes the kill matrix of each exercise in `names`, or of all exercises if it is empty.
 ///
-/// # Errors
-///
 /// Fails if an exercise name is unknown.
 pub fn matrix(
     course: &Course,
@@ -39,8 +37,6 @@ pub fn matrix(
 /// only if its header is wrong, and otherwise count as [`Status::NotRun`]. Any other mutant runs
 /// with all hidden tests, because it may cost more than it says.
 ///
-/// # Errors
-///
 /// Fails if an exercise name is unknown.
 pub fn matrix_for_headers(
     course: &Course,
@@ -53,8 +49,6 @@ pub fn matrix_for_headers(
 }
 
 /// Computes the kill matrix for a single `mutant`.
-///
-/// # Errors
 ///
 /// Fails if an exercise name is unknown.
 pub fn matrix_of(

@@ -13,7 +13,6 @@ use super::opening::{open, resolve_names};
 
 /// The messages of one exercise's hidden tests.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Messages {
     /// A listing of each test's name, its mutant, and the message as a report shows it.
     pub text: String,
@@ -23,8 +22,6 @@ pub struct Messages {
 
 /// Runs each hidden test of the exercises in `names` on one mutant, and shrinks the failure as a
 /// grade does.
-///
-/// # Errors
 ///
 /// Fails if an exercise name is unknown.
 pub fn messages(

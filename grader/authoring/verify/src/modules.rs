@@ -18,14 +18,12 @@ pub use cycle::Circle;
 
 /// Returns the cycles in the crate whose root file is `root`. The caller should remove unit tests
 /// from `tree` first. No two cycles share a dependency.
-#[must_use]
 pub fn circles(tree: &SourceTree, root: &str) -> Vec<Circle> {
     let map = Map::new(tree, root);
     cycle::find(&edges::collect(&map))
 }
 
 /// Returns the dependencies between the crate's top-level modules, as `(from, to)` pairs.
-#[must_use]
 pub fn dependencies(tree: &SourceTree, root: &str) -> Vec<(String, String)> {
     let map = Map::new(tree, root);
     let edges = edges::collect(&map);

@@ -66,8 +66,6 @@ fn proposals(matrix: &Matrix, spec: &Spec, mutants: &[Mutant]) -> Vec<Proposal> 
 /// Updates the headers that are incomplete or disagree with the matrix, and `mutants/costs.json` if
 /// the exercise has one. Returns the changed paths, relative to the checkout's root.
 ///
-/// # Errors
-///
 /// A mutant cannot be read or written.
 pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<String>> {
     let mut written = Vec::new();
@@ -105,8 +103,6 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
 
 /// Lists the mutants that fail the exercise although their headers do not say so, each with what
 /// its author has to decide.
-#[doc(hidden)]
-#[must_use]
 pub fn undecided_failures(matrix: &Matrix, spec: &Spec) -> Vec<String> {
     let rows = matrix.rows.iter().filter(|row| row.costs != Cost::Fails);
     let failing = rows.filter(|row| measured_cost(matrix, row, spec) == Cost::Fails);

@@ -13,7 +13,6 @@ const QUIET: Style = AnsiColor::BrightBlack.on_default();
 
 /// Formats the report of `verify` with terminal styles. The caller's stream should strip them if it
 /// is not a terminal.
-#[must_use]
 pub fn render(report: &Report) -> String {
     let mut out = String::new();
     for exercise in &report.exercises {
@@ -98,7 +97,6 @@ fn indented(text: &str) -> String {
 }
 
 /// Formats the kill matrix, with a row for each mutant and a column for each hidden test.
-#[must_use]
 pub fn render_matrix(matrix: &Matrix) -> String {
     let mut out = format!("{}\n\n", matrix.exercise);
     for (column, test) in matrix.hidden.iter().enumerate() {

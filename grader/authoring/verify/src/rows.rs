@@ -60,7 +60,6 @@ impl Matrix {
     }
 
     /// Whether no row and no column is empty and every mutant was tried.
-    #[must_use]
     pub fn is_sound(&self) -> bool {
         self.troubles.is_empty() && self.alive().next().is_none() && self.idle().next().is_none()
     }

@@ -30,10 +30,7 @@ const CHECKOUT_TESTS: &str = "grader/tests/checkout";
 /// Updates and checks the exercises in `names`, or all if it is empty, and describes each step to
 /// `print`. Returns the exit code, as [`super::Report::exit_code`] does.
 ///
-/// # Errors
-///
 /// Fails if a name is unknown.
-#[doc(hidden)]
 pub fn update(
     course: &Course,
     names: &[String],

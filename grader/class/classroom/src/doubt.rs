@@ -77,7 +77,6 @@ pub enum Kind {
 
 impl Kind {
     /// Returns the reason in words that suit a table's cell, and that a student may read.
-    #[must_use]
     pub fn reason(self) -> &'static str {
         match self {
             Self::UnknownName => "a name in the rules matches nothing",
@@ -208,14 +207,12 @@ impl Doubts {
     }
 
     /// Returns why a student's points in `item` are open, if they are.
-    #[must_use]
     pub fn about(&self, item: &str, student: StudentKey) -> Option<Kind> {
         self.open.get(item)?.get(&student).copied()
     }
 
     /// Returns whether anything needs the instructor's attention. A shard is not expected to have
     /// the results of the other shards.
-    #[must_use]
     pub fn need_attention(&self, is_shard: bool) -> bool {
         self.shown(is_shard).next().is_some()
     }

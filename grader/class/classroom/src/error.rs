@@ -48,7 +48,6 @@ pub enum ClassError {
 
 impl ClassError {
     /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
             Self::Course(error) => matches!(

@@ -28,7 +28,6 @@ use edition::Edition;
 pub use printed::Printed;
 
 // The former name, kept for compatibility.
-#[doc(hidden)]
 pub use ExamError as ExamFault;
 
 /// The students who take an exam.
@@ -41,7 +40,6 @@ pub struct Exam {
 }
 
 /// Two HTML documents for printing.
-#[non_exhaustive]
 pub struct Papers {
     /// A page for each student.
     pub sheets: String,
@@ -57,7 +55,6 @@ pub struct Papers {
 
 /// An error in generating the papers.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ExamError {
     /// The printed exam has another seed, or one of its files is lost and cannot be written again
     /// as it was.
@@ -70,8 +67,6 @@ pub enum ExamError {
 
 impl Exam {
     /// Reads the rosters as `grade --class` does.
-    ///
-    /// # Errors
     ///
     /// One of them cannot be read.
     pub fn new(rosters: &[PathBuf], zone: &TimeZone) -> Result<Self, ClassError> {
@@ -88,15 +83,12 @@ impl Exam {
     }
 
     /// Returns the students in the order of the rosters.
-    #[must_use]
     pub fn students(&self) -> &[Person] {
         &self.students
     }
 
     /// Reads each student's submission for the one exercise that `class` names. No code is compiled
     /// or run.
-    ///
-    /// # Errors
     ///
     /// The download cannot be read. Problems with single submissions are reported in the notes and
     /// the key instead.
@@ -141,8 +133,6 @@ impl Exam {
 
     /// Keeps all that is `printed`, and adds a sheet within the `scope` for each student who has
     /// none.
-    ///
-    /// # Errors
     ///
     /// Fails if the printed exam has another seed or a lost file that cannot be restored, if the
     /// simulation does not build, or if its stories yield too few questions.

@@ -26,8 +26,6 @@ pub struct Intake {
 impl Intake {
     /// Reads the files that `class` names.
     ///
-    /// # Errors
-    ///
     /// One of them cannot be used, or an exercise is unknown.
     pub fn read(class: &Class<'_>) -> Result<Self, ClassError> {
         check_names(class.rules, class.course)?;
@@ -43,7 +41,6 @@ impl Intake {
     }
 
     /// Returns which kinds of time the submissions have.
-    #[must_use]
     pub fn kinds_of_time(&self) -> TimeKinds {
         let mut submissions = self.download.hand_ins.iter();
         // A submission has its time from the download if it can, and otherwise from the roster.
@@ -66,8 +63,6 @@ impl Intake {
     /// Calls `check` with the gradebook as it would be with this class's students, and with those
     /// who have a submission, and then undoes that. A wrong id is thus refused before any work is
     /// done.
-    ///
-    /// # Errors
     ///
     /// The outer error says that the gradebook cannot be used; the inner one is that of `check`.
     pub fn rehearse<E>(

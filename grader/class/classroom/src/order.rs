@@ -41,7 +41,6 @@ pub struct Order<'a> {
 
 impl<'a> Order<'a> {
     /// Returns the inputs that are needed to find the submissions.
-    #[must_use]
     pub fn as_class(&self) -> Class<'a> {
         Class {
             course: self.course,
@@ -109,8 +108,6 @@ impl Class<'_> {
 }
 
 /// Checks the names of the exercises in `rules`.
-///
-/// # Errors
 ///
 /// Fails if `course` lacks one of them.
 pub fn check_names(rules: &Rules, course: &Course) -> Result<(), ClassError> {

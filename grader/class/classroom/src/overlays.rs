@@ -14,7 +14,6 @@ use crate::run::Run;
 
 /// Why the overlays of a run cannot be used.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum OverlayError {
     /// A folder cannot be read, or holds something that belongs to no exercise.
     #[error(transparent)]
@@ -61,7 +60,6 @@ pub enum OverlayError {
 
 impl OverlayError {
     /// Whether the command or a file that it names is at fault, not the machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         !matches!(self, Self::Gradebook(_) | Self::Scratch(_))
     }
@@ -128,8 +126,6 @@ impl Overlays {
     /// Chooses an overlay for each exercise of `course`, which must not have one yet. `named` is
     /// the folder of `--overlay` or the file of `--spec`, `exercises` are as in an
     /// [`Order`](crate::Order), and `parts` are the gradebooks whose results are merged.
-    ///
-    /// # Errors
     ///
     /// Fails if an exercise is unknown, an overlay or a gradebook cannot be used, or the `parts`
     /// contradict each other. It also fails if an earlier release graded with an overlay that is
@@ -199,10 +195,7 @@ impl Overlays {
     /// Adds the `specs`, by exercise, that `class.toml` names. Each takes the place of the
     /// remembered one when its exercise is graded.
     ///
-    /// # Errors
-    ///
     /// A spec cannot be read.
-    #[doc(hidden)]
     pub fn add_class_specs(
         &mut self,
         specs: &BTreeMap<String, PathBuf>,
@@ -214,7 +207,6 @@ impl Overlays {
     }
 
     /// Returns the graded exercises whose spec or overlay has been changed since.
-    #[must_use]
     pub fn changed_since_grading(&self) -> Vec<NotApplied> {
         let choices = self.choices.iter();
         choices
@@ -223,8 +215,6 @@ impl Overlays {
     }
 
     /// Returns the course to grade with, with the chosen overlays applied.
-    ///
-    /// # Errors
     ///
     /// A copy cannot be unpacked.
     pub fn course(&mut self) -> Result<Course, OverlayError> {
@@ -235,8 +225,6 @@ impl Overlays {
 
     /// Stores the overlays that apply after `run`. Returns the course for computing points, and
     /// notes for the instructor.
-    ///
-    /// # Errors
     ///
     /// The gradebook cannot be written, or a copy cannot be unpacked.
     pub fn remember(
@@ -288,7 +276,6 @@ impl Overlays {
     }
 
     /// Returns the edited overlays and specs that [`remember`](Self::remember) has not applied.
-    #[must_use]
     pub fn unapplied(&self) -> &[NotApplied] {
         &self.unapplied
     }

@@ -29,7 +29,6 @@ const STYLE: &str = include_str!("page/class.css");
 const SCRIPT: &str = include_str!("page/class.js");
 
 /// Renders the page as HTML.
-#[must_use]
 pub fn render(overview: &Overview) -> String {
     render_with(overview, &[])
 }

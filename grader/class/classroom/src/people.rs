@@ -16,7 +16,6 @@ pub(crate) fn key(person: &Person) -> String {
 }
 
 /// Returns a person's name, with an id to tell namesakes apart.
-#[must_use]
 pub fn display_name(person: &Person) -> String {
     let id = truncate(&key(person));
     match truncate(&person.name).as_str() {

@@ -10,7 +10,6 @@ use verdict::score::Points;
 use crate::standings::Entry;
 
 /// Describes the late penalty of the attempt that counts, or returns `None` if it was not late.
-#[must_use]
 pub fn lateness(entry: &Entry) -> Option<String> {
     let text = describe(entry.standing.lateness)?;
     Some(match entry.standing.late_days {
@@ -39,7 +38,6 @@ fn describe(lateness: Lateness) -> Option<String> {
 }
 
 /// Explains everything besides the tests that affected the points.
-#[must_use]
 pub fn all(entry: &Entry) -> Vec<String> {
     let standing = &entry.standing;
     let counts = standing.attempt.number;
@@ -65,7 +63,6 @@ pub fn all(entry: &Entry) -> Vec<String> {
 }
 
 /// Describes an instructor's correction.
-#[must_use]
 pub fn correction(correction: &Correction) -> String {
     format!(
         "Set to {} of 100 points by your instructor: {}",

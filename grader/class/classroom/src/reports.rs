@@ -42,8 +42,6 @@ impl Reports<'_> {
     /// Builds the data for the class page, with placeholders that [`write_page`](Self::write_page)
     /// replaces with the reports.
     ///
-    /// # Errors
-    ///
     /// The gradebook cannot be read.
     pub fn overview(&self, title: &str) -> Result<Overview, GradebookError> {
         let exercises = self
@@ -62,8 +60,6 @@ impl Reports<'_> {
     }
 
     /// Writes the page of an [`overview`](Self::overview), with its reports.
-    ///
-    /// # Errors
     ///
     /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_page(&self, overview: &Overview, to: &mut dyn Write) -> io::Result<()> {
@@ -105,8 +101,6 @@ impl Reports<'_> {
 
     /// Writes all students' test results as `JUnit` XML.
     ///
-    /// # Errors
-    ///
     /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_junit(&self, to: &mut dyn Write) -> io::Result<()> {
         to.write_all(junit::BEFORE_SUITES.as_bytes())?;
@@ -124,8 +118,6 @@ impl Reports<'_> {
 
     /// Writes all feedback to a folder or zip in the layout that the platform imports. If one of the
     /// `lists` is Moodle's worksheet, it supplies the folder names.
-    ///
-    /// # Errors
     ///
     /// Fails if the gradebook cannot be read, or a file cannot be written.
     pub fn write_feedback(

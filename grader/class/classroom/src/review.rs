@@ -160,8 +160,6 @@ impl Review {
     /// Fails if the gradebook comes from a release that did not remember its time zone, and this
     /// computer's zone does not reproduce its points.
     ///
-    /// # Errors
-    ///
     /// That is the case, or the gradebook or a spec cannot be read.
     pub fn check_first_zone(
         gradebook: &Gradebook,
@@ -182,8 +180,6 @@ impl Review {
     }
 
     /// Reviews every exercise of the gradebook after a `run`.
-    ///
-    /// # Errors
     ///
     /// The gradebook or a spec cannot be read.
     pub fn after(
@@ -233,8 +229,6 @@ impl Review {
     }
 
     /// Stores the results from which a later `correct` starts.
-    ///
-    /// # Errors
     ///
     /// The gradebook cannot be written.
     pub fn store(&self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {

@@ -23,7 +23,6 @@ use crate::order::Class;
 use corpus::Corpus;
 
 // The former name, kept for compatibility.
-#[doc(hidden)]
 pub use SimilarError as SimilarFault;
 
 /// Why a class was not compared.
@@ -77,7 +76,6 @@ pub enum SimilarError {
 
 impl SimilarError {
     /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
             Self::Class(error) => error.is_usage(),
@@ -98,7 +96,6 @@ pub struct Compared {
 
 /// What the submissions of a class are compared with, besides each other.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct OtherWork {
     /// The downloads of earlier classes: folders or zips.
     pub earlier_terms: Vec<PathBuf>,
@@ -109,8 +106,6 @@ pub struct OtherWork {
 /// Compares the submissions of each exercise with each other. Writes sources and result to a folder
 /// for each exercise in `to`.
 ///
-/// # Errors
-///
 /// Fails if the class or the starter cannot be read, if the output folder holds unrelated files or
 /// cannot be written, or if the detector is missing or fails. Unreadable submissions are listed in
 /// [`Compared::left_out`] instead.
@@ -120,8 +115,6 @@ pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarError> {
 
 /// Works like [`compare`], and also compares with `others`. The first submission of every pair is
 /// from `class`.
-///
-/// # Errors
 ///
 /// The same as for [`compare`].
 pub fn compare_among(

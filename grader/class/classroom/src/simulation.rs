@@ -46,13 +46,12 @@ pub use student::Student;
 use expected::SCHEMA_VERSION;
 
 // The former name, kept for compatibility.
-#[doc(hidden)]
 pub use SimulationError as SimulationFault;
 
 /// The name of the file with the expected verdicts.
 pub const EXPECTED: &str = "expected.json";
 /// The maximum size of a class.
-pub const MOST_STUDENTS: usize = 100_000;
+pub(crate) const MOST_STUDENTS: usize = 100_000;
 
 /// The learning platform that the submissions were downloaded from.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -139,8 +138,6 @@ impl fmt::Display for Summary {
 }
 
 /// Writes the class of `plan` into the folder `to`, which must be empty or not exist.
-///
-/// # Errors
 ///
 /// The plan is invalid, the course cannot be read, or the folder cannot be written.
 pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, SimulationError> {

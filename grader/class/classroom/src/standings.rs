@@ -69,8 +69,6 @@ pub struct Entry {
 impl Entry {
     /// Returns a copy with the full verdicts from the gradebook.
     ///
-    /// # Errors
-    ///
     /// The gradebook cannot be read.
     pub fn with_details(
         &self,
@@ -184,8 +182,6 @@ fn compute(
 /// stores the points so that the next call can report changes. The verdicts have
 /// [no details](Verdict::drop_details), so that a large class fits in memory.
 ///
-/// # Errors
-///
 /// The gradebook cannot be used, or a spec cannot be read.
 pub fn all_standings(
     gradebook: &mut Gradebook,
@@ -225,7 +221,6 @@ pub(crate) fn excused(
 }
 
 /// Removes the students who have [`left`](Gradebook::leavers), for use in class statistics.
-#[must_use]
 pub fn without_leavers<'a>(
     standings: &'a [Standings],
     left: &BTreeSet<StudentKey>,

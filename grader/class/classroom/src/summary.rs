@@ -18,8 +18,6 @@ use crate::standings::{Entry, Standings};
 /// Formats the summary of a run. `all` covers the whole gradebook, because new rules can change the
 /// points in any exercise.
 ///
-/// # Errors
-///
 /// The gradebook cannot be read.
 pub fn summary(
     run: &Run,
@@ -193,7 +191,6 @@ fn changes(standings: &[Standings]) -> Vec<String> {
 }
 
 /// Formats a time span in at most two units.
-#[must_use]
 pub fn time(span: Duration) -> String {
     let seconds = span.as_secs();
     match seconds {

@@ -58,8 +58,6 @@ pub enum GradesError {
 
 /// Returns the maximum grade that a platform's worksheet or gradebook states, if any.
 ///
-/// # Errors
-///
 /// The file cannot be read, does not accept grades, or has no maximum although `is_required`.
 pub fn maximum_in(
     file: &Path,
@@ -248,8 +246,6 @@ fn comment(entry: &Entry) -> String {
 ///
 /// Points that are open appear only in the extra column `so far`, so that they cannot be imported
 /// by accident. If any student has left the course, another column says who is on the roster.
-///
-/// # Errors
 ///
 /// The gradebook cannot be read.
 pub fn csv(

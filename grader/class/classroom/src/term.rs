@@ -157,8 +157,6 @@ impl<'a> Term<'a> {
     /// Computes the marks. Nothing is graded, and the rosters are stored only if all input is
     /// accepted.
     ///
-    /// # Errors
-    ///
     /// Fails if the rules have no valid `[final]` section or name an unknown student, or if the
     /// gradebook, a roster or a table of results cannot be used.
     pub fn new(gradebook: &mut Gradebook, inputs: Inputs<'a>) -> Result<Self, TermError> {
@@ -255,13 +253,11 @@ impl<'a> Term<'a> {
     }
 
     /// Whether every student has a final mark.
-    #[must_use]
     pub fn is_complete(&self) -> bool {
         self.rows.iter().all(|row| row.mark.is_final)
     }
 
     /// Returns the doubts that keep marks open, or that otherwise need attention.
-    #[must_use]
     pub fn doubts(&self) -> &Doubts {
         &self.notes.doubts
     }

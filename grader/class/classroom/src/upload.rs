@@ -47,8 +47,6 @@ pub(crate) fn saved_at(file: &Path) -> Timestamp {
 /// and leaving out the students whose points are open. The new values are added to `records`, which
 /// the caller must store in the gradebook before writing the file.
 ///
-/// # Errors
-///
 /// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
 /// several exercises.
 pub fn fill_grades(
@@ -86,8 +84,6 @@ pub fn fill_grades(
 
 /// Stores what these `files` show for the grades that earlier runs have written into a platform's
 /// files: changes by hand, excuses, and Canvas's late penalties. Other files are ignored.
-///
-/// # Errors
 ///
 /// The gradebook cannot be used.
 pub fn note_exports<'a>(

@@ -9,15 +9,12 @@ use crate::error::ClassError;
 
 /// Gives the `rules` the zone that the gradebook remembers, or else the computer's, unless they
 /// name one themselves.
-#[must_use]
 pub fn with_zone(rules: Rules, stored: &StoredZone) -> Rules {
     rules.or_zone(stored.zone.clone().unwrap_or_else(of_computer))
 }
 
 /// Fails if a guess at the zone would decide which submissions are late. `times` are those of a
 /// new download.
-///
-/// # Errors
 ///
 /// The submissions' times name a zone and a deadline does not, or the other way round, or the
 /// computer's zone has no name under which the gradebook could remember it.

@@ -74,8 +74,6 @@ impl Gradebook {
     /// Code that was recorded before counts as the same attempt. It keeps its number and its
     /// earliest submission time, so submitting it again cannot make it late.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn record(
         &mut self,
@@ -86,8 +84,6 @@ impl Gradebook {
 
     /// Returns each student's attempts at an exercise, sorted by number.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn attempts(
         &self,
@@ -97,8 +93,6 @@ impl Gradebook {
     }
 
     /// Returns one student's attempts at an exercise, sorted by number.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn attempts_of(
@@ -114,8 +108,6 @@ impl Gradebook {
     ///
     /// `score` applies the current weights to a verdict, or returns `None` to keep its points.
     /// Parsing reports is slow, so attempts with identical test outcomes share one scored verdict.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn scored_attempts(
@@ -181,8 +173,6 @@ impl Gradebook {
 
     /// Returns the sorted names of the exercises that have an attempt or a correction.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn exercises(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1";
@@ -191,8 +181,6 @@ impl Gradebook {
 
     /// Returns the students who have an attempt at an exercise.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn submitters(&self, exercise: &str) -> Result<BTreeSet<StudentKey>, GradebookError> {
         let sql = "SELECT DISTINCT student FROM attempt WHERE exercise = ?";
@@ -200,8 +188,6 @@ impl Gradebook {
     }
 
     /// Returns the [`tests`](Attempt::tests) with which an exercise was last graded.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn latest_tests(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
@@ -224,8 +210,6 @@ impl Gradebook {
     }
 
     /// Returns whether any attempt had this name in its download.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {

@@ -63,8 +63,6 @@ pub struct Reported {
 impl Gradebook {
     /// Sets the student's points for `exercise`, overriding the test results.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn correct(
         &mut self,
@@ -95,8 +93,6 @@ impl Gradebook {
 
     /// Removes a correction so that the tests count again. Returns whether there was one.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn withdraw_correction(
         &mut self,
@@ -120,8 +116,6 @@ impl Gradebook {
 
     /// Returns the corrections for an exercise, by student.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn corrections(
         &self,
@@ -142,8 +136,6 @@ impl Gradebook {
 
     /// Stores what a correction has overruled, once that is known.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn keep_basis(
         &mut self,
@@ -157,8 +149,6 @@ impl Gradebook {
     }
 
     /// Returns each student's result in an exercise, as the last command computed it.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn reported(
@@ -176,8 +166,6 @@ impl Gradebook {
     }
 
     /// Stores these students' results for [`reported`](Self::reported).
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_reported(

@@ -31,15 +31,12 @@ pub struct Directory<'a> {
 
 impl<'a> Directory<'a> {
     /// Indexes `students`.
-    #[must_use]
     pub fn new(students: &'a [Student]) -> Self {
         Self::with_groups(students, &[])
     }
 
     /// Indexes `students` for looking up names that may also mean one of the `groups`. The name of
     /// a group, such as `7`, is never taken for a participant number.
-    #[doc(hidden)]
-    #[must_use]
     pub fn with_groups(students: &'a [Student], groups: &[String]) -> Self {
         let groups: HashSet<_> = groups.iter().map(|group| group.to_lowercase()).collect();
         let is_shadowed =
@@ -74,15 +71,11 @@ impl<'a> Directory<'a> {
     }
 
     /// Checks whether `name` is one of the groups that were passed to [`Self::with_groups`].
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_group(&self, name: &str) -> bool {
         self.groups.contains(&name.trim().to_lowercase())
     }
 
     /// Finds a student by any of their ids, or by a unique name.
-    ///
-    /// # Errors
     ///
     /// No student has the id, or several do.
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
@@ -115,8 +108,6 @@ impl<'a> Directory<'a> {
 
 impl Gradebook {
     /// Finds a student by any of their ids, or by a unique name.
-    ///
-    /// # Errors
     ///
     /// No student has the id, or several do.
     pub fn student(&self, id: &str) -> Result<Student, GradebookError> {

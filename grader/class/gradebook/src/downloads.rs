@@ -25,8 +25,6 @@ impl Gradebook {
     /// Returns the time of the newest download of an exercise that was graded without a roster. It
     /// covers the students who have no [time of their own](Enrolment::downloaded_at).
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn downloaded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
         let sql = "SELECT saved_at FROM download WHERE exercise = ?";
@@ -35,8 +33,6 @@ impl Gradebook {
     }
 
     /// Returns when the tests last ran on any of the submissions for an exercise.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn graded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
@@ -47,8 +43,6 @@ impl Gradebook {
     }
 
     /// Returns the students' enrolments in an exercise.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn enrolments(
@@ -68,8 +62,6 @@ impl Gradebook {
 
     /// Returns the names of all groups that appear in a submission or a roster.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn groups(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT handed_in_by FROM attempt WHERE handed_in_by IS NOT NULL \
@@ -78,8 +70,6 @@ impl Gradebook {
     }
 
     /// Records that a download from `saved_at` was graded without a roster.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_download(
@@ -94,8 +84,6 @@ impl Gradebook {
     }
 
     /// Replaces the given students' `enrolments` in an exercise.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_enrolments(

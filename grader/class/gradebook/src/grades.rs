@@ -24,8 +24,6 @@ impl Gradebook {
     /// Stores the current points for an exercise, and returns the changes since the last call. A
     /// student's first points are not a change.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read or written.
     pub fn tell_points(
         &mut self,
@@ -74,8 +72,6 @@ impl Gradebook {
     }
 
     /// Returns each student's history of reported points for an exercise, oldest first.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn told_points(

@@ -34,7 +34,6 @@ impl Student {
     }
 
     /// Whether they have an id that lasts beyond one assignment.
-    #[must_use]
     pub fn is_named(&self) -> bool {
         self.ids().any(|id| !id.kind.belongs_to_one_assignment())
     }

@@ -36,7 +36,6 @@ pub enum Reach {
 
 impl Ineffective {
     /// Returns whose points the setting could change.
-    #[must_use]
     pub fn reach(&self) -> Reach {
         match (&self.section, &self.cause) {
             (Section::TopLevel(_) | Section::Choice(_), _)

@@ -15,8 +15,6 @@ impl Gradebook {
     /// in formats 1 and 2. Each comes with the overlay folder that its latest result mentions, if
     /// any.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn unrecorded_overlays(&self) -> Result<BTreeMap<String, Option<PathBuf>>, GradebookError> {
         let sql = "SELECT attempt.exercise, course, max(graded_at) FROM attempt JOIN result \

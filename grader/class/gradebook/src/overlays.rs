@@ -11,7 +11,6 @@ use crate::store::Gradebook;
 
 /// The part of an overlay that belongs to one exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Overlay {
     /// The absolute path of the folder that it was read from; none for an exercise that was graded
     /// without an overlay.
@@ -24,8 +23,6 @@ pub struct Overlay {
 
 impl Gradebook {
     /// Returns the stored overlay of each exercise.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn overlays(&self) -> Result<BTreeMap<String, Overlay>, GradebookError> {
@@ -46,8 +43,6 @@ impl Gradebook {
 
     /// Replaces the overlays of the given exercises. Paths inside the gradebook's folder are stored
     /// as relative paths, so that the folder can be moved.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_overlays(

@@ -13,8 +13,6 @@ impl Gradebook {
     /// Adds new people and updates known ones, overriding any conflicting ids in the gradebook.
     /// Returns their keys in the order of `people`.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn enrol(&mut self, people: &[Person]) -> Result<Vec<StudentKey>, GradebookError> {
         let people: Vec<&Person> = people.iter().collect();
@@ -29,8 +27,6 @@ impl Gradebook {
 
     /// Returns all students in the order in which they were added.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
         load_students(&self.connection).map_err(|error| self.wrap_error(error))
@@ -38,8 +34,6 @@ impl Gradebook {
 
     /// Returns the students who are no longer on the roster. Their records are kept in case they
     /// return. The set is empty if the latest roster is anonymous.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn leavers(&self) -> Result<BTreeSet<StudentKey>, GradebookError> {

@@ -16,8 +16,6 @@ const IMPORT_BATCH_SIZE: usize = 100;
 impl Gradebook {
     /// Returns the cached verdict for a fingerprint.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn result(&self, fingerprint: &str) -> Result<Option<Verdict>, GradebookError> {
         if self.distrusted.contains(fingerprint) {
@@ -34,8 +32,6 @@ impl Gradebook {
     /// Ignores the cached results of a student's attempts, so that they are tested again. Each one
     /// stays in the file until [`keep_result`](Self::keep_result) replaces it.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn distrust_results_of(&mut self, student: StudentKey) -> Result<(), GradebookError> {
         let sql = "SELECT fingerprint FROM attempt WHERE student = ?";
@@ -46,16 +42,12 @@ impl Gradebook {
 
     /// Whether any result of this exercise is stored.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn has_results(&self, exercise: &str) -> Result<bool, GradebookError> {
         self.exists("SELECT 1 FROM result WHERE exercise = ?", exercise)
     }
 
     /// Caches a verdict, unless the fingerprint already has one.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_result(
@@ -77,8 +69,6 @@ impl Gradebook {
 
     /// Imports the cached results of another gradebook, such as a shard's, and returns their
     /// number. Attempts and grades are not imported.
-    ///
-    /// # Errors
     ///
     /// One of the files cannot be used. Results that were already imported are kept.
     pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookError> {

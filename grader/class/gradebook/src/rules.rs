@@ -74,8 +74,6 @@ pub struct Scale {
 impl Rules {
     /// Reads and validates the file at `path`.
     ///
-    /// # Errors
-    ///
     /// Fails if the file cannot be read, is not valid TOML, or has an unknown or invalid setting.
     pub fn read(path: &Path) -> Result<Self, RulesError> {
         let bytes = formats::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
@@ -89,8 +87,6 @@ impl Rules {
     }
 
     /// Parses and validates `text`. The `path` is used only in errors.
-    ///
-    /// # Errors
     ///
     /// The same as for [`read`](Self::read).
     pub fn parse(text: &str, path: &Path) -> Result<Self, RulesError> {
@@ -156,7 +152,6 @@ impl Rules {
     }
 
     /// Returns which kinds of time the deadlines are.
-    #[must_use]
     pub fn kinds_of_deadline(&self) -> TimeKinds {
         TimeKinds {
             local: self.deadlines().any(|due| due.offset.is_none()),
@@ -165,7 +160,6 @@ impl Rules {
     }
 
     /// Returns the exercises that the file mentions but that are not `known`.
-    #[must_use]
     pub fn unknown_exercises<'a>(&'a self, known: &[&str]) -> Vec<&'a str> {
         let mut names: Vec<&str> = self
             .named_exercises()
@@ -186,7 +180,6 @@ impl Rules {
 
     /// Returns the versions that the rules choose. The top-level setting applies only to those
     /// exercises of the `course` that have two.
-    #[must_use]
     pub fn versions(&self, course: &Course) -> Versions {
         let with_two = course.syllabus_exercises().into_iter();
         let common = with_two.filter_map(|name| Some((name, self.common.syllabus?)));
@@ -200,7 +193,6 @@ impl Rules {
 
     /// Returns the path of each spec that the rules name, by exercise. `path` is the rules' own
     /// file, since the paths in it start from its folder.
-    #[must_use]
     pub fn specs(&self, path: &Path) -> BTreeMap<String, PathBuf> {
         let folder = path.with_file_name("");
         let exercises = self.exercises.iter();
@@ -217,7 +209,6 @@ impl Rules {
     }
 
     /// Returns whether an extension for the student id or group `name` applies to `exercise`.
-    #[must_use]
     pub fn is_extended(&self, name: &str, exercise: &str) -> bool {
         let places = self.extensions_of.get(&name.trim().to_lowercase());
         let mut extensions = places.into_iter().flatten();
@@ -225,13 +216,11 @@ impl Rules {
     }
 
     /// Returns whether a submission counts as it is when its time is unknown or in doubt.
-    #[must_use]
     pub fn assumes_on_time(&self, exercise: &str) -> bool {
         self.setting(exercise, |terms| terms.assume_on_time) == Some(true)
     }
 
     /// Returns the conditions in `exercise` for the student with these `ids`.
-    #[must_use]
     pub fn conditions(&self, exercise: &str, ids: &[&str]) -> Conditions {
         let due = self.setting(exercise, |terms| terms.due);
         let places = ids
@@ -254,13 +243,11 @@ impl Rules {
     }
 
     /// Returns an exercise's deadline without extensions.
-    #[must_use]
     pub fn due(&self, exercise: &str) -> Option<Zoned> {
         self.conditions(exercise, &[]).due
     }
 
     /// The platform's scale for an exercise.
-    #[must_use]
     pub fn scale(&self, exercise: &str) -> Scale {
         let maximum = self.setting(exercise, |terms| terms.maximum);
         let step = self.setting(exercise, |terms| terms.step);
@@ -271,7 +258,6 @@ impl Rules {
     }
 
     /// The folder that the instructor chose in a submission with several versions.
-    #[must_use]
     pub fn choice(&self, hand_in: &str) -> Option<&str> {
         self.choices.get(hand_in).map(String::as_str)
     }
@@ -282,13 +268,11 @@ impl Rules {
     }
 
     /// Returns whether the rules set a `maximum` for the exercise.
-    #[must_use]
     pub fn has_maximum(&self, exercise: &str) -> bool {
         self.setting(exercise, |terms| terms.maximum).is_some()
     }
 
     /// Returns the `maximum` that an exercise inherits from the top of the file, if it does.
-    #[must_use]
     pub fn inherited_maximum(&self, exercise: &str) -> Option<f64> {
         match self.exercises.get(exercise).and_then(|terms| terms.maximum) {
             Some(_) => None,
@@ -313,20 +297,17 @@ impl Rules {
     }
 
     /// Returns the marking scheme, if the file has a `[final]` table.
-    #[must_use]
     pub fn scheme(&self) -> Option<&Scheme> {
         self.scheme.as_ref()
     }
 
     /// Returns the time zone of the class.
-    #[must_use]
     pub fn zone(&self) -> TimeZone {
         let zone = self.zone.as_ref().or(self.default_zone.as_ref());
         zone.cloned().unwrap_or_else(TimeZone::system)
     }
 
     /// Returns whether the file names a time zone.
-    #[must_use]
     pub fn names_zone(&self) -> bool {
         self.zone.is_some()
     }
@@ -363,7 +344,6 @@ impl Rules {
 }
 
 /// Moves a deadline to the end of its minute, because a student's clock shows 23:59 until then.
-#[must_use]
 pub fn end_of_minute(due: &Zoned) -> Zoned {
     match due.second() {
         0 => due.saturating_add(59.seconds()),
@@ -374,7 +354,6 @@ pub fn end_of_minute(due: &Zoned) -> Zoned {
 impl Scale {
     /// Converts points out of 100 to this scale. It rounds down, so that rounding never turns a
     /// fail into a pass.
-    #[must_use]
     pub fn of(self, points: f64) -> f64 {
         let steps = points / COURSE_MAXIMUM * self.maximum / self.step;
         // The epsilon keeps a floating-point error from costing a whole step.

@@ -3,7 +3,7 @@
 /// Identifies an SQLite file as a gradebook. It spells `SpBr` in ASCII.
 pub(crate) const APPLICATION_ID: i64 = 0x5370_4272;
 /// The format that this release writes.
-pub const VERSION: i64 = MIGRATIONS.len() as i64;
+pub(crate) const VERSION: i64 = MIGRATIONS.len() as i64;
 
 /// Entry `n` migrates format `n` to the next, where format 0 is an empty file. Never change a
 /// released migration, because existing files have already run it.

@@ -17,7 +17,6 @@ pub use resolve::{Group, Item, Weighting};
 /// The scheme as it is written. [`Scheme::resolve`] checks it against the course.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Scheme {
     /// The mark for 100 per cent.
     #[serde(default = "Exact::hundred")]
@@ -47,7 +46,6 @@ pub struct Scheme {
 /// The direction in which a mark is rounded. Intermediate results are never rounded.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Rounding {
     /// Rounds down, like the grades of exercises.
     #[default]
@@ -80,7 +78,6 @@ struct WrittenGroup {
 /// A column of a table that was made elsewhere, such as the points of an exam.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Column {
     /// The table's path relative to `class.toml`, or `None` until there are results.
     pub file: Option<PathBuf>,
@@ -100,7 +97,6 @@ pub struct Column {
 /// Items that do not count for one student.
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Excuse {
     /// Any id of the student.
     pub student: String,

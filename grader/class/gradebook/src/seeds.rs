@@ -6,8 +6,6 @@ use crate::store::Gradebook;
 impl Gradebook {
     /// Returns the seed that is stored for an exercise.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn seed(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
         let sql = "SELECT text FROM seed WHERE exercise = ?";
@@ -16,8 +14,6 @@ impl Gradebook {
     }
 
     /// Returns the seed that was stored last, unless `exercise` has already been graded.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn inherited_seed(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
@@ -28,8 +24,6 @@ impl Gradebook {
     }
 
     /// Stores the seed that an exercise was graded with.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_seed(&mut self, exercise: &str, seed: &str) -> Result<(), GradebookError> {

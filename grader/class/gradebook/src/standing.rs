@@ -53,7 +53,6 @@ pub enum Lateness {
 /// current weights.
 ///
 /// Returns `None` if there are no attempts.
-#[must_use]
 pub fn standing(
     attempts: &[Attempt],
     conditions: &Conditions,
@@ -100,7 +99,6 @@ pub fn standing(
 ///
 /// `points` are those of the attempt that counts so far, and `extended_until` is what the platform
 /// has granted. Where submissions never close, the time ends when the late penalty stops growing.
-#[must_use]
 pub fn open_until(
     conditions: &Conditions,
     extended_until: Option<Timestamp>,

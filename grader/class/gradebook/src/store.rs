@@ -33,8 +33,6 @@ impl Gradebook {
     /// An older format is converted, but the file keeps that format until the first change
     /// succeeds. A command that is refused, or that only reads, therefore leaves it as it was.
     ///
-    /// # Errors
-    ///
     /// Fails if the file cannot be opened or migrated, is not a gradebook, or has the format of a
     /// newer release.
     pub fn open(path: &Path) -> Result<Self, GradebookError> {
@@ -91,15 +89,12 @@ impl Gradebook {
     }
 
     /// Returns the path of the file.
-    #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
 
     /// Keeps the changes that `work` makes only if it succeeds. No other program can write in the
     /// meantime.
-    ///
-    /// # Errors
     ///
     /// The outer error says that the file cannot be written; the inner one is that of `work`.
     pub fn all_or_nothing<T, E>(
@@ -133,8 +128,6 @@ impl Gradebook {
     }
 
     /// Runs `work`, and then undoes its changes.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn try_out<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> Result<T, GradebookError> {

@@ -48,7 +48,6 @@ pub struct Pending {
 
 impl Pending {
     /// Creates an entry without any times.
-    #[must_use]
     pub fn new(reason: Ungraded, detail: &str) -> Self {
         Self {
             reason,
@@ -72,7 +71,6 @@ impl Ungraded {
     ];
 
     /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
-    #[must_use]
     pub fn outcome(self) -> &'static str {
         match self {
             Self::OtherShard => "in another shard",
@@ -91,8 +89,6 @@ impl Ungraded {
 impl Gradebook {
     /// Returns the students without a verdict in an exercise, and those whose submission belongs to
     /// its other version.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read.
     pub fn ungraded(
@@ -124,8 +120,6 @@ impl Gradebook {
 
     /// Removes the students who only stood in for a folder, once a roster has replaced them.
     ///
-    /// # Errors
-    ///
     /// The file cannot be written.
     pub fn remove_placeholders(&mut self) -> Result<(), GradebookError> {
         let sql = "DELETE FROM student WHERE NOT is_listed AND id NOT IN ( \
@@ -135,8 +129,6 @@ impl Gradebook {
     }
 
     /// Replaces these students' entries in [`ungraded`](Self::ungraded), or removes them.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn set_ungraded(
@@ -170,8 +162,6 @@ impl Gradebook {
 
     /// Describes the submissions for an exercise that match no student.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn strays(&self, exercise: &str) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT DISTINCT detail FROM stray WHERE exercise = ? \
@@ -181,8 +171,6 @@ impl Gradebook {
 
     /// Stores the `strays` of a download that was `saved_at` that time, and graded with this
     /// `roster`. If it `is_complete`, they replace those of that roster's older downloads.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn set_strays(

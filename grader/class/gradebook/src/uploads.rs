@@ -10,8 +10,6 @@ impl Gradebook {
     /// Returns what earlier runs wrote for each student in an exercise. Formats 1 and 2 have no
     /// such records.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookError> {
         let sql = "SELECT platform_row, record FROM upload WHERE exercise = ?";
@@ -22,8 +20,6 @@ impl Gradebook {
     }
 
     /// Stores these records in place of those for the same rows.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_upload_records(

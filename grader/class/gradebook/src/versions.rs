@@ -27,8 +27,6 @@ pub struct GradedAs {
 impl Gradebook {
     /// Returns the version that the class takes, for each exercise whose version was ever chosen.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read.
     pub fn versions(&self) -> Result<Versions, GradebookError> {
         self.select("SELECT exercise, is_syllabus FROM version", [], |row| {
@@ -37,8 +35,6 @@ impl Gradebook {
     }
 
     /// Stores the version that an exercise was graded with.
-    ///
-    /// # Errors
     ///
     /// The file cannot be written.
     pub fn keep_version(&mut self, exercise: &str, version: Version) -> Result<(), GradebookError> {

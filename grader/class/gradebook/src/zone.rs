@@ -32,8 +32,6 @@ pub struct StoredZone {
 impl Gradebook {
     /// Returns the remembered time zone.
     ///
-    /// # Errors
-    ///
     /// The file cannot be read, or this computer does not know the zone.
     pub fn zone(&self) -> Result<StoredZone, GradebookError> {
         let sql = "SELECT name, is_settled FROM time_zone";
@@ -55,8 +53,6 @@ impl Gradebook {
 
     /// Remembers the `zone`, if it has a name. Stored times that named no zone move with it, so
     /// that they still show what the platform showed.
-    ///
-    /// # Errors
     ///
     /// The file cannot be read or written.
     pub fn keep_zone(&mut self, zone: &TimeZone, is_chosen: bool) -> Result<(), GradebookError> {

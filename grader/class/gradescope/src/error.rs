@@ -30,7 +30,6 @@ pub enum GradescopeError {
 
 impl GradescopeError {
     /// Whether the command was mistyped, rather than the course or the machine at fault.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(
             self,

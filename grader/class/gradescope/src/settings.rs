@@ -4,7 +4,6 @@ use verdict::report::gradescope::Presentation;
 
 /// What an instructor chooses for an assignment.
 #[derive(Debug, Clone, Copy, PartialEq)]
-#[non_exhaustive]
 pub struct Settings {
     /// The maximum score, and when students see their results.
     pub presentation: Presentation,

@@ -42,7 +42,6 @@ pub struct Feedback {
 impl Feedback {
     /// Checks whether the label is a folder from Moodle's download. If not, use [`address`] to look
     /// up the recipient.
-    #[must_use]
     pub fn has_moodle_folder(&self) -> bool {
         self.label.contains(names::SUBMISSION)
     }
@@ -50,13 +49,11 @@ impl Feedback {
     /// Returns the prefix of the files' paths: a folder followed by `/` or, for Canvas, the start
     /// of a file name. Returns `None` if the platform could not identify the recipient, in which
     /// case the files are not written.
-    #[must_use]
     pub fn prefix(&self, layout: Layout) -> Option<String> {
         names::prefix(layout, self).ok()
     }
 
     /// Creates the feedback for one member of a submission.
-    #[must_use]
     pub fn on(
         hand_in: &HandIn,
         member: &Person,
@@ -103,8 +100,6 @@ pub struct FeedbackError {
 /// Any number that they had before is removed. It may come from another assignment, and Moodle
 /// would then give the feedback to the wrong student.
 ///
-/// # Errors
-///
 /// If the table is not a Moodle grading worksheet.
 pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillError> {
     let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
@@ -113,8 +108,6 @@ pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, F
 }
 
 /// Writes the feedback to a zip for uploading, and returns notes for the instructor.
-///
-/// # Errors
 ///
 /// If the zip cannot be written. An existing file is then left intact.
 pub fn write_zip(
@@ -126,8 +119,6 @@ pub fn write_zip(
 }
 
 /// Writes the feedback to a folder, replacing files of the same names.
-///
-/// # Errors
 ///
 /// If a file cannot be written.
 pub fn write_folder(

@@ -26,7 +26,6 @@ pub use moodle::is_worksheet;
 pub(crate) use moodle::{add_participant_numbers, grade_column};
 pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
-#[doc(hidden)]
 pub use update::canvas_user;
 pub use update::{Kept, Record, Records, Sent, Timing, note_scores, update};
 
@@ -66,8 +65,6 @@ pub struct Filled {
 ///
 /// Unlike [`update()`], this may replace grades that the instructor entered on the platform.
 ///
-/// # Errors
-///
 /// If the file is not recognised, the assignment is missing or ambiguous, or the platform would
 /// refuse the grades.
 pub fn fill(
@@ -83,10 +80,6 @@ pub fn fill(
 
 /// Returns the assignment's maximum points, if the file states a positive number of them.
 /// [`Grade::points`] must be scaled to this maximum.
-///
-/// # Errors
-///
-/// As for [`fill`].
 pub fn maximum(table: &Table, column: Option<&Assignment>) -> Result<Option<f64>, FillError> {
     let maximum = match gradebook(table, column)? {
         Some((_, entry)) => entry.maximum,

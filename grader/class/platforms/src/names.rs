@@ -25,7 +25,6 @@ pub(crate) fn is_number(text: &str) -> bool {
 ///
 /// A word also matches inside a longer one, since some platforms write Ada Example as `exampleada`.
 /// Returns `false` if `one` is empty or `other` has no letters.
-#[must_use]
 pub fn disagree(one: &str, other: &str) -> bool {
     let one = words(one);
     let other = words(other);

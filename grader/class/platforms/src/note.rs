@@ -16,7 +16,6 @@ pub struct Note {
 
 impl Note {
     /// A note about the file.
-    #[doc(hidden)]
     pub fn on_file(text: impl Into<String>) -> Self {
         Self {
             text: text.into(),
@@ -25,7 +24,6 @@ impl Note {
     }
 
     /// Adds a note about `people` to `notes`, if there are any.
-    #[doc(hidden)]
     pub fn add(notes: &mut Vec<Self>, text: impl Into<String>, people: Vec<String>) {
         if !people.is_empty() {
             notes.push(Self {
@@ -73,7 +71,6 @@ impl fmt::Display for Note {
 }
 
 /// Replaces control characters, line breaks and direction marks with spaces.
-#[must_use]
 pub fn one_line(text: &str) -> String {
     text.replace(|char| !is_printable(char), " ")
         .trim()
@@ -81,7 +78,6 @@ pub fn one_line(text: &str) -> String {
 }
 
 /// Shortens a cell to one line for use in a message.
-#[must_use]
 pub fn excerpt(text: &str) -> String {
     const MAX_CHARS: usize = 120;
     match text.char_indices().nth(MAX_CHARS) {
@@ -91,7 +87,6 @@ pub fn excerpt(text: &str) -> String {
 }
 
 /// Lists the first `max` of the `items` for a message, and counts the rest: `a, b and 3 more`.
-#[doc(hidden)]
 pub fn list(items: impl IntoIterator<Item = String>, max: usize) -> String {
     let mut items = items.into_iter();
     let shown = items.by_ref().take(max).collect::<Vec<_>>().join(", ");

@@ -27,7 +27,6 @@ pub struct Number {
 
 /// Why a text is not a [`Number`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum NumberError {
     /// The text has no digits, or has characters that no number has.
     #[error("it is not a number")]
@@ -42,20 +41,17 @@ pub enum NumberError {
 
 impl Number {
     /// Returns whether the number is below zero.
-    #[must_use]
     pub fn is_negative(&self) -> bool {
         self.is_negative
     }
 
     /// Returns the ASCII digits before and after the decimal separator. Either part may be empty,
     /// and trailing zeros are kept.
-    #[must_use]
     pub fn digits(&self) -> (&str, &str) {
         (&self.whole, &self.fraction)
     }
 
     /// Returns the nearest floating-point number.
-    #[must_use]
     pub fn to_f64(&self) -> f64 {
         let sign = if self.is_negative { "-" } else { "" };
         let text = format!("{sign}0{}.{}0", self.whole, self.fraction);
@@ -64,7 +60,6 @@ impl Number {
 
     /// Returns the number that the text means if its only separator stands for thousands, as it can
     /// in `1,080` and `1.080`. Returns `None` if the text has only one meaning.
-    #[must_use]
     pub fn as_thousands(&self) -> Option<Self> {
         self.is_ambiguous.then(|| Self {
             is_negative: self.is_negative,

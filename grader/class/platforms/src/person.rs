@@ -26,7 +26,6 @@ pub enum IdKind {
 
 impl IdKind {
     /// Checks whether such an id may refer to a different student in another assignment.
-    #[must_use]
     pub fn belongs_to_one_assignment(self) -> bool {
         matches!(self, Self::MoodleParticipant | Self::Folder)
     }
@@ -43,7 +42,6 @@ pub struct Id {
 
 impl Id {
     /// Creates a normalised id. The text is trimmed, and put in lower case if `kind` ignores case.
-    #[must_use]
     pub fn new(kind: IdKind, text: &str) -> Self {
         let text = text.trim();
         let text = match kind {
@@ -54,7 +52,6 @@ impl Id {
     }
 
     /// Removes the leading zeros from a student number, as a spreadsheet would.
-    #[must_use]
     pub fn without_zeros(&self) -> Self {
         let text = match self.kind {
             IdKind::StudentNumber => self.text.trim_start_matches('0'),
@@ -84,7 +81,6 @@ pub struct Person {
 
 impl Person {
     /// Creates a person with these ids, except for the blank ones.
-    #[doc(hidden)]
     pub fn new<'a>(name: &str, ids: impl IntoIterator<Item = (IdKind, &'a str)>) -> Self {
         let ids = ids.into_iter().map(|(kind, text)| Id::new(kind, text));
         Self {
@@ -94,7 +90,6 @@ impl Person {
     }
 
     /// Returns the ids that are valid beyond one assignment.
-    #[doc(hidden)]
     pub fn lasting_ids(&self) -> impl Iterator<Item = &Id> {
         self.ids
             .iter()
@@ -103,8 +98,6 @@ impl Person {
 
     /// Returns the lasting ids, or the others if there are none. Those are less reliable, because a
     /// group may share a folder, for example.
-    #[doc(hidden)]
-    #[must_use]
     pub fn best_ids(&self) -> Vec<&Id> {
         match self.lasting_ids().next() {
             Some(_) => self.lasting_ids().collect(),
@@ -113,14 +106,12 @@ impl Person {
     }
 
     /// The id of a kind, if it is known.
-    #[must_use]
     pub fn id(&self, kind: IdKind) -> Option<&Id> {
         self.ids.iter().find(|id| id.kind == kind)
     }
 
     /// Whether one of `ids` is this person's.
-    #[must_use]
-    pub fn goes_by(&self, ids: &[Id]) -> bool {
+    pub(crate) fn goes_by(&self, ids: &[Id]) -> bool {
         ids.iter().any(|id| self.ids.contains(id))
     }
 }

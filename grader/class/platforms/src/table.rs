@@ -56,8 +56,6 @@ pub struct Table {
 impl Table {
     /// Reads a file.
     ///
-    /// # Errors
-    ///
     /// If the file cannot be read as a table. The message includes its path.
     pub fn read(path: &Path) -> Result<Self, TableError> {
         let read = || {
@@ -74,8 +72,6 @@ impl Table {
     }
 
     /// Reads a file's content.
-    ///
-    /// # Errors
     ///
     /// If the bytes are not a valid table, or it is too large.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
@@ -189,13 +185,11 @@ impl Table {
     }
 
     /// Returns the trimmed names of the columns.
-    #[must_use]
     pub fn headers(&self) -> &[String] {
         &self.headers
     }
 
     /// Finds the first column with one of these names, ignoring case.
-    #[must_use]
     pub fn column(&self, names: &[&str]) -> Option<usize> {
         let wanted: Vec<String> = names.iter().map(|name| name.to_lowercase()).collect();
         self.headers
@@ -209,7 +203,6 @@ impl Table {
     }
 
     /// Returns the text of a cell, or an empty string if there is no such cell.
-    #[must_use]
     pub fn cell(&self, row: usize, column: usize) -> &str {
         let cell = self
             .rows
@@ -225,8 +218,6 @@ impl Table {
 
     /// Sets the text of a cell. If the dialect cannot represent a backslash before a quote, a space
     /// is inserted between them.
-    ///
-    /// # Panics
     ///
     /// If there is no such row, or no such column in the header.
     pub fn set(&mut self, row: usize, column: usize, text: &str) {
@@ -250,13 +241,11 @@ impl Table {
     }
 
     /// How the file is encoded.
-    #[must_use]
     pub fn encoding(&self) -> Encoding {
         self.encoding
     }
 
     /// Returns the file's separator and escaping style.
-    #[must_use]
     pub fn dialect(&self) -> Dialect {
         self.dialect
     }

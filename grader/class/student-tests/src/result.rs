@@ -45,7 +45,6 @@ pub struct Section {
 
 impl GradedTests {
     /// Lists the shortcomings of the tests, for a submission's report.
-    #[must_use]
     pub fn findings(&self) -> Vec<Finding> {
         let missed = self.sections.iter().filter(|it| it.found < it.mistakes);
         let missed: Vec<String> = missed
@@ -83,13 +82,11 @@ impl GradedTests {
     }
 
     /// Formats the result as JSON.
-    #[must_use]
     pub fn json(&self) -> String {
         serde_json::to_string_pretty(self).expect("it has texts and numbers only") + "\n"
     }
 
     /// Formats the result for a terminal.
-    #[must_use]
     pub fn render(&self) -> String {
         let mistakes: usize = self.sections.iter().map(|section| section.mistakes).sum();
         let found: usize = self.sections.iter().map(|section| section.found).sum();

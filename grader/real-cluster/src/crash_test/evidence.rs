@@ -13,7 +13,7 @@ const MAX_PANIC_LINES: usize = 10;
 const MAX_LAST_LINES: usize = 3;
 
 /// Lists the run's faults, and keeps its `folder`, to which it adds the history.
-pub fn keep<S: Portable>(load: &Load<'_, S>, folder: TempDir) -> Result<()> {
+pub(crate) fn keep<S: Portable>(load: &Load<'_, S>, folder: TempDir) -> Result<()> {
     if !load.faults.is_empty() {
         println!("faults of this run:");
     }
@@ -30,7 +30,7 @@ pub fn keep<S: Portable>(load: &Load<'_, S>, folder: TempDir) -> Result<()> {
 }
 
 /// Shows the lines of each node's output that are most likely to explain a stall or a death.
-pub fn print_outputs(options: &Options) {
+pub(crate) fn print_outputs(options: &Options) {
     for id in 1..=options.addresses.len() as u64 {
         let bytes = fs::read(options.output_file(id)).unwrap_or_default();
         let text = String::from_utf8_lossy(&bytes);

@@ -16,7 +16,7 @@ use crate::client::{self, Client, Outcome};
 use crate::network::PacketOf;
 use crate::text::Portable;
 
-pub struct Load<'a, S: Portable> {
+pub(crate) struct Load<'a, S: Portable> {
     requests: Requests<'a, S>,
     pub client: Client,
     /// While this has any nodes, no client's retries cross the cut between them and the others.
@@ -40,7 +40,7 @@ pub struct Load<'a, S: Portable> {
 }
 
 impl<'a, S: Portable> Load<'a, S> {
-    pub fn new(sim: &'a Sim<S>, client: Client) -> Self {
+    pub(crate) fn new(sim: &'a Sim<S>, client: Client) -> Self {
         let (sender, outcomes) = mpsc::channel();
         Self {
             requests: Requests::new(sim),
@@ -61,7 +61,7 @@ impl<'a, S: Portable> Load<'a, S> {
     }
 
     /// Sends a request to one of the `nodes`. Returns its id, unless the `Sim` has no requests.
-    pub fn ask(&mut self, nodes: &[NodeId], intent: Intent) -> Result<Option<RequestId>> {
+    pub(crate) fn ask(&mut self, nodes: &[NodeId], intent: Intent) -> Result<Option<RequestId>> {
         let id = self.last_id + 1;
         let Some((request, generator)) = self.requests.draw(id, intent) else {
             return Ok(None);
@@ -86,11 +86,11 @@ impl<'a, S: Portable> Load<'a, S> {
     }
 
     /// Keeps each client on its side of a cut. An empty `side` lets them reach all nodes again.
-    pub fn separate_clients(&self, side: &[NodeId]) {
+    pub(crate) fn separate_clients(&self, side: &[NodeId]) {
         *self.side.lock().expect("no client panics") = side.to_vec();
     }
 
-    pub fn count_requests(&self, counts: &mut RequestCounts) {
+    pub(crate) fn count_requests(&self, counts: &mut RequestCounts) {
         for event in &self.events {
             if let ClientEvent::Asked(_, id, request) = event {
                 counts.add(request, self.generators[id], self.answered.contains(id));
@@ -99,7 +99,7 @@ impl<'a, S: Portable> Load<'a, S> {
     }
 
     /// Waits up to `limit` for one request to end.
-    pub fn poll(&mut self, limit: Duration) -> Result<()> {
+    pub(crate) fn poll(&mut self, limit: Duration) -> Result<()> {
         let Ok((id, outcome)) = self.outcomes.recv_timeout(limit) else {
             return Ok(());
         };
@@ -123,7 +123,7 @@ impl<'a, S: Portable> Load<'a, S> {
     }
 
     /// Marks the beginning or the end of a fault in the history.
-    pub fn mark_fault(&mut self, action: impl Display) {
+    pub(crate) fn mark_fault(&mut self, action: impl Display) {
         self.note(format!("*** {action}"));
         self.faults.push(match self.last_id {
             0 => action.to_string(),

@@ -10,10 +10,10 @@ use crate::cut::name_nodes;
 /// off three times.
 const ROUNDS: usize = 3;
 /// A fault needs about this many requests around it to have a visible effect.
-pub const REQUESTS_PER_FAULT: usize = 12;
+pub(crate) const REQUESTS_PER_FAULT: usize = 12;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Fault {
+pub(crate) enum Fault {
     /// The nodes are killed at once, and then restarted.
     Crash(Vec<NodeId>),
     /// The node is killed, and stays down.
@@ -27,7 +27,7 @@ pub enum Fault {
 
 /// What the clients do during a cut.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Clients {
+pub(crate) enum Clients {
     /// They send any request to either side, and their retries cross the cut.
     Roam,
     /// They stay on their side, and those of the node that is cut off begin by only reading. A
@@ -51,7 +51,7 @@ impl fmt::Display for Fault {
 }
 
 /// Returns the faults of each run.
-pub fn plan(settings: &Settings, nodes: u64) -> Vec<Vec<Fault>> {
+pub(crate) fn plan(settings: &Settings, nodes: u64) -> Vec<Vec<Fault>> {
     let per_run = (settings.max_requests / REQUESTS_PER_FAULT).max(1);
     let crashable = &settings.crashable;
 

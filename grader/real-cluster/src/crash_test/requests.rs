@@ -11,13 +11,13 @@ const CANDIDATES: usize = 32;
 
 /// What a client wants its request to do.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Intent {
+pub(crate) enum Intent {
     Any,
     Read,
     Write,
 }
 
-pub struct Requests<'a, S: Service> {
+pub(crate) struct Requests<'a, S: Service> {
     sim: &'a Sim<S>,
     random: Random,
     samples: Vec<S::Request>,
@@ -26,7 +26,7 @@ pub struct Requests<'a, S: Service> {
 }
 
 impl<'a, S: Service> Requests<'a, S> {
-    pub fn new(sim: &'a Sim<S>) -> Self {
+    pub(crate) fn new(sim: &'a Sim<S>) -> Self {
         let mut random = Random::from_seed(RandomState::new().hash_one(()));
         let (samples, generators): (Vec<_>, Vec<_>) = (1..=SAMPLES)
             .filter_map(|id| sim.draw_request(&mut random, id))
@@ -45,7 +45,7 @@ impl<'a, S: Service> Requests<'a, S> {
 
     /// Draws a request, and returns it with its generator's index. If the `Sim` has none that suits
     /// the `intent`, any other will do.
-    pub fn draw(&mut self, id: RequestId, intent: Intent) -> Option<(S::Request, usize)> {
+    pub(crate) fn draw(&mut self, id: RequestId, intent: Intent) -> Option<(S::Request, usize)> {
         let count = if intent == Intent::Any { 1 } else { CANDIDATES };
         let candidates = (0..count).filter_map(|_| self.sim.draw_request(&mut self.random, id));
         let earlier = &self.samples[..self.samples.len().min(id as usize - 1)];

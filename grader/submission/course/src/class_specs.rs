@@ -5,12 +5,9 @@ use std::path::{Path, PathBuf};
 
 use super::{Course, CourseError, overlay};
 
-#[doc(hidden)]
 impl Course {
     /// Uses the `specs`, by exercise, that the file `rules` names. Call this after adding the spec
     /// or overlay from the command line.
-    ///
-    /// # Errors
     ///
     /// Fails if a spec is invalid, or if the command line has another one for its exercise.
     pub fn with_class_specs(
@@ -62,14 +59,12 @@ impl Course {
     }
 
     /// Returns the file that was passed to [`with_class_specs`](Self::with_class_specs), if any.
-    #[must_use]
     pub fn class_rules(&self) -> Option<&Path> {
         self.class_rules.as_deref()
     }
 
     /// Returns a file in `folder` that is meant as the spec of `package`, if the exercise has the
     /// course's spec instead.
-    #[must_use]
     pub fn unused_spec_in(&self, folder: &Path, package: &str) -> Option<PathBuf> {
         if self.has_own_spec(package) {
             return None;

@@ -10,7 +10,7 @@ use super::files::run_git;
 
 /// Returns the files in `crates/*/src` whose code differs from the last commit, relative to `root`.
 /// Without git or a repository, there is nothing to compare with, and so there are none.
-pub fn edited_sources(root: &Path) -> Vec<String> {
+pub(crate) fn edited_sources(root: &Path) -> Vec<String> {
     // Added files do not count, because a new exercise has no earlier version.
     let diff = "diff --name-only -z --relative --no-renames --diff-filter=a HEAD -- \
                 :(glob)crates/*/src/**/*.rs";

@@ -33,29 +33,21 @@ pub struct Exercise {
 
 impl Exercise {
     /// Returns the exercise's syllabus version, if that is in use.
-    #[doc(hidden)]
-    #[must_use]
     pub fn syllabus_version(&self) -> Option<&SyllabusVersion> {
         self.syllabus.as_ref()
     }
 
     /// Whether this is the exercise as the syllabus prints it.
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_of_syllabus(&self) -> bool {
         self.syllabus.is_some()
     }
 
     /// Returns the version that is in use.
-    #[doc(hidden)]
-    #[must_use]
     pub fn version(&self) -> Version {
         Version::syllabus_if(self.is_of_syllabus())
     }
 
     /// Returns the folder with the texts, tests and stories of the version that is in use.
-    #[doc(hidden)]
-    #[must_use]
     pub fn version_folder(&self) -> PathBuf {
         match self.syllabus {
             Some(_) => self.folder.join(syllabus::FOLDER),
@@ -64,13 +56,11 @@ impl Exercise {
     }
 
     /// Whether reports on this exercise name known mistakes.
-    #[must_use]
     pub fn has_diagnosis(&self) -> bool {
         self.has_diagnosis
     }
 
     /// Returns the path of the exercise's contract.
-    #[must_use]
     pub fn contract_path(&self) -> PathBuf {
         match self.syllabus {
             Some(_) => self.syllabus_path(),
@@ -79,13 +69,11 @@ impl Exercise {
     }
 
     /// Returns the path of the syllabus's prototype for this exercise.
-    #[must_use]
     pub fn syllabus_path(&self) -> PathBuf {
         spec_files::SYLLABUS.path(&self.spec_folder, &self.name)
     }
 
     /// Returns the path of the exercise's spec, preferring the overlay's if it has one.
-    #[must_use]
     pub fn spec_path(&self) -> PathBuf {
         let path = overlay::spec_path(&self.name, &self.spec_folder, self.overlay.as_ref());
         if self.is_of_syllabus() && path.starts_with(&self.spec_folder) {
@@ -95,22 +83,16 @@ impl Exercise {
     }
 
     /// Returns the path of the exercise's handout.
-    #[must_use]
     pub fn handout_path(&self) -> PathBuf {
         self.version_folder().join("README.md")
     }
 
     /// Returns the crate's name as Rust code spells it, such as `raft_core`.
-    #[must_use]
     pub fn crate_name(&self) -> String {
         self.name.replace('-', "_")
     }
 
     /// Reads the hidden tests, including the overlay's. Paths are relative to `hidden/`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the folder or a file in it cannot be read.
     pub fn hidden_files(&self) -> Result<Files, CourseError> {
         let folder = self.version_folder();
         let mut files = overlay::hidden_files(&self.name, &folder, self.overlay.as_ref())?;
@@ -119,10 +101,6 @@ impl Exercise {
     }
 
     /// Reads the public tests. Paths are relative to `public/`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the folder or a file in it cannot be read.
     pub fn public_files(&self) -> Result<Files, CourseError> {
         let mut files = rust_files(&self.version_folder().join("public"))?;
         self.include_scenarios("", &mut files)?;
@@ -139,8 +117,6 @@ impl Exercise {
 
     /// Reads and parses the reference solution.
     ///
-    /// # Errors
-    ///
     /// Fails if a file cannot be read or is not valid Rust.
     pub fn reference(&self) -> Result<SourceTree, CourseError> {
         let files = rust_files(&self.folder.join("src"))?
@@ -154,7 +130,6 @@ impl Exercise {
     }
 
     /// Returns the overlay's folder as messages should name it, if the exercise has an overlay.
-    #[must_use]
     pub fn overlay_origin(&self) -> Option<&Path> {
         self.overlay
             .as_ref()
@@ -162,10 +137,6 @@ impl Exercise {
     }
 
     /// Loads the course's own spec for this exercise, ignoring the overlay's spec and tests.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the spec or a hidden test file cannot be read.
     pub fn spec_without_overlay(&self) -> Result<Spec, CourseError> {
         let path = overlay::spec_path(&self.name, &self.spec_folder, None);
         let mut spec = Spec::load(&path)?;
@@ -178,7 +149,6 @@ impl Exercise {
     }
 
     /// Whether the spec is an instructor's.
-    #[must_use]
     pub fn has_own_spec(&self) -> bool {
         let path = |overlay| overlay::spec_path(&self.name, &self.spec_folder, overlay);
         path(self.overlay.as_ref()) != path(None)
@@ -193,8 +163,6 @@ impl Exercise {
     }
 
     /// Returns the titles of the lesson's steps, which have headings like `## 3. Counting votes`.
-    #[doc(hidden)]
-    #[must_use]
     pub fn step_titles(&self) -> Vec<String> {
         let lesson = read(&self.version_folder().join("LESSON.md")).unwrap_or_default();
         let steps = lesson.lines().filter_map(formats::text::numbered_heading);
@@ -202,18 +170,13 @@ impl Exercise {
     }
 
     /// Returns the path of the optional file that says which criteria can be left out.
-    #[doc(hidden)]
-    #[must_use]
     pub fn features_path(&self) -> PathBuf {
         self.spec_folder.join(&self.name).join("features.json")
     }
 
     /// Reads which criteria can be left out.
     ///
-    /// # Errors
-    ///
     /// Fails if the file exists, but is invalid or cannot be read.
-    #[doc(hidden)]
     pub fn features(&self) -> Result<Features, CourseError> {
         if self.is_of_syllabus() {
             return Ok(Features::default());
@@ -222,8 +185,6 @@ impl Exercise {
     }
 
     /// Returns notes for the instructor on the effects of their spec that they may not expect.
-    #[doc(hidden)]
-    #[must_use]
     pub fn notes_on_spec(&self) -> Vec<String> {
         let mut notes = Vec::new();
         let features = self.features().unwrap_or_default();
@@ -251,7 +212,6 @@ impl Exercise {
     }
 
     /// Returns the path to show for a hidden test file, which is in the overlay or in the course.
-    #[must_use]
     pub fn place_of_hidden(&self, file: &str) -> String {
         let inner = Path::new(&self.name).join(file);
         let shares_scenarios = self

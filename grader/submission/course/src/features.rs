@@ -64,7 +64,6 @@ pub struct Feature {
 impl Features {
     /// Returns the criteria that have points in `spec` and need the feature of `criterion`, or
     /// `None` if that is not known.
-    #[must_use]
     pub fn graded_users<'a>(&self, spec: &'a Spec, criterion: &Criterion) -> Option<Vec<&'a str>> {
         let feature = self.criteria.get(&criterion.name)?;
         if !feature.optional && feature.needed_by.is_empty() {
@@ -77,7 +76,6 @@ impl Features {
     }
 
     /// Whether a student who skips `criterion` loses only its points, and can still pass.
-    #[must_use]
     pub fn can_skip(&self, spec: &Spec, criterion: &Criterion) -> bool {
         let mut essential_tests = spec.essential_rules.iter().flat_map(|rule| &rule.tests);
         let is_essential =

@@ -37,8 +37,6 @@ const COURSE_PARTS: [&str; 14] = [
 /// separator. In a repository, git must also track them. Build results and the simulator's
 /// benchmark are left out.
 ///
-/// # Errors
-///
 /// Fails if a folder cannot be read, or if git cannot list the repository that contains `root`.
 pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     let asks_git = repository_around(root).is_some() && !root.join(MADE_BY_CARGO).exists();
@@ -79,7 +77,6 @@ fn package_paths(manifest: &str) -> impl Iterator<Item = &str> {
 
 /// Returns the nearest folder at or above `folder` that has a `.git`. We cannot ask git, because it
 /// fails in the same way for a missing repository and for one that it refuses to read.
-#[must_use]
 pub fn repository_around(folder: &Path) -> Option<PathBuf> {
     let folder = folder.canonicalize().ok()?;
     let top = folder
@@ -102,8 +99,6 @@ pub fn git(root: &Path) -> Command {
 }
 
 /// Runs git in `root`, and returns its output.
-///
-/// # Errors
 ///
 /// Fails if git cannot be started or reports an error. The error includes git's own message.
 pub fn run_git(root: &Path, arguments: &[&str]) -> io::Result<String> {

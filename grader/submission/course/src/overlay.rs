@@ -19,10 +19,6 @@ pub(super) struct Folder {
 }
 
 /// Reads an overlay's spec and tests for one exercise, with paths relative to `overlay`.
-///
-/// # Errors
-///
-/// Fails if a file cannot be read.
 pub fn files(overlay: &Path, package: &str) -> Result<Files, CourseError> {
     if overlay.is_file() {
         return Ok(Files::from([(format!("{package}.json"), read(overlay)?)]));
@@ -55,8 +51,6 @@ pub(super) fn read_spec(path: &Path) -> Result<String, CourseError> {
 }
 
 /// Returns the text of the spec among an exercise's [`files`], if there is one.
-#[doc(hidden)]
-#[must_use]
 pub fn spec_text(files: &Files) -> Option<&String> {
     let spec = files.iter().find(|(path, _)| path.ends_with(".json"));
     spec.map(|(_, text)| text)

@@ -13,10 +13,6 @@ const DEV_DEPENDENCIES: &str = "dev-dependencies";
 impl Course {
     /// Returns the folders of the local packages that the package in `user` depends on, directly or
     /// indirectly. With `tests`, its dev-dependencies count too.
-    ///
-    /// # Errors
-    ///
-    /// Fails if a manifest cannot be read.
     pub fn built_with(&self, user: &Path, tests: bool) -> Result<BTreeSet<PathBuf>, CourseError> {
         let shared = self.workspace_dependencies()?;
         let mut found = BTreeSet::new();
@@ -39,10 +35,6 @@ impl Course {
     }
 
     /// Returns the exercises that `exercise` depends on, in course order.
-    ///
-    /// # Errors
-    ///
-    /// Fails if a manifest cannot be read.
     pub fn exercises_used_by(&self, exercise: &str) -> Result<Vec<&str>, CourseError> {
         let used = self.built_with(&self.folder_of_package(exercise)?, false)?;
         let entries = self.entries().iter().map(|entry| entry.package.as_str());
@@ -53,20 +45,12 @@ impl Course {
 
     /// Returns the folder of the package called `name`. If the workspace has no such member, this
     /// is the folder that it would have in `crates/`.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the workspace's manifest cannot be read.
     pub fn folder_of_package(&self, name: &str) -> Result<PathBuf, CourseError> {
         let found = self.find_package(name)?;
         Ok(found.unwrap_or_else(|| self.folder_of(name)))
     }
 
     /// Returns the folder of the workspace member called `name`, if there is one.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the workspace's manifest cannot be read.
     pub fn find_package(&self, name: &str) -> Result<Option<PathBuf>, CourseError> {
         let manifest = read_manifest(&self.root().join("Cargo.toml"))?;
         let Some(members) = lookup(&manifest, "workspace", "members").and_then(Item::as_array)

@@ -10,8 +10,6 @@ impl Course {
     /// Uses the spec in `file`, which may contain only what differs from the course's. It applies
     /// to the exercise that its contents or its path name, and otherwise to all of `exercises`.
     ///
-    /// # Errors
-    ///
     /// Fails if the spec is invalid, or if it is unclear which exercise it is for.
     pub fn with_spec(mut self, file: &Path, exercises: &[String]) -> Result<Self, CourseError> {
         for package in self.packages_for_spec(file, exercises)? {

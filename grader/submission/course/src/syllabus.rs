@@ -77,10 +77,8 @@ impl SyllabusVersion {
     }
 }
 
-#[doc(hidden)]
 impl Course {
     /// Returns the names of the exercises that have a syllabus version, in course order.
-    #[must_use]
     pub fn syllabus_exercises(&self) -> Vec<String> {
         let mut names = self.written();
         names.retain(|name| self.version_path_of(name).is_file());
@@ -88,8 +86,6 @@ impl Course {
     }
 
     /// Reads an exercise's `syllabus.json`, if it has one.
-    ///
-    /// # Errors
     ///
     /// Fails if the file is invalid.
     pub fn syllabus_version(&self, package: &str) -> Result<Option<SyllabusVersion>, CourseError> {

@@ -12,8 +12,6 @@ use super::{CourseError, Exercise, rust_files};
 impl Exercise {
     /// Checks that every test in the spec exists, and that every hidden test is in the spec.
     ///
-    /// # Errors
-    ///
     /// Fails with the first mismatch, or if the tests cannot be read.
     pub fn check_tests(&self) -> Result<(), CourseError> {
         let hidden = names_of_tests(&self.hidden_files()?);
@@ -25,7 +23,6 @@ impl Exercise {
     }
 
     /// Describes the first way in which the spec does not fit the `existing` hidden tests.
-    #[must_use]
     pub fn mismatch(&self, existing: &BTreeSet<&str>) -> Option<String> {
         let spec = &self.spec;
         let path = self.spec_path();
@@ -92,7 +89,6 @@ impl Exercise {
     }
 
     /// Whether the spec was taken out of an overlay without the tests that lie beside it.
-    #[must_use]
     pub fn has_unused_tests(&self) -> bool {
         self.overlay_origin().is_some_and(|it| it.is_file()) && !self.own_test_files().is_empty()
     }

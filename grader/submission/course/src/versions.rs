@@ -13,11 +13,8 @@ use super::{Course, CourseError, compat, read};
 /// What readers see after the title of a syllabus version.
 pub(super) const TITLE_SUFFIX: &str = " (syllabus version)";
 
-#[doc(hidden)]
 impl Course {
     /// Works like [`choosing`](Self::choosing) for the syllabus version.
-    ///
-    /// # Errors
     ///
     /// Fails if an exercise is unknown, or has no such version.
     pub fn with_syllabus(self, exercises: &[String]) -> Result<Self, CourseError> {
@@ -26,8 +23,6 @@ impl Course {
 
     /// Chooses this `version` of the `exercises`, or of all that have two if none is named. Call
     /// this before adding a spec, which is checked against the chosen version.
-    ///
-    /// # Errors
     ///
     /// Fails if an exercise is unknown, or has no such version.
     pub fn choosing(mut self, version: Version, exercises: &[String]) -> Result<Self, CourseError> {
@@ -42,8 +37,6 @@ impl Course {
     }
 
     /// Adds the `versions` that the `class.toml` at `rules` has chosen.
-    ///
-    /// # Errors
     ///
     /// Fails if an exercise lacks that version, or if a flag has chosen the other one.
     pub fn with_class_versions(
@@ -68,8 +61,6 @@ impl Course {
 
     /// Adds the `remembered` versions of those exercises whose version has not been chosen.
     ///
-    /// # Errors
-    ///
     /// Fails if a `syllabus.json` is invalid.
     pub fn or_versions(mut self, remembered: &Versions) -> Result<Self, CourseError> {
         for name in self.syllabus_exercises() {
@@ -82,15 +73,12 @@ impl Course {
 
     /// Works like [`or_versions`](Self::or_versions) with the versions of a `workspace`.
     ///
-    /// # Errors
-    ///
     /// Fails if a `syllabus.json` is invalid.
     pub fn or_versions_of(self, workspace: &Path) -> Result<Self, CourseError> {
         self.or_versions(&Self::versions_in(workspace))
     }
 
     /// Returns the versions that a `workspace` has. Any other folder has none.
-    #[must_use]
     pub fn versions_in(workspace: &Path) -> Versions {
         let text = read(&workspace.join(Record::PATH)).unwrap_or_default();
         let record: Record = serde_json::from_str(&text).unwrap_or_default();
@@ -136,29 +124,22 @@ impl Course {
     }
 
     /// Returns the version that was chosen for an exercise, if any.
-    #[must_use]
     pub fn chosen_version(&self, package: &str) -> Option<Version> {
         self.versions.get(package).copied()
     }
 
     /// Whether an exercise is used in its syllabus version.
-    #[must_use]
     pub fn uses_syllabus(&self, package: &str) -> bool {
         self.chosen_version(package) == Some(Version::Syllabus)
     }
 
     /// Returns the version in use of an exercise that has two, and `None` for any other.
-    #[must_use]
     pub fn version_of(&self, package: &str) -> Option<Version> {
         let has_two = self.version_path_of(package).is_file();
         has_two.then(|| self.chosen_version(package).unwrap_or_default())
     }
 
     /// Returns the exercises that `package` and its programs build on, in course order.
-    ///
-    /// # Errors
-    ///
-    /// Fails if a spec or a manifest cannot be read.
     pub fn parts_of(&self, package: &str) -> Result<Vec<&str>, CourseError> {
         let mut used = self.exercises_used_by(package)?;
         for program in self.spec_of(package)?.programs {
@@ -171,10 +152,6 @@ impl Course {
 
     /// Returns the [parts](Self::parts_of) of `package` that are in their syllabus version. It
     /// cannot share a workspace with them, because it needs their full API.
-    ///
-    /// # Errors
-    ///
-    /// Fails if a spec or a manifest cannot be read.
     pub fn syllabus_parts_of(&self, package: &str) -> Result<Vec<&str>, CourseError> {
         if !self.versions.values().any(|it| *it == Version::Syllabus) {
             return Ok(Vec::new());

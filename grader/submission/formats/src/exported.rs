@@ -22,7 +22,6 @@ pub use projects::{PROJECTS, package_name, with_optimised_tests, with_project};
 /// The checksums of all files that the last export wrote.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Record {
     /// Whether the first export was started but did not finish.
     pub is_unfinished: bool,
@@ -32,15 +31,12 @@ pub struct Record {
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub specs: BTreeMap<String, String>,
     /// The path of the instructor's `class.toml`, relative to the workspace.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules: Option<String>,
     /// The version of each exercise that has two. Releases up to 0.5.0 did not write this.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub versions: Versions,
     /// The version that an exercise had at first, if it has ever moved to the other one.
-    #[doc(hidden)]
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub first_versions: Versions,
     /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
@@ -84,7 +80,6 @@ impl Record {
     }
 
     /// Returns a combined checksum of an exercise's public tests, stories and prototype.
-    #[must_use]
     pub fn tests_of(&self, exercise: &str) -> String {
         let lines: String = self
             .files
@@ -96,7 +91,6 @@ impl Record {
     }
 
     /// Whether the file at `path` is one of those that [`Record::tests_of`] covers.
-    #[must_use]
     pub fn is_test_of(exercise: &str, path: &str) -> bool {
         let inside = path
             .strip_prefix("crates/")
@@ -110,7 +104,6 @@ impl Record {
 
     /// Whether a result that was recorded for the checksum `tests` is still valid for the current
     /// tests.
-    #[must_use]
     pub fn has_tests(&self, exercise: &str, tests: &str) -> bool {
         let mut equivalent = self.equivalent_tests.get(exercise).into_iter().flatten();
         tests == self.tests_of(exercise) || equivalent.any(|earlier| earlier == tests)
@@ -121,7 +114,6 @@ impl Record {
 /// restores them. They are stored as JSON, because the grader would mistake a second `lib.rs` in
 /// the workspace for a second solution.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Given {
     /// The root `Cargo.toml` and `Cargo.lock` for a cargo workspace with some of these packages in
     /// `crates/`.
@@ -137,7 +129,6 @@ impl Given {
 
 /// One original package, as the course provides it.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Package {
     /// The other provided packages that this one depends on, directly or indirectly.
     pub uses: Vec<String>,
@@ -149,8 +140,6 @@ pub struct Package {
 
 /// Whether `path`, relative to an exercise's folder, is something that comes with the exercise and
 /// is not part of a solution.
-#[doc(hidden)]
-#[must_use]
 pub fn is_supplied(path: &str) -> bool {
     let files = ["Cargo.toml", "Cargo.lock", "README.md", "LESSON.md"];
     let folders = ["examples/", "proto/", "public/", "simulation/", "stories/"];
@@ -161,7 +150,6 @@ pub fn is_supplied(path: &str) -> bool {
 
 /// Hashes a file with FNV-1a, to detect whether it was edited. A byte order mark and the style of
 /// line endings are ignored.
-#[must_use]
 pub fn checksum(bytes: &[u8]) -> String {
     let text = crate::text::decode(bytes);
     let bytes = text.as_ref().map_or(bytes, |text| text.as_bytes());

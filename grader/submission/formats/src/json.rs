@@ -12,8 +12,6 @@ const CURLY_DOUBLE_QUOTES: [char; 3] = ['“', '”', '„'];
 /// Works like [`serde_json::from_str`], but with clearer messages for syntax errors. It also
 /// accepts `35.0` for a whole number, which is how scripts and spreadsheets often write one.
 ///
-/// # Errors
-///
 /// Fails if `text` is not JSON, or does not describe a `T`. The error's kind is `UnexpectedEof` if
 /// the text ends too early, and `InvalidData` otherwise.
 pub fn from_str<T: DeserializeOwned>(text: &str) -> io::Result<T> {

@@ -8,7 +8,6 @@ const LIST_START: &str = "<!-- tests:";
 
 /// A filter that selects public tests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Filter<'a> {
     /// The line of the lesson at which its comment or command begins, counted from 1.
     pub line: usize,
@@ -18,14 +17,12 @@ pub struct Filter<'a> {
 
 impl Filter<'_> {
     /// Whether this selects the public test with a name like `file::test`.
-    #[must_use]
     pub fn selects(&self, test: &str) -> bool {
         format!("public::{test}").contains(self.text)
     }
 }
 
 /// Returns the filters of the lesson's comments and commands, in order.
-#[must_use]
 pub fn filters<'a>(package: &str, lesson: &'a str) -> Vec<Filter<'a>> {
     let command = format!("$ cargo test -p {package} ");
     let mut filters = listed_filters(lesson);
@@ -46,7 +43,6 @@ pub fn filters<'a>(package: &str, lesson: &'a str) -> Vec<Filter<'a>> {
 }
 
 /// Returns only the filters that the lesson lists in comments.
-#[must_use]
 pub fn listed_filters(lesson: &str) -> Vec<Filter<'_>> {
     let mut filters = Vec::new();
     for (start, _) in lesson.match_indices(LIST_START) {

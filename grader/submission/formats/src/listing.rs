@@ -4,7 +4,6 @@ use crate::outline::Outline;
 
 /// Whether `typed` means the exercise number `id`. Case and leading zeros do not matter, so `ex7`
 /// means `EX07`.
-#[must_use]
 pub fn is_same_number(id: &str, typed: &str) -> bool {
     let split = |text: &str| {
         let (letters, digits) = text.split_at(text.find(|c: char| c.is_ascii_digit())?);
@@ -15,7 +14,6 @@ pub fn is_same_number(id: &str, typed: &str) -> bool {
 
 /// Returns a table of the `exercises`, grouped by the parts of the `outline`. Each exercise is
 /// given as its number, its package and its title.
-#[must_use]
 pub fn table(exercises: &[[&str; 3]], outline: &Outline) -> String {
     let [id_width, package_width, title_width] = [0, 1, 2].map(|column| {
         let widths = exercises.iter().map(|row| row[column].chars().count());

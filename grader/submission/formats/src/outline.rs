@@ -9,11 +9,10 @@ use serde::{Deserialize, Serialize};
 use crate::spec::{Question, Spec};
 
 /// The name of the plan that consists of the core exercises.
-pub const CORE: &str = "core";
+pub(crate) const CORE: &str = "core";
 
 /// The order of the course, as given in `spec/course.json`. Parts, chapters and plans are optional.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Outline {
     /// The parts, in course order.
     pub parts: Vec<Part>,
@@ -26,11 +25,9 @@ pub struct Outline {
     pub chapters: Vec<Chapter>,
     /// The exercises of which `verify` also requires a lesson, a campaign and measured mutants.
     /// They are listed apart, so that an exercise which a user has added is not among them.
-    #[doc(hidden)]
     #[serde(skip)]
     pub complete: Vec<String>,
     /// The complete exercises to which no fault applies.
-    #[doc(hidden)]
     #[serde(skip)]
     pub without_campaign: Vec<String>,
 }
@@ -39,7 +36,6 @@ pub struct Outline {
 /// the course.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Chapter {
     /// The chapter's file name, without `.md`.
     pub name: String,
@@ -59,7 +55,6 @@ impl Chapter {
     pub const QUIZZES_PATH: &str = "tools/quizzes.json";
 
     /// Returns the chapter's path, which is the same in the course and in a student's workspace.
-    #[must_use]
     pub fn path(&self) -> String {
         format!("{}/{}.md", Self::FOLDER, self.name)
     }
@@ -77,7 +72,6 @@ pub enum Step<'a> {
 /// Consecutive exercises on one topic.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Part {
     /// The title without a number, such as `Consensus`.
     pub title: String,
@@ -88,7 +82,6 @@ pub struct Part {
 /// An exercise's place in the course.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Placement {
     /// The exercise's ID, such as `EX00`. IDs do not follow the course order.
     pub id: String,
@@ -138,7 +131,6 @@ impl std::iter::Sum for Hours {
 /// A week-by-week plan for a term.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Plan {
     /// The name to pass to `export --plan`, such as `6-weeks`.
     pub name: String,
@@ -149,7 +141,6 @@ pub struct Plan {
 /// One week of a [`Plan`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Week {
     /// What the lecture covers.
     pub topic: String,
@@ -165,7 +156,6 @@ pub struct Week {
 }
 
 /// The estimated working time of an exercise, with its unit.
-#[must_use]
 pub fn working_time(spec: &Spec, placement: Option<&Placement>) -> String {
     match placement.and_then(|placement| placement.hours) {
         Some(hours) => hours.to_string(),
@@ -175,7 +165,6 @@ pub fn working_time(spec: &Spec, placement: Option<&Placement>) -> String {
 
 impl Placement {
     /// Whether the exercise belongs to a part but is not a core exercise.
-    #[must_use]
     pub fn is_elective(&self) -> bool {
         self.part.is_some() && !self.core
     }
@@ -187,7 +176,6 @@ impl Outline {
     pub const PATH: &str = "tools/outline.json";
 
     /// Looks up an exercise by its package name.
-    #[must_use]
     pub fn placement(&self, package: &str) -> Option<&Placement> {
         self.exercises
             .iter()
@@ -195,8 +183,6 @@ impl Outline {
     }
 
     /// Whether the exercise is listed in [`Self::complete`].
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_complete(&self, package: &str) -> bool {
         self.complete.iter().any(|name| name == package)
     }
@@ -215,7 +201,6 @@ impl Outline {
     }
 
     /// The chapter with this name.
-    #[must_use]
     pub fn chapter(&self, name: &str) -> Option<&Chapter> {
         self.chapters.iter().find(|chapter| chapter.name == name)
     }
@@ -244,7 +229,6 @@ impl Outline {
     }
 
     /// Lists the plan names that [`Self::exercises_of`] accepts.
-    #[must_use]
     pub fn plan_names(&self) -> Vec<&str> {
         let core = self
             .exercises
@@ -257,7 +241,6 @@ impl Outline {
 
     /// Lists the packages of a plan in order, without duplicates. Returns `None` if there is no
     /// such plan.
-    #[must_use]
     pub fn exercises_of(&self, plan: &str) -> Option<Vec<&str>> {
         let mut packages = Vec::new();
         if let Some(plan) = self.plans.iter().find(|candidate| candidate.name == plan) {

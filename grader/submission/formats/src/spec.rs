@@ -19,8 +19,6 @@ pub use model::{
 impl Spec {
     /// Reads and checks a spec.
     ///
-    /// # Errors
-    ///
     /// Fails if the file cannot be read, does not match the format, or breaks a rule, such as that
     /// the points must sum to 100. The [`SpecError`] lists each problem and how to fix it.
     pub fn load(path: &Path) -> Result<Self, SpecError> {
@@ -31,8 +29,6 @@ impl Spec {
 
     /// Parses and checks a spec. `path` is not read, but it must match the crate's name, and it
     /// appears in error messages.
-    ///
-    /// # Errors
     ///
     /// Fails in the same cases as [`Spec::load`].
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
@@ -61,7 +57,6 @@ impl Spec {
 
     /// The JSON schema of spec files, pretty-printed, as checked in at `spec/schema.json`.
     #[cfg(feature = "schema")]
-    #[must_use]
     pub fn schema_text() -> String {
         let schema = schemars::schema_for!(Self);
         let mut text = serde_json::to_string_pretty(&schema).expect("a schema is JSON");

@@ -12,8 +12,7 @@ const MAX_STORY_BYTES: u64 = 1 << 20;
 
 /// Reads a story file, but at most one byte beyond the size limit. A file that cannot be read
 /// counts as empty.
-#[must_use]
-pub fn read_bounded(path: &Path) -> Vec<u8> {
+pub(crate) fn read_bounded(path: &Path) -> Vec<u8> {
     let mut bytes = Vec::new();
     let _ =
         File::open(path).and_then(|file| file.take(MAX_STORY_BYTES + 1).read_to_end(&mut bytes));
@@ -22,7 +21,6 @@ pub fn read_bounded(path: &Path) -> Vec<u8> {
 
 /// Lists the section numbers named by the stories of the exercise in `folder`. Returns `None` if it
 /// has no stories.
-#[must_use]
 pub fn sections(folder: &Path) -> Option<Vec<String>> {
     let mut sections: Option<Vec<String>> = None;
     for entry in std::fs::read_dir(folder.join("stories")).ok()?.flatten() {

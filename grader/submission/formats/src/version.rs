@@ -25,7 +25,6 @@ impl Version {
     pub const FILE: &str = "exercise-version.txt";
 
     /// Returns the version that a setting such as `syllabus = true` stands for.
-    #[must_use]
     pub fn syllabus_if(is_syllabus: bool) -> Self {
         if is_syllabus {
             Self::Syllabus
@@ -35,7 +34,6 @@ impl Version {
     }
 
     /// Reads the word that [`Display`](fmt::Display) writes, as in [`Version::FILE`].
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let mut all = [Self::Full, Self::Syllabus].into_iter();
         all.find(|version| version.to_string() == text.trim())

@@ -34,7 +34,6 @@ pub struct Diagnoser<'a> {
 
 impl<'a> Diagnoser<'a> {
     /// Creates a diagnoser. `options` must be those that the submissions were graded with.
-    #[must_use]
     pub fn new(course: &'a Course, options: Options) -> Self {
         Self {
             course,

@@ -27,8 +27,6 @@ struct State<T> {
 /// Each thread calls `worker` once, and uses the resulting state for all its tasks. A task may add
 /// more tasks to the queue.
 ///
-/// # Panics
-///
 /// Panics if no thread can be started. If a task panics, this function panics after all other tasks
 /// have finished.
 pub fn run<T: Send, W, R: Send>(
@@ -51,11 +49,7 @@ pub fn map<T: Send, R: Send>(
 
 /// Like [`run`], but each thread has a stack of `stack_bytes` bytes.
 ///
-/// # Errors
-///
 /// Fails if no thread can be started. In that case no task has run.
-///
-/// # Panics
 ///
 /// If a task panics, this function panics after all other tasks have finished.
 pub fn run_on_stacks_of<T: Send, W, R: Send>(

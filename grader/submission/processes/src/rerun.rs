@@ -10,7 +10,6 @@ mod debugger;
 mod kill;
 mod output;
 mod process;
-#[doc(hidden)]
 pub mod replay_command;
 mod search;
 
@@ -49,7 +48,6 @@ const BACKTRACE_MEMORY_MIB: u64 = 512;
 
 /// The command that runs one test, in an executable with debug information.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Program {
     /// The executable.
     pub path: PathBuf,
@@ -69,7 +67,6 @@ pub struct Program {
 
 /// The outcome of running a test again.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Rerun {
     /// The command that reproduces this run.
     pub program: Program,
@@ -86,7 +83,6 @@ pub struct Rerun {
 
 impl Program {
     /// Returns a copy with this environment variable set.
-    #[must_use]
     pub fn with(&self, name: &str, value: impl ToString) -> Self {
         let mut program = self.clone();
         program.environment.retain(|(other, _)| other != name);
@@ -95,8 +91,6 @@ impl Program {
     }
 
     /// Runs the whole test, with backtraces.
-    ///
-    /// # Errors
     ///
     /// Fails if the program cannot be started.
     pub fn run_whole(&self) -> io::Result<Rerun> {
@@ -113,8 +107,6 @@ impl Program {
     /// Runs a test that does not search for a failing run, and makes it print each call. The file
     /// `journal` is overwritten.
     ///
-    /// # Errors
-    ///
     /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_announced(&self, journal: &Path) -> io::Result<Rerun> {
         std::fs::write(journal, "")?;
@@ -125,8 +117,6 @@ impl Program {
     /// If the repeat does not fail in the same way, for example because it depends on the order of
     /// a `HashMap`, the whole test is run instead.
     ///
-    /// # Errors
-    ///
     /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_shortest(&self, journal: &Path) -> io::Result<Rerun> {
         self.run_shortest_until(journal, &|| false)
@@ -134,10 +124,7 @@ impl Program {
 
     /// Like [`run_shortest`](Self::run_shortest), but gives up once `is_obsolete` returns true.
     ///
-    /// # Errors
-    ///
     /// Fails if the program cannot be started, or `journal` cannot be written.
-    #[doc(hidden)]
     pub fn run_shortest_until(
         &self,
         journal: &Path,
@@ -232,7 +219,6 @@ impl Rerun {
     }
 
     /// Whether the run hung or crashed, so that only [a debugger](Rerun::stack) can show where.
-    #[must_use]
     pub fn needs_a_debugger(&self) -> bool {
         !self.finished.has_ended || self.finished.status.code().is_none_or(|code| code < 0)
     }

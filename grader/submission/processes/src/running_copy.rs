@@ -16,14 +16,12 @@ pub struct RunningCopy {
 
 impl RunningCopy {
     /// Copies `built` on Windows. On other systems, or if copying fails, `built` itself is used.
-    #[must_use]
     pub fn new(built: PathBuf) -> Self {
         let copy = cfg!(windows).then(|| make_copy(&built)).flatten();
         Self { built, copy }
     }
 
     /// The path of the executable to start.
-    #[must_use]
     pub fn path(&self) -> &Path {
         self.copy.as_deref().unwrap_or(&self.built)
     }

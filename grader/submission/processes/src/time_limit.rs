@@ -55,11 +55,9 @@ const MAX_STARVED_FAILURES: u32 = 3;
     "the machine is too busy to judge the code, which spent most of its time waiting for a \
      processor; try again when it is less busy"
 )]
-#[non_exhaustive]
 pub struct TooBusy;
 
 /// Returns whether the system reveals that the busy process with this `id` wants a processor.
-#[must_use]
 pub fn reports_waiting(id: u32) -> bool {
     // gVisor lacks this file, and counts a wait on its host as processor time.
     Path::new("/proc/self/schedstat").exists() && Usage::of(id).is_some_and(|it| it.is_runnable)
@@ -67,7 +65,6 @@ pub fn reports_waiting(id: u32) -> bool {
 
 /// How one run of a process ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum End {
     /// The process succeeded.
     Passed,
@@ -81,8 +78,6 @@ pub enum End {
 
 /// Calls `attempt`, which runs a process under the given timer, and repeats it if the process
 /// failed while it was starved. The inner result is the one that counts.
-///
-/// # Errors
 ///
 /// The outer error is that of `attempt`.
 pub fn run<T, E>(
@@ -189,7 +184,6 @@ impl Timer {
     }
 
     /// Returns how long the process has waited for a processor.
-    #[must_use]
     pub fn waited(&self) -> Duration {
         self.elapsed - self.counted()
     }

@@ -27,7 +27,6 @@ pub struct Command {
 impl Command {
     /// Creates a command for `program`, which must be an absolute path. By default it runs in the
     /// root folder, with a compiler's limits and a deadline of two minutes.
-    #[must_use]
     pub fn new(program: impl Into<PathBuf>) -> Self {
         Self {
             program: program.into(),
@@ -125,7 +124,6 @@ impl Command {
     }
 
     /// The program's path.
-    #[must_use]
     pub fn program(&self) -> &Path {
         &self.program
     }

@@ -56,14 +56,11 @@ const LIMITED_STEP: &str = "running under the machine's limits";
 
 impl SandboxError {
     /// Creates the error for a machine that was too busy. `cause` is its whole message.
-    #[doc(hidden)]
     pub fn busy(cause: impl fmt::Display) -> Self {
         Self::Broken(Trouble::new(WAITING_STEP, cause))
     }
 
     /// Whether the machine was too busy to judge a process.
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_busy(&self) -> bool {
         matches!(self, Self::Broken(trouble) if trouble.step == WAITING_STEP)
     }
@@ -80,8 +77,6 @@ impl SandboxError {
     }
 
     /// Whether a process may have failed only because a hard limit of the machine is too low.
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_limited(&self) -> bool {
         matches!(self, Self::Broken(trouble) if trouble.step == LIMITED_STEP)
     }

@@ -30,7 +30,6 @@ pub struct Limits {
 
 impl Limits {
     /// Returns suitable limits for one run of the compiler.
-    #[must_use]
     pub fn for_compiler() -> Self {
         Self {
             memory_mib: 6 * 1024,

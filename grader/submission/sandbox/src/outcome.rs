@@ -90,7 +90,6 @@ pub struct Observation {
 
 impl Observation {
     /// Whether the observation shows that the test passed.
-    #[must_use]
     pub fn proves_completion(&self) -> bool {
         self.ending == Ending::Exited(0) && self.proof && !self.garbled && !self.swallowed
     }
@@ -111,7 +110,6 @@ pub struct Output {
 
 impl Output {
     /// Whether the command exited with status 0.
-    #[must_use]
     pub fn success(&self) -> bool {
         self.ending == Ending::Exited(0)
     }

@@ -36,21 +36,17 @@ pub struct Missing {
 
 impl Capabilities {
     /// Whether a profile works here.
-    #[must_use]
     pub fn supports(&self, profile: Profile) -> bool {
         self.profiles.contains(&profile)
     }
 
     /// The strictest profile that works here.
-    #[must_use]
     pub fn strictest(&self) -> Profile {
         self.profiles.first().copied().unwrap_or(Profile::Off)
     }
 }
 
 /// Describes each of this machine's hard limits that is lower than the compiler's own.
-#[doc(hidden)]
-#[must_use]
 pub fn low_limits() -> Vec<String> {
     #[cfg(target_os = "linux")]
     return super::linux::inherited::shortages(&super::limits::Limits::for_compiler());
@@ -59,8 +55,6 @@ pub fn low_limits() -> Vec<String> {
 }
 
 /// Finds out what this machine can do, by trying. Takes a few milliseconds.
-///
-/// # Errors
 ///
 /// Fails if the worker cannot be started, or with [`SandboxError::NotPrepared`] if this program did
 /// not call `become_worker_if_asked`.
@@ -141,8 +135,6 @@ fn lacking(feature: &str, needed_by: &[Profile], trouble: &Trouble) -> Missing {
 }
 
 /// Reports that this system can run only trusted code.
-///
-/// # Errors
 ///
 /// Never fails on this system.
 #[cfg(not(target_os = "linux"))]

@@ -28,7 +28,6 @@ impl Profile {
     pub const ALL: [Self; 4] = [Self::Full, Self::Contained, Self::Unprivileged, Self::Off];
 
     /// Whether untrusted code may run under this profile.
-    #[must_use]
     pub fn confines(self) -> bool {
         self != Self::Off
     }

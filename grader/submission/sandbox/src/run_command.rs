@@ -20,8 +20,6 @@ impl Command {
     /// Under [`Profile::Off`] every file of the machine is visible and no limit holds but those on
     /// time and output.
     ///
-    /// # Errors
-    ///
     /// Returns an error only if the sandbox itself fails, or if the command may have failed because
     /// a hard limit of the machine is lower than its own.
     pub fn run(&self, profile: Profile) -> Result<Output, SandboxError> {
@@ -29,7 +27,6 @@ impl Command {
     }
 
     /// Works like [`Command::run`], but lets `extend` move the deadline.
-    #[doc(hidden)]
     pub fn run_extended(
         &self,
         profile: Profile,

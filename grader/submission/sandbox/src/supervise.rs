@@ -45,8 +45,6 @@ pub(super) struct Streams<'a> {
 /// Watches `process` until it ends, and then kills any processes that it left behind. Whenever the
 /// deadline has passed, `extend` says how much longer the process may run.
 ///
-/// # Errors
-///
 /// Returns `ConnectionAborted` if the grader hung up, or else the error of a failed system call.
 pub(super) fn supervise(
     process: &mut impl Process,

@@ -8,7 +8,6 @@ use std::sync::OnceLock;
 static COMMAND: OnceLock<&str> = OnceLock::new();
 
 /// Returns the command that starts this program, such as `cargo xtask`, for use in messages.
-#[must_use]
 pub fn command() -> &'static str {
     COMMAND.get().copied().unwrap_or("cargo xtask")
 }

@@ -51,8 +51,6 @@ pub struct ContractError {
 impl Contract {
     /// Reads a contract.
     ///
-    /// # Errors
-    ///
     /// Fails if the file cannot be read or is not a valid contract.
     pub fn load(path: &Path) -> Result<Self, ContractError> {
         let text = formats::text::read(path).map_err(|error| ContractError {
@@ -64,8 +62,6 @@ impl Contract {
     }
 
     /// Parses a contract. `path` is used only in error messages.
-    ///
-    /// # Errors
     ///
     /// Fails if the text is not a valid contract.
     pub fn parse(text: &str, path: &Path) -> Result<Self, ContractError> {

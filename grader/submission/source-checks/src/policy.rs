@@ -78,21 +78,17 @@ impl std::fmt::Display for Refusal {
 
 /// Lists every violation of `rules` in `tree`, whose own tests must already have been removed. The
 /// list is sorted by file and position, with at most one refusal for each position and rule.
-#[must_use]
 pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
     inspect_with_tags(tree, rules, &[])
 }
 
 /// Like [`inspect`], but also applies the rules that the spec's `tags` turn on.
-#[must_use]
 pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
     refusals(tree, rules, tags, Blame::Cause)
 }
 
 /// Like [`inspect`], but if other code casts doubt on a type, the refusal has the position of the
 /// type. This suits a caller that removes the refused code and keeps the rest.
-#[doc(hidden)]
-#[must_use]
 pub fn inspect_for_removal(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
     refusals(tree, rules, &[], Blame::Type)
 }

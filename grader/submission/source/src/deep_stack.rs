@@ -25,8 +25,6 @@ pub enum DeepStackError {
 /// Runs `work` in a new thread whose stack is large enough for any code that
 /// [`SourceTree::parse`](crate::SourceTree::parse) accepts.
 ///
-/// # Errors
-///
 /// Fails if the thread cannot be started, or if `work` panics.
 pub fn on_a_deep_stack<T: Send>(work: impl FnOnce() -> T + Send) -> Result<T, DeepStackError> {
     let mut result = None;

@@ -9,7 +9,6 @@ use super::SourceTree;
 
 /// A function, a type, a constant or a macro.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Definition<'a> {
     /// The name, as `name` or `Type::name`.
     pub name: String,
@@ -26,8 +25,6 @@ pub struct Definition<'a> {
 impl SourceTree {
     /// Lists the definitions, in the order of files and lines. Like all parsing, this needs a [deep
     /// stack](crate::deep_stack).
-    #[doc(hidden)]
-    #[must_use]
     pub fn definitions(&self) -> Vec<Definition<'_>> {
         let mut found = Vec::new();
         for file in self.files() {

@@ -13,7 +13,6 @@ pub struct Edit {
 
 impl Edit {
     /// Replaces `range` with `text`.
-    #[must_use]
     pub fn replace(range: Range<usize>, text: impl Into<String>) -> Self {
         Self {
             range,
@@ -22,7 +21,6 @@ impl Edit {
     }
 
     /// Puts `text` before the byte at `position`.
-    #[must_use]
     pub fn insert(position: usize, text: impl Into<String>) -> Self {
         Self {
             range: position..position,
@@ -34,10 +32,7 @@ impl Edit {
 /// Returns `text` with all `edits` applied. Their ranges refer to the original text and must not
 /// overlap. Insertions at the same position appear in the order given.
 ///
-/// # Panics
-///
 /// Panics if two ranges overlap, or if a range is out of bounds.
-#[must_use]
 pub fn apply(text: &str, mut edits: Vec<Edit>) -> String {
     edits.sort_by_key(|edit| (edit.range.start, edit.range.end));
     let mut out = String::with_capacity(text.len());
@@ -57,7 +52,6 @@ pub fn apply(text: &str, mut edits: Vec<Edit>) -> String {
 }
 
 /// Replaces every byte of `text` with a space, but keeps the line breaks.
-#[must_use]
 pub fn blank(text: &str) -> String {
     text.bytes()
         .map(|byte| if byte == b'\n' { '\n' } else { ' ' })

@@ -8,7 +8,6 @@ use super::place::Place;
 
 /// The function and the loop that contain a line.
 #[derive(Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Enclosing {
     /// The name of the innermost function, and the position of its `fn` keyword.
     pub function: Option<(String, Place)>,
@@ -19,7 +18,6 @@ pub struct Enclosing {
 impl Enclosing {
     /// Finds what encloses `place` in `text`, the contents of its file. The result is empty if the
     /// file does not parse.
-    #[must_use]
     pub fn of(text: &str, place: &Place) -> Self {
         let mut finder = Finder {
             place,
@@ -33,7 +31,6 @@ impl Enclosing {
 
     /// Returns a phrase such as ", in `merge`" to append to a location in a message. It is empty
     /// outside a function.
-    #[must_use]
     pub fn in_function(&self) -> String {
         match &self.function {
             Some((name, _)) => format!(", in `{name}`"),

@@ -94,8 +94,6 @@ const UNBALANCED_MESSAGE: &str = "there is a syntax error here; the usual cause 
 /// Checks that `text` is not nested too deeply for the parser. Other syntax errors are left to the
 /// compiler.
 ///
-/// # Errors
-///
 /// Returns the position in the file at `path` where the nesting exceeds [`DEEPEST`].
 pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
     match depth::tokenise(text) {
@@ -113,8 +111,6 @@ pub fn check_depth(path: &str, text: &str) -> Result<(), SyntaxError> {
 }
 
 /// Like [`syn::parse_str`], but checks the nesting depth first.
-///
-/// # Errors
 ///
 /// Fails if the text is not valid Rust, or is nested deeper than [`DEEPEST`].
 pub fn parse_file(text: &str) -> syn::Result<syn::File> {

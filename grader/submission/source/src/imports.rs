@@ -11,7 +11,6 @@ pub struct Import {
 
 impl Import {
     /// Returns the name under which the item is imported, or `*` for a glob.
-    #[must_use]
     pub fn label(&self) -> String {
         self.name
             .as_ref()
@@ -19,14 +18,12 @@ impl Import {
     }
 
     /// Returns the segments of the path as strings.
-    #[must_use]
     pub fn segments(&self) -> Vec<String> {
         self.path.iter().map(ToString::to_string).collect()
     }
 }
 
 /// Lists every import in a `use` tree, in source order.
-#[must_use]
 pub fn imports(tree: &syn::UseTree) -> Vec<Import> {
     let mut found = Vec::new();
     collect(tree, &[], &mut found);

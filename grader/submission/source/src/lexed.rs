@@ -41,10 +41,7 @@ pub enum TokenKind {
 impl<'a> Lexed<'a> {
     /// Splits `text` into tokens and comments.
     ///
-    /// # Panics
-    ///
     /// Panics if `text` does not consist of valid Rust tokens. Parse it first to rule that out.
-    #[must_use]
     pub fn new(text: &'a str) -> Self {
         let stream = TokenStream::from_str(text).expect("the text was parsed before");
         let mut tokens = Vec::new();
@@ -62,19 +59,16 @@ impl<'a> Lexed<'a> {
     }
 
     /// Returns the source code.
-    #[must_use]
     pub fn text(&self) -> &'a str {
         self.text
     }
 
     /// All tokens in order.
-    #[must_use]
     pub fn tokens(&self) -> &[Token] {
         &self.tokens
     }
 
     /// The tokens that lie inside `range`.
-    #[must_use]
     pub fn tokens_in(&self, range: &Range<usize>) -> &[Token] {
         let from = self
             .tokens
@@ -94,25 +88,21 @@ impl<'a> Lexed<'a> {
     }
 
     /// The comments that are not documentation, in order, delimiters included.
-    #[must_use]
     pub fn comments(&self) -> &[Range<usize>] {
         &self.comments
     }
 
     /// The line of the byte at `offset`, counted from 1.
-    #[must_use]
     pub fn line(&self, offset: usize) -> usize {
         self.line_starts.partition_point(|start| *start <= offset)
     }
 
     /// Returns the start of the line that contains `offset`.
-    #[must_use]
     pub fn line_start(&self, offset: usize) -> usize {
         self.line_starts[self.line(offset) - 1]
     }
 
     /// Returns the end of the line that contains `offset`, before the line break.
-    #[must_use]
     pub fn line_end(&self, offset: usize) -> usize {
         self.text[offset..]
             .find('\n')
@@ -120,7 +110,6 @@ impl<'a> Lexed<'a> {
     }
 
     /// Returns the start of the first token at or after `offset`.
-    #[must_use]
     pub fn next_token(&self, offset: usize) -> Option<usize> {
         self.tokens_from(offset)
             .next()
@@ -128,7 +117,6 @@ impl<'a> Lexed<'a> {
     }
 
     /// Returns the last token that ends at or before `offset`, skipping doc comments.
-    #[must_use]
     pub fn code_before(&self, offset: usize) -> Option<&Token> {
         let end = self
             .tokens
@@ -137,12 +125,6 @@ impl<'a> Lexed<'a> {
             .iter()
             .rev()
             .find(|token| token.kind != TokenKind::Doc)
-    }
-
-    /// The text of a line comment without its slashes, trimmed; `None` for a block comment.
-    #[must_use]
-    pub fn comment_text(&self, comment: &Range<usize>) -> Option<&'a str> {
-        self.text[comment.clone()].strip_prefix("//").map(str::trim)
     }
 }
 

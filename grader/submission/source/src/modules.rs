@@ -15,21 +15,18 @@ pub struct DeclaredModule {
 
 impl DeclaredModule {
     /// Returns the two possible paths of the module's file: `name.rs` and `name/mod.rs`.
-    #[must_use]
     pub fn files(&self) -> [String; 2] {
         files_of(&self.stem)
     }
 }
 
 /// Returns the two possible file paths for the module with this `path`.
-#[must_use]
 pub fn files_of_module(path: &[String]) -> [String; 2] {
     files_of(&format!("src/{}", path.join("/")))
 }
 
 /// Resolves `relative` against `folder`, which is a path inside a crate. Returns `None` if the
 /// result is outside the crate.
-#[must_use]
 pub fn resolve_path(folder: &str, relative: &str) -> Option<String> {
     let mut parts = Vec::new();
     for part in folder.split('/').chain(relative.split('/')) {
@@ -48,7 +45,6 @@ fn files_of(stem: &str) -> [String; 2] {
 
 /// Lists the `mod name;` declarations in the file at `path`, including those inside macros but not
 /// those under `#[cfg(test)]`. The list is empty if the text cannot be tokenised.
-#[must_use]
 pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
     if !text.contains("mod") {
         return Vec::new();
@@ -77,8 +73,6 @@ pub fn declared_modules(path: &str, text: &str) -> Vec<DeclaredModule> {
 
 /// Reads the file `root` and all files that it reaches through `mod` declarations, except test
 /// modules. `read` must return `None` for a file that does not exist.
-///
-/// # Errors
 ///
 /// Returns the first error from `read`.
 pub fn read_modules<E>(

@@ -16,7 +16,6 @@ pub struct Place {
 
 impl Place {
     /// Creates a position. A line or column that does not fit into a `u32` becomes `u32::MAX`.
-    #[must_use]
     pub fn new(file: &str, line: usize, column: usize) -> Self {
         Self {
             file: file.to_owned(),

@@ -27,7 +27,6 @@ pub(super) fn text_without_test_functions(file: &SourceFile) -> String {
 
 /// Lists the test functions in a suite as `file::test`, ordered by file and line. A file with
 /// unbalanced brackets or quotes is skipped.
-#[must_use]
 pub fn names_of_tests(suite: &Files) -> Vec<String> {
     let mut names = Vec::new();
     for (path, text) in suite {
@@ -120,7 +119,6 @@ impl<'ast> Visit<'ast> for TestItemFinder {
 }
 
 /// The attributes of an item.
-#[must_use]
 pub fn attributes_of(item: &syn::Item) -> &[syn::Attribute] {
     match item {
         syn::Item::Const(item) => &item.attrs,
@@ -142,7 +140,6 @@ pub fn attributes_of(item: &syn::Item) -> &[syn::Attribute] {
 
 /// Whether the attributes include `cfg(test)` or `cfg(all(test, …))`, so that the item is compiled
 /// only for tests.
-#[must_use]
 pub fn is_for_tests(attributes: &[syn::Attribute]) -> bool {
     attributes.iter().any(is_cfg_test)
 }

@@ -9,7 +9,6 @@ use super::{Place, SourceTree};
 
 /// A function that still has a `todo!()` or an `unimplemented!()`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unwritten {
     /// The function's name, as `name` or `Type::name`.
     pub name: String,
@@ -24,8 +23,6 @@ pub struct Unwritten {
 impl SourceTree {
     /// Lists the unwritten functions, in the order of files and lines. Like all parsing, this needs
     /// a [deep stack](crate::deep_stack).
-    #[doc(hidden)]
-    #[must_use]
     pub fn unwritten_functions(&self) -> Vec<Unwritten> {
         let mut found = Vec::new();
         for definition in self.definitions() {

@@ -22,7 +22,6 @@ struct Entry<T> {
 
 impl Cache {
     /// Opens the cache for one `kind` of result, such as `recipes`, in the grader's work folder.
-    #[must_use]
     pub fn new(work_folder: &Path, kind: &str) -> Self {
         Self {
             folder: work_folder.join(kind),
@@ -30,7 +29,6 @@ impl Cache {
     }
 
     /// Returns the cached result for an exercise, if it was stored with the same `fingerprint`.
-    #[must_use]
     pub fn get<T: DeserializeOwned>(&self, exercise: &str, fingerprint: &str) -> Option<T> {
         let text = std::fs::read_to_string(self.path(exercise)).ok()?;
         let entry: Entry<T> = serde_json::from_str(&text).ok()?;
@@ -38,8 +36,6 @@ impl Cache {
     }
 
     /// Stores a result, replacing any earlier one for the exercise.
-    ///
-    /// # Errors
     ///
     /// Fails if the file cannot be written. The result then has to be computed again next time.
     pub fn put<T: Serialize>(

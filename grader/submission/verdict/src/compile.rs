@@ -61,7 +61,6 @@ impl Binary {
     }
 
     /// Returns the path of the compiled file.
-    #[must_use]
     pub fn path(&self) -> &Path {
         &self.path
     }
@@ -79,8 +78,6 @@ pub enum Compiled {
 }
 
 /// Compiles staged sources with their exercise's recipe.
-///
-/// # Errors
 ///
 /// Fails if the machine, the toolchain or the sandbox does. Errors in the sources give
 /// [`Compiled::Rejected`] instead.
@@ -116,10 +113,7 @@ pub fn compile(
 /// Checks that this machine can build a program in `profile`. Returns the linker that works, unless
 /// it is the compiler's default.
 ///
-/// # Errors
-///
 /// Fails with the words of the compiler, the linker or the sandbox.
-#[doc(hidden)]
 pub fn try_toolchain(course: &Course, profile: Profile) -> Result<Option<PathBuf>, CompileError> {
     let tools = Toolchain::find()?.tools(course.root());
     Ok(Setup::find(&tools, profile)?.linker)

@@ -20,7 +20,6 @@ pub use render::render;
 
 /// Checks the toolchain, the machine, the course and the sandbox, and then grades a tiny
 /// submission. That uses the strictest sandbox profile that works, whatever `options` says.
-#[must_use]
 pub fn examine(course: &Course, options: &Options) -> Vec<Finding> {
     let mut findings = toolchain::examine(course);
     let can_build = is_fit(&findings);

@@ -20,8 +20,6 @@ thread_local! {
 /// If the sandbox fails, the test is retried once in a new one from `open`, because the machine may
 /// have killed the sandbox to free memory.
 ///
-/// # Errors
-///
 /// Fails if the sandbox fails again, or the machine is too busy or its limits too low to judge the
 /// test.
 pub fn run_test(
@@ -89,7 +87,6 @@ pub struct Budget {
 
 impl Budget {
     /// Creates a budget that runs out at `end` on an idle machine.
-    #[must_use]
     pub fn until(end: Instant) -> Self {
         Self {
             end: Mutex::new(end),

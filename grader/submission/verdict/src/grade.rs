@@ -45,7 +45,6 @@ pub use pipeline::{admit, grade, grade_ours};
 pub use prepared::{Prepared, PreparedError};
 pub use provenance::now as provenance;
 pub use stopped::Stopped;
-#[doc(hidden)]
 pub use syllabus_notes::note_other_version;
 pub use verdict::{scored_anew, with_student_tests};
 

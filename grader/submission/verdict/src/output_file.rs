@@ -51,8 +51,6 @@ pub enum OutputFileError {
 impl Outlet {
     /// Checks that a report can be written to `path`, without changing the file.
     ///
-    /// # Errors
-    ///
     /// Fails if `path` is a folder, lies in a folder that does not exist, or is not writable.
     pub fn open(path: &Path) -> Result<Self, OutputFileError> {
         let path = resolve_links(path);
@@ -88,8 +86,6 @@ impl Outlet {
 
     /// Writes `text` to the file.
     ///
-    /// # Errors
-    ///
     /// Returns [`OutputFileError::Io`] if writing fails. The file then keeps its old contents,
     /// unless it had to be overwritten in place.
     pub fn write(&self, text: &str) -> Result<(), OutputFileError> {
@@ -98,16 +94,12 @@ impl Outlet {
 
     /// Writes raw bytes to the file, for text that is not UTF-8.
     ///
-    /// # Errors
-    ///
     /// Fails in the same cases as [`write`](Self::write).
     pub fn write_bytes(&self, bytes: &[u8]) -> Result<(), OutputFileError> {
         self.write_with(|file| file.write_all(bytes))
     }
 
     /// Calls `content` to write the file piece by piece.
-    ///
-    /// # Errors
     ///
     /// Fails in the same cases as [`write`](Self::write), and if `content` returns an error.
     pub fn write_with(

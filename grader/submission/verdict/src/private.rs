@@ -15,10 +15,6 @@ use std::path::Path;
 use tempfile::{Builder, NamedTempFile, TempDir};
 
 /// Opens a file for writing, and creates it if it is missing. Its contents are kept.
-///
-/// # Errors
-///
-/// Fails if the file cannot be opened.
 pub fn open(path: &Path) -> io::Result<File> {
     restrict(path);
     let mut options = File::options();
@@ -28,10 +24,6 @@ pub fn open(path: &Path) -> io::Result<File> {
 }
 
 /// Works like [`std::fs::write`], for a private file.
-///
-/// # Errors
-///
-/// Fails if the file cannot be written.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
     let mut file = open(path)?;
     if file.metadata()?.is_file() {
@@ -41,10 +33,6 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
 }
 
 /// Works like [`std::fs::create_dir_all`]. The new folders are private, and existing ones are unchanged.
-///
-/// # Errors
-///
-/// Fails if a folder cannot be created.
 pub fn create_dir_all(folder: &Path) -> io::Result<()> {
     let mut builder = DirBuilder::new();
     #[cfg(unix)]
@@ -71,10 +59,6 @@ pub fn restrict(path: &Path) {
 }
 
 /// Creates a temporary file in `folder`, which stays private if it is persisted.
-///
-/// # Errors
-///
-/// Fails if the file cannot be created.
 pub fn temp_file_in(folder: &Path) -> io::Result<NamedTempFile> {
     let builder = &mut Builder::new();
     #[cfg(unix)]
@@ -83,10 +67,6 @@ pub fn temp_file_in(folder: &Path) -> io::Result<NamedTempFile> {
 }
 
 /// Creates a temporary folder that not even the group can enter.
-///
-/// # Errors
-///
-/// Fails if the folder cannot be created.
 pub fn temp_dir() -> io::Result<TempDir> {
     let builder = &mut Builder::new();
     #[cfg(unix)]

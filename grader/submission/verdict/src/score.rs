@@ -24,7 +24,6 @@ pub use crate::run::{FailureKind, Status, TestResult};
 /// Scores each criterion of the spec, in the spec's order.
 ///
 /// A test that is missing from `results` counts as not run, and earns no points.
-#[must_use]
 pub fn rows(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<Row> {
     spec.criteria
         .iter()
@@ -33,7 +32,6 @@ pub fn rows(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<Row> {
 }
 
 /// Returns the sum of the points in `rows`.
-#[must_use]
 pub fn total(rows: &[Row]) -> Points {
     rows.iter().map(|row| row.points).sum()
 }
@@ -46,7 +44,6 @@ pub(crate) fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> P
 
 /// Returns each essential rule that has a test which did not pass, together with those tests. Any
 /// such rule caps the points below the passing score.
-#[must_use]
 pub fn broken_rules(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Vec<BrokenRule> {
     let mut broken = Vec::new();
     for essential in &spec.essential_rules {
@@ -96,15 +93,13 @@ fn kind_of_mistake(test: &TestResult) -> Option<FailureKind> {
 }
 
 /// Returns the points that a submission earns with these test results.
-#[must_use]
 pub fn points_of(spec: &Spec, results: &BTreeMap<String, TestResult>) -> Points {
     earned_points(spec, &rows(spec, results), &broken_rules(spec, results))
 }
 
 /// Returns the points that `rows` earn. If an essential rule is `broken`, they are capped below the
 /// passing score.
-#[must_use]
-pub fn earned_points(spec: &Spec, rows: &[Row], broken: &[BrokenRule]) -> Points {
+pub(crate) fn earned_points(spec: &Spec, rows: &[Row], broken: &[BrokenRule]) -> Points {
     capped(spec, total(rows), broken)
 }
 

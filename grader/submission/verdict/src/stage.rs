@@ -60,7 +60,6 @@ pub struct StageError {
 
 impl Staged {
     /// Returns the temporary folder that holds all staged files.
-    #[must_use]
     pub fn folder(&self) -> &Path {
         self.folder.path()
     }
@@ -73,8 +72,7 @@ impl Staged {
 
     /// Returns the compiler arguments that keep this machine's paths out of messages and out of the
     /// binary.
-    #[must_use]
-    pub fn remap_arguments(&self) -> Vec<String> {
+    pub(crate) fn remap_arguments(&self) -> Vec<String> {
         let top = self.root.with_file_name("").join(mount::TOP_FROM_ROOT_FILE);
         let hidden = top.join(&self.hidden_prefix);
         vec![
@@ -93,8 +91,7 @@ impl Staged {
 
     /// Returns the path within the student's crate, if `path` from a compiler message or a panic
     /// refers to a student's file.
-    #[must_use]
-    pub fn student_file(path: &str) -> Option<&str> {
+    pub(crate) fn student_file(path: &str) -> Option<&str> {
         let path = path.strip_prefix("./").unwrap_or(path);
         path.starts_with("src/").then_some(path)
     }
@@ -104,10 +101,6 @@ impl Staged {
 const STUDENT: &str = "student";
 
 /// Writes the files of `plan` into a new folder below `parent`.
-///
-/// # Errors
-///
-/// Fails if the files cannot be written.
 pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageError> {
     let folder = fresh_folder(parent)?;
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);

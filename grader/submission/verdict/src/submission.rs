@@ -25,7 +25,6 @@ mod text;
 mod unused;
 
 pub use bounds::{Excess, LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
-#[doc(hidden)]
 pub use error::quoted;
 pub use error::{SubmissionError, Unusable};
 use listing::{Content, Listing};
@@ -46,8 +45,6 @@ pub struct Submission {
 impl Submission {
     /// Reads the submission at `path` for `exercise`, which must be one of the `known` exercises.
     ///
-    /// # Errors
-    ///
     /// Fails in the same cases as [`HandIn::open`] and [`HandIn::submission`].
     pub fn read(path: &Path, exercise: &str, known: &[Entry]) -> Result<Self, SubmissionError> {
         HandIn::open(path)?.submission(exercise, known)
@@ -65,8 +62,6 @@ impl HandIn {
     /// Scans `path`, which may be a folder, a single `.rs` file, an archive, or a folder inside an
     /// archive.
     ///
-    /// # Errors
-    ///
     /// [`SubmissionError::Unusable`] is a problem that the student must fix. The other variants are
     /// caused by the caller or the machine.
     pub fn open(path: &Path) -> Result<Self, SubmissionError> {
@@ -77,14 +72,11 @@ impl HandIn {
     }
 
     /// Returns the `known` exercises that the submitted crates are named after.
-    #[must_use]
     pub fn exercises(&self, known: &[Entry]) -> Vec<String> {
         choice::exercises_in(&self.listing, known)
     }
 
     /// Reads the sources for `exercise`, which must be one of the `known` exercises.
-    ///
-    /// # Errors
     ///
     /// Fails in the same cases as [`HandIn::open`], and with [`SubmissionError::Ambiguous`] if
     /// several crates could be meant.
@@ -109,8 +101,6 @@ impl HandIn {
     }
 
     /// Returns the version of the exercise that one of its submissions says it was written for.
-    #[doc(hidden)]
-    #[must_use]
     pub fn stated_version(&self, submission: &Submission) -> Option<Version> {
         let folder = submission.folder.strip_prefix(&self.path).ok()?;
         let path = folder.join(Version::FILE);
@@ -121,8 +111,6 @@ impl HandIn {
     /// Reads the files that may contain the student's own tests, which are the Rust files in `src/`
     /// and `tests/` of the crate for `exercise`.
     ///
-    /// # Errors
-    ///
     /// Fails in the same cases as [`HandIn::submission`].
     pub fn test_files(&self, exercise: &str, known: &[Entry]) -> Result<Files, SubmissionError> {
         let (candidate, library) = choice::choose(&self.listing, exercise, known)?;
@@ -130,8 +118,6 @@ impl HandIn {
     }
 
     /// Works like [`HandIn::test_files`], but also accepts a submission that has no library.
-    ///
-    /// # Errors
     ///
     /// Fails if a file cannot be read, or if several crates could be meant for `exercise`.
     pub fn test_files_alone(

@@ -46,8 +46,6 @@ impl Workplace {
     /// Removes the leftovers of finished runs from `work_folder`, and creates a folder for this
     /// run.
     ///
-    /// # Errors
-    ///
     /// Fails if `work_folder` cannot be written to.
     pub fn open(work_folder: &Path) -> Result<Self, WorkplaceError> {
         Self::try_open(work_folder).map_err(|error| WorkplaceError {
@@ -76,7 +74,6 @@ impl Workplace {
     }
 
     /// Returns the path of this run's folder.
-    #[must_use]
     pub fn folder(&self) -> &Path {
         &self.folder
     }

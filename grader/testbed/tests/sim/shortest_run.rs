@@ -48,7 +48,6 @@ fn prints(rerun: &Rerun) -> Vec<String> {
             node = name;
             None
         }
-        _ => None,
     });
     lines.collect()
 }

@@ -95,7 +95,6 @@ pub struct SimilarArgs {
 
 /// Arguments of `exam`.
 #[derive(Debug, Args)]
-#[non_exhaustive]
 pub struct ExamArgs {
     /// The exercise, by package name or number
     pub exercise: String,

@@ -76,7 +76,6 @@ pub struct GradeArgs {
 
 impl GradeArgs {
     /// Returns the folder of `--overlay` or the file of `--spec`.
-    #[must_use]
     pub fn overlay_or_spec(&self) -> Option<&Path> {
         self.overlay.as_deref().or(self.spec.as_deref())
     }

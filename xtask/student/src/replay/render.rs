@@ -28,7 +28,6 @@ pub fn lines(transcript: &Transcript) -> Vec<String> {
                 lines.push(format!("{node}: {call}"));
             }
             Line::Print(text) => lines.push(format!("  │ {label}{text}")),
-            _ => {}
         }
     }
     lines

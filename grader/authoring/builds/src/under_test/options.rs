@@ -15,7 +15,6 @@ pub struct Options {
 
 impl Options {
     /// Returns the options for grading students' tests, with a single run and all correct variants.
-    #[must_use]
     pub fn once(grading: grade::Options) -> Self {
         Self {
             grading,

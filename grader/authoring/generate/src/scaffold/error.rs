@@ -44,7 +44,6 @@ pub enum ScaffoldError {
 
 impl ScaffoldError {
     /// Whether the error is in the caller's request, and not in the course.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(self, Self::Name(_) | Self::Taken { .. })
     }

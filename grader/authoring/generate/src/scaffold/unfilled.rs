@@ -21,7 +21,6 @@ pub struct Unfilled {
 
 /// Lists the placeholders in the exercise `name`, in the best order for filling them in. Files that
 /// are missing or not text are skipped.
-#[must_use]
 pub fn unfilled(course: &Course, name: &str) -> Vec<Unfilled> {
     let in_crate = walkdir::WalkDir::new(course.folder_of(name))
         .sort_by_file_name()

@@ -14,7 +14,6 @@ pub struct Kept {
 
 impl Kept {
     /// Collects the items that `contract` names.
-    #[must_use]
     pub fn of(contract: &Contract) -> Self {
         Self {
             names: contract.paths().into_iter().collect(),

@@ -29,7 +29,6 @@ impl<'a> Marker<'a> {
 }
 
 /// Returns whether `line` contains only a marker, such as `// solution`.
-#[must_use]
 pub fn is_marker(line: &str) -> bool {
     Marker::parse(line).is_some()
 }

@@ -25,7 +25,6 @@ const CONTRACT_ATTRIBUTES: [&str; 6] = [
 
 /// Drafts a contract with every public item of `reference` and its documentation. Function bodies
 /// are omitted, and private fields become `/* private */`.
-#[must_use]
 pub fn contract_text(reference: &SourceTree) -> String {
     let public = exported(reference);
     let types: BTreeSet<String> = public.iter().map(|(_, name)| name.clone()).collect();

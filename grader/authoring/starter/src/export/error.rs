@@ -77,7 +77,6 @@ pub enum ExportError {
 impl ExportError {
     /// Whether the user's arguments or input caused the error, rather than the course or the
     /// machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         if let Self::Update { error, .. } = self {
             return error.kind() == std::io::ErrorKind::FileTooLarge;

@@ -12,8 +12,6 @@ use crate::derive::is_marker;
 /// Copies the reference's `src/` into the new folder `to`, without its tests and starter markers.
 /// Git ignores the folder, so that a learner does not publish it by accident.
 ///
-/// # Errors
-///
 /// Fails if the exercise is unknown or `to` cannot be used, in which case `to` is unchanged.
 pub fn write_solution(course: &Course, name: &str, to: &Path) -> Result<(), ExportError> {
     destination::check(course.root(), to)?;

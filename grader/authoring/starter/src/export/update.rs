@@ -20,7 +20,6 @@ use super::undo;
 
 /// A summary of an update. Paths are relative to the workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Renewal {
     /// The exercises that the workspace already had, in course order.
     pub updated: Vec<String>,

@@ -80,13 +80,11 @@ impl Passage {
     }
 
     /// Whether there is nothing under the heading.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.prose.trim().is_empty() && self.blocks.is_empty() && self.tables.is_empty()
     }
 
     /// Returns the heading's line number, or 1 if the passage has no heading.
-    #[must_use]
     pub fn line(&self) -> usize {
         self.heading.as_ref().map_or(1, |heading| heading.line)
     }
@@ -94,7 +92,6 @@ impl Passage {
 
 impl Block {
     /// Whether the block is marked as Rust, even if it is not meant to run.
-    #[must_use]
     pub fn is_rust(&self) -> bool {
         self.language.first().is_some_and(|word| word == "rust")
     }

@@ -45,8 +45,6 @@ pub struct HandoutError {
 impl Handout {
     /// Reads the handout at `path`. Any text is Markdown, so only reading can fail.
     ///
-    /// # Errors
-    ///
     /// [`HandoutError`] if there is no such file or it is not UTF-8.
     pub fn read(path: &Path) -> Result<Self, HandoutError> {
         let text = formats::text::read(path).map_err(|error| HandoutError {
@@ -57,7 +55,6 @@ impl Handout {
     }
 
     /// Parses `text`. The `path` is stored, but not read.
-    #[must_use]
     pub fn from_markdown(text: String, path: &Path) -> Self {
         let passages = parse::passages(&text);
         Self {
@@ -76,7 +73,6 @@ impl Handout {
 
     /// Whether the section numbers skip 4, which is reserved for the instructor's solution. Other
     /// handouts number their sections from 1 to 7.
-    #[must_use]
     pub fn has_gap(&self) -> bool {
         self.headings().any(|heading| {
             let title = heading.text.split_once(". ").map_or("", |(_, title)| title);
@@ -94,7 +90,6 @@ impl Handout {
 
     /// Returns the passages of the section that has this `number` in [`SECTIONS`]. The result is
     /// empty if the section is missing.
-    #[must_use]
     pub fn section(&self, number: u8) -> &[Passage] {
         let number = self.number_here(number);
         let begins = |passage: &Passage| {

@@ -19,8 +19,6 @@ const NOT_RUN: [&str; 4] = ["ignore", "no_run", "should_panic", "compile_fail"];
 impl Handout {
     /// Returns the complete program in section 3.
     ///
-    /// # Errors
-    ///
     /// Fails unless there is exactly one such program, and it is meant to run.
     pub fn usage_example(&self) -> Result<Example, HandoutBreach> {
         let section = self.section(3);

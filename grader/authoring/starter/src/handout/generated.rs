@@ -15,7 +15,6 @@ pub fn part(kind: &str, spec: &Spec, place: Option<&Placement>) -> Option<String
 }
 
 /// Like [`part`], but also says which sections a student can skip.
-#[doc(hidden)]
 pub fn part_with_features(
     kind: &str,
     spec: &Spec,

@@ -27,7 +27,7 @@ pub(super) fn check(
 
 /// Lists the hidden tests and mutants that `text` names, with line numbers. A function name that
 /// also appears in `public` is not secret.
-pub fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec<(usize, String)> {
+pub(crate) fn named(text: &str, spec: &Spec, public: &str, folder: &Path) -> Vec<(usize, String)> {
     let mut found = Vec::new();
     for test in spec.tests() {
         let sentence = test

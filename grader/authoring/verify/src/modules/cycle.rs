@@ -13,7 +13,6 @@ pub struct Circle {
 
 impl Circle {
     /// The file in which the first of its modules names the next.
-    #[must_use]
     pub fn file(&self) -> &str {
         &self.edges[0].file
     }

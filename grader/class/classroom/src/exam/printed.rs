@@ -63,8 +63,6 @@ pub(super) struct Entry {
 impl Printed {
     /// Reads those of the two files that exist.
     ///
-    /// # Errors
-    ///
     /// A file cannot be read, or is not as `exam` has written it.
     pub fn read(sheets: &Path, key: &Path) -> Result<Self, String> {
         let mut printed = Self::default();
@@ -103,19 +101,16 @@ impl Printed {
     }
 
     /// The seed that the key names.
-    #[must_use]
     pub fn seed(&self) -> Option<&str> {
         self.seed.as_deref()
     }
 
     /// Whether there is no exam yet.
-    #[must_use]
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
     /// Whether one of the students has a sheet.
-    #[must_use]
     pub fn has_any_of(&self, students: &[Person]) -> bool {
         self.entries_of(students).iter().any(Option::is_some)
     }

@@ -156,7 +156,7 @@ pub(super) struct StudentIndex<'a> {
 }
 
 impl<'a> StudentIndex<'a> {
-    pub fn new(overview: &'a Overview) -> Self {
+    pub(crate) fn new(overview: &'a Overview) -> Self {
         let mut students: Vec<(&str, &str)> = Vec::new();
         let mut by_key = BTreeMap::new();
         let known = overview.students.iter();
@@ -189,12 +189,12 @@ impl<'a> StudentIndex<'a> {
     }
 
     /// Looks up a submission by the indices of its student and exercise.
-    pub fn submission(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
+    pub(crate) fn submission(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
         self.submissions[exercise][student]
     }
 
     /// Returns a student's index and name.
-    pub fn student(&self, key: &str) -> (usize, &'a str) {
+    pub(crate) fn student(&self, key: &str) -> (usize, &'a str) {
         let index = self.by_key[key];
         (index, self.students[index].1)
     }

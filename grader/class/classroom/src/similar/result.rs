@@ -51,8 +51,6 @@ pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), Simila
 
 /// Reads the results that [`compare`](super::compare) wrote to `folder`.
 ///
-/// # Errors
-///
 /// [`SimilarError::NoResult`].
 pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
     let to_error = |path: &Path, cause: String| SimilarError::NoResult {
@@ -79,7 +77,6 @@ pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
 }
 
 /// Formats the result for a terminal. `folder` is where it was saved.
-#[must_use]
 pub fn summary(compared: &Compared, folder: &Path) -> String {
     let mut text = String::new();
     for Similarity {

@@ -52,7 +52,6 @@ pub enum SimulationError {
 
 impl SimulationError {
     /// Returns whether the error is in the user's input, as opposed to the course or the machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         matches!(
             self,

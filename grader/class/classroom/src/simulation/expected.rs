@@ -104,8 +104,6 @@ pub enum Answer {
 impl Expectations {
     /// Reads `expected.json` from `folder`.
     ///
-    /// # Errors
-    ///
     /// [`SimulationError::Expectations`] if the file is missing or of another format.
     pub fn read(folder: &Path) -> Result<Self, SimulationError> {
         let path = folder.join(EXPECTED);
@@ -153,7 +151,6 @@ impl Answer {
     }
 
     /// Describes how `verdict` differs from this expectation, or returns `None` if it matches.
-    #[must_use]
     pub fn contradiction(&self, verdict: &Verdict) -> Option<String> {
         let Self::Verdict {
             outcome,

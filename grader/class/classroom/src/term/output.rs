@@ -110,7 +110,6 @@ impl Term<'_> {
     pub const RECORDS: &'static str = "final mark";
 
     /// Returns a table with a row for each student, in a form that Moodle's grade import accepts.
-    #[must_use]
     pub fn csv(&self, flavour: Flavour) -> Vec<u8> {
         let weighting = &self.weighting;
         let columns = self.table_columns();
@@ -149,7 +148,6 @@ impl Term<'_> {
     }
 
     /// Returns warnings about importing the [table](Self::csv) into a platform.
-    #[must_use]
     pub fn notes_on_table(&self) -> Vec<Note> {
         let mut notes = Vec::new();
         if self.rows.iter().any(|row| row.lowered_mark().is_some()) {
@@ -184,8 +182,6 @@ impl Term<'_> {
 
     /// Fills the final marks into one assignment of a platform's file, as
     /// [`fill_grades`](crate::fill_grades) does with grades.
-    ///
-    /// # Errors
     ///
     /// The file does not accept grades, or its maximum differs from the scheme's. Marks are never
     /// rescaled, since that would round them twice.
@@ -233,7 +229,6 @@ impl Term<'_> {
     }
 
     /// Returns the statistics of the class, followed by the doubts and plain information.
-    #[must_use]
     pub fn summary(&self) -> String {
         let scheme = self.weighting.scheme;
         let marks: Vec<f64> = self.rows.iter().filter_map(Row::final_mark).collect();

@@ -84,7 +84,6 @@ pub struct Late {
 
 impl Late {
     /// Returns whether being late can cost points.
-    #[must_use]
     pub fn has_penalty(&self) -> bool {
         self.per_day > 0.0 || self.closes_after.is_some()
     }

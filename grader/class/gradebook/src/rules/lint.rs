@@ -19,8 +19,6 @@ impl Rules {
     /// Returns the settings outside `[final]` that have no effect. The class's exercises are those
     /// that are `planned`, graded, or named in these rules.
     ///
-    /// # Errors
-    ///
     /// The gradebook cannot be read.
     pub fn ineffective_settings(
         &self,

@@ -24,7 +24,6 @@ pub struct Exact(BigRational);
 impl Exact {
     /// Reads a number that is not negative, in any spelling that [`Number`] accepts, such as `17.5`
     /// or `17,5`.
-    #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         let number: Number = text.parse().ok()?;
         (!number.is_negative()).then(|| Self::from(&number))
@@ -35,7 +34,6 @@ impl Exact {
     }
 
     /// Returns full marks, in per cent.
-    #[must_use]
     pub fn hundred() -> Self {
         Self::from(100)
     }
@@ -45,7 +43,6 @@ impl Exact {
     }
 
     /// Returns whether this number is 0.
-    #[must_use]
     pub fn is_zero(&self) -> bool {
         self.0.is_zero()
     }
@@ -66,13 +63,11 @@ impl Exact {
 
     /// Rounds down to the two decimals of a table, so that the number is never shown as more than
     /// it is.
-    #[must_use]
     pub fn to_hundredths(&self) -> Self {
         self.rounded(&Self::hundredth(), Rounding::Down)
     }
 
     /// Returns the nearest floating-point number.
-    #[must_use]
     pub fn to_f64(&self) -> f64 {
         self.0.to_f64().unwrap_or(f64::NAN)
     }

@@ -8,7 +8,6 @@ use crate::ineffective::{Cause, Ineffective, Section};
 
 impl Weighting<'_> {
     /// Returns the settings of the scheme that have no effect, whatever the students' results are.
-    #[must_use]
     pub fn ineffective_settings(&self, directory: &Directory<'_>) -> Vec<Ineffective> {
         let scheme = self.scheme;
         let mut found = Vec::new();

@@ -21,7 +21,6 @@ pub enum Score {
 
 impl Score {
     /// Whether it keeps the mark from being final.
-    #[must_use]
     pub fn is_open(&self) -> bool {
         matches!(self, Self::Open | Self::Provisional(_))
     }

@@ -9,7 +9,6 @@ use super::{Exact, Excuse, Scheme, WrittenGroup};
 
 /// How much each group and each item counts towards the final mark, according to a valid scheme.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Weighting<'a> {
     /// The scheme as it is written.
     pub scheme: &'a Scheme,
@@ -19,7 +18,6 @@ pub struct Weighting<'a> {
 
 /// Items whose weighted average has a fixed share of the mark.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Group {
     /// The name that tables and excuses use.
     pub name: String,
@@ -38,7 +36,6 @@ pub struct Group {
 
 /// An exercise or a column.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Item {
     /// The exercise's package, or the column's name.
     pub name: String,
@@ -101,8 +98,6 @@ fn count_weeks(plan: &Plan, exercise: &str) -> usize {
 
 impl Scheme {
     /// Validates the scheme against `course`, and expands its plans.
-    ///
-    /// # Errors
     ///
     /// A message that names the invalid setting and says how to fix it.
     pub fn resolve(&self, course: &Course) -> Result<Weighting<'_>, String> {
@@ -310,7 +305,6 @@ impl Weighting<'_> {
     }
 
     /// Returns whether any group has the exercise or column `name`.
-    #[must_use]
     pub fn has_item(&self, name: &str) -> bool {
         self.items().any(|item| item.name == name)
     }
@@ -381,7 +375,6 @@ impl Weighting<'_> {
 
 impl Group {
     /// Whether it has one item, and that item's name.
-    #[must_use]
     pub fn is_named_after_its_only_item(&self) -> bool {
         matches!(&self.items[..], [only] if only.name == self.name)
     }

@@ -35,7 +35,6 @@ pub struct Writer {
 
 impl Writer {
     /// Creates a writer for a folder. It replaces files of the same names.
-    #[must_use]
     pub fn folder(layout: Layout, to: &Path) -> Self {
         Self {
             layout,
@@ -51,8 +50,6 @@ impl Writer {
     /// Creates a writer for a zip. An existing file stays intact until [`finish`](Self::finish)
     /// replaces it.
     ///
-    /// # Errors
-    ///
     /// If a temporary file cannot be created next to `to`.
     pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackError> {
         let file = temp_file_beside(to).map_err(error_at(to))?;
@@ -63,8 +60,6 @@ impl Writer {
     }
 
     /// Writes the files of one person.
-    ///
-    /// # Errors
     ///
     /// If a file cannot be written.
     pub fn add(&mut self, item: &Feedback) -> Result<(), FeedbackError> {
@@ -103,8 +98,6 @@ impl Writer {
     }
 
     /// Completes the zip, and returns notes on skipped feedback and on how to upload.
-    ///
-    /// # Errors
     ///
     /// If the zip cannot be written.
     pub fn finish(mut self) -> Result<Vec<Note>, FeedbackError> {

@@ -14,7 +14,6 @@ pub enum Assignment {
 
 impl Assignment {
     /// Interprets a user's input as an id if it consists of digits, and otherwise as a title.
-    #[must_use]
     pub fn new(text: &str) -> Self {
         let text = text.trim();
         if is_number(text) {

@@ -42,7 +42,6 @@ struct RowOutcome {
 }
 
 /// Checks whether the table is an intact worksheet, even one for an assignment without points.
-#[must_use]
 pub fn is_worksheet(table: &Table) -> bool {
     matches!(
         Columns::find(&select_header(table.clone())),

@@ -21,7 +21,6 @@ pub(super) fn points(points: f64, decimal: char) -> String {
 
 /// Reads the number in a cell, in any spelling that [`Number`] accepts. A single point or comma is
 /// the decimal separator.
-#[must_use]
 pub fn parse_number(text: &str) -> Option<f64> {
     Some(text.parse::<Number>().ok()?.to_f64())
 }

@@ -55,10 +55,7 @@ impl<T: Into<Self>> From<Option<T>> for Value {
 
 /// Writes a table with one header row. [`read_csv`] reads it back.
 ///
-/// # Panics
-///
 /// If a row does not have exactly one value for each column.
-#[must_use]
 pub fn csv<C, R>(columns: &[C], rows: impl IntoIterator<Item = R>, flavour: Flavour) -> Vec<u8>
 where
     C: AsRef<str>,
@@ -105,8 +102,6 @@ where
 
 /// Reads a table that [`csv()`] wrote, and removes the protective apostrophes. The table may have
 /// been saved by a spreadsheet in between.
-///
-/// # Errors
 ///
 /// If the bytes are not a valid table.
 pub fn read_csv(bytes: &[u8]) -> Result<Table, TableError> {

@@ -39,8 +39,6 @@ pub type Records = BTreeMap<String, Record>;
 /// grade's index, its row is replaced whatever it holds. `saved_at` is when the file was
 /// downloaded, and `maximum` is the grade for full points.
 ///
-/// # Errors
-///
 /// As for [`fill`](super::fill).
 pub fn update(
     table: Table,

@@ -40,7 +40,6 @@ pub struct Unclear {
 }
 
 /// Determines the students of each submission. They are matched by id, and never by name.
-#[must_use]
 pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     let mut attribution = Attribution::default();
     let Some(roster) = roster else {

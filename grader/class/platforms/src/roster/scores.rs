@@ -15,7 +15,6 @@ use crate::table::{Row, Table};
 
 /// One student's score in an external table.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ScoreRow {
     /// The line number, counted from 1.
     pub line: usize,
@@ -30,7 +29,6 @@ pub struct ScoreRow {
 
 /// Why a column of results cannot be read.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ScoresError {
     /// The file is not a table, or its ids cannot be read.
     #[error(transparent)]
@@ -57,8 +55,6 @@ pub struct ScoreTable {
 impl ScoreTable {
     /// Reads the table that has the column `header`. Students are identified as in a roster, and
     /// summary rows are skipped.
-    ///
-    /// # Errors
     ///
     /// If the table or its ids cannot be read, or it does not have exactly one such column.
     pub fn read(path: &Path, header: &str) -> Result<Self, ScoresError> {
@@ -110,15 +106,12 @@ impl ScoreTable {
     }
 
     /// Whether the table has exactly one column `header`.
-    #[must_use]
     pub fn has_column(&self, header: &str) -> bool {
         self.find(header).is_ok()
     }
 
     /// Reads each student's score from a column. Every column has the same students in the same
     /// order.
-    ///
-    /// # Errors
     ///
     /// The table has no such column or several, or a decimal comma has split one of its cells.
     pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {

@@ -21,7 +21,6 @@ impl Encoding {
     };
 
     /// Finds the encoding of a file's content.
-    #[must_use]
     pub fn of(bytes: &[u8]) -> Self {
         let marked = encoding_rs::Encoding::for_bom(bytes).map(|(codec, _)| codec);
         Self {
@@ -36,7 +35,6 @@ impl Encoding {
 
     /// Returns the encoding's name if it is not Unicode. A file does not state such an encoding, so
     /// it was inferred from the text, and may be wrong.
-    #[must_use]
     pub fn legacy_name(self) -> Option<&'static str> {
         (!self.is_marked && !self.is_utf8()).then(|| self.codec.name())
     }
@@ -46,8 +44,6 @@ impl Encoding {
     }
 
     /// Decodes the text after the byte order mark.
-    ///
-    /// # Errors
     ///
     /// Some of the bytes are invalid. Replacing them would corrupt a file that is written back.
     pub fn decode(self, bytes: &[u8]) -> Result<String, TableError> {
@@ -77,7 +73,6 @@ impl Encoding {
 }
 
 /// Decodes a file in any [`Encoding`], dropping the byte order mark and replacing invalid bytes.
-#[must_use]
 pub fn text_of(bytes: &[u8]) -> String {
     Encoding::of(bytes).codec.decode(bytes).0.into_owned()
 }

@@ -14,20 +14,17 @@ pub struct Row<'t> {
 
 impl<'t> Row<'t> {
     /// Returns the row's index, for [`Table::cell`] and [`Table::set`].
-    #[must_use]
     pub fn position(&self) -> usize {
         self.index
     }
 
     /// The line of the file in which the row begins, counted from 1.
-    #[must_use]
     pub fn line(&self) -> usize {
         let offset = self.cells().first().map_or(0, |cell| cell.span.start);
         self.table.lines.number(offset)
     }
 
     /// How many cells the row has, which may be fewer or more than the header has.
-    #[must_use]
     pub fn width(&self) -> usize {
         self.cells().len()
     }

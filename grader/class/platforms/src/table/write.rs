@@ -7,7 +7,6 @@ use super::{Encoding, Table, guarded, is_formula};
 
 impl Table {
     /// Serialises the table. Everything except the cells that were set is reproduced byte for byte.
-    #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         self.to_bytes_without(&[])
     }
@@ -92,8 +91,6 @@ impl Table {
     }
 
     /// Pads all rows to the width of the header.
-    ///
-    /// # Errors
     ///
     /// Returns the line number of the first row that has text beyond the header's last column.
     pub(crate) fn pad_rows(&mut self) -> Result<(), usize> {

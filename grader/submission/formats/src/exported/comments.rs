@@ -8,7 +8,6 @@ use proc_macro2::{TokenStream, TokenTree};
 const PRIVATE_FIELDS: &str = "/* private";
 
 /// Whether two Rust texts are the same apart from comments, doc comments and white space.
-#[must_use]
 pub fn is_same_code(one: &str, other: &str) -> bool {
     code_tokens(one).is_some_and(|tokens| Some(tokens) == code_tokens(other))
 }

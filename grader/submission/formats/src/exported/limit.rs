@@ -9,8 +9,6 @@ pub const LARGEST_FILE: u64 = 16 << 20;
 
 /// Reads a file of at most `limit` bytes.
 ///
-/// # Errors
-///
 /// Fails if the file cannot be read. A larger file gives [`ErrorKind::FileTooLarge`].
 pub fn read_at_most(path: &Path, limit: u64) -> io::Result<Vec<u8>> {
     crate::text::read_within(path, limit)?.ok_or_else(|| {

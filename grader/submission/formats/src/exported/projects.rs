@@ -12,7 +12,6 @@ const ANCHOR: &str = "\"tools/student\",";
 
 /// Returns a workspace's `manifest` with the project `name` among its members, or `None` if it has
 /// no list of members.
-#[must_use]
 pub fn with_project(manifest: &str, name: &str) -> Option<String> {
     let settings = parse_settings(manifest);
     let members = settings
@@ -44,7 +43,6 @@ pub fn with_project(manifest: &str, name: &str) -> Option<String> {
 /// Returns a workspace's `manifest` with settings that optimise a project's `package` and the
 /// simulator in tests. Both need it, because the simulator's generic code is compiled as a part of
 /// the project. A level that the student has chosen stays as it is.
-#[must_use]
 pub fn with_optimised_tests(manifest: &str, package: &str) -> String {
     let settings = parse_settings(manifest);
     let mut text = manifest.to_owned();
@@ -61,7 +59,6 @@ pub fn with_optimised_tests(manifest: &str, package: &str) -> String {
 }
 
 /// Returns the name of the package that a project's `manifest` describes.
-#[must_use]
 pub fn package_name(manifest: &str) -> Option<&str> {
     let settings = parse_settings(manifest);
     let name = settings

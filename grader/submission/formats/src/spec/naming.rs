@@ -4,7 +4,6 @@ use super::model::{Criterion, Spec};
 
 impl Criterion {
     /// Returns the name of the hidden test file that is named after this criterion.
-    #[must_use]
     pub fn own_file(&self) -> String {
         self.name
             .chars()

@@ -16,8 +16,6 @@ pub enum Undecodable {
 
 /// Decodes a source file as UTF-8, removes a byte order mark, and converts line endings to `\n`.
 ///
-/// # Errors
-///
 /// Fails if the bytes are not UTF-8.
 pub fn decode(bytes: &[u8]) -> Result<String, Undecodable> {
     if is_utf_16(bytes) {

@@ -3,7 +3,6 @@
 use unicode_width::UnicodeWidthStr as _;
 
 /// Wraps `words` into lines of at most `room` columns. A longer word gets a line of its own.
-#[must_use]
 pub fn fill<'a>(words: impl IntoIterator<Item = &'a str>, room: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     for word in words {

@@ -6,8 +6,6 @@ use std::path::Path;
 
 /// Reads a file of at most `megabytes` MB.
 ///
-/// # Errors
-///
 /// Fails if the file cannot be read. A larger file gives [`io::ErrorKind::FileTooLarge`], with a
 /// message that states the limit.
 pub fn read_at_most(path: &Path, megabytes: u64) -> io::Result<Vec<u8>> {

@@ -1,7 +1,6 @@
 //! Finds the most similar name for a "did you mean" suggestion.
 
 /// Returns the name in `names` that is most similar to `wanted`, if any is similar enough.
-#[must_use]
 pub fn nearest<'a>(wanted: &str, names: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let normalise = |name: &str| name.replace(['_', '-'], "").to_lowercase();
     let normalised = normalise(wanted);

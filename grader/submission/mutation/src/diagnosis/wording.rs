@@ -40,13 +40,11 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
 
 /// Returns the command that tells the story of a diagnosed mistake. In a stored verdict it may name
 /// a section of the handout.
-#[must_use]
 pub fn story_command(finding: &Finding) -> Option<&str> {
     finding.story_command()
 }
 
 /// Draws the story of a diagnosed mistake as text, if the exercise in `folder` has one.
-#[must_use]
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {
     use spacetime::story::{FOLDER, RECORDED, Recording};
 

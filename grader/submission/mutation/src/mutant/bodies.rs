@@ -14,8 +14,6 @@ use super::walk::add_file;
 
 /// Returns the function bodies that `changes` replace in the reference.
 ///
-/// # Errors
-///
 /// Explains why replacing bodies is not enough.
 pub(super) fn bodies(reference: &Outlined<'_>, changes: &[Change]) -> Result<Vec<Body>, String> {
     let paths: BTreeSet<&str> = changes.iter().map(|change| change.path.as_str()).collect();

@@ -15,13 +15,11 @@ pub struct Fit {
 
 impl Fit {
     /// The mutant's name.
-    #[must_use]
     pub fn name(&self) -> &str {
         &self.name
     }
 
     /// Whether only function bodies change, as [`super::fold()`] requires.
-    #[must_use]
     pub fn is_body_only(&self) -> bool {
         self.bodies.is_ok()
     }
@@ -34,8 +32,8 @@ impl Fit {
     }
 
     /// Returns the reason why [`super::fold()`] cannot use this mutant, if there is one.
-    #[must_use]
-    pub fn obstacle(&self) -> Option<&str> {
+    #[cfg(test)]
+    pub(crate) fn obstacle(&self) -> Option<&str> {
         self.bodies.as_ref().err().map(String::as_str)
     }
 }

@@ -49,7 +49,6 @@ pub enum MutantError {
 
 impl MutantError {
     /// Returns the file or folder that caused the error.
-    #[must_use]
     pub fn path(&self) -> &Path {
         match self {
             Self::Unreadable { path, .. }

@@ -16,8 +16,6 @@ use super::read::Mutant;
 /// Matches `mutant` to the `reference`, which should still contain its unit tests, since a diff may
 /// use them as context.
 ///
-/// # Errors
-///
 /// Returns a [`Misfit`] for each hunk that does not apply.
 pub fn fit(mutant: &Mutant, reference: &SourceTree) -> Result<Fit, Vec<Misfit>> {
     fit_one(mutant, reference, &Outlined::of_tree(reference))
@@ -34,10 +32,7 @@ pub fn fit_all(mutants: &[Mutant], reference: &SourceTree) -> Vec<Result<Fit, Ve
 
 /// Reads every mutant in `folder`, if it exists, and matches it to the `reference`.
 ///
-/// # Errors
-///
 /// Fails if any mutant is invalid or does not apply, since leaving it out would change a result.
-#[doc(hidden)]
 pub fn fit_folder(
     folder: &Path,
     reference: &SourceTree,
@@ -91,10 +86,7 @@ fn patched(mutant: &Mutant, reference: &SourceTree) -> Result<Vec<Change>, Vec<M
 
 /// Returns the files of `tree` with the changes of `fit` applied.
 ///
-/// # Panics
-///
 /// If `fit` was made from another tree.
-#[must_use]
 pub fn splice(tree: &SourceTree, fit: &Fit) -> Files {
     let mut files = tree.texts();
     for (path, text) in &mut files {

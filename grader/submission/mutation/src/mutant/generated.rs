@@ -53,7 +53,6 @@ pub struct Generation {
 
 /// Every mutant that the basic rules make of the `reference`, in the order of files and lines. Not
 /// all of them compile.
-#[must_use]
 pub fn generate(reference: &SourceTree) -> Vec<GeneratedMutant> {
     let candidates = generate_by(RuleSet::Basic, reference).candidates;
     candidates.into_iter().map(|it| it.mutant).collect()

@@ -45,7 +45,6 @@ impl Cost {
     pub const ALL: [Self; 3] = [Self::Slight, Self::Serious, Self::Fails];
 
     /// Returns the word that a header uses for this cost.
-    #[must_use]
     pub fn word(self) -> &'static str {
         match self {
             Self::Slight => "slight",

@@ -29,8 +29,6 @@ struct FilePatch<'a> {
 
 /// Checks that the text of a patch holds a diff that changes files and can be read.
 ///
-/// # Errors
-///
 /// Fails if the diff is missing, empty or malformed.
 pub(super) fn check(text: &str) -> Result<(), ParseError> {
     let start = text.lines().position(starts_diff);
@@ -94,8 +92,6 @@ fn path_in_crate(path: &str) -> String {
 }
 
 /// Converts a patch to edits of the `reference`, following lines that have moved.
-///
-/// # Errors
 ///
 /// Returns every hunk that matches nowhere, or in several places.
 pub(super) fn changes(text: &str, reference: &SourceTree) -> Result<Vec<Change>, Vec<HunkError>> {

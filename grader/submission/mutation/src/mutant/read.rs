@@ -37,8 +37,6 @@ pub struct Mutant {
 impl Mutant {
     /// Reads one mutant.
     ///
-    /// # Errors
-    ///
     /// Fails if the file cannot be read, or is not a valid mutant.
     pub fn load(path: &Path) -> Result<Self, MutantError> {
         let text = formats::text::read(path).map_err(|error| MutantError::Unreadable {
@@ -49,8 +47,6 @@ impl Mutant {
     }
 
     /// Reads one mutant from the `text` of the file at `path`.
-    ///
-    /// # Errors
     ///
     /// Fails if the file name, the header or the change is invalid.
     pub fn parse(path: &Path, text: &str) -> Result<Self, MutantError> {
@@ -90,20 +86,16 @@ impl Mutant {
     }
 
     /// Whether this is a correct variant of the reference, which must pass every test.
-    #[must_use]
     pub fn is_right(&self) -> bool {
         self.is_right
     }
 
     /// The header's `Breaks:` line, which quotes the essential rule that the mutant breaks.
-    #[doc(hidden)]
-    #[must_use]
     pub fn breaks(&self) -> Option<&str> {
         self.breaks.as_deref()
     }
 
     /// The tests that must fail on this mutant, in the order of the header.
-    #[must_use]
     pub fn kills_by(&self) -> &[String] {
         &self.killed_by
     }

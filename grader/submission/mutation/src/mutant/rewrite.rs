@@ -9,7 +9,6 @@ const WIDTH: usize = 100;
 
 /// Returns the `text` of a mutant's file with these fields replaced. They go where `Killed by` was,
 /// or else at the end of the header.
-#[must_use]
 pub fn with_fields(text: &str, killed_by: &[String], dies_by: DiesBy, costs: Cost) -> String {
     // Copy the header without the old fields and their continuation lines.
     let mut header: Vec<&str> = Vec::new();

@@ -19,7 +19,6 @@ const SAMPLES: usize = 40;
 
 /// Where a run was when it crashed or was interrupted.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Stack {
     /// The stack frames in the student's code, innermost first.
     pub frames: Vec<Place>,
@@ -30,7 +29,6 @@ pub struct Stack {
 impl Rerun {
     /// Repeats the run in gdb and returns its stack. Returns `None` if gdb is missing or is not
     /// allowed to trace programs here.
-    #[must_use]
     pub fn stack(&self) -> Option<Stack> {
         // gdb does not read the debug information of Rust's usual toolchain for Windows.
         if cfg!(windows) {

@@ -11,7 +11,6 @@ const CALL_MARK: &str = "▶ ";
 
 /// A line of a [`Transcript`].
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Line {
     /// A call into the student's code: the node or the call's number, and a description of the
     /// call.
@@ -22,7 +21,6 @@ pub enum Line {
 
 /// A panic, as Rust's default hook prints it.
 #[derive(Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Panic {
     /// The location of the panic as `file:line`, with `/` as the path separator.
     pub place: String,
@@ -36,7 +34,6 @@ pub struct Panic {
 impl Panic {
     /// Whether the student's code, or a library that it called, panicked. A test's failed assertion
     /// does not count.
-    #[must_use]
     pub fn is_students(&self) -> bool {
         let is_in = |folder: &str| format!("/{}", self.place).contains(folder);
         let is_in_a_test = ["/public/", "/simulation/", "/hidden/s0/"]
@@ -54,7 +51,6 @@ impl Panic {
 
 /// The parsed output of a test.
 #[derive(Debug, Default)]
-#[non_exhaustive]
 pub struct Transcript {
     /// The calls and printed lines in order, without the messages of the runtime and the test
     /// harness.
@@ -78,7 +74,6 @@ enum PanicSection {
 impl Transcript {
     /// Parses a test's `output`. `crates` is the folder of the student's crates, as it appears in
     /// backtraces.
-    #[must_use]
     pub fn read(output: &str, crates: &Path) -> Self {
         let output = output.strip_prefix("\nrunning 1 test\n").unwrap_or(output);
         let output = output
@@ -162,7 +157,6 @@ impl Transcript {
 
     /// Returns the first panic in the student's code. Later panics, including the test's own, are
     /// only its consequences.
-    #[must_use]
     pub fn students_panic(&self) -> Option<&Panic> {
         self.panics.iter().find(|panic| panic.is_students())
     }

@@ -26,7 +26,6 @@ const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A process that has ended or was killed.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Finished {
     /// The last part of standard output and standard error, interleaved.
     pub output: String,
@@ -38,14 +37,11 @@ pub struct Finished {
 
 impl Finished {
     /// Whether the process ended by itself with status 0.
-    #[must_use]
     pub fn has_passed(&self) -> bool {
         self.has_ended && self.status.success()
     }
 
     /// Returns the cause if the process crashed because it ran out of stack or memory.
-    #[doc(hidden)]
-    #[must_use]
     pub fn crash_kind(&self) -> Option<Crash> {
         // Rust's runtime aborts in both cases, so only its message tells them apart.
         if self.output.contains("has overflowed its stack") {
@@ -61,9 +57,7 @@ impl Finished {
 }
 
 /// The reason why Rust's runtime aborted a process.
-#[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Crash {
     /// A thread ran out of stack.
     StackOverflow,
@@ -73,7 +67,6 @@ pub enum Crash {
 
 impl Crash {
     /// Says what happened and what to look for, mentioning the memory limit if one is given.
-    #[must_use]
     pub fn explain(self, memory_mib: Option<u64>) -> String {
         match self {
             Self::StackOverflow => {
@@ -94,8 +87,6 @@ impl Crash {
 impl Program {
     /// Runs the program within its limits, and kills it early if `is_obsolete` returns true. If
     /// it fails after waiting long for a processor, it is repeated.
-    ///
-    /// # Errors
     ///
     /// Fails if the program cannot be started, or the machine is too busy to judge it.
     pub fn execute(&self, is_obsolete: IsObsolete<'_>) -> io::Result<Finished> {
@@ -143,10 +134,7 @@ impl Program {
 /// returns true. Time in which this program is suspended, or the command waits for a processor,
 /// does not count.
 ///
-/// # Errors
-///
 /// Fails if the command cannot be started, and with `ResourceBusy` if the machine is too busy.
-#[doc(hidden)]
 pub fn supervise(
     command: &mut Command,
     limit: Duration,

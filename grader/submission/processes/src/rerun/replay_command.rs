@@ -6,13 +6,11 @@
 const PREFIX: &str = "cargo xtask replay ";
 
 /// Returns the command that replays a `test` of `exercise`.
-#[must_use]
 pub fn format(exercise: &str, test: &str) -> String {
     format!("{PREFIX}{exercise} {test}")
 }
 
 /// Returns the exercise and the test, if `text` is a command that replays one.
-#[must_use]
 pub fn parse(text: &str) -> Option<(&str, &str)> {
     text.strip_prefix(PREFIX)?.split_once(' ')
 }

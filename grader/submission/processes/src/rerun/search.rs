@@ -20,8 +20,6 @@ impl Program {
     /// simulated cluster rather than to the whole program. It calls `on_wait` several times a
     /// second.
     ///
-    /// # Errors
-    ///
     /// Fails if the program cannot be started, or `journal` cannot be written.
     pub fn run_search(&self, journal: &Path, on_wait: &(dyn Fn() + Sync)) -> io::Result<Rerun> {
         fs::write(journal, "")?;

@@ -13,7 +13,7 @@ pub(crate) struct Stopwatch {
 }
 
 impl Stopwatch {
-    pub fn start() -> Self {
+    pub(crate) fn start() -> Self {
         Self {
             last_reading: Instant::now(),
             elapsed: Duration::ZERO,
@@ -21,7 +21,7 @@ impl Stopwatch {
         }
     }
 
-    pub fn read(&mut self) -> Duration {
+    pub(crate) fn read(&mut self) -> Duration {
         self.read_at(Instant::now())
     }
 

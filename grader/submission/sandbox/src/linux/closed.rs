@@ -27,8 +27,6 @@ const WRITABLE: [&str; 2] = ["/tmp", "/var/tmp"];
 
 /// Proves that a test under `contained` can open neither files outside nor sockets.
 ///
-/// # Errors
-///
 /// Fails if the confined process got access, or if the check could not be made.
 pub(crate) fn prove() -> Result<(), Trouble> {
     let view = View::of_libraries().during("looking for libraries")?;

@@ -23,7 +23,6 @@ pub use breach::Breach;
 
 /// Lists the certain differences between `tree` and `contract`. The tree's own tests must already
 /// have been removed. Aliases come first, followed by the other items in the contract's order.
-#[must_use]
 pub fn check(tree: &SourceTree, contract: &Contract) -> Vec<Breach> {
     let survey = Survey::new(tree);
     let mut checker = Checker::new(&survey, contract);

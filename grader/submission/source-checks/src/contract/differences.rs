@@ -25,7 +25,6 @@ struct Entry {
 ///
 /// Omitting a private item does not count as a difference, because students are free to choose a
 /// type's internals unless a test uses them.
-#[must_use]
 pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
     let before = list_items(syllabus);
     let after = list_items(contract);
@@ -42,7 +41,6 @@ pub fn differences(syllabus: &Contract, contract: &Contract) -> Vec<String> {
 
 impl Contract {
     /// Lists the paths of all items and their members, in the form that errata use.
-    #[must_use]
     pub fn paths(&self) -> Vec<String> {
         let paths = list_items(self).into_keys().map(|(path, _)| path);
         let sorted: BTreeSet<String> = paths.collect();
@@ -50,7 +48,6 @@ impl Contract {
     }
 
     /// Whether the contract names an item called `path` (`Type`, `Type::method`, `Type::field`).
-    #[must_use]
     pub fn names(&self, path: &str) -> bool {
         list_items(self).keys().any(|(listed, _)| listed == path)
     }

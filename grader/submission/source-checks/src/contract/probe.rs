@@ -24,7 +24,6 @@ pub use claims::{Probe, Probes};
 ///
 /// Some items cannot be probed, such as a function with bounds that no known type satisfies. Those
 /// are left to the tests.
-#[must_use]
 pub fn probes(contract: &Contract) -> Probes {
     let names = traits::record_dummy_traits(contract, Names::new(contract));
     let mut out = Probes {

@@ -34,14 +34,12 @@ const STANDARD_METHODS: &[(&str, &[&str])] = &[
 
 /// Whether the submission gives one of the contract's types an extra inherent method with the same
 /// name as a method of one of its traits.
-#[must_use]
 pub fn shadows_trait_methods(tree: &SourceTree, contract: &Contract) -> bool {
     !shadowing_methods(&Survey::new(tree), contract).is_empty()
 }
 
 /// Rewrites the crate so that tests see only its `pub` items, and none of the methods that
 /// [`shadows_trait_methods`] looks for. Line numbers do not change.
-#[must_use]
 pub fn hide_shadowing_methods(tree: &SourceTree, contract: &Contract) -> Files {
     let survey = Survey::new(tree);
     let methods = shadowing_methods(&survey, contract);

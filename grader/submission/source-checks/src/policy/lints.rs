@@ -13,7 +13,6 @@ pub(super) const LEVELS: [&str; 5] = ["allow", "deny", "expect", "forbid", "warn
 ///
 /// `#![deny(warnings)]` is reasonable in a student's own crate, but it must not fail the build
 /// because of a warning in hidden code. All other code keeps its line and column.
-#[must_use]
 pub fn neutralise(tree: &SourceTree) -> Files {
     tree.files()
         .map(|file| {

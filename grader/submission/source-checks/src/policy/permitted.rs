@@ -18,7 +18,6 @@ pub struct Rules {
 impl Rules {
     /// Builds the rules from `spec`. Any of the `foreign_crates` that the spec does not list is
     /// reserved for the tests.
-    #[must_use]
     pub fn new<'a>(spec: &Spec, foreign_crates: impl IntoIterator<Item = &'a str>) -> Self {
         let dependencies: BTreeSet<String> = spec
             .dependencies

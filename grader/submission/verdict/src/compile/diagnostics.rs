@@ -56,23 +56,20 @@ const MACHINE_ERROR_PREFIXES: [&str; 4] = [
 impl Diagnostic {
     /// Returns whether the error is clearly the submission's own. Other errors may be caused by the
     /// hidden tests, even if the compiler also points at the submission.
-    #[must_use]
-    pub fn is_of_the_submission(&self) -> bool {
+    pub(crate) fn is_of_the_submission(&self) -> bool {
         matches!(self.side, Side::Student { .. }) && self.hidden_place.is_none()
     }
 
     /// Returns whether a compiled dependency caused the error. The location does not matter,
     /// because a crate that cannot be loaded is reported where the submission uses it.
-    #[must_use]
-    pub fn is_about_a_library(&self) -> bool {
+    pub(crate) fn is_about_a_library(&self) -> bool {
         let code = self.code.as_deref();
         code.is_some_and(|code| LIBRARY_ERROR_CODES.contains(&code))
     }
 
     /// Returns whether the machine or the grader caused the error. Such an error must never cost a
     /// student points.
-    #[must_use]
-    pub fn is_about_the_machine(&self) -> bool {
+    pub(crate) fn is_about_the_machine(&self) -> bool {
         !matches!(self.side, Side::Student { .. })
             && MACHINE_ERROR_PREFIXES
                 .iter()
@@ -207,7 +204,6 @@ pub(super) fn summary(output: &Output) -> String {
 
 /// A compiler error in a crate that contains no hidden tests.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CrateError {
     /// The error code, such as `E0308`.
     pub code: Option<String>,

@@ -54,8 +54,6 @@ impl Recipe {
     /// Returns an exercise's recipe from the cache, or records it again if anything it depends on
     /// has changed.
     ///
-    /// # Errors
-    ///
     /// Returns a [`CompileError`] if cargo or rustc is missing, or the dependencies do not compile.
     /// No submission is involved, so this is never the student's fault.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, CompileError> {
@@ -120,7 +118,6 @@ impl Recipe {
     }
 
     /// Returns a hash of everything that the recipe depends on.
-    #[must_use]
     pub fn fingerprint(&self) -> &str {
         &self.fingerprint
     }
@@ -138,8 +135,7 @@ impl Recipe {
 
     /// Returns the source of a crate that links every dependency, and so fails to compile if one of
     /// them is damaged.
-    #[must_use]
-    pub fn every_extern(&self) -> String {
+    pub(crate) fn every_extern(&self) -> String {
         self.extern_names()
             .map(|name| format!("extern crate {name} as _;\n"))
             .collect()

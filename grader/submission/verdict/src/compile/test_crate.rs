@@ -45,8 +45,6 @@ impl CrateCompiler<'_> {
     /// Compiles a library from the course's own sources, which may select a mutant with
     /// [`Names::mutant_selector`].
     ///
-    /// # Errors
-    ///
     /// Fails if the machine, the toolchain or the sandbox does.
     pub fn library(&self, files: &Files, names: &Names) -> Result<CompiledCrate, CompileError> {
         let in_folder = |path: &str| format!("{LIBRARY_FOLDER}/{path}");
@@ -70,8 +68,6 @@ impl CrateCompiler<'_> {
 
     /// Compiles the tests in `files`, with `root` as the crate root. They refer to `library` by the
     /// exercise's name.
-    ///
-    /// # Errors
     ///
     /// Fails if the machine, the toolchain or the sandbox does. If the compiler fails only on these
     /// particular tests, the result is [`CompiledCrate::Stopped`] instead.

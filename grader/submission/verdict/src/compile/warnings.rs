@@ -14,8 +14,6 @@ use super::recipe::Recipe;
 /// This only type-checks the library, so it is much faster than a build. If the library does not
 /// compile, the result is empty, and the real build reports the errors.
 ///
-/// # Errors
-///
 /// Fails if the machine or the toolchain does.
 pub fn warnings(
     recipe: &Recipe,

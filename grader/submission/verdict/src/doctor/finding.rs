@@ -54,7 +54,6 @@ impl Finding {
 }
 
 /// Returns whether the machine can grade, which means that no finding is [`State::Missing`].
-#[must_use]
 pub fn is_fit(findings: &[Finding]) -> bool {
     findings
         .iter()

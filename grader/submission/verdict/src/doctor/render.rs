@@ -8,7 +8,6 @@ use super::finding::{Finding, State, is_fit};
 const WIDTH: usize = 80;
 
 /// Formats `findings` as the output of `cargo xtask doctor`.
-#[must_use]
 pub fn render(findings: &[Finding]) -> String {
     let column = findings
         .iter()

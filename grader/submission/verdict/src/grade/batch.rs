@@ -38,7 +38,6 @@ pub enum BatchError {
 
 impl BatchError {
     /// Returns whether the user should correct the command, rather than the course or the machine.
-    #[must_use]
     pub fn is_usage(&self) -> bool {
         match self {
             Self::Course(error) => matches!(
@@ -57,8 +56,6 @@ impl BatchError {
 ///
 /// Without a `path`, this grades the reference solutions. If `names` is empty, it grades every
 /// exercise that it finds.
-///
-/// # Errors
 ///
 /// Returns a [`BatchError`] only before anything is graded. Later problems are reported in the
 /// verdicts.

@@ -32,14 +32,12 @@ pub struct BuildContext {
 
 impl BuildContext {
     /// Returns the exercise's spec.
-    #[must_use]
     pub fn spec(&self) -> &Spec {
         &self.exercise.spec
     }
 
     /// Describes one run of `test`, with the deadline from the spec. `mutant` selects the mutant
     /// that the binary acts as, and 0 selects none.
-    #[must_use]
     pub fn case(&self, test: &StagedTest, mutant: u32) -> Case {
         Case {
             test: test.clone(),

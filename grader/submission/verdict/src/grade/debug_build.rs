@@ -17,7 +17,6 @@ use crate::submission::Submission;
 
 /// The reason why a hidden test cannot be replayed.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum ReplayError {
     /// The exercise has no test of that name.
     #[error("{0}")]
@@ -50,8 +49,6 @@ impl DebugBuild {
     ///
     /// The program stays in the course's work folder until the exercise's next debug build. Call
     /// this on a thread with a [deep stack](source::deep_stack).
-    ///
-    /// # Errors
     ///
     /// Returns a [`ReplayError`] if the sources are refused or cannot be built.
     pub fn of(
@@ -94,7 +91,6 @@ impl DebugBuild {
     }
 
     /// Returns the command that runs the test with this [full name](Self::full_name).
-    #[must_use]
     pub fn program(&self, test: &str) -> Program {
         let mut program = self.program.clone();
         program.arguments = self
@@ -108,8 +104,6 @@ impl DebugBuild {
     }
 
     /// Resolves `name`, which may omit the file, to the test's full name in the form `file::test`.
-    ///
-    /// # Errors
     ///
     /// Returns [`ReplayError::UnknownTest`] if no test has that name.
     pub fn full_name(exercise: &Exercise, name: &str) -> Result<String, ReplayError> {

@@ -27,7 +27,6 @@ const GRADING_VERSION: u32 = 6;
 
 /// Hashes a submission's sources and nothing else, so that identical submissions have the same
 /// digest.
-#[must_use]
 pub fn digest_of(files: &Files) -> String {
     let mut digest = Digest::default();
     digest.add_files(files);
@@ -50,7 +49,6 @@ pub struct Examiner<'a> {
 
 impl<'a> Examiner<'a> {
     /// Creates an examiner. Exercises are prepared when they are first needed.
-    #[must_use]
     pub fn new(course: &'a Course, options: Options) -> Self {
         Self {
             course,

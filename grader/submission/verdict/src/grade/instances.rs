@@ -47,7 +47,6 @@ fn lock_usage() -> MutexGuard<'static, BTreeMap<PathBuf, Usage>> {
 /// There is at most one note for each exercise.
 ///
 /// The notes may quote the hidden tests, so show them only to the instructor.
-#[must_use]
 pub fn notes() -> Vec<String> {
     lock_usage()
         .values()

@@ -61,8 +61,6 @@ pub enum BuildError {
 /// Stages and compiles `request`. The staged sources, including the hidden tests, are deleted
 /// before this returns.
 ///
-/// # Errors
-///
 /// Fails if the machine or the grader does. Sources that do not compile give [`Built::Rejected`]
 /// instead.
 pub fn build(
@@ -113,8 +111,6 @@ pub(super) fn build_with_recipe(
 
 /// Runs `cases` in the sandbox, and returns their results in the same order.
 ///
-/// # Errors
-///
 /// Fails if the sandbox does, which says nothing about the code under test.
 pub fn run(
     context: &BuildContext,
@@ -152,7 +148,6 @@ pub(super) fn run_within(
 }
 
 /// Returns the sandbox settings of the exercise's hidden tests, for running a different `binary`.
-#[must_use]
 pub fn runner_spec(context: &BuildContext, binary: &Path, options: &Options) -> RunnerSpec {
     let always = run::ENVIRONMENT.map(|(name, value)| (name.to_owned(), value.to_owned()));
     RunnerSpec {

@@ -57,8 +57,6 @@ impl Prepared {
     /// Loads everything that is needed to grade `exercise`. The first call also builds the
     /// exercise's dependencies.
     ///
-    /// # Errors
-    ///
     /// Fails if the exercise's files are invalid or contradict its spec, if its dependencies do not
     /// build, or if the temporary folder cannot be created.
     pub fn of(course: &Course, exercise: &Exercise) -> Result<Self, PreparedError> {
@@ -96,7 +94,6 @@ impl Prepared {
     }
 
     /// Returns the exercise's spec.
-    #[must_use]
     pub fn spec(&self) -> &Spec {
         self.kit.spec()
     }

@@ -11,7 +11,6 @@ use crate::compile::Toolchain;
 use crate::score::Provenance;
 
 /// Returns the current time and the versions of the course and the compiler.
-#[must_use]
 pub fn now(course: &Course) -> Provenance {
     let version = course.version().unwrap_or_default();
     let origin = origin(course).map_or(String::new(), |origin| format!(" ({origin})"));
@@ -29,8 +28,6 @@ pub fn now(course: &Course) -> Provenance {
 
 impl Provenance {
     /// Returns a copy that also names the exercise's own overlay, if it has one.
-    #[doc(hidden)]
-    #[must_use]
     pub fn for_exercise(&self, course: &Course, package: &str) -> Self {
         let mut provenance = self.clone();
         let mut overlays = course.exercise_overlays();

@@ -37,7 +37,6 @@ pub(super) fn verdict(
 
 /// Scores an earlier verdict again under the current spec. The test results stay the same, but the
 /// weights, the essential rules and the passing score may have changed.
-#[must_use]
 pub fn scored_anew(spec: &Spec, earlier: &Verdict) -> Verdict {
     let results = earlier.criteria.iter().flat_map(|row| &row.tests);
     scored(spec, earlier.clone(), results.cloned().collect())
@@ -47,7 +46,6 @@ pub fn scored_anew(spec: &Spec, earlier: &Verdict) -> Verdict {
 ///
 /// `tests` holds either their score out of 100 with findings about their gaps, or an error of the
 /// course or the machine that prevented grading them.
-#[must_use]
 pub fn with_student_tests(
     spec: &Spec,
     mut verdict: Verdict,

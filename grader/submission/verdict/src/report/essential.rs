@@ -37,8 +37,6 @@ pub(super) fn sections(verdict: &Verdict) -> Vec<Section> {
 
 /// Returns a line for each essential rule that keeps the submission from passing, for feedback that
 /// has no room for a report.
-#[doc(hidden)]
-#[must_use]
 pub fn essential_rule_lines(verdict: &Verdict) -> Vec<String> {
     let mut lines = Vec::new();
     for Section { heading, entries } in all_sections(verdict) {

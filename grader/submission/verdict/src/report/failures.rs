@@ -17,7 +17,7 @@ const WITHHELD: &str = "The tests of this criterion passed, but its points are w
 ///
 /// The groups are in the spec's order, except that the group with the shortest picture comes first,
 /// because only the first picture is shown.
-pub fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
+pub(crate) fn groups(row: &Row) -> Vec<Vec<&TestResult>> {
     let mut groups: Vec<Vec<&TestResult>> = Vec::new();
     for test in row
         .tests
@@ -70,7 +70,7 @@ pub(super) fn is_rule_relevant(row: &Row) -> bool {
 
 /// Tracks which failures a report has already shown, so that each reason appears only once.
 #[derive(Debug, Default)]
-pub struct ShownFailures<'a> {
+pub(crate) struct ShownFailures<'a> {
     groups: Vec<(&'a TestResult, &'a Row)>,
     findings: Vec<&'a Finding>,
 }
@@ -210,7 +210,7 @@ fn observed(test: &TestResult) -> Option<Record> {
 }
 
 /// Returns a sentence about the tests of `row` that did not run, if there are any.
-pub fn not_run(row: &Row) -> Option<String> {
+pub(crate) fn not_run(row: &Row) -> Option<String> {
     let idle = row
         .tests
         .iter()

@@ -6,7 +6,6 @@ use std::str::FromStr;
 
 /// The format of a report.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Format {
     /// Text for reading in a terminal.
     #[default]
@@ -38,7 +37,6 @@ impl Format {
     ];
 
     /// Returns the format's name on the command line.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Terminal => "terminal",
@@ -52,7 +50,6 @@ impl Format {
     }
 
     /// Infers the format from a file's extension, if the extension is known.
-    #[must_use]
     pub fn of_file(path: &Path) -> Option<Self> {
         let ending = path.extension()?.to_str()?.to_ascii_lowercase();
         match ending.as_str() {

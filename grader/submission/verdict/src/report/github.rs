@@ -75,7 +75,6 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 
 /// Renders as much of the Markdown report as fits into a step summary that already has `taken`
 /// bytes. If anything is left out, the text says so.
-#[must_use]
 pub fn summary(verdicts: &[Verdict], taken: u64) -> String {
     // Start with a blank line to end whatever block another program wrote last.
     let gap = if taken > 0 { "\n" } else { "" };

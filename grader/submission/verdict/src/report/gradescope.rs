@@ -17,7 +17,6 @@ const FULL_POINTS: f64 = 100.0;
 
 /// The settings that control how a Gradescope assignment shows a verdict.
 #[derive(Debug, Clone, Copy, PartialEq)]
-#[non_exhaustive]
 pub struct Presentation {
     /// The score for an exercise with 100 points. All scores are scaled to it.
     pub max_points: f64,
@@ -44,7 +43,6 @@ impl Presentation {
 
 /// When Gradescope shows results to the student. Instructors always see them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Visibility {
     /// Immediately.
     Visible,
@@ -66,7 +64,6 @@ impl Visibility {
     ];
 
     /// Returns the name that Gradescope uses for this value.
-    #[must_use]
     pub fn name(self) -> &'static str {
         match self {
             Self::Visible => "visible",
@@ -130,7 +127,6 @@ struct Test {
 /// If the submission contains several exercises, their points are added up. Gradescope requires a
 /// score, so if any exercise could not be graded, the score is 0 and the first line of the output
 /// calls it provisional.
-#[must_use]
 pub fn render(verdicts: &[Verdict], presentation: Presentation) -> String {
     let points: Option<Points> = verdicts.iter().map(|verdict| verdict.points).sum();
     let alone = verdicts.len() == 1;

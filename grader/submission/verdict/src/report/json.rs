@@ -53,8 +53,6 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 /// Parses the verdicts from a JSON report that [`super::render`] wrote. Unknown fields are ignored,
 /// because a later release may add fields without changing the schema version.
 ///
-/// # Errors
-///
 /// Fails if the text is not a report, or has a different schema version.
 pub fn parse(text: &str) -> Result<Vec<Verdict>, NotAReport> {
     let report: Report = serde_json::from_str(text)?;
@@ -66,7 +64,6 @@ pub fn parse(text: &str) -> Result<Vec<Verdict>, NotAReport> {
 
 /// Returns the JSON schema of a report, exactly as it appears in `spec/report.schema.json`.
 #[cfg(feature = "schema")]
-#[must_use]
 pub fn schema_text() -> String {
     let schema = schemars::schema_for!(Report);
     let mut text = serde_json::to_string_pretty(&schema).expect("a schema is JSON");

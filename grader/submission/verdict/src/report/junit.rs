@@ -31,7 +31,6 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 
 /// Renders a suite for each verdict, named after the student's key. The names must differ because
 /// tools merge suites with the same name, even across files.
-#[must_use]
 pub fn of_class<'a>(verdicts: impl IntoIterator<Item = (&'a str, &'a Verdict)>) -> String {
     let suites = verdicts
         .into_iter()
@@ -67,7 +66,6 @@ struct Case {
 }
 
 /// Renders the suite for one verdict, named after the student's `key`.
-#[must_use]
 pub fn suite(key: &str, verdict: &Verdict) -> String {
     // Tools treat everything before the last dot as a package name.
     let undotted = |name: &str| name.replace('.', "_");

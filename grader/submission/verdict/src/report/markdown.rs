@@ -204,7 +204,6 @@ fn prose_with_code(raw: &str) -> String {
 }
 
 /// Escapes a sanitized `line`, so that only its spans in backticks are read as Markdown.
-#[must_use]
 pub fn markdown_text(line: &str) -> String {
     // Two adjacent spans would run together, and an escaped `@` is a span too.
     if line.contains('@') || line.contains("``") {

@@ -32,12 +32,12 @@ impl Limit {
         chars: 17_000,
     };
     /// The limit for each further failure of a criterion, after the first has been shown in full.
-    pub const FURTHER: Self = Self {
+    pub(crate) const FURTHER: Self = Self {
         lines: 10,
         chars: 1_000,
     };
     /// The limit for a test's output.
-    pub const OUTPUT: Self = Self {
+    pub(crate) const OUTPUT: Self = Self {
         lines: 8,
         chars: 800,
     };
@@ -49,7 +49,6 @@ impl Limit {
 }
 
 /// Sanitizes `raw` as a single line, truncated to [`Limit::LINE`].
-#[must_use]
 pub fn line(raw: &str) -> String {
     line_within(raw, Limit::LINE.chars)
 }
@@ -70,7 +69,6 @@ fn line_within(raw: &str, max_chars: usize) -> String {
 
 /// Sanitizes `raw` and splits it into lines. If it exceeds `limit`, a note replaces the middle,
 /// because the beginning says what was checked and the end says what went wrong.
-#[must_use]
 pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
     let raw = raw.trim_end();
     if raw.is_empty() {
@@ -118,7 +116,6 @@ pub(crate) fn shorten_values(record: &mut Record, max_chars: usize) {
 
 /// Returns the end of a test's output as sanitized lines. The last lines are the ones that led to
 /// the failure.
-#[must_use]
 pub fn last_lines(raw: &str) -> Vec<String> {
     let raw = raw.trim_end();
     let Limit { lines, chars } = Limit::OUTPUT;
@@ -192,7 +189,6 @@ fn sentence_breaks(text: &str) -> impl Iterator<Item = usize> {
 ///
 /// Use this for data that is stored rather than shown. Applying it twice gives the same result as
 /// applying it once.
-#[must_use]
 pub fn bounded(raw: &str, chars: usize) -> String {
     const NOTE_CHARS: usize = 60;
     let (_, lost) = cut(raw, chars);
@@ -208,7 +204,6 @@ pub fn bounded(raw: &str, chars: usize) -> String {
 /// GitHub interprets `::` at the start of a line and `##[` anywhere, Azure interprets `##vso[`, and
 /// `TeamCity` interprets `##teamcity[`. Inserting a backslash disables them. Call this again after
 /// wrapping a line, since any word may now start a line. Repeated calls are harmless.
-#[must_use]
 pub fn guard(line: &str) -> String {
     // Replace twice, because the first pass finds only one pair in `###`.
     let broken = line.replace("##", "#\\#").replace("##", "#\\#");
@@ -237,7 +232,6 @@ fn visible(raw: &str) -> String {
 
 /// Returns whether a character is unsafe to display, for example because it is a control character,
 /// is invisible or reorders text.
-#[must_use]
 pub fn is_treacherous(character: char) -> bool {
     character.is_control()
         || matches!(character,

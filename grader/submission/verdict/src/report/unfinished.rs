@@ -35,8 +35,6 @@ pub(super) fn entries(verdict: &Verdict) -> Option<Vec<Entry>> {
 
 /// Returns a line about the lesson's next step, and one about the functions that a pass needs, as
 /// far as they are known.
-#[doc(hidden)]
-#[must_use]
 pub fn next_step_lines(verdict: &Verdict) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(step) = verdict.next_step() {

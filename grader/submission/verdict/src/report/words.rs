@@ -9,7 +9,7 @@ pub use crate::score::finding_text::sentence;
 
 /// Returns a failed test's [`sentence`], followed by "(failed)". The name states a rule, so without
 /// that word only a symbol would show that the rule does not hold.
-pub fn failed(test: &TestResult) -> String {
+pub(crate) fn failed(test: &TestResult) -> String {
     format!("{} (failed)", sentence(&test.name))
 }
 
@@ -25,7 +25,7 @@ pub(super) fn measurements(verdict: &Verdict) -> Option<String> {
 }
 
 /// Describes how a test ended, if it has no message that does so.
-pub fn remark(test: &TestResult) -> Option<&'static str> {
+pub(crate) fn remark(test: &TestResult) -> Option<&'static str> {
     let message = test.message.as_deref().unwrap_or_default();
     if !message.trim().is_empty() {
         return None;
@@ -47,7 +47,7 @@ pub fn remark(test: &TestResult) -> Option<&'static str> {
 }
 
 /// Returns the headline for a verdict, such as "PASSED".
-pub fn verdict(verdict: &Verdict) -> &'static str {
+pub(crate) fn verdict(verdict: &Verdict) -> &'static str {
     match verdict.outcome {
         Outcome::Graded if verdict.passed => "PASSED",
         Outcome::Graded => "NOT PASSED",
@@ -62,12 +62,12 @@ pub fn verdict(verdict: &Verdict) -> &'static str {
 }
 
 /// Returns the folder that was graded, or the submission's path if no folder was found.
-pub fn origin(verdict: &Verdict) -> &str {
+pub(crate) fn origin(verdict: &Verdict) -> &str {
     verdict.folder.as_deref().unwrap_or(&verdict.submission)
 }
 
 /// Returns the path of the file in `place`, relative to the grader's working directory.
-pub fn path(verdict: &Verdict, place: &Place) -> String {
+pub(crate) fn path(verdict: &Verdict, place: &Place) -> String {
     let folder = verdict.folder.as_deref().unwrap_or_default();
     let folder = folder.strip_prefix("./").unwrap_or(folder);
     match folder.trim_end_matches('/') {
@@ -77,7 +77,7 @@ pub fn path(verdict: &Verdict, place: &Place) -> String {
 }
 
 /// Describes when the submission was graded, and with which versions.
-pub fn provenance(verdict: &Verdict) -> Option<String> {
+pub(crate) fn provenance(verdict: &Verdict) -> Option<String> {
     let provenance = verdict.provenance.as_ref()?;
     // Leave out the compiler's commit.
     let toolchain = provenance.toolchain.split(" (").next()?;
@@ -91,14 +91,14 @@ pub fn provenance(verdict: &Verdict) -> Option<String> {
 }
 
 /// Returns the points as text, or a dash if the submission could not be graded.
-pub fn points(verdict: &Verdict) -> String {
+pub(crate) fn points(verdict: &Verdict) -> String {
     verdict
         .points
         .map_or_else(|| "–".to_owned(), |points| points.to_string())
 }
 
 /// Returns the points together with the maximum and the passing score.
-pub fn score(verdict: &Verdict) -> String {
+pub(crate) fn score(verdict: &Verdict) -> String {
     match verdict.points {
         Some(points) => format!("{points} of 100 points, {} to pass", verdict.passing_score),
         None => "no points awarded or deducted".to_owned(),
@@ -106,7 +106,7 @@ pub fn score(verdict: &Verdict) -> String {
 }
 
 /// Explains why the points are lower than the sum of the criteria, if they are.
-pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
+pub(crate) fn cap_explanation(verdict: &Verdict) -> Option<String> {
     let sum = crate::score::total_with(&verdict.criteria, verdict.student_tests);
     let is_capped =
         verdict.outcome == Outcome::Graded && verdict.points.is_some_and(|points| points < sum);
@@ -120,7 +120,7 @@ pub fn cap_explanation(verdict: &Verdict) -> Option<String> {
 
 /// Explains the outcome. If the tests ran, this adds only what the points and the criteria do not
 /// already show.
-pub fn summary(verdict: &Verdict) -> String {
+pub(crate) fn summary(verdict: &Verdict) -> String {
     let mut letters = verdict.summary.chars();
     match (verdict.outcome, letters.next()) {
         (Outcome::Graded, _) => student_tests(verdict)
@@ -153,7 +153,7 @@ fn student_tests(verdict: &Verdict) -> Option<String> {
 }
 
 /// Lists the submitted files that do not affect the grade.
-pub fn ignored(paths: &[String]) -> String {
+pub(crate) fn ignored(paths: &[String]) -> String {
     const MAX_LISTED: usize = 5;
     let shown: Vec<String> = paths
         .iter()
@@ -169,7 +169,7 @@ pub fn ignored(paths: &[String]) -> String {
 
 /// How much of a criterion's points the submission earned.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mark {
+pub(crate) enum Mark {
     /// All of the points.
     Full,
     /// Some of the points.
@@ -179,7 +179,7 @@ pub enum Mark {
 }
 
 impl Mark {
-    pub fn of(row: &Row) -> Self {
+    pub(crate) fn of(row: &Row) -> Self {
         if row.points.reaches(row.max) {
             Self::Full
         } else if row.points > crate::score::Points::ZERO {
@@ -190,7 +190,7 @@ impl Mark {
     }
 
     /// Returns the symbol for this mark. The symbols differ in shape, so they work without colour.
-    pub fn sign(self) -> &'static str {
+    pub(crate) fn sign(self) -> &'static str {
         match self {
             Self::Full => "✓",
             Self::Part => "◐",
@@ -200,7 +200,7 @@ impl Mark {
 }
 
 /// Says how many tests of `row` passed, and whether the criterion is all or nothing.
-pub fn passed_tests(row: &Row) -> String {
+pub(crate) fn passed_tests(row: &Row) -> String {
     let passed = row
         .tests
         .iter()
@@ -222,14 +222,14 @@ pub(super) fn passage(row: &Row) -> String {
 }
 
 /// Returns the note about findings that are not shown.
-pub fn more_findings(more: usize) -> String {
+pub(crate) fn more_findings(more: usize) -> String {
     format!("… and {more} more; fixing the first ones often fixes these too")
 }
 
 /// Returns the criteria that a report should list. If the tests determined the points, these are
 /// all criteria. If the grader failed, there are none. Otherwise, they are the criteria with a
 /// failed test.
-pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
+pub(crate) fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
     let rows = verdict.graded_criteria();
     let is_explained = verdict
         .findings
@@ -247,7 +247,7 @@ pub fn rows_to_show(verdict: &Verdict) -> Vec<&Row> {
 }
 
 /// Describes how long grading took, and which sandbox profile was used.
-pub fn times(verdict: &Verdict) -> String {
+pub(crate) fn times(verdict: &Verdict) -> String {
     let times = verdict.times;
     let mut parts = Vec::new();
     for (what, spent_ms) in [

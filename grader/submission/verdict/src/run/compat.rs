@@ -36,7 +36,6 @@ fn infer_kind(result: &TestResult, message: &str) -> Kind {
 
 /// Returns whether a test's message says that the time for the whole submission ran out. New code
 /// should read [`TestResult::shortened`] instead.
-#[must_use]
 pub fn ended_with_all(message: &str) -> bool {
     message.contains(&format!("because {TIME_IS_UP}"))
 }

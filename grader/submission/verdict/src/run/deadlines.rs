@@ -54,7 +54,6 @@ pub enum ShortenedBecause {
 
 impl<'a> TestDeadlines<'a> {
     /// Gives each test its normal deadline, whatever happens to the other tests.
-    #[must_use]
     pub fn endless() -> Self {
         Self {
             hung: AtomicUsize::new(0),
@@ -67,7 +66,6 @@ impl<'a> TestDeadlines<'a> {
     /// Shortens deadlines once three tests have hung: each remaining test then gets ten times the
     /// reference's running time. `reference` is called only at that point. A test that is missing
     /// from its result keeps its normal deadline.
-    #[must_use]
     pub fn by_the_pace_of(reference: &'a (dyn Fn() -> ReferenceTimes + Sync)) -> Self {
         Self {
             reference: Some(reference),

@@ -12,7 +12,6 @@ use super::status::Status;
 
 /// Why a test failed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum FailureKind {
     /// The submission panicked.
     Panic,
@@ -30,8 +29,7 @@ pub enum FailureKind {
 
 impl TestResult {
     /// Returns the kind of failure, or `None` if the test passed or did not run.
-    #[must_use]
-    pub fn failure_kind(&self) -> Option<FailureKind> {
+    pub(crate) fn failure_kind(&self) -> Option<FailureKind> {
         Some(match self.failure()?.kind {
             Kind::Panic => FailureKind::Panic,
             Kind::Hang => FailureKind::Hang,
@@ -54,7 +52,6 @@ impl TestResult {
 
     /// Returns the details of the failure, or `None` if the test passed or did not run. For a
     /// result that was stored without a record, only the kind and the message are filled in.
-    #[must_use]
     pub fn failure(&self) -> Option<Record> {
         if matches!(self.status, Status::Passed | Status::NotRun) {
             return None;

@@ -43,7 +43,6 @@ pub struct TestResult {
 
 impl TestResult {
     /// Creates the result for a test that did not run.
-    #[must_use]
     pub fn not_run(name: &str) -> Self {
         Self {
             name: name.to_owned(),
@@ -58,13 +57,11 @@ impl TestResult {
     }
 
     /// Returns whether the test passed. No other status earns points.
-    #[must_use]
     pub fn passed(&self) -> bool {
         self.status == Status::Passed
     }
 
     /// Returns the end of the test's output. This is empty for a test that passed.
-    #[must_use]
     pub fn printed(&self) -> &str {
         let joined = self.output.as_deref().unwrap_or_default();
         joined.split(stored::SEPARATOR).next().unwrap_or_default()

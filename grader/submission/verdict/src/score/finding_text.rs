@@ -11,7 +11,6 @@ use super::verdict::Finding;
 /// Turns a test's name into a readable sentence.
 ///
 /// For example, `merge::a_receive_dominates_the_message` becomes "a receive dominates the message".
-#[must_use]
 pub fn sentence(test: &str) -> String {
     test.rsplit("::").next().unwrap_or(test).replace('_', " ")
 }
@@ -19,45 +18,37 @@ pub fn sentence(test: &str) -> String {
 impl Finding {
     /// The text that introduces the command for a story in the remedy of a known mistake. It is
     /// followed by the command and a closing backtick.
-    pub const BEFORE_STORY: &str = " To see why the rule is needed, run `";
+    pub(crate) const BEFORE_STORY: &str = " To see why the rule is needed, run `";
 
     /// Creates a finding which suggests that the submission makes the known mistake called `title`.
-    #[must_use]
     pub fn of_known_mistake(title: &str, explanation: &str, remedy: &str) -> Self {
         let subject = format!("{}{title}", FindingKind::KnownMistake.title());
         Self::new(&subject, explanation, Some(remedy))
     }
 
     /// Returns the title of the mistake, if this finding suggests a known mistake.
-    #[must_use]
     pub fn known_mistake(&self) -> Option<&str> {
         self.subject.strip_prefix(FindingKind::KnownMistake.title())
     }
 
     /// Ends the remedy with a suggestion to run `story`.
-    #[doc(hidden)]
     pub fn suggest_story(&mut self, exercise: &str, story: &str) {
         let advice = format!("{}cargo xtask why {exercise} {story}`", Self::BEFORE_STORY);
         self.remedy.get_or_insert_default().push_str(&advice);
     }
 
     /// Returns the command for the story that the remedy suggests.
-    #[doc(hidden)]
-    #[must_use]
     pub fn story_command(&self) -> Option<&str> {
         let (_, command) = self.remedy.as_ref()?.split_once(Self::BEFORE_STORY)?;
         command.strip_suffix('`')
     }
 
     /// Returns the name of the story that the remedy suggests.
-    #[doc(hidden)]
-    #[must_use]
     pub fn story_name(&self) -> Option<&str> {
         self.story_command()?.rsplit(' ').next()
     }
 
     /// Removes the suggestion to run a story from the remedy, if it has one.
-    #[doc(hidden)]
     pub fn remove_story_advice(&mut self) {
         if let Some(remedy) = &mut self.remedy
             && let Some(start) = remedy.find(Self::BEFORE_STORY)

@@ -1,5 +1,5 @@
 //! Stores the diagnosis of a known mistake as a finding, so that every report shows it. The package
-//! `authoring` makes the diagnosis.
+//! `mutation` makes the diagnosis.
 
 use course::Course;
 
@@ -22,8 +22,7 @@ impl Verdict {
     ///
     /// The submission must have some points and fail several tests, all of them by assertions. A
     /// panic or a timeout leaves no value to compare.
-    #[must_use]
-    pub fn is_diagnosable(&self) -> bool {
+    pub(crate) fn is_diagnosable(&self) -> bool {
         let mut failed = self.graded_tests().filter(|test| !test.passed());
         self.outcome == Outcome::Graded
             && self.points > Some(Points::ZERO)
@@ -33,8 +32,6 @@ impl Verdict {
 
     /// Whether the `course` should name this verdict's known mistakes. A syllabus version has none,
     /// because the mutants name only the full exercise's tests.
-    #[doc(hidden)]
-    #[must_use]
     pub fn is_diagnosable_in(&self, course: &Course) -> bool {
         course.has_diagnosis() && !course.uses_syllabus(&self.exercise) && self.is_diagnosable()
     }

@@ -35,7 +35,6 @@ impl Points {
     pub const ZERO: Self = Self { hundredths: 0 };
 
     /// Creates a whole number of points.
-    #[must_use]
     pub const fn whole(points: u32) -> Self {
         Self {
             hundredths: points * 100,
@@ -44,7 +43,6 @@ impl Points {
 
     /// Returns the fraction `part / whole` of `points`, rounded down to a hundredth so that
     /// rounding never awards points that were not earned.
-    #[must_use]
     pub fn share(points: u32, part: usize, whole: usize) -> Self {
         if whole == 0 {
             return Self::ZERO;
@@ -64,7 +62,6 @@ impl Points {
     }
 
     /// Returns whether this is at least `points`.
-    #[must_use]
     pub fn reaches(self, points: u32) -> bool {
         self >= Self::whole(points)
     }

@@ -113,7 +113,6 @@ impl Verdict {
     }
 
     /// Returns whether the submission earned all 100 points.
-    #[must_use]
     pub fn is_full(&self) -> bool {
         self.points == Some(Points::whole(100))
     }
@@ -135,8 +134,7 @@ pub struct StudentTests {
 impl StudentTests {
     /// Returns the weighted total out of 100, rounded down, for a submission whose criteria add up
     /// to `criteria`.
-    #[must_use]
-    pub fn combined_with(self, criteria: Points) -> Points {
+    pub(crate) fn combined_with(self, criteria: Points) -> Points {
         let percent = self.percent.min(100);
         criteria.percent(100 - percent) + Points::whole(self.score.min(100)).percent(percent)
     }
@@ -190,7 +188,6 @@ pub enum Outcome {
 impl Outcome {
     /// Returns whether the problem lies with the course, the grader or the machine rather than with
     /// the student.
-    #[must_use]
     pub fn is_our_fault(self) -> bool {
         self == Self::GraderFault
     }
@@ -249,7 +246,6 @@ impl Finding {
     pub(crate) const OTHER_VERSION: &str = "This was written for the other version of the exercise";
 
     /// Creates a finding that has no location in the submission.
-    #[must_use]
     pub fn new(subject: &str, message: impl Into<String>, remedy: Option<&str>) -> Self {
         Self {
             subject: subject.to_owned(),
@@ -261,15 +257,13 @@ impl Finding {
     }
 
     /// Returns the kind of problem that this finding reports.
-    #[must_use]
     pub fn kind(&self) -> FindingKind {
         FindingKind::of_subject(&self.subject)
     }
 
     /// Returns whether this finding describes failed tests: a panic, a `todo!()`, a hang, a stall,
     /// a broken guarantee or a wrong value.
-    #[must_use]
-    pub fn is_about_failed_tests(&self) -> bool {
+    pub(crate) fn is_about_failed_tests(&self) -> bool {
         use FindingKind::{EssentialRule, KnownMistake, Other};
         !matches!(self.kind(), KnownMistake | EssentialRule | Other)
     }

@@ -23,8 +23,7 @@ pub struct Insertion {
 impl Insertion {
     /// Converts a column of the staged root file to the column in the student's original file.
     /// Returns `None` if the position is inside the inserted code.
-    #[must_use]
-    pub fn column_for_student(&self, line: usize, column: usize) -> Option<usize> {
+    pub(crate) fn column_for_student(&self, line: usize, column: usize) -> Option<usize> {
         if line != self.line || column < self.column {
             Some(column)
         } else if column < self.column + self.width {

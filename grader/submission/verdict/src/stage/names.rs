@@ -17,7 +17,6 @@ pub struct Names {
 
 impl Names {
     /// Generates a new set of random names.
-    #[must_use]
     pub fn fresh() -> Self {
         Self {
             folder: random(),
@@ -30,7 +29,6 @@ impl Names {
 
     /// Returns a Rust expression that evaluates to the number of the mutant to run, or `0` for the
     /// reference.
-    #[must_use]
     pub fn mutant_selector(&self) -> String {
         format!("crate::{}::{}::mutant()", self.module, self.harness)
     }

@@ -58,8 +58,6 @@ pub struct SuiteError {
 impl Suite {
     /// Parses a suite from `files`. `folder` is used only in error messages.
     ///
-    /// # Errors
-    ///
     /// Returns every violation of the rules for tests:
     ///
     /// - a file that is not valid Rust, or that no `mod` declares
@@ -113,8 +111,6 @@ impl Suite {
     }
 
     /// Builds a suite from the handout's usage example, which runs as the test `usage::main`.
-    ///
-    /// # Errors
     ///
     /// Fails if the example is not valid Rust, or has no `fn main`.
     pub fn of_example(code: &str, handout: &std::path::Path) -> Result<Self, SuiteError> {

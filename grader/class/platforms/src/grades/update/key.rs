@@ -22,7 +22,6 @@ pub(super) fn assignment(key: &str) -> Option<&str> {
 }
 
 /// Returns the student's id if the `key` of an upload record belongs to Canvas.
-#[must_use]
 pub fn canvas_user(key: &str) -> Option<&str> {
     let (_, user) = key.strip_prefix("Canvas/")?.split_once('/')?;
     Some(user)

@@ -6,7 +6,6 @@ use super::shown::Shown;
 
 /// Whether a submission was late, and whether its grade already includes a penalty.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Timing {
     /// The platform does not call it late, or there is no submission.
     #[default]

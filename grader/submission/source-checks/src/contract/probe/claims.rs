@@ -27,7 +27,6 @@ pub struct Probe {
 impl Probes {
     /// Finds the probe at the `line` of a compiler error. Returns `None` if the line belongs to a
     /// helper.
-    #[must_use]
     pub fn explain(&self, line: usize) -> Option<&Probe> {
         self.items
             .iter()

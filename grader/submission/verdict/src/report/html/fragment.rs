@@ -15,7 +15,6 @@ use crate::score::{Outcome, Row, TestResult, Verdict};
 /// Renders the body of `verdict` without its title, using headings of level `heading` (2 to 6).
 ///
 /// The fragment has no ids, so a page can contain any number of them. It needs [`super::STYLE`].
-#[must_use]
 pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
     add_result(&mut html, verdict);
