@@ -5,7 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::{fmt, fs};
 
-/// The flags for building any of the three programs in a checkout.
+use crate::program::Program;
+
+/// The flags for building `start`, `student` or `xtask` in a checkout.
 ///
 /// Cargo unifies a library's features across all named packages, but compiles only what the
 /// requested binaries need. Naming all three packages every time therefore lets them share one
@@ -43,6 +45,17 @@ impl fmt::Display for LaunchError {
             }
             Self::Stopped(path, status) => write!(f, "{} ended with {status}", path.display()),
         }
+    }
+}
+
+/// Builds a program of the checkout at `root`, and returns its path.
+pub fn build_program(root: &Path, program: Program) -> Result<PathBuf, LaunchError> {
+    let splitbrain = |flag| build(root, &["--package=splitbrain", flag], &["splitbrain"]);
+    match program {
+        Program::Start => build_in_checkout(root, &["start"]),
+        Program::Xtask => build_in_checkout(root, &["xtask"]),
+        Program::Splitbrain => splitbrain("--no-default-features"),
+        Program::Release => splitbrain("--release"),
     }
 }
 

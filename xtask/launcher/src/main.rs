@@ -9,6 +9,7 @@
 
 mod cargo;
 mod help;
+mod program;
 mod shared;
 mod status;
 
@@ -17,6 +18,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode};
 
 use cargo::LaunchError;
+use program::Program;
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
@@ -42,30 +44,20 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     {
         return Ok(code);
     }
-    // The program `start` knows these two flags, but no others.
-    let mut words = arguments.to_vec();
-    words.retain(|word| word != "--syllabus" && word != "--full");
-    let has_flag = words
-        .iter()
-        .any(|argument| argument.as_encoded_bytes().starts_with(b"-"));
-    let name = match arguments {
-        [verb, ..] if verb == "start" && !has_flag => "start",
-        [verb, _, _] if verb == "write-solution" && !has_flag => "start",
-        [verb] if verb == "list" => "start",
-        _ => "xtask",
-    };
-    let program = cargo::build_in_checkout(root, &[name])?;
-    match &words[..] {
-        [verb, workspace, ..] if verb == "start" && !has_flag => {
-            let code = wait_for(&program, arguments)?;
-            if code == 0 {
-                // Ignore an error: without this record, the workspace builds its own commands.
-                let _ = shared::record_origin(root, Path::new(workspace));
-            }
-            Ok(code.into())
-        }
-        _ => replace_process(&program, arguments),
+    let chosen = Program::choose(root, arguments);
+    let program = cargo::build_program(root, chosen)?;
+    if chosen != Program::Start || arguments[0] != "start" {
+        return replace_process(&program, arguments);
     }
+
+    let code = wait_for(&program, arguments)?;
+    let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(b"-");
+    let workspace = arguments[1..].iter().find(|word| !is_flag(word));
+    if let (0, Some(workspace)) = (code, workspace) {
+        // Ignore an error: without this record, the workspace builds its own commands.
+        let _ = shared::record_origin(root, Path::new(workspace));
+    }
+    Ok(code.into())
 }
 
 /// Whether the real program exists. Its help is better, since it has colours and fits the terminal.

@@ -38,7 +38,7 @@ impl Machine {
         std::os::unix::fs::symlink("/bin/sh", machine.path("a \\\"shell")).unwrap();
         for root in ["checkout", "workspace"] {
             let script = format!(
-                r#"for flag; do case $flag in --bin=*) names="$names ${{flag#--bin=}}" ;; esac; done
+                r#"for flag; do case $flag in --bin=*|--release) names="$names ${{flag#--bin=}}" ;; esac; done
                 echo "{root}$names" >>../builds
                 echo '    Finished `dev` profile target(s) in 0.10s' >&2
                 echo '{{"target":{{"name":"other"}},"executable":"/bin/false"}}'
@@ -104,20 +104,45 @@ impl Machine {
 }
 
 #[test]
-fn only_start_list_and_write_solution_do_without_the_grader() {
+fn each_command_builds_only_its_own_program() {
     let machine = Machine::new();
-    for (arguments, program) in [
-        (&["start", "../workspace"][..], "start"),
-        (&["start"], "start"),
-        (&["start", "--syllabus", "../workspace"], "start"),
-        (&["list"], "start"),
-        (&["write-solution", "raft-core", "here"], "start"),
-        (&["start", "--help"], "xtask"),
-        (&["grade", "start"], "xtask"),
+    for (line, program) in [
+        ("start ../workspace", "start"),
+        ("start", "start"),
+        ("start --syllabus ../workspace", "start"),
+        ("list", "start"),
+        ("write-solution raft-core here", "start"),
+        ("start --help", "xtask"),
+        ("verify raft-core -h", "xtask"),
+        ("grade --class a --help", "xtask"),
+        ("grade start", "xtask"),
+        ("grade --submission a", "xtask"),
+        ("grade -- --class", "xtask"),
+        ("grade --classes a", "xtask"),
+        ("no-such-command", "xtask"),
+        ("grade raft-core --class a", "splitbrain"),
+        ("grade --final=marks.csv", "splitbrain"),
+        ("grade --submission a --spec b", "splitbrain"),
+        ("verify", "splitbrain"),
+        ("dist", "--release splitbrain"),
     ] {
-        machine.run("checkout", arguments);
+        machine.run("checkout", &line.split(' ').collect::<Vec<_>>());
         let expected = [format!("checkout {program}")];
-        assert_eq!(machine.take_builds(), expected, "{arguments:?}");
+        assert_eq!(machine.take_builds(), expected, "{line}");
+    }
+}
+
+#[test]
+fn a_course_that_grades_students_own_tests_needs_the_full_program() {
+    let machine = Machine::new();
+    for (file, program) in [("schema.json", "xtask"), ("a/spec.json", "splitbrain")] {
+        let path = format!("checkout/spec/{file}");
+        machine.write(&path, r#"{"student_tests_percent": 20}"#);
+        for verb in ["grade", "grade-own"] {
+            machine.run("checkout", &[verb]);
+            let expected = [format!("checkout {program}")];
+            assert_eq!(machine.take_builds(), expected, "{verb} with {file}");
+        }
     }
 }
 
