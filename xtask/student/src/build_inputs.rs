@@ -21,15 +21,14 @@ pub fn record(artifacts: &[Artifact], scripts: &[BuildScript], failed_folders: &
     let mut inputs = INPUTS.lock().expect("no holder panics");
     inputs.extend(failed_folders.iter().cloned());
     for artifact in artifacts.iter().filter(|artifact| artifact.is_local()) {
-        inputs.extend(read_by_compiler(artifact).unwrap_or_default());
+        for path in read_dep_info(artifact).unwrap_or_default() {
+            // A build script may name a whole folder.
+            inputs.extend(sources::all_files(&path));
+            inputs.insert(path);
+        }
         // A manifest may inherit from that of a workspace further up.
         let folders = artifact.manifest_path.ancestors().skip(1);
         inputs.extend(folders.map(|folder| folder.join("Cargo.toml")));
-        for script in scripts {
-            if script.package_id == artifact.package_id {
-                inputs.extend(read_by_script(script, &artifact.manifest_path));
-            }
-        }
     }
     // A generated file may change in every build.
     for script in scripts {
@@ -37,8 +36,9 @@ pub fn record(artifacts: &[Artifact], scripts: &[BuildScript], failed_folders: &
     }
 }
 
-/// Reads the list of sources and included files that the compiler writes beside an artifact.
-fn read_by_compiler(artifact: &Artifact) -> Option<Vec<PathBuf>> {
+/// Reads the list of sources and included files that lies beside an artifact. For the results of
+/// `cargo build`, it also has the files that build scripts have named with `rerun-if-changed`.
+fn read_dep_info(artifact: &Artifact) -> Option<Vec<PathBuf>> {
     let file = Path::new(artifact.filenames.first()?);
     let stem = file.file_stem()?.to_str()?;
     let rule = [stem, stem.strip_prefix("lib").unwrap_or(stem)]
@@ -61,18 +61,4 @@ fn read_by_compiler(artifact: &Artifact) -> Option<Vec<PathBuf>> {
         .ancestors()
         .find(|base| paths.iter().any(|path| base.join(path) == *source))?;
     Some(paths.iter().map(|path| base.join(path)).collect())
-}
-
-/// Returns the files that a build script has named with `rerun-if-changed`.
-fn read_by_script(script: &BuildScript, manifest: &Path) -> Vec<PathBuf> {
-    let output = input::read_optional(&script.out_dir.with_file_name("output")).unwrap_or_default();
-    let mut files = Vec::new();
-    for line in output.lines() {
-        if let Some((_, path)) = line.split_once(":rerun-if-changed=") {
-            let path = manifest.with_file_name(path);
-            files.extend(sources::all_files(&path));
-            files.push(path);
-        }
-    }
-    files
 }

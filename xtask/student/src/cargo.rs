@@ -107,6 +107,8 @@ pub struct Binary {
     /// The folder of the crates that it was compiled from.
     pub crates: PathBuf,
     pub warnings: Vec<Diagnostic>,
+    /// Whether one of the student's own packages has a build script.
+    has_build_script: bool,
 }
 
 /// An error or a warning.
@@ -228,12 +230,16 @@ pub fn build_project(
 pub fn build_project_tests(root: &Path, folder: &Path) -> Result<Build, Failure> {
     let mut cargo = for_project(root, "test", folder);
     cargo.arg("--no-run");
-    build_current(
-        cargo,
-        root,
-        TargetKind::Bin,
-        "building the project's tests and libraries",
-    )
+    let activity = "building the project's tests and libraries";
+    let build = build_current(cargo, root, TargetKind::Bin, activity)?;
+    if matches!(&build, Build::Binary(binary) if binary.has_build_script) {
+        // Only `cargo build` lists the files that build scripts read, which `watch` has to know.
+        // With these flags, it reuses everything that the tests have built.
+        let mut cargo = for_project(root, "build", folder);
+        cargo.args(["--all-targets", "--profile=test"]);
+        let _ = build_current(cargo, root, TargetKind::Bin, activity);
+    }
+    Ok(build)
 }
 
 /// Builds in the students' workspace from the sources as they are now, whatever their modification
@@ -293,6 +299,10 @@ impl Output {
             path,
             crates: root.join("crates"),
             warnings: self.diagnostics("warning"),
+            has_build_script: self
+                .artifacts
+                .iter()
+                .any(|artifact| artifact.is_local() && artifact.has_kind(TargetKind::CustomBuild)),
         }))
     }
 

@@ -53,7 +53,6 @@ impl Artifact {
 
 #[derive(Deserialize)]
 pub struct BuildScript {
-    pub package_id: String,
     pub out_dir: PathBuf,
 }
 
@@ -64,10 +63,11 @@ pub struct Target {
 }
 
 #[derive(Clone, Copy, PartialEq, Deserialize)]
-#[serde(rename_all = "lowercase")]
+#[serde(rename_all = "kebab-case")]
 pub enum TargetKind {
     Lib,
     Bin,
+    CustomBuild,
     #[serde(other)]
     Other,
 }
