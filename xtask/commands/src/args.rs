@@ -3,8 +3,8 @@
 //! To add a flag, add a field to the command's struct. `grade -h` shows only the flags that
 //! `GRADE_SUMMARY` in `args/help.rs` lists, whereas `grade --help` shows them all.
 //!
-//! To add a command, add a variant to `Command`, run it in `dispatch.rs`, and list it in
-//! `COMMAND_GROUPS` in `args/help.rs`.
+//! To add a command, add a variant to `Command`, list it in `COMMAND_GROUPS` in `args/help.rs` and
+//! in the launcher's table, and run it in the `main.rs` of `splitbrain`.
 
 mod author;
 mod class;
@@ -15,7 +15,7 @@ mod learner;
 
 use std::path::PathBuf;
 
-use clap::{Args, CommandFactory, FromArgMatches, Parser};
+use clap::{CommandFactory, FromArgMatches, Parser};
 
 use crate::exit::Failure;
 
@@ -28,7 +28,7 @@ pub use learner::*;
 /// Splitbrain: the distributed systems course that grades itself.
 #[derive(Debug, Parser)]
 #[command(after_help = help::AFTER_HELP)]
-pub(crate) enum Command {
+pub enum Command {
     /// Create a workspace in which you take the course and get your grades
     Start(StartArgs),
     /// Show the exercises with their numbers
@@ -104,19 +104,9 @@ pub(crate) enum Command {
         test: String,
         json: PathBuf,
     },
-    /// Called by `grade` to name known mistakes
-    #[command(hide = true)]
-    Diagnose(DiagnoseArgs),
     /// Called by a workspace's `solution` to copy the reference solution
     #[command(hide = true)]
     WriteSolution { exercise: String, folder: PathBuf },
-}
-
-#[derive(Debug, Args)]
-pub(crate) struct DiagnoseArgs {
-    pub(crate) seed: String,
-    pub(crate) profile: sandbox::Profile,
-    pub(crate) overlay: Option<PathBuf>,
 }
 
 /// Parses this process's arguments. Exits the process if they are invalid or ask for help.

@@ -3,12 +3,10 @@
 use verdict::doctor;
 
 use crate::exit::{Failure, SETUP_FAULT, SUCCESS};
-use crate::host::Host;
 use crate::output;
 use crate::session::Session;
 
-pub(crate) fn run(host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub(crate) fn run(session: Session) -> Result<u8, Failure> {
     let findings =
         session.with_progress(None, |options| doctor::examine(session.course(), &options));
     output::print(&doctor::render(&findings))?;

@@ -36,7 +36,7 @@ impl Failure {
 
     /// Creates a [`usage`](Self::usage) error if `is_usage` is true, and a [`setup`](Self::setup)
     /// error otherwise.
-    pub(crate) fn usage_if(is_usage: bool, message: impl ToString) -> Self {
+    pub fn usage_if(is_usage: bool, message: impl ToString) -> Self {
         if is_usage {
             Self::usage(message)
         } else {

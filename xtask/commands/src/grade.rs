@@ -11,25 +11,22 @@ use verdict::score::Verdict;
 use verdict::submission::SubmissionError;
 
 use crate::args::{GradeArgs, ResultsArgs};
+use crate::diagnose;
 use crate::edited_reference;
 use crate::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use crate::file_roles::FileRoles;
 use crate::guesses;
-use crate::host::{Feature, Host};
 use crate::output;
 use crate::sandboxing;
 use crate::session::{Session, print_notes_on_specs};
 
-pub(crate) fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
-    if arguments.whole_class.final_marks.is_some() {
-        return host.grade_class(arguments);
-    }
-    let session = Session::new(host)?;
-    edited_reference::refuse(session.course(), &arguments.exercises)?;
-    if arguments.whole_class.class.is_some() {
-        return host.grade_class(arguments);
-    }
+/// Adds the score for the student's own tests in the submission at a path to its verdict. Only
+/// `splitbrain` has such a function, which would take too long to compile for a first grade.
+pub type StudentTestsGrader = fn(Verdict, &Course, &Path, &grade::Options) -> Verdict;
 
+/// Applies the flags that choose the version and the spec, and checks the files that they name.
+pub fn prepare(arguments: &GradeArgs, session: Session) -> Result<Session, Failure> {
+    edited_reference::refuse(session.course(), &arguments.exercises)?;
     let session = session
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .with_overlay_or_spec(arguments.overlay_or_spec(), &arguments.exercises)?
@@ -40,22 +37,16 @@ pub(crate) fn run(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure>
     files.reads_course(session.course());
     files.writes("--output", arguments.output.as_ref());
     files.check()?;
-
-    match &arguments.tests {
-        #[cfg(feature = "authoring")]
-        Some(tests) => crate::grade_tests::run(arguments, tests, &session),
-        #[cfg(not(feature = "authoring"))]
-        Some(_) => host.hand_over(Feature::Authoring),
-        None => grade_solutions(arguments, &session, host),
-    }
+    Ok(session)
 }
 
 /// Grades one submission, or else the reference solutions.
-fn grade_solutions(
+pub fn run(
     arguments: &GradeArgs,
-    session: &Session,
-    host: &dyn Host,
+    session: Session,
+    student_tests: Option<StudentTestsGrader>,
 ) -> Result<u8, Failure> {
+    let session = prepare(arguments, session)?;
     let results = &arguments.results;
     if arguments.format != Some(Format::Gradescope) && *results != ResultsArgs::default() {
         return Err(Failure::usage(
@@ -76,23 +67,17 @@ fn grade_solutions(
              To grade one student: {0} grade EXERCISE --submission PATH\n\
              To grade a whole class: {0} grade EXERCISE --class FOLDER\n\
              To grade your own code, run `cargo xtask grade` in your workspace.",
-            host.name()
+            sandbox::tools::command()
         );
     }
     let (profile, mut exercises) = sandboxing::profile_and_exercises(session.course(), arguments)?;
     if grades_all && arguments.syllabus {
         exercises = session.course().syllabus_exercises();
     }
-    if cfg!(not(feature = "authoring"))
-        && submission.is_some()
-        && grades_student_tests(session.course(), &arguments.exercises)
-    {
-        return host.hand_over(Feature::Authoring);
-    }
 
     let verdicts = grade_and_diagnose(
-        host,
-        session,
+        &session,
+        student_tests,
         &exercises,
         submission,
         arguments.jobs,
@@ -140,20 +125,23 @@ pub(crate) fn run_own(
     name: &str,
     folder: &Path,
     json: &Path,
-    host: &dyn Host,
+    session: Session,
+    student_tests: Option<StudentTestsGrader>,
 ) -> Result<u8, Failure> {
     let outlet = Outlet::open(json).map_err(Failure::setup)?;
-    let session = session_for_own(folder, host)?;
+    let session = session_for_own(folder, session)?;
     let names = [name.to_owned()];
     let exercise = session.exercise(name)?;
     edited_reference::refuse(session.course(), &names)?;
-    if cfg!(not(feature = "authoring")) && exercise.spec.student_tests_percent.is_some() {
-        return host.hand_over(Feature::Authoring);
-    }
     let profile = sandboxing::profile_for_trusted_code(session.course());
-    let mut verdicts = grade_and_diagnose(host, &session, &names, Some(folder), None, |options| {
-        options.profile = profile
-    })?;
+    let mut verdicts = grade_and_diagnose(
+        &session,
+        student_tests,
+        &names,
+        Some(folder),
+        None,
+        |options| options.profile = profile,
+    )?;
     for verdict in verdicts.iter_mut().filter(|verdict| !verdict.is_full()) {
         let course = session.course();
         // Ignore a failed debug build. The report then only lacks backtraces.
@@ -187,9 +175,9 @@ pub(crate) fn build_own(
     folder: &Path,
     test: &str,
     json: &Path,
-    host: &dyn Host,
+    session: Session,
 ) -> Result<u8, Failure> {
-    let session = session_for_own(folder, host)?;
+    let session = session_for_own(folder, session)?;
     let course = session.course();
     let exercise = session.exercise(name)?;
     let test = DebugBuild::full_name(&exercise, test).map_err(Failure::usage)?;
@@ -211,34 +199,43 @@ pub(crate) fn build_own(
     }
 }
 
-/// Opens the course with the versions of the workspace that contains an exercise's `folder`.
-fn session_for_own(folder: &Path, host: &dyn Host) -> Result<Session, Failure> {
+/// Gives the course the versions of the workspace that contains an exercise's `folder`.
+fn session_for_own(folder: &Path, session: Session) -> Result<Session, Failure> {
     let workspace = folder.join("../..");
-    Session::new(host)?.map(|course| course.or_versions_of(&workspace).map_err(Failure::setup))
+    session.map(|course| course.or_versions_of(&workspace).map_err(Failure::setup))
 }
 
 /// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its
 /// known mistakes and the score for its own tests. `adjust` changes the default options.
 fn grade_and_diagnose(
-    host: &dyn Host,
     session: &Session,
+    student_tests: Option<StudentTestsGrader>,
     exercises: &[String],
     submission: Option<&Path>,
     jobs: Option<u16>,
     adjust: impl FnOnce(&mut grade::Options),
 ) -> Result<Vec<Verdict>, Failure> {
+    if submission.is_some()
+        && student_tests.is_none()
+        && grades_student_tests(session.course(), exercises)
+    {
+        return Err(Failure::setup(
+            "the spec gives points for the student's own tests, which this program cannot grade; \
+             run `cargo xtask` in the checkout that has this spec, or use `splitbrain`",
+        ));
+    }
     let work = |mut options: grade::Options| {
         adjust(&mut options);
         let course = session.course();
         let mut verdicts = grade::grade_all(course, exercises, submission, &options)?;
-        if submission.is_some() {
-            crate::diagnose::add_to(&mut verdicts, course, &options, host);
-        }
-        #[cfg(feature = "authoring")]
-        if let Some(path) = submission {
+        let Some(path) = submission else {
+            return Ok(verdicts);
+        };
+        diagnose::add_to(&mut verdicts, course, &options);
+        if let Some(add_score) = student_tests {
             verdicts = verdicts
                 .into_iter()
-                .map(|verdict| crate::grade_tests::add_to(verdict, course, path, &options))
+                .map(|verdict| add_score(verdict, course, path, &options))
                 .collect();
         }
         Ok(verdicts)
@@ -246,9 +243,10 @@ fn grade_and_diagnose(
     session
         .with_progress(jobs, work)
         .map_err(|error| match error {
-            BatchError::Submission(SubmissionError::Ambiguous { .. }) => {
-                Failure::usage(format!("{error}{}", guesses::suggest_class(host.name())))
-            }
+            BatchError::Submission(SubmissionError::Ambiguous { .. }) => Failure::usage(format!(
+                "{error}{}",
+                guesses::suggest_class(sandbox::tools::command())
+            )),
             _ => Failure::usage_if(error.is_usage(), error),
         })
 }

@@ -8,8 +8,6 @@ use verdict::submission::quoted;
 
 use crate::args::Command;
 use crate::exit::Failure;
-use crate::host::Host;
-use crate::session::Session;
 
 /// The commands that take a list of exercises, and whose flags people guess.
 const VERBS: [&str; 4] = ["grade", "verify", "mutants", "export"];
@@ -227,7 +225,11 @@ fn meaning_of_flag(verb: &str, flag: &str) -> Option<Meaning> {
 }
 
 /// Fails if a path or a plan is given in the place of an exercise.
-pub(crate) fn refuse_misplaced_words(command: &Command, host: &dyn Host) -> Result<(), Failure> {
+pub(crate) fn refuse_misplaced_words(
+    command: &Command,
+    program: &'static str,
+    course: &Course,
+) -> Result<(), Failure> {
     let exercises = match command {
         Command::Grade(arguments) => &arguments.exercises,
         Command::Verify(arguments) => &arguments.exercises,
@@ -235,11 +237,10 @@ pub(crate) fn refuse_misplaced_words(command: &Command, host: &dyn Host) -> Resu
         Command::Export(arguments) => &arguments.exercises,
         _ => return Ok(()),
     };
-    // The command itself reports a missing course, and any name that is merely misspelled.
-    let (Some(line), Ok(session)) = (Line::of_process(host.name()), Session::new(host)) else {
+    let Some(line) = Line::of_process(program) else {
         return Ok(());
     };
-    let course = session.course();
+    // The command itself reports a name that is merely misspelled.
     let mut unknown: Vec<&str> = exercises.iter().map(String::as_str).collect();
     unknown.retain(|word| course.package_of(word).is_err());
 

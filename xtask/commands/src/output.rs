@@ -66,7 +66,7 @@ pub fn print(text: &str) -> Result<(), Failure> {
 
 /// Opens the file of `--output`, and chooses the report's format. Call this first, so that a bad
 /// path fails before the slow work starts.
-pub(crate) fn open(arguments: &GradeArgs) -> Result<(Option<Outlet>, Format), Failure> {
+pub fn open(arguments: &GradeArgs) -> Result<(Option<Outlet>, Format), Failure> {
     let output = arguments.output.as_deref();
     let outlet = output.map(Outlet::open).transpose();
     let format = arguments.format.or_else(|| Format::of_file(output?));

@@ -10,10 +10,9 @@ use serde_json::Value;
 
 use crate::args::{PlayArgs, WhyArgs};
 use crate::exit::{Failure, SETUP_FAULT, USAGE};
-use crate::host::Host;
 use crate::session::Session;
 
-pub(crate) fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn run(arguments: &PlayArgs, session: Session) -> Result<u8, Failure> {
     let port = arguments.port.map(|port| port.to_string());
     let mut words = vec!["play"];
     if let Some(seed) = &arguments.seed {
@@ -25,18 +24,17 @@ pub(crate) fn run(arguments: &PlayArgs, host: &dyn Host) -> Result<u8, Failure> 
     if let Some(port) = &port {
         words.extend(["--port", port]);
     }
-    run_simulation(&arguments.exercise, &words, host)
+    run_simulation(&arguments.exercise, &words, session)
 }
 
-pub(crate) fn why(arguments: &WhyArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub(crate) fn why(arguments: &WhyArgs, session: Session) -> Result<u8, Failure> {
     let mut words = vec!["why"];
     words.extend(arguments.story.as_deref());
-    run_simulation(&arguments.exercise, &words, host)
+    run_simulation(&arguments.exercise, &words, session)
 }
 
 /// Builds the exercise's simulation and runs it with these `arguments`.
-fn run_simulation(exercise: &str, arguments: &[&str], host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+fn run_simulation(exercise: &str, arguments: &[&str], session: Session) -> Result<u8, Failure> {
     let course = session.course();
     let name = session.playable(exercise)?.name;
     let simulation = RunningCopy::new(build(course, &format!("{name}-{SIMULATION}"))?);
@@ -85,7 +83,7 @@ fn build(course: &Course, package: &str) -> Result<PathBuf, Failure> {
 
 /// Returns the exit code for a simulation that has ended. Its own codes go up to [`USAGE`], and
 /// anything else, such as a panic or a signal, counts as a fault of the course.
-pub(crate) fn exit_code(status: ExitStatus) -> u8 {
+pub fn exit_code(status: ExitStatus) -> u8 {
     let code = status.code().and_then(|code| u8::try_from(code).ok());
     code.filter(|code| *code <= USAGE).unwrap_or(SETUP_FAULT)
 }

@@ -138,7 +138,7 @@ pub(crate) fn profile_for_trusted_code(course: &Course) -> Profile {
 /// Returns the sandbox profile to grade in, which is the requested one or else the strictest that
 /// works, and the exercises to grade. The list is fixed here so that a submission that changes
 /// later cannot add an exercise that needs a stricter profile.
-pub(crate) fn profile_and_exercises(
+pub fn profile_and_exercises(
     course: &Course,
     arguments: &GradeArgs,
 ) -> Result<(Profile, Vec<String>), Failure> {

@@ -17,8 +17,7 @@ fn xtask() -> Command {
     command
 }
 
-/// Grades `submission`, or the reference solution. Naming known mistakes would build a further
-/// program.
+/// Grades `submission`, or the reference solution. Naming known mistakes would compile the mutants.
 fn grade(submission: Option<&Path>) -> Output {
     let mut command = xtask();
     command.args(["grade", "vector-clock", "--no-diagnosis"]);

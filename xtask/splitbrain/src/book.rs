@@ -5,16 +5,13 @@ use std::io::ErrorKind;
 use std::process::Command;
 
 use book::{Edition, Live, LiveError};
+use commands::args::BookArgs;
+use commands::exit::{FINDINGS, Failure, SUCCESS};
+use commands::file_roles::without_detours;
+use commands::output;
+use commands::session::Session;
 
-use crate::args::BookArgs;
-use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::file_roles::without_detours;
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &BookArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &BookArgs, session: Session) -> Result<u8, Failure> {
     let course = session.course();
     // The two editions use separate folders, so that the instructors' notes are not published by
     // accident.

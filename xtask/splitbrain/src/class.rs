@@ -10,11 +10,10 @@ use classroom::{
     Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Review, Run, Sandbox,
     Standings, without_leavers,
 };
-use commands::Confinement;
 use commands::args::GradeArgs;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
-use commands::host::Host;
 use commands::output;
+use commands::sandboxing::Confinement;
 use commands::session::Session;
 use course::{Course, Exercise};
 use gradebook::{Gradebook, Rules, StoredZone, StudentKey};
@@ -67,7 +66,8 @@ struct Request<'a> {
 }
 
 /// Grades the class that the arguments name, and returns the exit code.
-pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
+    commands::edited_reference::refuse(session.course(), &arguments.exercises)?;
     let flags = &arguments.whole_class;
     let class = flags
         .class
@@ -90,7 +90,7 @@ pub fn grade(arguments: &GradeArgs, host: &dyn Host) -> Result<u8, Failure> {
     let zone = stored_zone(&gradebook_path)?;
     let rules = classroom::with_zone(rules, &zone);
     let gradebooks = [&gradebook_path].into_iter().chain(&flags.results_of);
-    let session = Session::new(host)?
+    let session = session
         .with_diagnosis(!arguments.no_diagnosis)
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .map(|course| versions::choose(course, &rules, &rules_path, gradebooks))?;

@@ -5,10 +5,12 @@ use std::path::{Path, PathBuf};
 
 use classroom::ClassError;
 use commands::exit::Failure;
-use commands::{output, rules_file};
+use commands::output;
 use gradebook::{Gradebook, GradebookError, Rules};
 use platforms::note::excerpt;
 use platforms::table::{Encoding, text_of};
+
+use crate::rules_file;
 
 /// Reads the rules from the named file, or else from `class.toml` beside the class if it exists.
 pub fn read_rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {

@@ -1,15 +1,12 @@
 //! `cargo xtask concepts`.
 
+use commands::args::ConceptsArgs;
+use commands::exit::{Failure, SUCCESS};
+use commands::output;
+use commands::session::Session;
 use texts::concepts;
 
-use crate::args::ConceptsArgs;
-use crate::exit::{Failure, SUCCESS};
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &ConceptsArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &ConceptsArgs, session: Session) -> Result<u8, Failure> {
     let table = concepts::overview(session.course(), &arguments.exercises)
         .map_err(|error| session.failure(&error))?;
     output::print(&table)?;

@@ -5,7 +5,6 @@ use std::path::Path;
 use classroom::{display_name, one_line};
 use commands::args::{CorrectArgs, NewPoints};
 use commands::exit::{Failure, SUCCESS};
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use gradebook::Gradebook;
@@ -15,8 +14,7 @@ use verdict::score::Points;
 use crate::class_files::open_gradebook;
 
 /// Enters the correction, or withdraws it if no points are given.
-pub fn run(arguments: &CorrectArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
     let exercise = session
         .course()
         .package_of(&arguments.exercise)

@@ -6,7 +6,6 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use commands::exit::{Failure, SUCCESS};
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use course::Course;
@@ -18,8 +17,7 @@ const TARGET: &str = env!("SPLITBRAIN_TARGET");
 /// The prefix of glibc's symbol versions in a Linux executable.
 const GLIBC_PREFIX: &[u8] = b"GLIBC_2.";
 
-pub fn run(host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(session: Session) -> Result<u8, Failure> {
     let course = session.checkout()?;
     commands::edited_reference::refuse(course, &[])?;
     // The build would fail for the same reason, but only after minutes.

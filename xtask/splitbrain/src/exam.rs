@@ -7,7 +7,6 @@ use classroom::Class;
 use classroom::exam::{Exam, ExamError, Papers, Printed};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use exam_questions::Scope;
@@ -18,9 +17,10 @@ use crate::class::failure;
 use crate::class_files::{beside, name_legacy_encodings};
 use crate::versions;
 
-pub fn run(arguments: &ExamArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let named = std::slice::from_ref(&arguments.exercise);
-    let session = Session::new(host)?.with_syllabus(arguments.syllabus, named)?;
+    commands::edited_reference::refuse(session.course(), named)?;
+    let session = session.with_syllabus(arguments.syllabus, named)?;
     let class = arguments.class.as_ref().unwrap_or(&arguments.roster[0]);
     let (session, rules) = versions::of_class(session, arguments.rules.as_deref(), class)?;
     let exercise = session.playable(&arguments.exercise)?;

@@ -1,15 +1,12 @@
 //! `cargo xtask generate`.
 
+use commands::args::GenerateArgs;
+use commands::exit::{FINDINGS, Failure, SUCCESS};
+use commands::output;
+use commands::session::Session;
 use generate::generated;
 
-use crate::args::GenerateArgs;
-use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &GenerateArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &GenerateArgs, session: Session) -> Result<u8, Failure> {
     if arguments.check {
         let stale = generated::out_of_date(session.course());
         for path in &stale {

@@ -3,6 +3,11 @@
 
 use std::path::Path;
 
+use commands::args::GradeArgs;
+use commands::exit::{FINDINGS, Failure, SUCCESS};
+use commands::output;
+use commands::sandboxing;
+use commands::session::Session;
 use course::Course;
 use source::deep_stack::on_a_deep_stack;
 use student_tests::GradingError;
@@ -11,13 +16,8 @@ use verdict::report::Format;
 use verdict::score::{Outcome, Verdict};
 use verdict::submission::HandIn;
 
-use crate::args::GradeArgs;
-use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::output;
-use crate::sandboxing;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Result<u8, Failure> {
+pub fn run(arguments: &GradeArgs, tests: &Path, session: Session) -> Result<u8, Failure> {
+    let session = commands::grade::prepare(arguments, session)?;
     let [exercise] = &arguments.exercises[..] else {
         return Err(Failure::usage(
             "name the exercise that the tests are for, as in `grade raft-core --tests PATH`",
@@ -59,12 +59,7 @@ pub(crate) fn run(arguments: &GradeArgs, tests: &Path, session: &Session) -> Res
 
 /// Adds the score for the student's own tests in the submission at `path` to `verdict`. The verdict
 /// is unchanged if the spec does not grade such tests, or if the hidden tests did not run.
-pub(crate) fn add_to(
-    verdict: Verdict,
-    course: &Course,
-    path: &Path,
-    options: &grade::Options,
-) -> Verdict {
+pub fn add_to(verdict: Verdict, course: &Course, path: &Path, options: &grade::Options) -> Verdict {
     let Ok(exercise) = course.exercise(&verdict.exercise) else {
         return verdict;
     };

@@ -2,14 +2,12 @@
 
 use std::hash::{BuildHasher, RandomState};
 
-use crate::args::HuntArgs;
-use crate::exit::Failure;
-use crate::host::Host;
-use crate::session::Session;
-use crate::{output, play};
+use commands::args::HuntArgs;
+use commands::exit::Failure;
+use commands::session::Session;
+use commands::{output, play};
 
-pub(crate) fn run(arguments: &HuntArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &HuntArgs, session: Session) -> Result<u8, Failure> {
     let exercise = session.playable(&arguments.exercise)?;
     let hunts = builds::hunt::load(&exercise).map_err(Failure::setup)?;
     let name = &exercise.name;
@@ -24,7 +22,7 @@ pub(crate) fn run(arguments: &HuntArgs, host: &dyn Host) -> Result<u8, Failure> 
     })?;
     output::print(&format!(
         "Hunt {number} of {count}. To play it again: {} hunt {name} {number}\n",
-        host.name()
+        sandbox::tools::command()
     ))?;
     let built = session.with_progress(None, |options| {
         options.report_step(name, "building the cluster");

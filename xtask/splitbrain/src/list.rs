@@ -1,11 +1,10 @@
 //! `cargo xtask list`.
 
-use crate::exit::{Failure, SUCCESS};
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
+use commands::exit::{Failure, SUCCESS};
+use commands::output;
+use commands::session::Session;
 
-pub(crate) fn run(host: &dyn Host) -> Result<u8, Failure> {
-    output::print(&Session::new(host)?.course().listing())?;
+pub fn run(session: Session) -> Result<u8, Failure> {
+    output::print(&session.course().listing())?;
     Ok(SUCCESS)
 }

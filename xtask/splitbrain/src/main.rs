@@ -1,96 +1,108 @@
-//! `splitbrain`: the full program. It shares its command line with `cargo xtask`, and adds the
-//! commands for classes, which need heavier libraries. Each has a module here, which `Splitbrain`
-//! below calls.
+//! `splitbrain`: the full program. It shares its command line with `xtask`, and adds the commands
+//! for classes and authors, which need heavier libraries. Each has a module here.
 
+mod book;
 mod built_in;
 mod class;
 mod class_files;
+mod concepts;
 mod correct;
 mod dist;
 mod exam;
+mod export;
+mod generate;
+mod grade_tests;
+mod hunt;
+mod list;
 mod marks;
+mod mutants;
+mod new;
 mod outputs;
 mod progress;
 mod retest;
+mod rules_file;
 mod seeds;
 mod similar;
 mod simulate;
 mod specs;
+mod start;
 mod upload;
+mod verify;
 mod versions;
 
 use std::path::Path;
 use std::process::ExitCode;
 
-use commands::args::{CorrectArgs, ExamArgs, GradeArgs, SimilarArgs, SimulateArgs};
+use commands::args::{Command, GradeArgs};
+use commands::dispatch::{self, Program};
 use commands::exit::Failure;
-use commands::host::{ClassSpecs, Host};
+use commands::session::Session;
 use course::{Course, CourseError};
 
-/// False if `cargo xtask` has built this program, to hand commands over to it.
+/// False if `cargo xtask` has built this program, which then works on the checkout.
 const STANDS_ALONE: bool = cfg!(feature = "built-in-course");
 
-struct Splitbrain;
-
-impl Host for Splitbrain {
-    fn name(&self) -> &'static str {
-        if STANDS_ALONE {
+fn main() -> ExitCode {
+    dispatch::main(&Program {
+        name: if STANDS_ALONE {
             "splitbrain"
         } else {
             "cargo xtask"
+        },
+        version: STANDS_ALONE.then_some(built_in::VERSION),
+        find_course,
+        run,
+    })
+}
+
+fn find_course(here: &Path) -> Result<Course, Failure> {
+    match Course::find(here) {
+        Err(CourseError::NoCourse { .. }) if STANDS_ALONE => built_in::course(),
+        Err(CourseError::NoCourse { .. }) => {
+            Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).map_err(Failure::setup)
         }
-    }
-
-    fn version(&self) -> Option<&'static str> {
-        STANDS_ALONE.then_some(built_in::VERSION)
-    }
-
-    fn course(&self, here: &Path) -> Result<Course, Failure> {
-        match Course::find(here) {
-            Err(CourseError::NoCourse { .. }) if STANDS_ALONE => built_in::course(),
-            Err(CourseError::NoCourse { .. }) => {
-                Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).map_err(Failure::setup)
-            }
-            found => found.map_err(Failure::setup),
-        }
-    }
-
-    fn grade_class(&self, arguments: &GradeArgs) -> Result<u8, Failure> {
-        match &arguments.whole_class.final_marks {
-            Some(table) => marks::write(table, &arguments.whole_class, self),
-            None => class::grade(arguments, self),
-        }
-    }
-
-    fn class_specs(&self, path: &Path, course: &Course) -> Result<ClassSpecs, Failure> {
-        let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
-        Ok(ClassSpecs {
-            specs: specs::named_in(&rules, path, course)?,
-            versions: rules.versions(course),
-        })
-    }
-
-    fn correct(&self, arguments: &CorrectArgs) -> Result<u8, Failure> {
-        correct::run(arguments, self)
-    }
-
-    fn find_similar(&self, arguments: &SimilarArgs) -> Result<u8, Failure> {
-        similar::run(arguments, self)
-    }
-
-    fn write_exam(&self, arguments: &ExamArgs) -> Result<u8, Failure> {
-        exam::run(arguments, self)
-    }
-
-    fn simulate_class(&self, arguments: &SimulateArgs) -> Result<u8, Failure> {
-        simulate::run(arguments, self)
-    }
-
-    fn dist(&self) -> Result<u8, Failure> {
-        dist::run(self)
+        found => found.map_err(Failure::setup),
     }
 }
 
-fn main() -> ExitCode {
-    commands::dispatch::main(&Splitbrain)
+fn run(command: &Command, session: Session) -> Result<u8, Failure> {
+    match command {
+        Command::Book(arguments) => book::run(arguments, session),
+        Command::Concepts(arguments) => concepts::run(arguments, session),
+        Command::Correct(arguments) => correct::run(arguments, session),
+        Command::Dist => dist::run(session),
+        Command::Exam(arguments) => exam::run(arguments, session),
+        Command::Export(arguments) => export::run(arguments, session),
+        Command::Generate(arguments) => generate::run(arguments, session),
+        Command::Grade(arguments) => grade(arguments, session),
+        Command::Hunt(arguments) => hunt::run(arguments, session),
+        Command::List => list::run(session),
+        Command::Mutants(arguments) => mutants::run(arguments, session),
+        Command::New(arguments) => new::run(arguments, session),
+        Command::Similar(arguments) => similar::run(arguments, session),
+        Command::SimulateClass(arguments) => simulate::run(arguments, session),
+        Command::Start(arguments) => start::run(arguments, session),
+        Command::Verify(arguments) => verify::run(arguments, session),
+        Command::WriteSolution { exercise, folder } => {
+            start::write_solution(exercise, folder, session)
+        }
+        Command::BuildOwn { .. }
+        | Command::Doctor
+        | Command::GradeOwn { .. }
+        | Command::Play(_)
+        | Command::Why(_) => dispatch::run(command, session, Some(grade_tests::add_to)),
+    }
+}
+
+fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
+    let flags = &arguments.whole_class;
+    if let Some(table) = &flags.final_marks {
+        marks::write(table, flags, session)
+    } else if flags.class.is_some() {
+        class::grade(arguments, session)
+    } else if let Some(tests) = &arguments.tests {
+        grade_tests::run(arguments, tests, session)
+    } else {
+        commands::grade::run(arguments, session, Some(grade_tests::add_to))
+    }
 }

@@ -6,7 +6,6 @@ use classroom::Overlays;
 use classroom::term::{Inputs, Term, TermError};
 use commands::args::ClassArgs;
 use commands::exit::{FINDINGS, Failure, SUCCESS};
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 use gradebook::{Contradiction, Gradebook, TimeKinds};
@@ -21,7 +20,7 @@ use crate::outputs::{
 use crate::{correct, specs, upload, versions};
 
 /// Writes the marks to the table `to`, and into the file of `--grades`.
-pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Failure> {
+pub fn write(to: &Path, arguments: &ClassArgs, session: Session) -> Result<u8, Failure> {
     let gradebook_path = arguments
         .gradebook
         .clone()
@@ -36,7 +35,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, host: &dyn Host) -> Result<u8, Fa
     name_legacy_encodings(tables.chain(column_files(&rules, &rules_path)))?;
 
     // Use the versions and overlays that the exercises were graded with.
-    let session = Session::new(host)?.map(|course| versions::recall(course, &gradebook))?;
+    let session = session.map(|course| versions::recall(course, &gradebook))?;
     let mut overlays =
         Overlays::choose(session.course(), &[], None, &gradebook, &[]).map_err(overlay_failure)?;
     let course = overlays.course().map_err(overlay_failure)?;

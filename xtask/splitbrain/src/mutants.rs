@@ -1,17 +1,14 @@
 //! `cargo xtask mutants`.
 
+use commands::args::MutantsArgs;
+use commands::exit::{FINDINGS, Failure, SUCCESS};
+use commands::output;
+use commands::session::Session;
 use course::{Course, CourseError};
 use mutation::mutant;
 use verify::Matrix;
 
-use crate::args::MutantsArgs;
-use crate::exit::{FINDINGS, Failure, SUCCESS};
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &MutantsArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &MutantsArgs, session: Session) -> Result<u8, Failure> {
     if arguments.messages {
         return print_messages(&session, arguments);
     }

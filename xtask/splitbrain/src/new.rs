@@ -1,16 +1,13 @@
 //! `cargo xtask new`.
 
+use commands::args::NewArgs;
+use commands::exit::{Failure, SUCCESS};
+use commands::output;
+use commands::session::{Session, find_checkout};
 use generate::generated;
 use generate::scaffold;
 
-use crate::args::NewArgs;
-use crate::exit::{Failure, SUCCESS};
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &NewArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &NewArgs, session: Session) -> Result<u8, Failure> {
     let created = scaffold::new(session.checkout()?, &arguments.name)
         .map_err(|error| Failure::usage_if(error.is_usage(), error))?;
     for path in &created.files {
@@ -18,8 +15,8 @@ pub(crate) fn run(arguments: &NewArgs, host: &dyn Host) -> Result<u8, Failure> {
     }
     // Reopen the course, which now has the new exercise, to fill in the generated parts of the
     // handout and the README's table.
-    let reopened = Session::new(host)?;
-    match generated::write(reopened.course()) {
+    let reopened = find_checkout(session.course().root())?;
+    match generated::write(&reopened) {
         Ok(paths) => {
             for path in paths {
                 output::print(&format!("filled in {path}\n"))?;

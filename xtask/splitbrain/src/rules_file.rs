@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use crate::exit::Failure;
+use commands::exit::Failure;
 
 /// The name of the file with a class's rules.
 pub const NAME: &str = "class.toml";

@@ -4,7 +4,6 @@ use classroom::{Class, similar};
 use commands::args::SimilarArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::file_roles::without_detours;
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
@@ -12,8 +11,8 @@ use crate::class::usage_or_setup;
 use crate::class_files::beside;
 use crate::versions;
 
-pub fn run(arguments: &SimilarArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?.with_syllabus(arguments.syllabus, &arguments.exercises)?;
+pub fn run(arguments: &SimilarArgs, session: Session) -> Result<u8, Failure> {
+    let session = session.with_syllabus(arguments.syllabus, &arguments.exercises)?;
     let (session, rules) =
         versions::of_class(session, arguments.rules.as_deref(), &arguments.class)?;
     let class = Class {

@@ -3,12 +3,10 @@
 use classroom::simulation::{self, Plan};
 use commands::args::{Platform, SimulateArgs};
 use commands::exit::{Failure, SUCCESS};
-use commands::host::Host;
 use commands::output;
 use commands::session::Session;
 
-pub fn run(arguments: &SimulateArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?;
+pub fn run(arguments: &SimulateArgs, session: Session) -> Result<u8, Failure> {
     let plan = Plan {
         students: arguments.students.try_into().map_err(Failure::usage)?,
         seed: arguments.seed,

@@ -2,17 +2,15 @@
 
 use std::path::Path;
 
+use commands::args::VerifyArgs;
+use commands::exit::Failure;
+use commands::output;
+use commands::session::Session;
 use serde_json::{Value, json};
 use verdict::output_file::Outlet;
 
-use crate::args::VerifyArgs;
-use crate::exit::Failure;
-use crate::host::Host;
-use crate::output;
-use crate::session::Session;
-
-pub(crate) fn run(arguments: &VerifyArgs, host: &dyn Host) -> Result<u8, Failure> {
-    let session = Session::new(host)?.with_syllabus(arguments.syllabus, &arguments.exercises)?;
+pub fn run(arguments: &VerifyArgs, session: Session) -> Result<u8, Failure> {
+    let session = session.with_syllabus(arguments.syllabus, &arguments.exercises)?;
     let options = |grading| verify::Options {
         grading,
         repeat: arguments.repeat,

@@ -1,9 +1,8 @@
 //! Implements `cargo xtask start`, `list`, and `write-solution`, which a learner's `solution`
 //! command calls.
 //!
-//! This is the first program that a learner waits for, so it parses its few arguments by hand to
-//! compile faster. The launcher sends a call with any flag other than `--syllabus` or `--full`, such
-//! as `--help`, to `xtask` instead.
+//! This is the first program that a learner waits for, so it does without clap. The launcher sends
+//! `--help` to `xtask` instead.
 
 use std::ffi::OsString;
 use std::io::{self, Write};
@@ -11,6 +10,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use course::{Course, CourseError, Version};
+use lexopt::{Arg, Parser};
 use starter::export::{self, ExportError};
 
 // These exit codes match those in `commands::exit`.
@@ -40,6 +40,12 @@ impl From<ExportError> for Failure {
     }
 }
 
+impl From<lexopt::Error> for Failure {
+    fn from(error: lexopt::Error) -> Self {
+        Self::new(USAGE, format!("{error}.\n{USAGE_MESSAGE}"))
+    }
+}
+
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().skip(1).collect();
     let result = std::panic::catch_unwind(|| run(&arguments)).unwrap_or_else(|_| {
@@ -59,6 +65,7 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
     match arguments {
         [verb, rest @ ..] if verb == "start" => start(rest),
         [verb] if verb == "list" => print(&find_course()?.listing()),
+        [verb, ..] if verb == "list" => Err(Failure::new(USAGE, "`list` takes no arguments")),
         [verb, exercise, to] if verb == "write-solution" => {
             let exercise = exercise.to_string_lossy();
             export::write_solution(&find_course()?, &exercise, Path::new(to))?;
@@ -69,9 +76,19 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
 }
 
 fn start(arguments: &[OsString]) -> Result<(), Failure> {
-    let flag = |word: &OsString| Version::parse(word.to_str()?.strip_prefix("--")?);
-    let versions: Vec<Version> = arguments.iter().filter_map(flag).collect();
-    let mut words = arguments.iter().filter(|word| flag(word).is_none());
+    let mut versions = Vec::new();
+    let mut words = Vec::new();
+    let mut parser = Parser::from_args(arguments);
+    while let Some(argument) = parser.next()? {
+        match argument {
+            Arg::Long("syllabus") => versions.push(Version::Syllabus),
+            Arg::Long("full") => versions.push(Version::Full),
+            Arg::Value(word) => words.push(word),
+            other => return Err(other.unexpected().into()),
+        }
+    }
+
+    let mut words = words.iter();
     let to = words.next().filter(|to| !to.is_empty());
     let exercises: Vec<String> = words.map(|word| word.to_string_lossy().into()).collect();
     let (course, to) = match (to, &versions[..]) {

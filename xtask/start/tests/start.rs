@@ -104,7 +104,12 @@ fn a_solution_is_written_without_tests() {
 #[test]
 fn a_mistaken_call_is_a_usage_error() {
     let home = tempfile::tempdir().unwrap();
-    for arguments in [&["start"][..], &["start", ""], &["start", "my", "course"]] {
+    for arguments in [
+        &["start"][..],
+        &["start", ""],
+        &["start", "my", "course"],
+        &["start", "--sylabus"],
+    ] {
         check(&run(home.path(), arguments), 2, "takes one argument");
     }
     std::fs::write(home.path().join("notes.txt"), "").unwrap();

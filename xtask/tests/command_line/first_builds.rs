@@ -1,9 +1,4 @@
-//! What cargo compiles on a learner's way to the first grade. One more feature of `serde` could
-//! double the wait.
-//!
-//! `start`, `student` and `xtask-start` must not turn on extra features in a library that they
-//! share with `xtask`, except for `commands`. The feature `rules/sandbox` must stay off in all
-//! four, or `start` would wait for the sandbox to compile.
+//! What cargo compiles on a learner's way to the first grade.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -33,14 +28,6 @@ fn name(line: &str) -> &str {
     line.split(' ').next().unwrap()
 }
 
-/// Returns the packages whose features differ between the `first` and the `second` trees.
-fn rebuilt<'a>(first: &'a str, second: &str) -> Vec<&'a str> {
-    let built: BTreeSet<&str> = second.lines().collect();
-    let changed = first.lines().filter(|line| !built.contains(line));
-    let names: BTreeSet<_> = changed.map(name).collect();
-    names.into_iter().collect()
-}
-
 /// Returns those of the `packages` that occur in `tree`.
 fn among<'a>(tree: &'a str, packages: &[&str]) -> Vec<&'a str> {
     let names = tree.lines().map(name);
@@ -61,10 +48,10 @@ fn start_is_built_without_the_grader() {
 }
 
 #[test]
-fn the_first_grade_is_built_without_diagnosis() {
-    let later = ["mutation", "diffy"];
-    let all = trees(&PROGRAMS);
-    assert_eq!(among(&all, &later), [""; 0]);
+fn the_first_grade_is_built_without_the_tools_for_authors_and_classes() {
+    let tree = trees(&["--package=xtask"]);
+    let later = ["builds", "gradebook", "platforms", "schemars", "starter"];
+    assert_eq!(among(&tree, &later), [""; 0]);
 }
 
 #[test]
@@ -83,22 +70,4 @@ fn macros_and_programs_share_one_build_of_each_library() {
         twice.is_empty(),
         "built with two sets of features: {twice:?}"
     );
-}
-
-#[test]
-fn cargo_test_reuses_the_libraries_of_the_first_grade() {
-    let first = trees(&PROGRAMS);
-    let tested = trees(&["--edges=dev", "--manifest-path=../Cargo.toml"]);
-    let mut again = rebuilt(&first, &tested);
-    again.retain(|package| tested.lines().any(|line| name(line) == *package));
-    // These two get the feature `rules/sandbox`.
-    assert_eq!(again, ["rules", "verdict"]);
-}
-
-#[test]
-fn the_program_for_diagnosis_reuses_every_library_of_the_first_builds() {
-    let alone = trees(&["--package=xtask"]);
-    assert_eq!(rebuilt(&alone, &trees(&PROGRAMS)), [""; 0]);
-    let with_diagnosis = trees(&["--package=xtask", "--features=start"]);
-    assert_eq!(rebuilt(&alone, &with_diagnosis), ["commands", "xtask"]);
 }

@@ -2,7 +2,8 @@
 
 use test_support::manual;
 
-use crate::{checkout, xtask};
+use crate::program::Program;
+use crate::{cargo_xtask, checkout, xtask};
 
 /// Returns what the program prints for these `arguments` in a terminal with this many `columns`.
 fn help(arguments: &[&str], columns: &str) -> String {
@@ -46,8 +47,21 @@ fn the_manual_shows_the_help_of_every_command() {
 }
 
 #[test]
+fn the_launcher_sends_xtask_only_the_commands_that_it_has() {
+    let overview = help(&["--help"], "100");
+    let mut commands = listed_commands(&overview);
+    commands.retain(|name| Program::choose(&checkout(), &[name.into()]) == Program::Xtask);
+    assert_eq!(
+        commands,
+        ["play", "why", "grade", "doctor"],
+        "update the table in xtask/launcher/src/program.rs"
+    );
+}
+
+#[test]
 fn list_shows_the_number_of_each_exercise() {
-    let list = help(&["list"], "100");
+    let output = cargo_xtask(&["list"]).output().unwrap();
+    let list = String::from_utf8(output.stdout).unwrap();
     let row = list.lines().find(|line| line.starts_with("  EX07 "));
     assert!(
         row.is_some_and(|row| row.contains(" tracing-context ")),

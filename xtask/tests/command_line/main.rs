@@ -6,6 +6,8 @@ mod help;
 mod machines;
 #[cfg(target_os = "linux")]
 mod manual;
+#[path = "../../launcher/src/program.rs"]
+mod program;
 #[cfg(target_os = "linux")]
 mod verify;
 
@@ -25,6 +27,18 @@ fn checkout() -> PathBuf {
 fn xtask(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_xtask"));
     command.args(arguments).current_dir(checkout());
+    command
+}
+
+/// Runs a command that needs another program than `xtask`, which the launcher builds.
+fn cargo_xtask(arguments: &[&str]) -> Command {
+    let mut command = Command::new(env!("CARGO"));
+    command
+        .args(["run", "--quiet", "--package=launcher", "--manifest-path"])
+        .arg(checkout().join("Cargo.toml"))
+        .arg("--")
+        .args(arguments)
+        .current_dir(checkout());
     command
 }
 
@@ -88,13 +102,17 @@ fn a_full_disk_is_the_machine_s_fault() {
         (&["generate", "--check"], 0, ""),
     ] {
         let full = fs::File::options().write(true).open("/dev/full").unwrap();
-        check(&xtask(verb).stdout(full).output().unwrap(), code, says);
+        check(
+            &cargo_xtask(verb).stdout(full).output().unwrap(),
+            code,
+            says,
+        );
     }
 }
 
 #[test]
 fn whoever_stops_reading_has_seen_enough() {
-    let mut child = xtask(&["concepts"])
+    let mut child = cargo_xtask(&["concepts"])
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
@@ -126,7 +144,7 @@ fn line_ends_of_another_system_make_nothing_out_of_date() {
         let text = fs::read_to_string(&path).unwrap();
         files::write(&to, text.replace('\n', "\r\n"));
     }
-    let output = xtask(&["generate", "--check"])
+    let output = cargo_xtask(&["generate", "--check"])
         .current_dir(copy.path())
         .output()
         .unwrap();
@@ -134,9 +152,8 @@ fn line_ends_of_another_system_make_nothing_out_of_date() {
     assert_eq!((output.status.code(), said.as_str()), (Some(0), ""));
 }
 
-/// Help and argument checks must work before the full program is built.
 #[test]
-fn a_class_can_be_asked_about_without_the_full_program() {
+fn the_flags_of_a_class_are_explained_and_checked() {
     let help = xtask(&["grade", "--help"]).output().unwrap();
     let text = String::from_utf8(help.stdout).unwrap();
     for flag in ["--class <DIR|ZIP>", "--roster <FILE>", "--shard <K/N>"] {
@@ -154,52 +171,29 @@ fn a_class_can_be_asked_about_without_the_full_program() {
     }
 }
 
-/// A shell replaces cargo. Its script `run` reports how it was called, and exits as the full
-/// program might.
-#[cfg(unix)]
+/// Without the points for the student's tests, the grade would be wrong.
 #[test]
-fn a_class_is_handed_over_to_the_full_program_with_its_arguments_folder_and_exit_code() {
-    let place = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
-    let answer = "pwd -P; printf '<%s>' \"$@\"; exit 70";
-    fs::write(place.path().join("run"), answer).unwrap();
-    // Leave this program alone in its folder, as it is after a first build.
-    for profile in ["xtask", "debug"] {
-        fs::create_dir(place.path().join(profile)).unwrap();
+fn xtask_refuses_a_grade_that_needs_the_full_program() {
+    let place = Folder::with(&[
+        ("ada/src/lib.rs", ""),
+        ("tests.json", r#"{"student_tests_percent": 20}"#),
+    ]);
+    let output = xtask(&["grade", "vector-clock", "--sandbox=off", "--submission"])
+        .arg(place.join("ada"))
+        .arg("--spec")
+        .arg(place.join("tests.json"))
+        .output();
+    check(&output.unwrap(), 3, "the student's own tests");
+    for arguments in [&["verify"][..], &["grade", "vector-clock", "--class", "a"]] {
+        check(&xtask(arguments).output().unwrap(), 2, "with `cargo xtask`");
     }
-    let alone = place.path().join("xtask/xtask");
-    fs::hard_link(env!("CARGO_BIN_EXE_xtask"), &alone).unwrap();
-    let call = || {
-        Command::new(&alone)
-            .args(["grade", "vector-clock", "--class", "two words"])
-            .current_dir(place.path())
-            .env("CARGO", "sh")
-            .output()
-            .unwrap()
-    };
-
-    let first = call();
-    check(&first, 70, "takes a minute");
-    let folder = place.path().canonicalize().unwrap();
-    let expected = format!(
-        "{}\n<--quiet><--manifest-path><{}><--package><splitbrain><--no-default-features><-->\
-         <grade><vector-clock><--class><two words>",
-        folder.display(),
-        checkout().join("xtask/Cargo.toml").display()
-    );
-    assert_eq!(String::from_utf8(first.stdout).unwrap(), expected);
-
-    // Once cargo has built the full program, there is no notice.
-    fs::write(place.path().join("debug/splitbrain"), "").unwrap();
-    let second = call();
-    assert_eq!(second.status.code(), Some(70));
-    assert_eq!(String::from_utf8(second.stderr).unwrap(), "");
 }
 
 #[test]
 fn a_plan_is_exported_with_its_exercises_and_no_link_to_the_course() {
     let folder = tempfile::tempdir().unwrap();
     let export = |plan| {
-        xtask(&["export", "--plan", plan, "--to"])
+        cargo_xtask(&["export", "--plan", plan, "--to"])
             .arg(folder.path())
             .output()
             .unwrap()

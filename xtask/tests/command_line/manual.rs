@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
-use crate::{checkout, xtask};
+use crate::{cargo_xtask, checkout};
 
 const MUTANT: &str = "crates/vector-clock/mutants/merge-without-tick.patch";
 
@@ -54,7 +54,10 @@ fn stdout(command: &mut Command, code: i32) -> String {
 fn write_adas_solution(folder: &Path) {
     let sources = folder.join("src");
     fs::remove_dir_all(&sources).unwrap();
-    stdout(xtask(&["write-solution", "vector-clock"]).arg(&sources), 0);
+    stdout(
+        cargo_xtask(&["write-solution", "vector-clock"]).arg(&sources),
+        0,
+    );
     let solution = fs::read_to_string(sources.join("lib.rs")).unwrap();
     let public_tests = "#[cfg(test)]\n#[path = \"../public/mod.rs\"]\nmod public;\n";
     fs::write(sources.join("lib.rs"), solution + public_tests).unwrap();
@@ -84,7 +87,7 @@ fn the_readme_shows_what_its_three_commands_print() {
     let scratch = tempfile::tempdir().unwrap();
     let workspace = scratch.path().join("ada");
     stdout(
-        xtask(&["export", "vector-clock", "--to"]).arg(&workspace),
+        cargo_xtask(&["export", "vector-clock", "--to"]).arg(&workspace),
         0,
     );
     write_adas_solution(&workspace.join("crates/vector-clock"));
@@ -93,9 +96,9 @@ fn the_readme_shows_what_its_three_commands_print() {
     test.args(["test", "-p", "vector-clock"])
         .env_remove("CARGO_TARGET_DIR")
         .current_dir(&workspace);
-    let mut grade = xtask(&["grade", "vector-clock", "--submission"]);
+    let mut grade = cargo_xtask(&["grade", "vector-clock", "--submission"]);
     grade.arg(&workspace);
-    let verify = xtask(&["verify", "vector-clock"]);
+    let verify = cargo_xtask(&["verify", "vector-clock"]);
     for (typed, mut command, code) in [
         ("$ cargo test -p vector-clock", test, 101),
         (

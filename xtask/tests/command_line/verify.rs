@@ -6,7 +6,7 @@ use test_support::files::Folder;
 /// Runs `cargo xtask` in a course, checks its exit code, and returns all that it printed.
 #[track_caller]
 fn xtask(course: &Folder, arguments: &[&str], code: i32) -> String {
-    let mut command = crate::xtask(arguments);
+    let mut command = crate::cargo_xtask(arguments);
     let output = command.current_dir(course.path()).output().unwrap();
     let said = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{said}");

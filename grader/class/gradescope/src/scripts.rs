@@ -16,6 +16,14 @@ const RUN: &str = include_str!("run_autograder");
 /// How much of the timeout is left for starting the container and uploading the result.
 const MARGIN_SECONDS: u32 = 30;
 
+/// Returns the smallest package whose program can grade the `exercise`.
+pub(super) fn program(exercise: &Exercise) -> &'static str {
+    match exercise.spec.student_tests_percent {
+        Some(_) => "splitbrain",
+        None => "xtask",
+    }
+}
+
 /// Returns the name and text of each script.
 pub(super) fn render(
     course: &Course,
@@ -25,10 +33,12 @@ pub(super) fn render(
 ) -> [(&'static str, String); 3] {
     let variables = format!(
         "# What `export --gradescope` was asked for. setup.sh and run_autograder read it.\n\
+         program={}\n\
          exercise={}\n\
          options=({})\n\
          seconds={}\n\
          rust={}\n",
+        program(exercise),
         exercise.name,
         grade_options(course, exercise, has_overlay, settings.presentation).join(" "),
         (u32::from(settings.timeout_minutes) * 60).saturating_sub(MARGIN_SECONDS),

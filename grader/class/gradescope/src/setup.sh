@@ -10,8 +10,8 @@ export CARGO_HOME=${CARGO_HOME:-~/.cargo}
 export PATH=$CARGO_HOME/bin:$PATH
 
 # The Kafka client is built with make, and its configure script requires a C++ compiler.
-for program in cc g++ make curl; do
-    if ! command -v "$program" >/dev/null; then
+for tool in cc g++ make curl; do
+    if ! command -v "$tool" >/dev/null; then
         apt-get update
         DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
             gcc g++ libc6-dev make curl ca-certificates
@@ -33,13 +33,12 @@ fi
 sysroot=$(rustc --print sysroot)
 printf 'export CARGO_HOME=%q PATH=%q\n' "$CARGO_HOME" "$sysroot/bin:$PATH" >../toolchain.sh
 
-# With `authoring` the program grades students' own tests itself. Without it, it would have cargo build
-# a larger program for each submission. Huge pages spare the compiler most of its page faults.
+# Huge pages spare the compiler most of its page faults.
 CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=false MALLOC_CONF=thp:always,metadata_thp:always,narenas:1 \
-    cargo build --quiet --locked --target-dir target --package xtask --bin xtask --features commands/authoring
+    cargo build --quiet --locked --target-dir target --package "$program" --no-default-features
 
 # Grading the reference builds the exercise's libraries, and fails unless it gets full points. It uses the
 # profile that run_autograder tries last, since submissions may be graded on another machine than this one.
 sandbox=contained
 [ "$EUID" != 0 ] || sandbox=unprivileged
-target/debug/xtask grade "$exercise" "${options[@]}" --sandbox "$sandbox"
+"target/debug/$program" grade "$exercise" "${options[@]}" --sandbox "$sandbox"

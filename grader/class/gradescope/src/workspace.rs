@@ -9,9 +9,8 @@ use serde::Deserialize;
 use toml_edit::{Array, DocumentMut, Item, TableLike, value};
 
 use super::error::GradescopeError;
+use super::scripts;
 
-/// The package of the program that `setup.sh` builds.
-const PROGRAM: &str = "xtask";
 const MANIFEST: &str = "Cargo.toml";
 const LOCK: &str = "Cargo.lock";
 
@@ -90,7 +89,7 @@ impl Workspace {
         };
 
         // Follow the path dependencies of the grader, the exercise and the patches.
-        let mut next = vec![folder_of(PROGRAM)?, exercise_folder];
+        let mut next = vec![folder_of(scripts::program(exercise))?, exercise_folder];
         next.extend(patches(&manifest)?.iter().map(|path| root.join(path)));
         while let Some(folder) = next.pop() {
             let name = relative(&folder)?;

@@ -8,7 +8,7 @@ use clap::{ArgGroup, Args};
 use super::export::ResultsArgs;
 
 // A flag of this struct is also accepted with `--tests`, `--class` and `--final`, which
-// `grade::run` passes to other modules. Handle a new flag there too, or declare a conflict.
+// `splitbrain` passes to other modules. Handle a new flag there too, or declare a conflict.
 /// Arguments of `grade`.
 #[derive(Debug, Clone, Default, Args)]
 pub struct GradeArgs {
@@ -75,6 +75,12 @@ pub struct GradeArgs {
 }
 
 impl GradeArgs {
+    /// Whether these arguments ask for one submission's grade, or for those of the references.
+    pub(crate) fn is_for_one_solution(&self) -> bool {
+        let class = &self.whole_class;
+        self.tests.is_none() && class.class.is_none() && class.final_marks.is_none()
+    }
+
     /// Returns the folder of `--overlay` or the file of `--spec`.
     pub fn overlay_or_spec(&self) -> Option<&Path> {
         self.overlay.as_deref().or(self.spec.as_deref())

@@ -3,16 +3,24 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use commands::args::ExportArgs;
+use commands::exit::Failure;
+use commands::session::Session;
 use course::{Course, overlay_files, overlay_spec_text};
 use formats::catalogue::{self, Catalogue};
 use formats::exported::Record;
 use formats::spec::Spec;
+use formats::version::Versions;
 
-use crate::args::ExportArgs;
-use crate::exit::Failure;
-use crate::host::{ClassSpecs, Host};
-use crate::rules_file;
-use crate::session::Session;
+use crate::{rules_file, specs};
+
+/// What a `class.toml` says about each exercise's rubric.
+struct ClassSpecs {
+    /// The versions that the class takes.
+    versions: Versions,
+    /// The path of the instructor's spec, by exercise.
+    specs: BTreeMap<String, PathBuf>,
+}
 
 /// Returns the course with the versions and specs that the workspace, the class's rules and the
 /// flags choose. `exercises` are named in the command, and `affected` are all that it writes.
@@ -21,13 +29,12 @@ pub(super) fn apply(
     exercises: &[String],
     affected: &[String],
     arguments: &ExportArgs,
-    host: &dyn Host,
 ) -> Result<Course, Failure> {
     let workspace = arguments
         .to
         .as_deref()
         .filter(|to| starter::export::is_workspace(to));
-    let rules = read_rules(session.course(), workspace, arguments, host)?;
+    let rules = read_rules(session.course(), workspace, arguments)?;
 
     // A spec is checked against its exercise's version, so the versions come first.
     let session = session.map(|mut course| {
@@ -91,10 +98,9 @@ fn read_rules(
     course: &Course,
     workspace: Option<&Path>,
     arguments: &ExportArgs,
-    host: &dyn Host,
 ) -> Result<Option<(PathBuf, ClassSpecs)>, Failure> {
     if let Some(path) = &arguments.rules {
-        return Ok(Some((path.clone(), host.class_specs(path, course)?)));
+        return Ok(Some((path.clone(), class_specs(path, course)?)));
     }
     if let Some(path) = workspace.and_then(remembered_rules) {
         let path = path.canonicalize().map_err(|error| {
@@ -104,7 +110,7 @@ fn read_rules(
                 path.display()
             ))
         })?;
-        let chosen = host.class_specs(&path, course)?;
+        let chosen = class_specs(&path, course)?;
         return Ok(Some((path, chosen)));
     }
 
@@ -114,9 +120,17 @@ fn read_rules(
         return Ok(None);
     }
     // A workspace need not remember a file that nobody has named, and that changes nothing.
-    let chosen = host.class_specs(path, course)?;
+    let chosen = class_specs(path, course)?;
     let has_effect = !chosen.specs.is_empty() || !chosen.versions.is_empty();
     Ok(has_effect.then(|| (path.to_owned(), chosen)))
+}
+
+fn class_specs(path: &Path, course: &Course) -> Result<ClassSpecs, Failure> {
+    let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
+    Ok(ClassSpecs {
+        specs: specs::named_in(&rules, path, course)?,
+        versions: rules.versions(course),
+    })
 }
 
 fn remembered_rules(workspace: &Path) -> Option<PathBuf> {

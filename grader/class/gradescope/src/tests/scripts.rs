@@ -33,7 +33,8 @@ fn results_of(body: &str, seconds: u32) -> Value {
         fault() { echo '{"score": 0, "output": "NOT GRADED: no verdict"}' >"$output"; exit 3; }"#;
     let place = tempfile::tempdir().unwrap();
     let base = place.path();
-    let settings = format!("exercise=quorum options=(--format gradescope) seconds={seconds}");
+    let settings =
+        format!("program=xtask exercise=quorum options=(--format gradescope) seconds={seconds}");
     write(base, "source/settings.sh", &settings);
     write(base, "source/toolchain.sh", "");
     write(base, "submission/lib.rs", "");
@@ -125,7 +126,7 @@ fn setup_installs_what_the_image_lacks() {
         write(
             base,
             "source/settings.sh",
-            "exercise=a options=(b) rust=1.91.0",
+            "program=xtask exercise=a options=(b) rust=1.91.0",
         );
         write(base, "source/course/Cargo.toml", "rust-version = \"1.88\"");
         let log = "echo \"${0##*/} $*\" >>\"$AUTOGRADER/calls\"";

@@ -1,8 +1,0 @@
-//! `xtask` built with the feature `start`, which also recognises known mistakes. The binary needs a
-//! different name, because cargo builds it while `xtask` is running.
-
-use std::process::ExitCode;
-
-fn main() -> ExitCode {
-    commands::dispatch::main(&xtask::Xtask)
-}
