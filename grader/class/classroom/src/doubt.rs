@@ -67,8 +67,8 @@ pub enum Kind {
     OldDownload,
     /// A roster shows an extension that the gradebook lacks.
     NewExtension,
-    /// An earlier release did not record something that the mark depends on.
-    OldGradebook,
+    /// The gradebook lacks something that the mark depends on.
+    Unrecorded,
     /// The student can still submit.
     NotDue,
     /// The student is excused from everything.
@@ -100,7 +100,7 @@ impl Kind {
             Self::AwaitsCanvas => "Canvas's late policy may deduct points",
             Self::OldDownload => "a submission after the last download could change the points",
             Self::NewExtension => "the roster shows an extension that the gradebook lacks",
-            Self::OldGradebook => "an earlier release did not record all that the mark depends on",
+            Self::Unrecorded => "the gradebook lacks something that the mark depends on",
             Self::NotDue => "a submission can still change the points",
             Self::NothingCounts => "the student is excused from everything that counts",
         }
@@ -158,7 +158,7 @@ impl Kind {
             Self::OldDownload => {
                 or_correct("download all submissions again, and grade them with the roster")
             }
-            Self::NewExtension | Self::OldGradebook => {
+            Self::NewExtension | Self::Unrecorded => {
                 or_correct("download the submissions and the roster again, and grade them")
             }
             Self::NotDue => "download and grade again after that time".to_owned(),

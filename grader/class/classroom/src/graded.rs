@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use course::Course;
 use gradebook::{
-    Attempt, Correction, Enrolment, Gradebook, GradebookError, Pending, Reported, Student,
+    Attempt, Correction, Download, Enrolment, Gradebook, Pending, Reported, Student,
     StudentKey,
 };
 use jiff::Timestamp;
@@ -51,25 +51,6 @@ pub(crate) struct Graded<'a> {
     team_extensions: HashMap<String, Timestamp>,
 }
 
-/// What is known about the last download of an exercise. That depends on the format that the
-/// gradebook had when the exercise was last graded.
-#[derive(Clone, Copy)]
-pub(crate) enum Download {
-    /// The download was saved at this time, and the extensions and groups of its roster are
-    /// recorded.
-    SavedAt(Timestamp),
-    /// The exercise was graded only with rosters that do not list the student.
-    Never,
-    /// Format 3 recorded no time of download, and recorded extensions and groups only together with
-    /// a submission.
-    Undated {
-        last_submission: Timestamp,
-        graded_at: Timestamp,
-    },
-    /// Formats 1 and 2 also did not record uploads, or which submissions got no verdict.
-    Incomplete,
-}
-
 impl<'a> Graded<'a> {
     pub(crate) fn read(
         gradebook: &Gradebook,
@@ -93,7 +74,7 @@ impl<'a> Graded<'a> {
             ungraded: gradebook.ungraded(name)?,
             strays: gradebook.strays(name)?,
             reported: gradebook.reported(name)?,
-            download: Download::read(gradebook, name, &attempts, &enrolments)?,
+            download: gradebook.download(name)?,
             has_nameless: students
                 .iter()
                 .any(|student| !student.is_named() && attempts.contains_key(&student.key)),
@@ -154,38 +135,5 @@ impl<'a> Graded<'a> {
             }
         };
         enrolment.and_then(|own| own.extended_until).max(other)
-    }
-}
-
-impl Download {
-    fn read(
-        gradebook: &Gradebook,
-        exercise: &str,
-        attempts: &BTreeMap<StudentKey, Vec<Attempt>>,
-        enrolments: &BTreeMap<StudentKey, Enrolment>,
-    ) -> Result<Self, GradebookError> {
-        if let Some(time) = gradebook.downloaded_at(exercise)? {
-            return Ok(Self::SavedAt(time));
-        }
-        if enrolments.values().any(|it| it.downloaded_at.is_some()) {
-            return Ok(Self::Never);
-        }
-        let attempts = || attempts.values().flatten();
-        let is_from_format_1 = |attempt: &Attempt| {
-            attempt.is_current
-                && attempt.tests.is_none()
-                && attempt.verdict.outcome == Outcome::Graded
-        };
-        if attempts().any(is_from_format_1)
-            || gradebook.unrecorded_overlays()?.contains_key(exercise)
-        {
-            return Ok(Self::Incomplete);
-        }
-        let last_submission = attempts().flat_map(|attempt| &attempt.times).max().copied();
-        let graded_at = gradebook.graded_at(exercise)?.max(last_submission);
-        Ok(Self::Undated {
-            last_submission: last_submission.unwrap_or(Timestamp::MIN),
-            graded_at: graded_at.unwrap_or(Timestamp::MIN),
-        })
     }
 }

@@ -21,8 +21,8 @@ pub enum OverlayError {
     /// The gradebook cannot be used.
     #[error(transparent)]
     Gradebook(#[from] GradebookError),
-    /// An earlier release graded with an overlay but stored no copy, and the command does not name
-    /// it.
+    /// An exercise was graded with an overlay of which the gradebook has no copy, and the command
+    /// does not name it.
     #[error(
         "`{exercise}` was graded with the overlay {}, but the gradebook has no copy of that \
          overlay yet, so the grades could change; run the command once with `--overlay` and that \
@@ -128,7 +128,7 @@ impl Overlays {
     /// [`Order`](crate::Order), and `parts` are the gradebooks whose results are merged.
     ///
     /// Fails if an exercise is unknown, an overlay or a gradebook cannot be used, or the `parts`
-    /// contradict each other. It also fails if an earlier release graded with an overlay that is
+    /// contradict each other. It also fails if an exercise was graded with an overlay that is
     /// neither stored nor `named`.
     pub fn choose(
         course: &Course,
@@ -144,7 +144,7 @@ impl Overlays {
         };
         let asked_for = exercises.iter().map(|name| course.package_of(name));
         let asked_for: Vec<&str> = asked_for.collect::<Result<_, _>>()?;
-        let unrecorded = gradebook.unrecorded_overlays()?;
+        let unknown = gradebook.unknown_overlays()?;
         let versions = gradebook.versions()?;
         let parts: Vec<_> = parts
             .iter()
@@ -162,13 +162,13 @@ impl Overlays {
                 named: newly_named.remove(name),
                 of_class: None,
                 is_asked_for: asked_for.is_empty() || asked_for.contains(&name),
-                has_attempts: unrecorded.contains_key(name),
+                has_attempts: !gradebook.submitters(name)?.is_empty(),
                 from_shards: used.map(|part| part.files.clone()).collect(),
             };
             if !choice.remembered.is_used {
                 choice.remembered = first_overlay(course, name, &choice, &from_shards)?;
             }
-            if let Some(Some(folder)) = unrecorded.get(name)
+            if let Some(folder) = unknown.get(name)
                 && choice.remembered.files.is_empty()
                 && named.is_none_or(|named| named != folder && !choice.is_asked_for)
             {

@@ -101,8 +101,8 @@ impl<'a> Records<'a> {
             .unzip()
     }
 
-    /// Returns whether a late penalty may explain why some points are not the ones that an earlier
-    /// release reported.
+    /// Returns whether a late penalty may explain why some points differ from those that were
+    /// reported on an unknown basis.
     pub(crate) fn has_other_penalties_than_before(&self) -> bool {
         self.students.iter().any(|student| {
             let (graded, work) = self.work_of(student);
@@ -157,8 +157,8 @@ impl<'a> Records<'a> {
 }
 
 impl Review {
-    /// Fails if the gradebook comes from a release that did not remember its time zone, and this
-    /// computer's zone does not reproduce its points.
+    /// Fails if it is unknown in which time zone the gradebook's points were computed, and this
+    /// computer's zone does not reproduce them.
     ///
     /// That is the case, or the gradebook or a spec cannot be read.
     pub fn check_first_zone(

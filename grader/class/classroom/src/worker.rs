@@ -250,8 +250,7 @@ impl<'a> Worker<'a> {
         if !may_run && !self.gradebook().has_results(&exercise.name)? {
             return Ok(None);
         }
-        // Check the overlay even for a cached result, which an earlier release may have got from a
-        // broken test.
+        // Check the overlay even for a cached result, which may come from a broken test.
         let examiner = &mut self.tools(exercise).examiner;
         let is_faulty = may_run && examiner.has_faulty_overlay(exercise);
         let fingerprint = examiner.fingerprint(exercise, &sources.files);

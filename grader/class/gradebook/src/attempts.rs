@@ -234,7 +234,7 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
     verdict.submission = row.get("label")?;
     verdict.folder = row.get("folder")?;
     verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
-    let times = parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?);
+    let times = times_in(row)?;
     Ok(Attempt {
         student: row.get("student")?,
         number: row.get("number")?,
@@ -250,10 +250,9 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
     })
 }
 
-/// Returns an attempt's submission times in order. Format 1 stored only the `first`.
-pub(crate) fn parse_times(first: Option<String>, all: &str) -> Vec<Timestamp> {
-    let all: Vec<Timestamp> = serde_json::from_str(all).unwrap_or_default();
-    let first = first.and_then(|time| time.parse().ok());
-    let times: BTreeSet<Timestamp> = all.into_iter().chain(first).collect();
-    times.into_iter().collect()
+/// Reads an attempt's submission times, in order.
+pub(crate) fn times_in(row: &Row<'_>) -> rusqlite::Result<Vec<Timestamp>> {
+    let json: String = row.get("times")?;
+    let times: BTreeSet<Timestamp> = serde_json::from_str(&json).unwrap_or_default();
+    Ok(times.into_iter().collect())
 }

@@ -56,7 +56,7 @@ pub enum PlatformGrade {
 pub struct Reported {
     /// The points that count, or `None` if there are none or they are in doubt.
     pub points: Option<Points>,
-    /// What a correction would overrule. It is `None` if an earlier release computed the result.
+    /// What a correction would overrule, or `None` if that is unknown.
     pub basis: Option<Basis>,
 }
 

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use rusqlite::params;
 
+use crate::attempts::times_in;
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::{Gradebook, time_in};
@@ -21,7 +22,56 @@ pub struct Enrolment {
     pub downloaded_at: Option<Timestamp>,
 }
 
+/// What is known about the last download of an exercise.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Download {
+    /// The download was saved at this time, and the extensions and groups of its roster are
+    /// recorded.
+    SavedAt(Timestamp),
+    /// No download covers the student.
+    Never,
+    /// The download was saved at an unknown time between these two. Extensions and groups are known
+    /// only for the students who have submitted.
+    Undated {
+        /// The time of the download's last submission.
+        last_submission: Timestamp,
+        /// When the download was graded.
+        graded_at: Timestamp,
+    },
+    /// Nothing is known but the attempts. The download may have had submissions that got no
+    /// verdict, and the platform may have changed the grades.
+    Unknown,
+}
+
 impl Gradebook {
+    /// Returns the last download of an exercise, for the students who have no
+    /// [time of their own](Enrolment::downloaded_at).
+    pub fn download(&self, exercise: &str) -> Result<Download, GradebookError> {
+        if let Some(time) = self.downloaded_at(exercise)? {
+            return Ok(Download::SavedAt(time));
+        }
+        // Any download with a known time is newer than an undated one.
+        let sql = "SELECT graded_at, has_outcomes FROM undated_download WHERE exercise = ?1 AND \
+                   NOT EXISTS (SELECT 1 FROM enrolment WHERE exercise = ?1 AND downloaded_at \
+                   IS NOT NULL)";
+        let mut undated: Vec<(Option<Timestamp>, bool)> = self.select(sql, [exercise], |row| {
+            Ok((time_in(row, "graded_at")?, row.get("has_outcomes")?))
+        })?;
+        match undated.pop() {
+            None => Ok(Download::Never),
+            Some((_, false)) => Ok(Download::Unknown),
+            Some((graded_at, true)) => {
+                let sql = "SELECT times FROM attempt WHERE exercise = ?";
+                let times: Vec<Vec<Timestamp>> = self.select(sql, [exercise], times_in)?;
+                let last_submission = times.into_iter().flatten().max();
+                Ok(Download::Undated {
+                    last_submission: last_submission.unwrap_or(Timestamp::MIN),
+                    graded_at: graded_at.max(last_submission).unwrap_or(Timestamp::MIN),
+                })
+            }
+        }
+    }
+
     /// Returns the time of the newest download of an exercise that was graded without a roster. It
     /// covers the students who have no [time of their own](Enrolment::downloaded_at).
     ///
@@ -30,16 +80,6 @@ impl Gradebook {
         let sql = "SELECT saved_at FROM download WHERE exercise = ?";
         let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
         Ok(times.first().and_then(|time| time.parse().ok()))
-    }
-
-    /// Returns when the tests last ran on any of the submissions for an exercise.
-    ///
-    /// The file cannot be read.
-    pub fn graded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
-        let sql = "SELECT DISTINCT graded_at FROM attempt JOIN result USING (fingerprint) WHERE \
-                   attempt.exercise = ?";
-        let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
-        Ok(times.iter().filter_map(|time| time.parse().ok()).max())
     }
 
     /// Returns the students' enrolments in an exercise.

@@ -41,6 +41,16 @@ impl Gradebook {
         overlays.collect()
     }
 
+    /// Returns the exercises that were graded with an overlay of which there is no copy. Each comes
+    /// with the overlay's folder, as it was named then.
+    pub fn unknown_overlays(&self) -> Result<BTreeMap<String, PathBuf>, GradebookError> {
+        let sql = "SELECT exercise, folder FROM unknown_overlay \
+                   WHERE exercise NOT IN (SELECT exercise FROM overlay WHERE is_used)";
+        self.select(sql, [], |row| {
+            Ok((row.get(0)?, row.get::<_, String>(1)?.into()))
+        })
+    }
+
     /// Replaces the overlays of the given exercises. Paths inside the gradebook's folder are stored
     /// as relative paths, so that the folder can be moved.
     ///

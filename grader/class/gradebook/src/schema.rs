@@ -1,13 +1,31 @@
 //! The gradebook's tables, defined as a sequence of migrations.
+//!
+//! Only this module knows about formats. If an old one lacks a fact that marks depend on, its
+//! migration records that the fact is unknown.
+
+use rusqlite::Connection;
 
 /// Identifies an SQLite file as a gradebook. It spells `SpBr` in ASCII.
 pub(crate) const APPLICATION_ID: i64 = 0x5370_4272;
 /// The format that this release writes.
 pub(crate) const VERSION: i64 = MIGRATIONS.len() as i64;
 
+/// Runs all pending migrations in one transaction, which it leaves open.
+pub(crate) fn begin(connection: &Connection) -> rusqlite::Result<()> {
+    connection.execute_batch("BEGIN IMMEDIATE")?;
+    // Another program may have migrated the file since the caller read its version.
+    let version: i64 = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
+    let applied = usize::try_from(version).unwrap_or_default();
+    for migration in MIGRATIONS.iter().skip(applied) {
+        connection.execute_batch(migration)?;
+    }
+    connection.pragma_update(None, "application_id", APPLICATION_ID)?;
+    connection.pragma_update(None, "user_version", version.max(VERSION))
+}
+
 /// Entry `n` migrates format `n` to the next, where format 0 is an empty file. Never change a
 /// released migration, because existing files have already run it.
-pub(crate) const MIGRATIONS: &[&str] = &[
+const MIGRATIONS: &[&str] = &[
     "
 CREATE TABLE student (
     id   INTEGER PRIMARY KEY,
@@ -200,6 +218,40 @@ UPDATE student SET section = NULL WHERE NOT is_listed;
 -- The newest download that covered this student. The table `download` covers the others, and from
 -- now on has only the downloads that were graded without a roster.
 ALTER TABLE enrolment ADD COLUMN downloaded_at TEXT;
+
+-- The exercises whose last download has no known time. Formats 1 to 3 recorded none, and recorded
+-- extensions and groups only with a submission.
+CREATE TABLE undated_download (
+    exercise     TEXT PRIMARY KEY,
+    graded_at    TEXT NOT NULL,
+    -- Whether uploads and submissions without a verdict were recorded, which began with format 3.
+    has_outcomes INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+INSERT INTO undated_download
+    SELECT attempt.exercise, max(graded_at),
+        -- Format 1 stored no tests, and format 2 no overlays.
+        NOT max(is_current AND tests IS NULL AND outcome = 'graded')
+        AND attempt.exercise IN (SELECT exercise FROM overlay WHERE is_used)
+    FROM attempt JOIN result USING (fingerprint)
+    WHERE attempt.exercise NOT IN (SELECT exercise FROM download) GROUP BY attempt.exercise;
+
+-- The exercises that were graded with an overlay whose files are unknown. Formats 1 and 2 named
+-- its folder only in the provenance of each result.
+CREATE TABLE unknown_overlay (
+    exercise TEXT PRIMARY KEY,
+    folder   TEXT NOT NULL
+) STRICT, WITHOUT ROWID;
+INSERT INTO unknown_overlay
+    SELECT exercise, substr(course, instr(course, marker) + length(marker)) FROM (
+        SELECT attempt.exercise, course, max(graded_at), ', the tests and specs in ' AS marker
+        FROM attempt JOIN result USING (fingerprint) GROUP BY attempt.exercise
+    )
+    WHERE instr(course, marker) AND exercise NOT IN (SELECT exercise FROM overlay WHERE is_used);
+
+-- Format 1 stored only the first time of an attempt.
+UPDATE attempt SET times = json_insert(times, '$[#]', handed_in_at)
+    WHERE json_valid(times) AND handed_in_at IS NOT NULL
+    AND handed_in_at NOT IN (SELECT value FROM json_each(times));
 
 -- What the run said about the submission, when the roster says that it was made, and when that
 -- run's download was saved.

@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use verdict::private;
 
 use crate::error::GradebookError;
-use crate::schema::{APPLICATION_ID, MIGRATIONS, VERSION};
+use crate::schema::{self, APPLICATION_ID, VERSION};
 
 /// How long to wait for another program's write lock.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -67,7 +67,7 @@ impl Gradebook {
             .pragma_update(None, "foreign_keys", true)
             .map_err(to_error)?;
         if version < VERSION {
-            begin_migration(&connection).map_err(to_error)?;
+            schema::begin(&connection).map_err(to_error)?;
         }
         let mut gradebook = Self {
             connection,
@@ -222,19 +222,6 @@ fn restrict(path: &Path) {
         file.push(suffix);
         private::restrict(file.as_ref());
     }
-}
-
-/// Runs all pending migrations in one transaction, which it leaves open.
-fn begin_migration(connection: &Connection) -> rusqlite::Result<()> {
-    connection.execute_batch("BEGIN IMMEDIATE")?;
-    // Read again: another program may have migrated in the meantime.
-    let version: i64 = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
-    let applied = usize::try_from(version).unwrap_or_default();
-    for migration in MIGRATIONS.iter().skip(applied) {
-        connection.execute_batch(migration)?;
-    }
-    connection.pragma_update(None, "application_id", APPLICATION_ID)?;
-    connection.pragma_update(None, "user_version", version.max(VERSION))
 }
 
 fn classify_error(path: &Path, error: rusqlite::Error) -> GradebookError {

@@ -476,16 +476,16 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
             usize::from(has_records)
         );
         assert_eq!(book.overlays().unwrap().contains_key("quorum"), has_records);
-        assert_eq!(
-            book.unrecorded_overlays().unwrap().contains_key("quorum"),
-            !has_records
-        );
 
         let has_download = number >= 3;
-        assert_eq!(
-            book.downloaded_at("quorum").unwrap().is_some(),
-            has_download
-        );
+        match book.download("quorum").unwrap() {
+            crate::Download::Unknown => assert!(!has_records),
+            crate::Download::Undated {
+                last_submission, ..
+            } => assert_eq!((number, last_submission), (2, time)),
+            crate::Download::SavedAt(_) => assert!(has_download),
+            crate::Download::Never => panic!("expected a download"),
+        }
         let extension = book.enrolments("quorum").unwrap().remove(&ada.key);
         assert_eq!(
             extension.and_then(|enrolment| enrolment.extended_until),
@@ -499,6 +499,28 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
             "a released migration has changed"
         );
     }
+}
+
+#[test]
+fn an_overlay_that_only_the_results_name_is_unknown_until_it_is_used() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("class.db");
+    let old = rusqlite::Connection::open(&path).unwrap();
+    old.execute_batch(FORMATS[1]).unwrap();
+    let with_overlay = "UPDATE result SET course = 'Splitbrain, the tests and specs in ../ours'";
+    old.execute_batch(with_overlay).unwrap();
+    drop(old);
+
+    let mut book = Gradebook::open(&path).unwrap();
+    let expected = [("quorum".to_owned(), "../ours".into())];
+    assert_eq!(book.unknown_overlays().unwrap(), expected.into());
+    let used = crate::Overlay {
+        is_used: true,
+        ..crate::Overlay::default()
+    };
+    book.keep_overlays(&[("quorum".to_owned(), used)].into())
+        .unwrap();
+    assert_eq!(book.unknown_overlays().unwrap(), BTreeMap::new());
 }
 
 #[test]

@@ -7,8 +7,7 @@ use crate::error::GradebookError;
 use crate::store::Gradebook;
 
 impl Gradebook {
-    /// Returns what earlier runs wrote for each student in an exercise. Formats 1 and 2 have no
-    /// such records.
+    /// Returns what earlier runs wrote for each student in an exercise.
     ///
     /// The file cannot be read.
     pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookError> {

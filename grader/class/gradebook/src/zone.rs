@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use rusqlite::{Connection, params};
 
-use crate::attempts::parse_times;
+use crate::attempts::times_in;
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
@@ -91,13 +91,12 @@ fn move_local_times(tx: &Connection, from: &TimeZone, to: &TimeZone) -> rusqlite
         )?;
     }
 
-    let sql = "SELECT student, exercise, content, handed_in_at, times, extended_until \
-               FROM attempt WHERE NOT has_zone";
+    let sql = "SELECT student, exercise, content, extended_until, times FROM attempt \
+               WHERE NOT has_zone";
     let mut query = tx.prepare(sql)?;
     let attempts = query.query_map([], |row| {
         let key: (StudentKey, String, String) = row.try_into()?;
-        let times = parse_times(row.get(3)?, &row.get::<_, String>(4)?);
-        Ok((key, times, row.get::<_, Option<String>>(5)?))
+        Ok((key, times_in(row)?, row.get::<_, Option<String>>(3)?))
     })?;
     for ((student, exercise, content), times, until) in attempts.collect::<Result<Vec<_>, _>>()? {
         let times: Vec<Timestamp> = times.into_iter().map(moved).collect();

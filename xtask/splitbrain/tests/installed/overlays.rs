@@ -101,7 +101,7 @@ fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() 
     school.grade("--class hw1 --overlay ours", "", &["ada 30"]);
     // Imitate a gradebook migrated from format 2, which names the overlay only in its results.
     let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
-    let forget = "DELETE FROM overlay; UPDATE result SET course = 'a, the tests and specs in ours'";
+    let forget = "DELETE FROM overlay; INSERT INTO unknown_overlay VALUES ('quorum', 'ours')";
     gradebook.execute_batch(forget).unwrap();
 
     school.check(

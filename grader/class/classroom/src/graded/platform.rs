@@ -88,8 +88,7 @@ impl OnPlatform {
         if let Some(sent) = record.sent() {
             return Some(Penalty::infer(sent, points, rules, exercise));
         }
-        // A record of format 3 has only the score that differed from the grade, and does not say
-        // which grade that was.
+        // Only a score that differed from the grade is known, but not which grade that was.
         let percent = record.kept().and_then(|kept| kept.percent);
         let mut reported = self.reported.get(&student.key).into_iter().flatten();
         Some(match percent.map(Points::from) {

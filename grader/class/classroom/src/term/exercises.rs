@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::scheme::{Mark, Score, Weighting};
 use gradebook::standing::Lateness;
-use gradebook::{PlatformGrade, Standing, Student, Ungraded};
+use gradebook::{Download, PlatformGrade, Standing, Student, Ungraded};
 use verdict::score::{Outcome, Points};
 
 use super::finality::Finality;
 use super::{Cell, Notes, Topic};
 use crate::doubt::Kind;
-use crate::graded::{Download, Penalty};
+use crate::graded::Penalty;
 use crate::late_days::{self, Choice, Counted, Work, rank};
 use crate::people::display_name;
 use crate::review::{Case, Records};

@@ -2,13 +2,12 @@
 
 use gradebook::rules::Conditions;
 use gradebook::standing::{Lateness, open_until};
-use gradebook::{Directory, Rules, Student};
+use gradebook::{Directory, Download, Rules, Student};
 use jiff::Timestamp;
 use platforms::person::IdKind;
 
 use super::{Notes, Topic};
 use crate::doubt::Kind;
-use crate::graded::Download;
 use crate::review::{Case, Records};
 
 /// The facts that apply to all students and exercises.
@@ -69,26 +68,26 @@ impl<'a> Finality<'a> {
         }
 
         // Check that the last download is recent enough.
-        let unrecorded = |detail: &str| Some((Kind::OldGradebook, detail.to_owned()));
+        let unrecorded = |detail: &str| Some((Kind::Unrecorded, detail.to_owned()));
         let (last_submission, graded_at) = match graded.download(case.student) {
             Download::SavedAt(_) | Download::Never => {
                 let end = end.filter(|end| *end > self.complete_until(case));
                 return end.map(|end| self.still_open(case, end));
             }
-            Download::Incomplete
+            Download::Unknown
                 if standing.is_some_and(|standing| standing.latest.late == Some(true)) =>
             {
                 return unrecorded("the platform may have deducted a late penalty");
             }
             _ if !case.can_change() => return None,
-            Download::Incomplete => return unrecorded("a submission may have had no verdict"),
+            Download::Unknown => return unrecorded("a submission may have had no verdict"),
             Download::Undated {
                 last_submission,
                 graded_at,
             } => (last_submission, graded_at),
         };
 
-        // What remains is format 3, which recorded extensions and groups only with a submission.
+        // An undated download has no extensions or groups for the students who submitted nothing.
         let roster_group = graded.shown.groups.get(&student);
         if self.is_on_moodle && standing.is_none() && roster_group.is_none() {
             return unrecorded("the student may have an extension in Moodle");
@@ -146,7 +145,7 @@ impl<'a> Finality<'a> {
                 )
             }
             Download::Never => (Kind::OldDownload, format!("open {until}")),
-            _ => (Kind::OldGradebook, format!("open {until}")),
+            _ => (Kind::Unrecorded, format!("open {until}")),
         }
     }
 
@@ -157,7 +156,7 @@ impl<'a> Finality<'a> {
             Download::Undated {
                 last_submission, ..
             } => last_submission,
-            Download::Never | Download::Incomplete => Timestamp::MIN,
+            Download::Never | Download::Unknown => Timestamp::MIN,
         }
     }
 

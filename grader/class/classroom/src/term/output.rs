@@ -269,9 +269,9 @@ impl Topic {
     fn heading(self) -> &'static str {
         match self {
             Self::UndatedDownload => {
-                "an earlier version of Splitbrain did not record when you downloaded these \
-                 exercises, so the time of grading counts; if students could still submit after \
-                 a download, download and grade it again"
+                "the gradebook does not know when you downloaded these exercises, so the time of \
+                 grading counts; if students could still submit after a download, download and \
+                 grade it again"
             }
             Self::LateDaysMoved => {
                 "these exercises count with other points than their grades show, because the \

@@ -7,7 +7,7 @@ use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, params};
 use verdict::score::Verdict;
 
-use super::{HandedIn, parse_times};
+use super::{HandedIn, times_in};
 use crate::identity::StudentKey;
 use crate::results;
 use crate::store::time_in;
@@ -41,8 +41,7 @@ pub(crate) fn record(
 }
 
 /// Copies the extension and the group of a student's current attempts into their enrolment, before
-/// a new download replaces those attempts. The new roster may show neither, and format 3 stored
-/// them nowhere else.
+/// a new download replaces those attempts. The new roster may show neither.
 fn keep_enrolment(tx: &Connection, student: StudentKey, exercise: &str) -> rusqlite::Result<()> {
     tx.prepare_cached(
         "INSERT INTO enrolment (student, exercise, group_name, extended_until) SELECT student, \
@@ -87,7 +86,7 @@ impl Stored {
                 number: row.get("number")?,
                 label: row.get("label")?,
                 folder: row.get("folder")?,
-                times: parse_times(row.get("handed_in_at")?, &row.get::<_, String>("times")?),
+                times: times_in(row)?,
                 has_zone: row.get("has_zone")?,
                 is_time_reused: row.get("is_time_reused")?,
                 late: row.get("late")?,
