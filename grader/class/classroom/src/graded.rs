@@ -6,8 +6,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use course::Course;
 use gradebook::{
-    Attempt, Correction, Download, Enrolment, Gradebook, Pending, Reported, Student,
-    StudentKey,
+    Attempt, Correction, Download, Enrolment, Gradebook, Pending, Reported, Student, StudentKey,
 };
 use jiff::Timestamp;
 use verdict::score::Outcome;

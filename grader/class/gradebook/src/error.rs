@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use crate::schema::VERSION;
+use crate::migrate::VERSION;
 
 /// Why a gradebook cannot be used.
 #[derive(Debug, thiserror::Error)]

@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use verdict::private;
 
 use crate::error::GradebookError;
-use crate::schema::{self, APPLICATION_ID, VERSION};
+use crate::migrate::{self, APPLICATION_ID, VERSION};
 
 /// How long to wait for another program's write lock.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -67,7 +67,7 @@ impl Gradebook {
             .pragma_update(None, "foreign_keys", true)
             .map_err(to_error)?;
         if version < VERSION {
-            schema::begin(&connection).map_err(to_error)?;
+            migrate::begin(&connection).map_err(to_error)?;
         }
         let mut gradebook = Self {
             connection,

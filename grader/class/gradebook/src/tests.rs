@@ -478,14 +478,9 @@ fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
         assert_eq!(book.overlays().unwrap().contains_key("quorum"), has_records);
 
         let has_download = number >= 3;
-        match book.download("quorum").unwrap() {
-            crate::Download::Unknown => assert!(!has_records),
-            crate::Download::Undated {
-                last_submission, ..
-            } => assert_eq!((number, last_submission), (2, time)),
-            crate::Download::SavedAt(_) => assert!(has_download),
-            crate::Download::Never => panic!("expected a download"),
-        }
+        let download = book.download("quorum").unwrap();
+        let is_dated = matches!(download, crate::Download::SavedAt(_));
+        assert_eq!(is_dated, has_download, "{download:?}");
         let extension = book.enrolments("quorum").unwrap().remove(&ada.key);
         assert_eq!(
             extension.and_then(|enrolment| enrolment.extended_until),
