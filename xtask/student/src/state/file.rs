@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use crate::exit::Failure;
 use crate::{input, terminal};
 
-/// The size limit for the log, and for the whole journal. One result takes less than 200 bytes.
+/// The size limit for the whole journal. One result takes less than 200 bytes.
 pub const MAX_RECORD_BYTES: u64 = 32 << 20;
 /// The maximum number of lines in one file.
 const MAX_LINES: usize = 250_000;
@@ -90,13 +90,6 @@ pub fn conflict_marker(line: &str) -> Option<char> {
     let sign = line.chars().next().filter(|sign| "<|=>".contains(*sign))?;
     let length = line.len() - line.trim_start_matches(sign).len();
     (length >= MIN_MARKER_LEN).then_some(sign)
-}
-
-/// The note for a file from which conflict markers were removed.
-pub fn resolution_note(name: &str) -> String {
-    format!(
-        "{name} had a merge conflict, and now has the progress of both sides; run `git add {name}`"
-    )
 }
 
 /// Writes a file atomically, so that an interruption leaves either the old or the new version.

@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use formats::exported::checksum;
 
 use super::record::Entry;
-use super::{file, git, log};
+use super::{file, git, migrate};
 use crate::exit::Failure;
 use crate::input;
 
@@ -68,10 +68,6 @@ impl Journal {
         Ok(Self { folder, files })
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.files.is_empty()
-    }
-
     pub fn entries(&self) -> Result<Vec<Entry>, Failure> {
         let mut entries = Vec::new();
         for (name, text) in &self.files {
@@ -84,7 +80,7 @@ impl Journal {
     /// Selects the files to absorb. Edited files are excluded, and so are all files if git fails.
     pub fn uncommitted(&self) -> Uncommitted<'_> {
         let mut files = Vec::new();
-        if !self.is_empty()
+        if !self.files.is_empty()
             && let Some(tracked) = tracked_files(&self.folder)
         {
             files.extend(self.files.iter().filter(|(name, text)| {
@@ -110,9 +106,6 @@ impl Uncommitted<'_> {
 
     /// Replaces the files by one that also has these entries.
     pub fn rewrite_with(self, entries: &[Entry]) -> Result<(), Failure> {
-        if entries.is_empty() {
-            return Ok(());
-        }
         // Remove duplicates, which arise when concurrent commands absorb the same file.
         let mut seen = HashSet::new();
         let lines = self.files.iter().flat_map(|(_, text)| text.lines());
@@ -148,7 +141,7 @@ fn list_files(folder: &Path) -> Result<Vec<String>, Failure> {
         let path = entry.map_err(unreadable)?.path();
         let name = path.file_name().unwrap_or_default().to_string_lossy();
         // On some drives, macOS puts a binary `._NAME` beside each file.
-        if name.ends_with(EXTENSION) && !name.starts_with('.') && !path.ends_with(log::FILE) {
+        if name.ends_with(EXTENSION) && !name.starts_with('.') && !migrate::is_old_file(&path) {
             names.push(name.into_owned());
         }
     }

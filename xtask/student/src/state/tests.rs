@@ -1,16 +1,15 @@
 //! Tests random histories in which three computers record results and merge them with git. Their
-//! clocks are wrong, and some run old releases. A model tracks which results each computer has
-//! received, and which ones it had seen when it wrote another.
+//! clocks are wrong. A model tracks which results each computer has received, and which ones it had
+//! seen when it wrote another.
 //!
 //! `SEEDS=5..100` in the environment tries other histories.
 
 mod computer;
-mod releases;
 
 use std::collections::BTreeSet;
 use std::fs;
 
-use super::{Change, Grade, Score, State, add_at, load};
+use super::{Change, Grade, Score, State, add_at};
 use computer::{Computer, Contents};
 
 const STEPS: usize = 60;
@@ -19,15 +18,6 @@ const KINDS: [Kind; 4] = [Kind::Grade, Kind::Quiz, Kind::Hints, Kind::Check];
 /// The possible clock readings: 1970, the present, and the far future. With so few, ties are
 /// common.
 const TIMES: [u64; 3] = [0, 1_800_000_000_000, 1 << 60];
-/// All results have the same number of digits, so that none is a substring of another.
-const MIN_VALUE: usize = 10_000_000;
-
-#[derive(Debug, Clone, Copy, PartialEq)]
-enum Version {
-    Snapshot,
-    Log,
-    Current,
-}
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 enum Kind {
@@ -75,17 +65,13 @@ struct RecordedResult {
     exercise: &'static str,
     kind: Kind,
     value: usize,
-    version: Version,
     /// The results that its writer could read.
     known: BTreeSet<usize>,
-    /// A released version has removed it from the snapshot.
-    is_erased: bool,
 }
 
 struct History {
     random: u64,
     computers: [Computer; 3],
-    versions: [Version; 3],
     results: Vec<RecordedResult>,
     /// The indices of the results that each computer has received.
     received: [BTreeSet<usize>; 3],
@@ -97,24 +83,12 @@ impl History {
         for computer in &computers {
             computer.git(&["init", "--template=", "--initial-branch=main"]);
         }
-        // In the other histories git merges as GitHub does.
-        if seed % 2 == 1 {
-            let attributes = computers[0].root().join(".gitattributes");
-            fs::write(attributes, "log.jsonl merge=union\n").unwrap();
-        }
         computers[0].commit();
         computers[1].pull(&computers[0]);
         computers[2].pull(&computers[0]);
-        let versions = match seed % 5 {
-            0 => [Version::Current; 3],
-            1 => [Version::Current, Version::Log, Version::Log],
-            2 => [Version::Current, Version::Snapshot, Version::Snapshot],
-            _ => [Version::Current, Version::Log, Version::Snapshot],
-        };
         Self {
             random: seed,
             computers,
-            versions,
             results: Vec::new(),
             received: Default::default(),
         }
@@ -131,55 +105,35 @@ impl History {
 
     fn step(&mut self) {
         let at = self.below(3);
-        let is_updated = self.versions[at] == Version::Current;
         match self.below(30) {
             0..=6 => {
                 let from = (at + 1 + self.below(2)) % 3;
                 self.merge(at, from);
             }
-            7 => self.versions[at] = Version::Current,
-            8..=11 if is_updated => self.write_twice_at_once(at),
-            12..=14 if is_updated => self.write_and_crash(at),
+            7..=11 => self.write_twice_at_once(at),
+            12..=14 => self.write_and_crash(at),
             _ => self.write(at, self.received[at].clone()),
         }
     }
 
     /// Runs a command on a computer that has read the results `known`.
-    fn write(&mut self, at: usize, mut known: BTreeSet<usize>) {
-        let version = self.versions[at];
+    fn write(&mut self, at: usize, known: BTreeSet<usize>) {
         let exercise = EXERCISES[self.below(2)];
-        // The log's checks displace those of the snapshot by design.
-        let kind = KINDS[self.below(KINDS.len() - usize::from(version == Version::Snapshot))];
+        let kind = KINDS[self.below(KINDS.len())];
         // The count of hints only grows.
         let merit = self.below(1000) * usize::from(kind != Kind::Hints);
-        let value = MIN_VALUE + merit * 1000 + self.results.len();
+        let value = merit * 1000 + self.results.len();
         let time = TIMES[self.below(3)];
-        println!("computer {at}, {version:?}, time {time}: {exercise} {kind:?} {value}");
-        let change = kind.change(value);
-        let before = self.snapshots(at);
-        let root = self.computers[at].root();
-        match version {
-            Version::Snapshot => releases::write_snapshot(root, exercise, &change),
-            Version::Log => releases::write_log(root, time, exercise, &change),
-            Version::Current => {
-                let state = add_at(root, time, vec![(exercise.to_owned(), change)]).unwrap();
-                assert_eq!(kind.value_in(&state, exercise), Some(value));
-            }
-        }
-        self.note_erased(at, &before);
-        known.retain(|other| match version {
-            Version::Snapshot => false,
-            Version::Log => self.results[*other].version == Version::Log,
-            Version::Current => true,
-        });
+        println!("computer {at}, time {time}: {exercise} {kind:?} {value}");
+        let changes = vec![(exercise.to_owned(), kind.change(value))];
+        let state = add_at(self.computers[at].root(), time, changes).unwrap();
+        assert_eq!(kind.value_in(&state, exercise), Some(value));
         self.received[at].insert(self.results.len());
         self.results.push(RecordedResult {
             exercise,
             kind,
             value,
-            version,
             known,
-            is_erased: false,
         });
     }
 
@@ -215,45 +169,13 @@ impl History {
         self.computers[at].commit();
         self.computers[from].commit();
         let conflicts = self.computers[at].pull(&self.computers[from]);
-        for conflict in &conflicts {
-            let is_released = conflict.contains("progress.json") || conflict.contains("log.jsonl");
-            assert!(is_released, "expected no conflict: {conflict}");
-        }
+        assert!(conflicts.is_empty(), "expected no conflict: {conflicts:?}");
         let arrived = self.received[from].clone();
         self.received[at].extend(arrived);
         self.check(at);
-        if conflicts.is_empty() {
-            return;
-        }
-        let before = self.snapshots(at);
-        let root = self.computers[at].root();
-        match self.versions[at] {
-            Version::Snapshot => drop(releases::open_snapshot(root)),
-            Version::Log => releases::resolve_snapshot(root),
-            Version::Current => drop(load(root).unwrap()),
-        }
-        self.note_erased(at, &before);
-        self.check(at);
     }
 
-    fn snapshots(&self, at: usize) -> String {
-        let read = |name| fs::read_to_string(self.computers[at].root().join(name));
-        let texts = ["progress.json", "progress.json.bad"].map(read);
-        texts.into_iter().flatten().collect()
-    }
-
-    fn note_erased(&mut self, at: usize, before: &str) {
-        if self.versions[at] != Version::Current {
-            let after = self.snapshots(at);
-            for result in &mut self.results {
-                let value = result.value.to_string();
-                result.is_erased |= before.contains(&value) && !after.contains(&value);
-            }
-        }
-    }
-
-    /// Checks that the computer shows the best result that is not superseded. If an old release was
-    /// involved, it may show a better one that it has received.
+    /// Checks that the computer shows the best result that is not superseded.
     fn check(&self, at: usize) {
         let state = self.computers[at].shown();
         for (exercise, kind) in EXERCISES
@@ -265,22 +187,14 @@ impl History {
                 .map(|place| (place, &self.results[*place]))
                 .collect();
             results.retain(|(_, result)| result.exercise == exercise && result.kind == kind);
-            let counting = results.iter().filter(|(place, result)| {
-                !result.is_erased
-                    && results
-                        .iter()
-                        .all(|(_, other)| !other.known.contains(place))
+            let counting = results.iter().filter(|(place, _)| {
+                results
+                    .iter()
+                    .all(|(_, other)| !other.known.contains(place))
             });
             let best = counting.map(|(_, result)| result.value).max();
             let shown = kind.value_in(&state, exercise);
-            let is_exact = results
-                .iter()
-                .all(|(_, one)| one.version == Version::Current);
-            let is_received = results.iter().any(|(_, one)| Some(one.value) == shown);
-            assert!(
-                shown == best || !is_exact && is_received && shown > best,
-                "computer {at} shows {shown:?} for {exercise} {kind:?}, expected {best:?}"
-            );
+            assert_eq!(shown, best, "computer {at}, {exercise} {kind:?}");
         }
     }
 }
@@ -295,7 +209,6 @@ fn no_history_of_three_computers_loses_a_result() {
         for _ in 0..STEPS {
             history.step();
         }
-        history.versions = [Version::Current; 3];
         for (at, from) in [(0, 1), (0, 2), (1, 0), (2, 0)] {
             history.merge(at, from);
         }

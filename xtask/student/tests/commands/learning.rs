@@ -229,16 +229,6 @@ fn progress_is_shown_as_json_and_as_a_table() {
     );
 }
 
-#[test]
-fn a_stored_file_of_version_1_opens() {
-    let workspace = Workspace::new();
-    workspace.write("progress.json", include_str!("progress-1.json"));
-    workspace
-        .run("progress")
-        .expect(0, &["public 1/2", "graded 60", "quiz 1/1"]);
-    workspace.run("hint 1.2").expect(0, &["hint 2 of 2"]);
-}
-
 /// The files are those of a student who has used version 0.1.0. Never change them.
 #[test]
 fn a_released_workspace_opens_before_and_after_an_update() {
@@ -256,17 +246,4 @@ fn a_released_workspace_opens_before_and_after_an_update() {
     workspace.run("progress").expect(0, &reached);
     workspace.run("check").expect(1, &["public tests 1 of 2"]);
     assert_eq!(workspace.read(NODES), files[NODES]);
-}
-
-#[test]
-fn a_damaged_file_is_kept_and_a_newer_one_is_not_touched() {
-    let workspace = Workspace::new();
-    workspace.write("progress.json", "<<<<<<< HEAD");
-    workspace
-        .run("hint 1.2")
-        .expect(0, &["renamed to progress.json.bad", "hint 1 of 2"]);
-    assert_eq!(workspace.read("progress.json.bad"), "<<<<<<< HEAD");
-    workspace.write("progress.json", r#"{"version": 2}"#);
-    workspace.run("hint 1.2").expect(3, &["has version 2"]);
-    assert_eq!(workspace.read("progress.json"), r#"{"version": 2}"#);
 }

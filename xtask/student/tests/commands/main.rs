@@ -9,6 +9,7 @@ mod learner;
 mod learning;
 mod limits;
 mod manual;
+mod migrate;
 #[cfg(unix)]
 mod places;
 mod project;

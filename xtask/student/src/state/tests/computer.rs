@@ -44,10 +44,8 @@ impl Computer {
         }
     }
 
-    /// Returns the state that the current release would show. Loading resolves conflicts, so it
-    /// uses a copy.
     pub fn shown(&self) -> State {
-        state::load(Self::with(&self.contents()).root()).unwrap()
+        state::load(self.root()).unwrap()
     }
 
     pub fn git(&self, arguments: &[&str]) -> Output {
