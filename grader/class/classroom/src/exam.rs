@@ -27,9 +27,6 @@ use crate::people;
 use edition::Edition;
 pub use printed::Printed;
 
-// The former name, kept for compatibility.
-pub use ExamError as ExamFault;
-
 /// The students who take an exam.
 pub struct Exam {
     students: Vec<Person>,

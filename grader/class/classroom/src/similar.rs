@@ -22,9 +22,6 @@ use crate::opened::Opened;
 use crate::order::Class;
 use corpus::Corpus;
 
-// The former name, kept for compatibility.
-pub use SimilarError as SimilarFault;
-
 /// Why a class was not compared.
 #[derive(Debug, thiserror::Error)]
 pub enum SimilarError {

@@ -45,9 +45,6 @@ pub use student::Student;
 
 use expected::SCHEMA_VERSION;
 
-// The former name, kept for compatibility.
-pub use SimulationError as SimulationFault;
-
 /// The name of the file with the expected verdicts.
 pub const EXPECTED: &str = "expected.json";
 /// The maximum size of a class.

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 use real_bugs::raft_rs::{self, Features};
-use real_bugs::search::{FaultModel, Outcome, Plan, number_after, search};
+use real_bugs::search::{Outcome, Plan, number_after, search};
 use testbed::What;
 use testbed::sim::Failure;
 
@@ -13,48 +13,28 @@ use crate::{buggy, fixed, omnipaxos};
 pub struct Bug {
     pub number: usize,
     pub title: &'static str,
-    pub fault_model: FaultModel,
     pub search: fn(Plan) -> Outcome,
     /// Searches the fixed version, or a configuration that avoids the bug. Any failure counts as a
     /// finding.
     pub control: fn(Plan) -> Outcome,
 }
 
-const ALL_FAULTS: FaultModel = FaultModel {
-    duplication: true,
-    crashes: true,
-    pauses: true,
-    time_scale: 1,
-};
-
 pub const BUGS: [Bug; 7] = [
     Bug {
         number: 1,
         title: "omnipaxos 0.2.3 undoes a decision",
-        fault_model: FaultModel {
-            duplication: false,
-            ..ALL_FAULTS
-        },
         search: |plan| search_in_package("omnipaxos-0.2.3", plan),
         control: fixed_omnipaxos,
     },
     Bug {
         number: 2,
         title: "omnipaxos 0.2.0 logs disagree",
-        fault_model: FaultModel {
-            duplication: false,
-            ..ALL_FAULTS
-        },
         search: |plan| search_in_package("omnipaxos-0.2.0", plan),
         control: fixed_omnipaxos,
     },
     Bug {
         number: 3,
         title: "raft 0.7.0 lease outlives a transfer",
-        fault_model: FaultModel {
-            pauses: false,
-            ..ALL_FAULTS
-        },
         search: |plan| {
             search(
                 raft_rs::sim(transfers(true)),
@@ -67,10 +47,6 @@ pub const BUGS: [Bug; 7] = [
     Bug {
         number: 4,
         title: "foca 0.11.0 never stops replying",
-        fault_model: FaultModel {
-            time_scale: 15,
-            ..ALL_FAULTS
-        },
         search: |plan| {
             search(buggy::foca::sim(), plan, |failure| {
                 failure.message.starts_with("TurnUndead")
@@ -81,10 +57,6 @@ pub const BUGS: [Bug; 7] = [
     Bug {
         number: 5,
         title: "yrs 0.27.1 shows deleted text",
-        fault_model: FaultModel {
-            crashes: false,
-            ..ALL_FAULTS
-        },
         search: |plan| {
             search(buggy::yrs::sim(), plan, |failure| {
                 failure.rule == "deleted text stays deleted"
@@ -95,7 +67,6 @@ pub const BUGS: [Bug; 7] = [
     Bug {
         number: 6,
         title: "raft 0.7.0 has etcd's stale read",
-        fault_model: ALL_FAULTS,
         search: |plan| {
             search(
                 raft_rs::sim(follower_reads(false)),
@@ -108,7 +79,6 @@ pub const BUGS: [Bug; 7] = [
     Bug {
         number: 7,
         title: "raft 0.7.0 panics on a pre-vote",
-        fault_model: ALL_FAULTS,
         search: |plan| {
             search(raft_rs::sim(priorities(false)), plan, |failure| {
                 failure.message.contains("term should be set")

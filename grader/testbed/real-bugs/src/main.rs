@@ -44,8 +44,7 @@ usage: cargo run --release -- [BUG...] [OPTION...]
   --seconds N      ends a search after N seconds
   --runs N         ends a search after N runs (default: 50000, unless --seconds is given)
   --report         prints the report of each bug that is found
-  --no-controls    leaves out the fixed versions
-  --independent    injects independent faults at fixed rates, for comparison";
+  --no-controls    leaves out the fixed versions";
 
 struct Options {
     bugs: Vec<&'static Bug>,
@@ -54,7 +53,6 @@ struct Options {
     first_plan: Plan,
     prints_reports: bool,
     runs_controls: bool,
-    has_independent_faults: bool,
 }
 
 /// Parses the value of the current option as a number above zero.
@@ -71,11 +69,9 @@ fn parse_options() -> Result<Options, lexopt::Error> {
             seed: 0,
             max_time: Duration::MAX,
             max_runs: u32::MAX,
-            independent_faults: None,
         },
         prints_reports: false,
         runs_controls: true,
-        has_independent_faults: false,
     };
 
     let mut parser = lexopt::Parser::from_env();
@@ -98,7 +94,6 @@ fn parse_options() -> Result<Options, lexopt::Error> {
             Long("runs") => options.first_plan.max_runs = parse_positive(&mut parser)?,
             Long("report") => options.prints_reports = true,
             Long("no-controls") => options.runs_controls = false,
-            Long("independent") => options.has_independent_faults = true,
             Long("help") | Short('h') => {
                 println!("{USAGE}");
                 std::process::exit(0);
@@ -121,10 +116,8 @@ fn measure(bug: &Bug, options: &Options) -> Row {
     let mut controls = Vec::new();
     for offset in 0..options.seeds {
         let seed = options.first_plan.seed.wrapping_add(offset);
-        let independent_faults = options.has_independent_faults.then_some(bug.fault_model);
         let plan = Plan {
             seed,
-            independent_faults,
             ..options.first_plan
         };
         let outcome = (bug.search)(plan);

@@ -3,50 +3,17 @@
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
-use testbed::sim::{Failure, Search, Service, Sim, ms};
-use testbed::{Chaos, Network};
+use testbed::sim::{Failure, Search, Service, Sim};
 
 /// The number of runs between two checks of a search's limits.
 pub const BATCH: u32 = 1_000;
 
-/// The seed, limits and faults of one search.
+/// The seed and limits of one search.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Plan {
     pub seed: u32,
     pub max_time: Duration,
     pub max_runs: u32,
-    /// Replaces the simulator's own faults, for comparison.
-    pub independent_faults: Option<FaultModel>,
-}
-
-/// Repeats an adapter's fault model, so that the independent faults stay within it.
-#[derive(Clone, Copy, Serialize, Deserialize)]
-pub struct FaultModel {
-    pub duplication: bool,
-    pub crashes: bool,
-    pub pauses: bool,
-    /// The adapter's duration, as a multiple of the default.
-    pub time_scale: u64,
-}
-
-impl FaultModel {
-    /// Returns the faults that a user of `Network` and `Chaos` would choose without a particular
-    /// bug in mind.
-    fn independent_faults(self) -> (Network, Chaos) {
-        let scaled = |millis| ms(millis * self.time_scale);
-        let network = Network::new()
-            .delay(scaled(1), scaled(8))
-            .loss(0.05)
-            .duplication(if self.duplication { 0.05 } else { 0.0 })
-            .stragglers(0.02, scaled(300));
-        let chaos = Chaos::new(scaled(2_000))
-            .crashes(if self.crashes { 4 } else { 0 })
-            .partitions(3)
-            .cuts(2)
-            .pauses(self.pauses.into())
-            .lasting(scaled(20), scaled(700));
-        (network, chaos)
-    }
 }
 
 #[derive(Default, Serialize, Deserialize)]
@@ -71,11 +38,6 @@ pub struct Finding {
 /// Searches until `shows_bug` accepts a shrunk failure, or until a limit of `plan` is reached.
 /// `shows_bug` has no influence on the runs.
 pub fn search<S: Service>(mut sim: Sim<S>, plan: Plan, shows_bug: fn(&Failure) -> bool) -> Outcome {
-    if let Some(model) = plan.independent_faults {
-        let (network, chaos) = model.independent_faults();
-        sim = sim.independent_faults(network, chaos);
-    }
-
     let start = Instant::now();
     let mut outcome = Outcome::default();
     while outcome.finding.is_none() && outcome.runs < plan.max_runs && outcome.time < plan.max_time

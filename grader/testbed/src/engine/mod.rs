@@ -322,7 +322,6 @@ impl Engine {
         }
         self.instant.steps += 1;
         self.now = at;
-        self.ledger.advance(at);
         self.steps += 1;
         rerun::heartbeat();
         self.last_stepped = node;

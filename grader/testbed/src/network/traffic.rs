@@ -1,9 +1,6 @@
-//! Counts messages and timers for each node and round.
+//! Counts messages and timers for each node.
 
 use std::ops::{AddAssign, Sub};
-use std::time::Duration;
-
-use crate::time::{Time, micros};
 
 /// The message and timer counts of a node or a cluster. Subtract an earlier reading to get the
 /// traffic since then.
@@ -75,22 +72,12 @@ impl AddAssign for Traffic {
 #[derive(Debug)]
 pub(crate) struct Ledger {
     totals: Vec<Traffic>,
-    rounds: Option<Rounds>,
-}
-
-#[derive(Debug)]
-struct Rounds {
-    length_us: u64,
-    next: Time,
-    /// A snapshot of the totals at the start of each round.
-    starts: Vec<Vec<Traffic>>,
 }
 
 impl Ledger {
     pub(crate) fn new(nodes: usize) -> Self {
         Self {
             totals: vec![Traffic::default(); nodes + 1],
-            rounds: None,
         }
     }
 
@@ -109,50 +96,11 @@ impl Ledger {
         }
         sum
     }
-
-    /// Starts to count rounds: round 0 begins now.
-    pub(crate) fn count_rounds(&mut self, now: Time, length: Duration) {
-        let length_us = micros(length).max(1);
-        let starts = vec![self.totals.clone()];
-        self.rounds = Some(Rounds {
-            length_us,
-            next: now.after(length_us),
-            starts,
-        });
-    }
-
-    /// Closes every round that has ended by `now`.
-    pub(crate) fn advance(&mut self, now: Time) {
-        let Some(rounds) = &mut self.rounds else {
-            return;
-        };
-        while now >= rounds.next {
-            rounds.starts.push(self.totals.clone());
-            rounds.next = rounds.next.after(rounds.length_us);
-        }
-    }
-
-    pub(crate) fn rounds_ended(&self) -> usize {
-        self.rounds
-            .as_ref()
-            .map_or(0, |rounds| rounds.starts.len() - 1)
-    }
-
-    /// Returns the traffic of `node` in `round` so far, which is zero for a future round.
-    pub(crate) fn round(&self, round: usize, node: u64) -> Traffic {
-        let Some(rounds) = &self.rounds else {
-            return Traffic::default();
-        };
-        let at_start = |round: usize| rounds.starts.get(round).map(|totals| totals[node as usize]);
-        let end = at_start(round + 1).unwrap_or(self.traffic(node));
-        at_start(round).map_or(Traffic::default(), |start| end - start)
-    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::{Ledger, Traffic};
-    use crate::time::{Time, ms};
 
     const ONE_OF_EACH: Traffic = Traffic {
         sent: 1,
@@ -186,22 +134,5 @@ mod tests {
         *ledger.traffic_mut(3) += ONE_OF_EACH;
         assert_eq!(ledger.total().sent, 2);
         assert_eq!((ledger.traffic(1).lost, ledger.traffic(2).lost), (3, 0));
-    }
-
-    #[test]
-    fn a_round_counts_what_happened_between_its_ends() {
-        let mut ledger = Ledger::new(1);
-        ledger.traffic_mut(1).sent = 7;
-        ledger.count_rounds(Time::from_micros(500), ms(1));
-        ledger.advance(Time::from_micros(1_499));
-        ledger.traffic_mut(1).sent += 1;
-        assert_eq!((ledger.rounds_ended(), ledger.round(0, 1).sent), (0, 1));
-        ledger.advance(Time::from_micros(1_500));
-        ledger.traffic_mut(1).sent += 2;
-        assert_eq!((ledger.rounds_ended(), ledger.round(0, 1).sent), (1, 1));
-        assert_eq!(ledger.round(1, 1).sent, 2);
-        ledger.advance(Time::from_micros(3_500));
-        assert_eq!((ledger.rounds_ended(), ledger.round(1, 1).sent), (3, 2));
-        assert_eq!((ledger.round(2, 1).sent, ledger.round(9, 1).sent), (0, 0));
     }
 }

@@ -17,12 +17,6 @@ pub(crate) enum Purpose {
     Node = 8,
     Script = 9,
     Run = 10,
-    Crash = 11,
-    Partition = 12,
-    Cut = 13,
-    Pause = 14,
-    Skew = 15,
-    Drift = 16,
     Mix = 17,
     Strike = 18,
 }

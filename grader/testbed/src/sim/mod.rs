@@ -65,7 +65,6 @@ pub use crate::report::failure::Failure;
 pub use crate::time::ms;
 
 use crate::engine::queue::Tag;
-use crate::faults::chaos::Chaos;
 use crate::faults::mix::FaultMix;
 use crate::network::Network;
 use linearizability::{Apply, Model};
@@ -87,8 +86,6 @@ pub struct Sim<S: Service> {
     nodes: u64,
     boot: BootFn<S>,
     faults: FaultMix,
-    /// Replaces the fault mix, for comparison.
-    independent_faults: Option<(Network, Chaos)>,
     is_in_order: bool,
     /// The nodes that never crash.
     spared: Vec<NodeId>,
@@ -120,7 +117,6 @@ impl<S: Service> Sim<S> {
             nodes,
             boot: Rc::new(boot),
             faults: FaultMix::new(ms(2_000)),
-            independent_faults: None,
             is_in_order: false,
             spared: Vec::new(),
             clock_skew: Duration::ZERO,
@@ -364,14 +360,6 @@ impl<S: Service> Sim<S> {
     /// 30 to 300 ms.
     pub fn duration(mut self, duration: Duration) -> Self {
         self.faults.window = duration.max(ms(1));
-        self
-    }
-
-    /// Injects independent faults at fixed rates instead of the usual mix. The benchmark in
-    /// `real-bugs` compares the two.
-    #[doc(hidden)]
-    pub fn independent_faults(mut self, network: Network, chaos: Chaos) -> Self {
-        self.independent_faults = Some((network, chaos));
         self
     }
 

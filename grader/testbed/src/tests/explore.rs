@@ -3,26 +3,23 @@
 use super::election::{
     Bug, RULE, Voter, has_leader, one_leader_a_term, voters, voters_without_timers,
 };
-use super::toys::{Do, assert_has, count_events, diaries};
+use super::toys::{Do, assert_has, count_events, diaries, plan};
 use crate::faults::instance::FaultKind;
 use crate::{
-    Boot, Chaos, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What,
+    Boot, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What,
     World, ms,
 };
 
-fn run_with_chaos(w: &mut World<Voter>) -> Check {
+fn run_with_faults(w: &mut World<Voter>) -> Check {
     w.network(
         Network::new()
             .delay(ms(1), ms(30))
             .loss(0.1)
             .duplication(0.1),
     );
-    w.chaos(
-        &Chaos::new(ms(3_000))
-            .crashes(6)
-            .partitions(2)
-            .lasting(ms(5), ms(300)),
-    );
+    plan(w, [1, 2, 3, 1, 2, 3].map(FaultKind::Crash), ms(3_000), ms(50));
+    let partitions = [1, 2].map(|alone| FaultKind::Partition(vec![alone]));
+    plan(w, partitions, ms(3_000), ms(300));
     w.invariant(RULE, one_leader_a_term());
     w.run_for(ms(3_000))
 }
@@ -30,7 +27,7 @@ fn run_with_chaos(w: &mut World<Voter>) -> Check {
 #[test]
 fn a_correct_election_survives_random_faults() {
     let explored = voters(3, Bug::None).explore("planted", 60, |w| {
-        run_with_chaos(w)?;
+        run_with_faults(w)?;
         w.calm()?;
         w.run_until("a leader at last", ms(20_000), has_leader)
     });
@@ -49,12 +46,9 @@ fn duels(w: &mut World<Voter>) -> Check {
             .duplication(0.03)
             .stragglers(0.02, ms(200)),
     );
-    w.chaos(
-        &Chaos::new(ms(2_000))
-            .crashes(5)
-            .cuts(5)
-            .lasting(ms(1), ms(5)),
-    );
+    let crashes = [1, 2, 3, 3, 3].map(FaultKind::Crash);
+    let cuts = [(1, 2), (2, 1), (1, 3), (3, 2)].map(|(from, to)| FaultKind::Cut(from, to));
+    plan(w, crashes.into_iter().chain(cuts), ms(2_000), ms(2));
     w.invariant(RULE, one_leader_a_term());
     for _ in 0..20 {
         for candidate in 1..=2 {

@@ -284,7 +284,6 @@ fn a_filter_drops_the_matching_messages() {
 #[test]
 fn traffic_is_counted_by_sender_and_receiver() {
     script(3, |w| {
-        w.rounds_of(ms(10));
         w.input(1, Do::Broadcast("a"))?;
         w.input(1, Do::Send(9, "to no node"))?;
         w.input(1, Do::Send(0, "to no node"))?;
@@ -304,9 +303,6 @@ fn traffic_is_counted_by_sender_and_receiver() {
             (w.total_traffic().sent, w.total_traffic().delivered),
             (6, 4)
         );
-        assert_eq!(w.rounds_ended(), 3);
-        let rounds: Vec<u64> = (0..4).map(|round| w.round_traffic(round, 1).sent).collect();
-        assert_eq!(rounds, [4, 2, 0, 0]);
         Ok(())
     });
 }

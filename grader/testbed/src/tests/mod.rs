@@ -1,7 +1,6 @@
 //! Tests of the whole simulator, including planted bugs that it must find and shrink.
 
 mod campaign;
-mod chaos;
 mod election;
 mod exhaust;
 mod explore;
@@ -10,6 +9,7 @@ mod first_election;
 mod kinds;
 mod limits;
 mod picture;
+mod planned;
 mod repeat;
 mod replay;
 mod script;

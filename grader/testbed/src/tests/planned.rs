@@ -1,26 +1,20 @@
-//! Random faults of nodes and links, and their end.
+//! Planned faults of nodes and links, and their end.
 
 use super::faults::reach;
-use super::toys::{Diary, fixed_delay, script};
-use crate::{Chaos, Check, Network, World, ms};
+use super::toys::{Diary, fixed_delay, one_of_each_kind, plan, script};
+use crate::faults::instance::FaultKind::{Crash, Drift, Skew};
+use crate::{Check, FaultMix, Network, World, ms};
 
 #[test]
-fn chaos_strikes_and_is_over_at_its_end() {
+fn faults_strike_and_are_over_at_their_end() {
     script(5, |w| {
-        w.chaos(
-            &Chaos::new(ms(500))
-                .crashes(3)
-                .partitions(3)
-                .cuts(3)
-                .pauses(3)
-                .lasting(ms(50), ms(90)),
-        );
+        plan(w, one_of_each_kind(), ms(500), ms(50));
         let mut down = false;
         for _ in 0..600 {
             w.run_for(ms(1))?;
             down |= w.ids().any(|id| !w.is_up(id));
         }
-        assert!(down, "a crash lasts at least 50 ms");
+        assert!(down, "a crash lasts 50 ms");
         w.expect("all are up again", |w| w.ids().all(|id| w.is_up(id)))?;
         w.expect("some restarted", |w| {
             w.nodes().any(|(_, node)| node.restarts > 0)
@@ -31,14 +25,9 @@ fn chaos_strikes_and_is_over_at_its_end() {
 }
 
 #[test]
-fn chaos_sets_clocks_and_sets_them_back() {
+fn faults_set_clocks_and_set_them_back() {
     script(3, |w| {
-        w.chaos(
-            &Chaos::new(ms(100))
-                .skews(4)
-                .drifts(4)
-                .lasting(ms(50), ms(100)),
-        );
+        plan(w, [Skew(1, 700), Drift(2, 80_000)], ms(100), ms(50));
         let mut wrong = false;
         for _ in 0..250 {
             w.run_for(ms(1))?;
@@ -68,14 +57,8 @@ fn calm_ends_everything() {
     script(3, |w| {
         w.network(fixed_delay().loss(1.0));
         w.link(1, 3, Network::new().loss(1.0));
-        w.chaos(
-            &Chaos::new(ms(100))
-                .crashes(5)
-                .partitions(5)
-                .pauses(5)
-                .cuts(5)
-                .lasting(ms(400), ms(500)),
-        );
+        plan(w, one_of_each_kind(), ms(30), ms(400));
+        plan(w, one_of_each_kind(), ms(800), ms(400));
         w.run_for(ms(60))?;
         w.partition(&[1], &[2]);
         w.hold(2, 3);
@@ -95,14 +78,9 @@ fn calm_ends_everything() {
 }
 
 #[test]
-fn calm_resets_the_clocks_and_allows_further_chaos() {
+fn calm_resets_the_clocks_and_allows_further_faults() {
     script(3, |w| {
-        w.chaos(
-            &Chaos::new(ms(1))
-                .skews(6)
-                .drifts(6)
-                .lasting(ms(400), ms(500)),
-        );
+        plan(w, [Skew(1, 700), Drift(2, 80_000)], ms(1), ms(400));
         w.run_for(ms(50))?;
         let clocks_wrong = |w: &mut World<Diary>| -> Check<bool> {
             let now = w.now() + std::time::Duration::from_secs(1_000);
@@ -111,21 +89,24 @@ fn calm_resets_the_clocks_and_allows_further_chaos() {
         assert!(clocks_wrong(w)?);
         w.calm()?;
         assert!(!clocks_wrong(w)?, "only what drift has done remains");
-        w.chaos(&Chaos::new(ms(1)).crashes(20).lasting(ms(40), ms(50)));
+        plan(w, (1..=3).map(Crash), ms(1), ms(40));
         w.run_for(ms(20))?;
         w.expect("all are down", |w| w.nodes().count() == 0)
     });
 }
 
 #[test]
-fn each_call_of_chaos_draws_different_faults() {
+fn each_call_of_random_faults_draws_different_ones() {
     script(5, |w| {
-        let chaos = Chaos::new(ms(1_000)).crashes(4);
-        w.chaos(&chaos);
-        w.chaos(&chaos);
-        let fault = |index: usize| &w.engine.plan[index].fault;
-        assert!((0..4).all(|index| fault(index).begins != fault(index + 4).begins));
-        assert!((0..8).all(|index| fault(index).index == index as u32));
+        let mix = FaultMix::new(ms(1_000));
+        w.random_faults(&mix);
+        let first_len = w.engine.plan.len();
+        w.random_faults(&mix);
+
+        let faults = || w.engine.plan.iter().map(|entry| &entry.fault);
+        let times: Vec<_> = faults().map(|fault| (fault.begins, fault.ends)).collect();
+        assert_ne!(times[..first_len], times[first_len..]);
+        assert!(faults().zip(0..).all(|(fault, index)| fault.index == index));
         Ok(())
     });
 }

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::collections::BTreeSet;
 
-use super::toys::{Diary, Do, all_but_crashes, assert_has, diaries, script};
+use super::toys::{Diary, Do, assert_has, diaries, one_of_each_kind, plan, script};
 use crate::engine::Settings;
 use crate::{Boot, Check, Cluster, Effects, Network, NodeId, Process, World, ms};
 
@@ -14,7 +14,7 @@ fn lossy(w: &mut World<Diary>) -> Check {
             .duplication(0.2)
             .stragglers(0.1, ms(90)),
     );
-    w.chaos(&all_but_crashes(ms(400), 2).crashes(2));
+    plan(w, one_of_each_kind(), ms(400), ms(200));
     for _ in 0..40 {
         for id in w.ids() {
             w.input(id, Do::Broadcast("gossip"))?;

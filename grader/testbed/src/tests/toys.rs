@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
+use crate::faults::instance::{FaultKind, PlannedFault};
 use crate::{
-    Boot, Cause, Chaos, Check, Cluster, Effects, Failure, Network, NodeId, Process, What, World, ms,
+    Boot, Cause, Check, Cluster, Effects, Failure, Network, NodeId, Process, What, World, ms,
 };
 
 /// Logs every event with its local time, and performs the actions that it gets as inputs.
@@ -99,10 +100,32 @@ pub(super) fn fixed_delay() -> Network {
     Network::new().delay(ms(2), ms(2))
 }
 
-/// Plans `count` faults of each kind but crashes.
-pub(super) fn all_but_crashes(within: Duration, count: u32) -> Chaos {
-    let links = Chaos::new(within).partitions(count).cuts(count);
-    links.pauses(count).skews(count).drifts(count)
+/// Plans these faults. Each begins at a random time `within` that span, and is `lasting` that long.
+pub(super) fn plan<P: Process>(
+    world: &mut World<P>,
+    kinds: impl IntoIterator<Item = FaultKind>,
+    within: Duration,
+    lasting: Duration,
+) {
+    let mut faults = Vec::new();
+    for kind in kinds {
+        let offset = world.random_below(within.as_micros() as u64);
+        let begins = world.now() + Duration::from_micros(offset);
+        faults.push(PlannedFault::new(begins, begins + lasting, kind));
+    }
+    world.plan_faults(faults);
+}
+
+/// Returns one fault of each basic kind, for a cluster of at least three nodes.
+pub(super) fn one_of_each_kind() -> [FaultKind; 6] {
+    [
+        FaultKind::Partition(vec![1]),
+        FaultKind::Cut(2, 3),
+        FaultKind::Pause(2),
+        FaultKind::Skew(1, 700),
+        FaultKind::Drift(2, -80_000),
+        FaultKind::Crash(3),
+    ]
 }
 
 /// Runs a scenario on diaries whose messages take 2 ms.

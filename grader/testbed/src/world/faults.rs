@@ -3,7 +3,6 @@
 use super::World;
 use super::host::Pending;
 use crate::engine::Phase;
-use crate::faults::chaos::Chaos;
 use crate::faults::instance::{Fault, FaultKind, PlannedFault};
 use crate::faults::messages::Effect;
 use crate::faults::mix::FaultMix;
@@ -60,7 +59,7 @@ impl<P: Process> World<P> {
         self.engine.record(from, What::Mended { to });
     }
 
-    /// Removes all current cuts and partitions, including those of a [`Chaos`].
+    /// Removes all current cuts and partitions, including those of a [`FaultMix`].
     pub fn heal(&mut self) {
         self.engine.links.mend_all();
         self.engine.record(NO_NODE, What::Healed);
@@ -144,17 +143,6 @@ impl<P: Process> World<P> {
     pub fn drift(&mut self, id: NodeId, ppm: i64) {
         self.assert_known(&[id]);
         self.engine.drift(id, ppm);
-    }
-
-    /// Plans the faults of `chaos` in a window that begins now.
-    pub fn chaos(&mut self, chaos: &Chaos) {
-        let engine = &self.engine;
-        self.plan_faults(chaos.plan(
-            &engine.draws,
-            engine.nodes(),
-            engine.now,
-            engine.fault_batches,
-        ));
     }
 
     /// Plans a few long, overlapping faults in a window that begins now. They strike while time

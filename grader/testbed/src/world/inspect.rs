@@ -109,22 +109,4 @@ impl<P: Process> World<P> {
     pub fn total_traffic(&self) -> Traffic {
         self.engine.ledger.total()
     }
-
-    /// Starts counting traffic in rounds of this `length`. Round 0 begins now.
-    pub fn rounds_of(&mut self, length: Duration) {
-        let now = self.engine.now;
-        self.engine.ledger.count_rounds(now, length);
-    }
-
-    /// How many rounds have ended since [`World::rounds_of`].
-    #[must_use]
-    pub fn rounds_ended(&self) -> usize {
-        self.engine.ledger.rounds_ended()
-    }
-
-    /// Returns the traffic of the node `id` in a round, which may still be in progress.
-    #[must_use]
-    pub fn round_traffic(&self, round: usize, id: NodeId) -> Traffic {
-        self.engine.ledger.round(round, id)
-    }
 }

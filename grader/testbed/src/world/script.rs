@@ -139,7 +139,6 @@ impl<P: Process> World<P> {
             }
         }
         self.engine.now = deadline;
-        self.engine.ledger.advance(deadline);
         Ok(stop(self))
     }
 

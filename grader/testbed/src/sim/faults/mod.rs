@@ -84,11 +84,6 @@ impl<S: Service> Sim<S> {
         request_times: &[Duration],
         environment: &Environment<S>,
     ) -> AimedFaults {
-        if let Some((network, chaos)) = &self.independent_faults {
-            world.network(network.in_order(self.is_in_order));
-            world.chaos(chaos);
-            return AimedFaults::default();
-        }
         let mix = self.fault_mix().around(request_times.iter().copied());
         if environment.generation == Generation::First {
             world.random_faults(&mix);
