@@ -11,11 +11,11 @@ use serde::Deserialize;
 
 use super::destination::{is_inside, read_bytes, read_json, read_text};
 use super::error::ExportError;
-use super::{legacy, undo};
+use super::{migrate, undo};
 
 /// Whether an export has written the folder, or has begun to.
 pub(super) fn is_workspace(folder: &Path) -> bool {
-    folder.join(Record::PATH).is_file() || legacy::is_unrecorded_workspace(folder)
+    folder.join(Record::PATH).is_file() || migrate::is_unrecorded_workspace(folder)
 }
 
 /// The state in which the previous export left a workspace.
@@ -42,7 +42,7 @@ impl Earlier {
         let starters =
             starter_checksums(&read_text(&workspace.join(catalogue::PATH)).unwrap_or_default());
         let mut record =
-            read_json(&path).unwrap_or_else(|| legacy::reconstruct_record(workspace, &starters));
+            read_json(&path).unwrap_or_else(|| migrate::reconstruct_record(workspace, &starters));
         // An update may delete the recorded files, so ignore paths that leave the workspace.
         record.files.retain(|path, _| is_inside(path));
         let mut earlier = Self {
@@ -55,7 +55,7 @@ impl Earlier {
         let stored: serde_json::Value = read_json(&path).unwrap_or_default();
         if earlier.record.course.is_some() && stored.get("left_out").is_none() {
             let missing = earlier.unknown_exercises(course, workspace);
-            let left_out = legacy::infer_left_out(missing, &earlier.given);
+            let left_out = migrate::infer_left_out(missing, &earlier.given);
             earlier.record.left_out.extend(left_out);
         }
         Ok(earlier)
