@@ -4,7 +4,7 @@ use std::fs;
 use std::hash::{BuildHasher, RandomState};
 
 use classroom::Class;
-use classroom::exam::{Exam, ExamError, Papers, Printed};
+use classroom::exam::{Exam, ExamError, ExamFiles, Papers};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
@@ -63,11 +63,15 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
             folder.display()
         ))
     })?;
-    let [sheets, key] =
-        ["sheets", "key"].map(|part| folder.join(format!("{}-{part}.html", exercise.name)));
-    let printed = Printed::read(&sheets, &key).map_err(Failure::usage)?;
+    let files = ExamFiles::new(&folder, &exercise.name);
+    let printed = files.read().map_err(Failure::usage)?;
+    let ExamFiles {
+        record,
+        sheets,
+        key,
+    } = &files;
     let other_exam = || {
-        let remedy = if sheets.exists() && key.exists() {
+        let remedy = if printed.is_complete() {
             "to add students to it, pass the seed from its key with `--seed`"
         } else {
             "to write its missing file again, use the version of the course that made the exam, \
@@ -97,13 +101,11 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         ExamError::OtherExam => other_exam(),
         error => Failure::setup(error),
     })?;
-    if papers.kept > 0
-        && let Some(lost) = [&sheets, &key].into_iter().find(|path| !path.exists())
-    {
-        exam.notes.push(format!(
-            "{} was missing, and has been written again",
-            lost.display()
-        ));
+    for page in [sheets, key] {
+        if papers.kept > 0 && !page.exists() {
+            let note = format!("{} was missing, and has been written again", page.display());
+            exam.notes.push(note);
+        }
     }
 
     if exercise.is_of_syllabus() && papers.added > 0 {
@@ -112,8 +114,8 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         exam.notes.push(note.to_owned());
     }
 
-    // Write the key first, so that a failure cannot leave a sheet without its answers.
-    for (path, text) in [(&key, &papers.key), (&sheets, &papers.sheets)] {
+    // Write the sheets last, so that a failure cannot leave one that is not recorded.
+    for (path, text) in [(record, &papers.record), (key, &papers.key), (sheets, &papers.sheets)] {
         verdict::private::restrict(path);
         if !fs::read(path).is_ok_and(|old| formats::text::decode(&old).as_ref() == Ok(text)) {
             Outlet::open(path)

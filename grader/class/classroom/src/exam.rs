@@ -3,6 +3,8 @@
 mod deal;
 mod drawing;
 mod edition;
+mod files;
+mod migrate;
 mod pages;
 mod printed;
 #[cfg(test)]
@@ -25,6 +27,7 @@ use crate::opened::{Opened, replace_path};
 use crate::order::Class;
 use crate::people;
 use edition::Edition;
+pub use files::ExamFiles;
 pub use printed::Printed;
 
 /// The students who take an exam.
@@ -36,8 +39,10 @@ pub struct Exam {
     pub notes: Vec<String>,
 }
 
-/// Two HTML documents for printing.
+/// The contents of an exam's files.
 pub struct Papers {
+    /// The record, in JSON.
+    pub record: String,
     /// A page for each student.
     pub sheets: String,
     /// The answers.

@@ -127,8 +127,8 @@ pub struct ExamArgs {
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
     #[arg(long, value_name = "TEXT", requires = "class")]
     pub prefix: Option<String>,
-    /// The folder for EXERCISE-sheets.html and EXERCISE-key.html [default: exams beside the first
-    /// roster]
+    /// The folder for EXERCISE-sheets.html, EXERCISE-key.html and EXERCISE-exam.json [default:
+    /// exams beside the first roster]
     #[arg(long, value_name = "DIR")]
     pub to: Option<PathBuf>,
 }

@@ -15,7 +15,7 @@ const MAX_HEIGHT: usize = 620;
 const MIN_STEPS: usize = 6;
 /// How many sheets are drawn for one student before the pool counts as exhausted.
 const MAX_DRAWS: usize = 2_000;
-/// How many digits of a sheet's code depend on its two runs. Older codes have only these digits.
+/// How many digits of a sheet's code depend on its two runs.
 const RUN_DIGITS: usize = 8;
 
 pub(super) struct Question<'a> {

@@ -1,4 +1,4 @@
-//! Builds an exam's two files by adding sheets for new students to those that are already printed.
+//! Builds an exam's files by adding sheets for new students to those that are already printed.
 
 use std::collections::BTreeSet;
 
@@ -6,9 +6,9 @@ use exam_questions::{Pool, Scope};
 use platforms::note::list;
 use platforms::person::Person;
 
-use super::deal::{self, Sheet};
-use super::printed::{Entry, Printed};
-use super::{Exam, ExamError, Papers, pages};
+use super::migrate::Restorer;
+use super::printed::{Entry, Printed, ids, main_id};
+use super::{Exam, ExamError, Papers, deal, files, pages};
 
 /// The maximum number of names in a note.
 const MAX_NAMES: usize = 5;
@@ -50,21 +50,14 @@ impl Edition<'_> {
         let mut entries = printed.entries.clone();
         let mut notes = self.notes(&entry_indices, &latecomers);
 
-        if !latecomers.is_empty()
-            || !exam.submissions.is_empty()
-            || !entries.iter().all(Entry::is_complete)
-        {
+        if !latecomers.is_empty() || !exam.submissions.is_empty() || !printed.is_complete() {
             let pool = pool().map_err(ExamError::Course)?;
-            // Only the key lists all ids of a student, so a key that is written again takes them
-            // from the roster.
-            for (student, index) in exam.students.iter().zip(&entry_indices) {
-                if let Some(index) = index.filter(|&index| entries[index].answers.is_none()) {
-                    entries[index].ids = ids(student);
-                }
-            }
-            for entry in entries.iter_mut().filter(|entry| !entry.is_complete()) {
-                notes.extend(self.restore(&pool, entry)?);
-            }
+            let restorer = Restorer {
+                pool: &pool,
+                exercise,
+                seed: &self.dealing_seed(),
+            };
+            notes.extend(restorer.restore_all(&mut entries, &exam.students, &entry_indices)?);
 
             // Append the latecomers' sheets, and then add everyone's oral check.
             entries.extend(self.deal(&pool, &latecomers)?);
@@ -87,13 +80,16 @@ impl Edition<'_> {
             Some(frame) if exam.submissions.is_empty() => frame.clone(),
             _ => pages::frame_of_key(exercise, seed, has_oral_checks),
         };
+        let edition = Printed {
+            seed: Some(seed.to_owned()),
+            sheets: Some(sheets),
+            key: Some(key),
+            entries,
+        };
         Ok(Papers {
-            sheets: sheets.around(entries.iter().filter_map(|entry| entry.sheet.clone())),
-            key: key.around(
-                entries
-                    .iter()
-                    .filter_map(|entry| Some(entry.answers.clone()? + &entry.oral_check)),
-            ),
+            record: files::record_text(&edition),
+            sheets: edition.sheets_page(),
+            key: edition.key_page(),
             kept: printed.entries.len(),
             added: latecomers.len(),
             notes,
@@ -117,50 +113,15 @@ impl Edition<'_> {
         let entries = students.iter().zip(sheets).map(|(student, sheet)| {
             let mut entry = Entry {
                 label: pages::label(student),
+                main_ids: vec![main_id(student).to_owned()],
                 ids: ids(student),
                 code: sheet.code.clone(),
                 ..Entry::default()
             };
-            self.render_missing_parts(&mut entry, pool, &sheet);
+            pages::fill_in(&mut entry, self.exercise, &pool.legend, &sheet);
             entry
         });
         Ok(entries.collect())
-    }
-
-    /// Regenerates an entry's sheet or answers after their file was lost. A matching code proves
-    /// that the runs are the same. Returns a note if the answer to question 3 cannot be restored.
-    fn restore(&self, pool: &Pool, entry: &mut Entry) -> Result<Option<String>, ExamError> {
-        let seed = self.dealing_seed();
-        let mut drawn = entry
-            .main_ids()
-            .into_iter()
-            .flat_map(|id| deal::draws(pool, &[], &seed, id));
-        let mut sheet = drawn
-            .find(|sheet| sheet.code == deal::code_of_runs(&entry.code))
-            .ok_or(ExamError::OtherExam)?;
-        drop(drawn);
-
-        // The lesson's questions may have changed, so look for the one in the surviving half.
-        sheet.open = pool.open_questions.iter().find(|open| entry.asks(open));
-        let is_gone = sheet.open.is_none() && entry.has_open_question();
-        if is_gone && entry.sheet.is_none() {
-            return Err(ExamError::OtherExam);
-        }
-        self.render_missing_parts(entry, pool, &sheet);
-        Ok(is_gone.then(|| {
-            format!(
-                "the key has no answer to question 3 on the sheet of {}, because the lesson no \
-                 longer asks that question",
-                entry.label
-            )
-        }))
-    }
-
-    fn render_missing_parts(&self, entry: &mut Entry, pool: &Pool, sheet: &Sheet<'_>) {
-        let page = pages::sheet(self.exercise, &pool.legend, entry, sheet);
-        let answers = pages::answers(self.exercise, entry, sheet);
-        entry.sheet.get_or_insert(page);
-        entry.answers.get_or_insert(answers);
     }
 
     fn dealing_seed(&self) -> String {
@@ -195,8 +156,4 @@ impl Edition<'_> {
         }
         notes
     }
-}
-
-fn ids(student: &Person) -> Vec<String> {
-    student.ids.iter().map(|id| id.text.clone()).collect()
 }

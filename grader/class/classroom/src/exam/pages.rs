@@ -1,4 +1,4 @@
-//! Renders the sheets and the key as HTML. `printed` parses this markup, so keep the two in step.
+//! Renders the sheets and the key as HTML.
 
 use exam_questions::Place;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
@@ -59,8 +59,16 @@ pub(super) fn frame_of_sheets(exercise: &str) -> Frame {
     frame(&title, &top)
 }
 
+/// Renders the sheet and the answers of an `entry`, unless it has them already.
+pub(super) fn fill_in(entry: &mut Entry, exercise: &str, legend: &str, dealt: &Sheet<'_>) {
+    let page = sheet(exercise, legend, entry, dealt);
+    let answers = answers(exercise, entry, dealt);
+    entry.sheet.get_or_insert(page);
+    entry.answers.get_or_insert(answers);
+}
+
 /// Renders a student's page, for [`Entry::sheet`].
-pub(super) fn sheet(exercise: &str, legend: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
+fn sheet(exercise: &str, legend: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
     let content = html! {
         (header(exercise, entry))
         p.legend {
@@ -178,7 +186,7 @@ pub(super) fn frame_of_key(exercise: &str, seed: &str, has_oral_checks: bool) ->
 }
 
 /// Renders a student's section of the key, for [`Entry::answers`].
-pub(super) fn answers(exercise: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
+fn answers(exercise: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
     let content = html! {
         (header(exercise, entry))
         @for id in &entry.ids { data value=(id) {} }

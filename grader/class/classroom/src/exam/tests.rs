@@ -8,7 +8,7 @@ use spacetime::story::{Event, Node, Step};
 
 use super::deal::code_of_runs;
 use super::edition::Edition;
-use super::{Exam, ExamError, Papers, Printed};
+use super::{Exam, ExamError, ExamFiles, Papers, Printed};
 
 /// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never
 /// change them.
@@ -80,14 +80,21 @@ fn released_exam(numbers: &[usize]) -> Exam {
     exam(numbers.iter().map(student).collect())
 }
 
-/// Reads a folder with these sheets and this key. An empty text means that the file is missing.
-fn read(texts: [&str; 2]) -> Result<Printed, String> {
+/// Reads a folder with these sheets and this key, but no record.
+fn read(pages: [&str; 2]) -> Result<Printed, String> {
+    read_with("", pages)
+}
+
+/// Reads a folder with these files. An empty text means that the file is missing.
+fn read_with(record: &str, [sheets, key]: [&str; 2]) -> Result<Printed, String> {
     let folder = tempfile::tempdir().unwrap();
-    let paths = ["sheets.html", "key.html"].map(|name| folder.path().join(name));
-    for (path, text) in paths.iter().zip(texts).filter(|file| !file.1.is_empty()) {
-        std::fs::write(path, text).unwrap();
+    let files = ExamFiles::new(folder.path(), "raft-core");
+    for (path, text) in [(&files.record, record), (&files.sheets, sheets), (&files.key, key)] {
+        if !text.is_empty() {
+            std::fs::write(path, text).unwrap();
+        }
     }
-    Printed::read(&paths[0], &paths[1])
+    files.read()
 }
 
 fn exam(students: Vec<Person>) -> Exam {
@@ -99,8 +106,11 @@ fn exam(students: Vec<Person>) -> Exam {
 }
 
 fn edit(exam: &Exam, earlier: [&str; 2], seed: &str, pool: Pool) -> Result<Papers, ExamError> {
+    add_to(&read(earlier).unwrap(), exam, seed, pool)
+}
+
+fn add_to(printed: &Printed, exam: &Exam, seed: &str, pool: Pool) -> Result<Papers, ExamError> {
     let course = Course::find(Path::new(env!("CARGO_MANIFEST_DIR"))).unwrap();
-    let printed = &read(earlier).unwrap();
     let exercise = "raft-core";
     let scope = &Scope::of_exercise(course.outline(), exercise);
     Edition {
@@ -126,7 +136,7 @@ fn sections(html: &str) -> Vec<&str> {
 
 /// Returns the parts of the sheets' codes that depend only on their runs.
 fn codes(papers: &Papers) -> BTreeSet<String> {
-    let printed = read([&papers.sheets, &papers.key]).unwrap();
+    let printed = read_with(&papers.record, ["", ""]).unwrap();
     let codes = printed
         .entries
         .iter()
@@ -162,7 +172,8 @@ fn a_printed_sheet_stays_when_the_roster_or_the_course_changes() {
     let mut revised = pool(5, 6);
     revised.legend = "A new legend.".to_owned();
     revised.open_questions.remove(0);
-    let new = edit(&exam(roster), [&old.sheets, &old.key], "<s&>", revised).unwrap();
+    let printed = read_with(&old.record, [&old.sheets, &old.key]).unwrap();
+    let new = add_to(&printed, &exam(roster), "<s&>", revised).unwrap();
     assert_eq!((new.kept, new.added, codes(&new).len()), (30, 10, 40));
     assert_eq!(sections(&new.sheets)[..30], sections(&old.sheets));
     assert_eq!(sections(&new.key)[..30], sections(&old.key));
@@ -224,7 +235,62 @@ fn an_exam_whose_key_lists_ids_knows_its_students_by_any_of_them() {
 }
 
 #[test]
-fn a_lost_file_is_written_again_only_with_the_same_runs() {
+fn the_record_gives_the_same_pages_whatever_has_become_of_the_course() {
+    let class = released_exam(&[1, 2]);
+    for pages in [RELEASED, RELEASED_WITH_IDS, RELEASED_WITH_LONG_CODES] {
+        let migrated = edit(&class, pages, "autumn", Pool::default()).unwrap();
+        for left in [pages, [pages[0], ""], ["", pages[1]], ["", ""]] {
+            let printed = read_with(&migrated.record, left).unwrap();
+            let again = add_to(&printed, &class, "autumn", Pool::default()).unwrap();
+            assert_eq!([&*again.sheets, &*again.key], pages);
+            assert_eq!(again.record, migrated.record);
+        }
+    }
+}
+
+/// The text is a sample of the record's first version, so never change it.
+#[test]
+fn a_stored_record_opens() {
+    let record = r#"{"version": 1, "exam": {
+        "seed": "autumn",
+        "sheets": {"before": "<main>", "after": "</main>"},
+        "key": {"before": "<h1>Key</h1>", "after": ""},
+        "entries": [{
+            "label": "Ada (17)", "main_ids": ["17"], "ids": ["17", "s001@example.org"],
+            "code": "0A1B2C3D4E5F", "sheet": "<section>Why?", "answers": "<section>Because.",
+            "oral_check": " Ask."
+        }]
+    }}"#;
+    let printed = read_with(record, ["", ""]).unwrap();
+    let papers = add_to(&printed, &released_exam(&[1]), "autumn", Pool::default()).unwrap();
+    assert_eq!(papers.sheets, "<main><section>Why?</section></main>");
+    assert_eq!(papers.key, "<h1>Key</h1><section>Because. Ask.</section>");
+}
+
+#[test]
+fn a_page_that_differs_from_the_record_is_not_replaced() {
+    let old = first(students(0..2), "s", pool(2, 6));
+    let windows = format!("\u{feff}{}\r\n", old.key.replace('\n', "\r\n"));
+    assert!(read_with(&old.record, [&old.sheets, &windows]).is_ok());
+
+    let edited = old.sheets.replace("Give your reasons.", "Be brief.");
+    let newer = old.record.replace("\"version\": 1", "\"version\": 2");
+    for (record, sheets, cause) in [
+        (&*old.record, &edited, "raft-core-sheets.html differs from"),
+        (&old.record[..100], &old.sheets, "exam.json is damaged"),
+        (&newer, &old.sheets, "a newer release"),
+    ] {
+        let refusal = read_with(record, [sheets, &old.key]).err().unwrap();
+        assert!(refusal.contains(cause), "expected `{cause}` in: {refusal}");
+    }
+
+    // The refusal advises deleting the record to keep the edit.
+    let kept = edit(&exam(students(0..2)), [&edited, &old.key], "s", pool(2, 6)).unwrap();
+    assert_eq!(kept.sheets, edited);
+}
+
+#[test]
+fn without_a_record_a_lost_page_is_written_again_only_with_the_same_runs() {
     let old = first(students(0..7), "s", pool(2, 6));
     let class = exam(students(5..7));
     let restored = edit(&class, ["", &old.key], "s", pool(2, 6)).unwrap();
