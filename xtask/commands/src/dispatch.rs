@@ -32,6 +32,7 @@ pub fn main(program: &Program) -> ExitCode {
     sandbox::tools::is_called(program.name);
 
     let code = exit::code_of(|| {
+        formats::exported::protocol::check_caller().map_err(Failure::setup)?;
         args::refuse_workspace_command(program.name)?;
         guesses::refuse_guessed_command(program.name)?;
         guesses::refuse_guessed_flag(program.name)?;

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use course::Course;
+use formats::exported::Record;
 use source::deep_stack::on_a_deep_stack;
 use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
@@ -201,8 +202,9 @@ pub(crate) fn build_own(
 
 /// Gives the course the versions of the workspace that contains an exercise's `folder`.
 fn session_for_own(folder: &Path, session: Session) -> Result<Session, Failure> {
-    let workspace = folder.join("../..");
-    session.map(|course| course.or_versions_of(&workspace).map_err(Failure::setup))
+    let text = std::fs::read_to_string(folder.join("../..").join(Record::PATH));
+    let record: Record = serde_json::from_str(&text.unwrap_or_default()).unwrap_or_default();
+    session.map(|course| course.or_versions(&record.versions).map_err(Failure::setup))
 }
 
 /// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its

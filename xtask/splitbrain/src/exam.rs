@@ -115,7 +115,11 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     }
 
     // Write the sheets last, so that a failure cannot leave one that is not recorded.
-    for (path, text) in [(record, &papers.record), (key, &papers.key), (sheets, &papers.sheets)] {
+    for (path, text) in [
+        (record, &papers.record),
+        (key, &papers.key),
+        (sheets, &papers.sheets),
+    ] {
         verdict::private::restrict(path);
         if !fs::read(path).is_ok_and(|old| formats::text::decode(&old).as_ref() == Ok(text)) {
             Outlet::open(path)

@@ -10,6 +10,7 @@ use std::path::Path;
 use std::process::ExitCode;
 
 use course::{Course, CourseError, Version};
+use formats::exported::protocol;
 use lexopt::{Arg, Parser};
 use starter::export::{self, ExportError};
 
@@ -62,6 +63,7 @@ fn main() -> ExitCode {
 }
 
 fn run(arguments: &[OsString]) -> Result<(), Failure> {
+    protocol::check_caller().map_err(|error| Failure::new(SETUP_FAULT, error))?;
     match arguments {
         [verb, rest @ ..] if verb == "start" => start(rest),
         [verb] if verb == "list" => print(&find_course()?.listing()),

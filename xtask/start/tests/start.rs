@@ -4,15 +4,20 @@ use std::path::Path;
 use std::process::{Command, Output};
 
 use course::files::run_git;
+use formats::exported::protocol::{NUMBER, VARIABLE};
 
-fn run(home: &Path, arguments: &[&str]) -> Output {
+fn command(home: &Path, arguments: &[&str]) -> Command {
     let course = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../grader/tests/gate/course");
-    Command::new(env!("CARGO_BIN_EXE_start"))
+    let mut command = Command::new(env!("CARGO_BIN_EXE_start"));
+    command
         .args(arguments)
         .current_dir(course)
-        .env("XDG_STATE_HOME", home.join("state"))
-        .output()
-        .unwrap()
+        .env("XDG_STATE_HOME", home.join("state"));
+    command
+}
+
+fn run(home: &Path, arguments: &[&str]) -> Output {
+    command(home, arguments).output().unwrap()
 }
 
 #[track_caller]
@@ -99,6 +104,28 @@ fn a_solution_is_written_without_tests() {
     check(&run(home.path(), &arguments), 0, "");
     let library = std::fs::read_to_string(folder.join("lib.rs")).unwrap();
     assert!(!library.contains("hidden"), "{library}");
+}
+
+#[test]
+fn only_a_workspace_with_the_same_protocol_gets_an_answer() {
+    let home = tempfile::tempdir().unwrap();
+    let workspace = home.path().join("my course");
+    let root = workspace.to_str().unwrap();
+    check(&run(home.path(), &["start", root]), 0, "");
+    let folder = workspace.join("crates/quorum/.solution");
+    let arguments = ["write-solution", "quorum", folder.to_str().unwrap()];
+    let call = |number: u32| {
+        let mut command = command(home.path(), &arguments);
+        command.env(VARIABLE, number.to_string()).output().unwrap()
+    };
+
+    let advice = format!("run `cargo xtask start \"{root}\"`");
+    check(&run(home.path(), &arguments), 3, &advice);
+    check(&call(NUMBER - 1), 3, &advice);
+    check(&call(NUMBER + 1), 3, "newer than the course");
+    assert!(!folder.exists());
+    check(&call(NUMBER), 0, "");
+    assert!(folder.join("lib.rs").is_file());
 }
 
 #[test]

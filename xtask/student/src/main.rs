@@ -19,6 +19,7 @@ mod input;
 mod lesson;
 mod list;
 mod merge_driver;
+mod migrate;
 mod moved;
 mod next;
 mod progress;

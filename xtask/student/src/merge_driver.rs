@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::state::git;
-use crate::terminal;
+use crate::{migrate, terminal};
 
 /// The git setting for the merge driver that the workspace's `.gitattributes` names.
 const SETTING: &str = "merge.cargo-lock.driver";
@@ -12,8 +12,6 @@ const SETTING: &str = "merge.cargo-lock.driver";
 /// that file already.
 const DRIVER: &str = "test -d \"$(git rev-parse --git-path rebase-merge)\" || \
                       test -d \"$(git rev-parse --git-path rebase-apply)\" || cp %B %A";
-/// The drivers that earlier releases defined.
-const EARLIER_DRIVERS: [&str; 2] = ["git merge-file --ours %A %O %B", "cp %B %A"];
 
 /// Defines the driver in the repository at `root`, unless the student has chosen their own.
 pub fn define(root: &Path) {
@@ -21,7 +19,7 @@ pub fn define(root: &Path) {
         return;
     }
     let current = git::output(root, &["config", SETTING]);
-    if current.is_none_or(|driver| EARLIER_DRIVERS.contains(&driver.trim()))
+    if current.is_none_or(|driver| migrate::is_outdated_driver(&driver))
         && git::output(root, &["config", "--local", SETTING, DRIVER]).is_some()
     {
         terminal::note(&format!(

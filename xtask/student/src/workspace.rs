@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use formats::catalogue::{self, Catalogue, Exercise};
-use formats::exported::{CourseLink, Given, Record};
+use formats::exported::{Given, Record};
 use formats::listing::is_same_number;
 use formats::outline::{self, Chapter, Outline, Placement, Quizzes};
 use formats::text::{decode, nearest};
@@ -64,13 +64,9 @@ impl Workspace {
         &self.catalogue.title
     }
 
-    pub fn course_link(&self) -> Option<&CourseLink> {
-        self.record.as_ref()?.course.as_ref()
-    }
-
     /// Whether this is a learner's workspace from `start`, rather than a class's from `export`.
     pub fn is_learners(&self) -> bool {
-        self.course_link().is_some()
+        self.record.as_ref().is_some_and(|it| it.course.is_some())
     }
 
     /// Returns the version of an exercise that has two.

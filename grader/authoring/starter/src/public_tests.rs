@@ -21,8 +21,6 @@ pub struct Problem {
     pub message: String,
 }
 
-pub use Problem as Fault;
-
 struct DeclaredTest {
     name: String,
     place: String,

@@ -13,7 +13,7 @@ use crate::renewal::{describe, describe_versions};
 /// in the course.
 pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
-    let course = &course.clone().or_versions_of(to)?;
+    let course = &course.clone().or_versions(&export::versions_in(to))?;
     let (exported, renewal) = export::start(course, to, program.as_deref())?;
     export::remember_course(course, program.as_deref());
     if let Err(note) = make_repository(to) {

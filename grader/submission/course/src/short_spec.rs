@@ -12,15 +12,12 @@ use formats::text::nearest;
 use serde::de::DeserializeOwned;
 use serde_json::{Map, Value, json};
 
-use super::CourseError;
+use super::{CourseError, migrate};
 use unique_keys::UniqueKeys;
 
 type Fields = Map<String, Value>;
 
 const EXAMPLE: &str = r#"{"passing_score": 80, "criteria": {"NAME": 20}}"#;
-
-/// Release 0.5.0 also read the cap from a tag that starts like this.
-const CAP_TAG: &str = "essential_cap=";
 
 /// Why a short spec cannot be applied. Each message follows the file's name.
 #[derive(Debug, thiserror::Error)]
@@ -58,7 +55,7 @@ pub(super) fn load(path: &Path, course: &Spec) -> Result<Spec, CourseError> {
     };
     let refuse = |problem: Problem| invalid(vec![problem.to_string()]);
     let mut fields = parse(&read(path)?).map_err(refuse)?;
-    migrate_cap(&mut fields);
+    migrate::spec(&mut fields);
 
     let mut base = course.clone();
     base.essential_rules.clear();
@@ -86,17 +83,6 @@ fn with_own_file(mut criterion: Criterion) -> Criterion {
         criterion.tests.push(criterion.own_file());
     }
     criterion
-}
-
-/// Moves a cap that is written as a tag to its field.
-fn migrate_cap(fields: &mut Fields) {
-    let cap_in = |tag: &Value| tag.as_str()?.strip_prefix(CAP_TAG)?.parse::<u32>().ok();
-    if let Some(Value::Array(tags)) = fields.get_mut("tags")
-        && let Some(cap) = tags.iter().find_map(cap_in)
-    {
-        tags.retain(|tag| cap_in(tag).is_none());
-        fields.entry("essential_cap").or_insert(json!(cap));
-    }
 }
 
 /// The fields in which a spec can say which exercise it is for.

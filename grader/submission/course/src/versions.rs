@@ -5,10 +5,9 @@
 
 use std::path::Path;
 
-use formats::exported::Record;
 use formats::version::{Version, Versions};
 
-use super::{Course, CourseError, compat, read};
+use super::{Course, CourseError};
 
 /// What readers see after the title of a syllabus version.
 pub(super) const TITLE_SUFFIX: &str = " (syllabus version)";
@@ -69,23 +68,6 @@ impl Course {
             }
         }
         Ok(self)
-    }
-
-    /// Works like [`or_versions`](Self::or_versions) with the versions of a `workspace`.
-    ///
-    /// Fails if a `syllabus.json` is invalid.
-    pub fn or_versions_of(self, workspace: &Path) -> Result<Self, CourseError> {
-        self.or_versions(&Self::versions_in(workspace))
-    }
-
-    /// Returns the versions that a `workspace` has. Any other folder has none.
-    pub fn versions_in(workspace: &Path) -> Versions {
-        let text = read(&workspace.join(Record::PATH)).unwrap_or_default();
-        let record: Record = serde_json::from_str(&text).unwrap_or_default();
-        if record.versions.is_empty() {
-            return compat::versions_by_title(workspace);
-        }
-        record.versions
     }
 
     /// Forgets which versions were chosen.

@@ -13,6 +13,7 @@ mod comments;
 mod limit;
 mod link;
 mod projects;
+pub mod protocol;
 
 pub use comments::is_same_code;
 pub use limit::{LARGEST_FILE, read_at_most};
@@ -33,15 +34,14 @@ pub struct Record {
     /// The path of the instructor's `class.toml`, relative to the workspace.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rules: Option<String>,
-    /// The version of each exercise that has two. Releases up to 0.5.0 did not write this.
+    /// The version of each exercise that has two.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub versions: Versions,
     /// The version that an exercise had at first, if it has ever moved to the other one.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub first_versions: Versions,
-    /// Present only in a learner's workspace. The link is empty, unless an earlier release stored
-    /// the course's location here. Such a location is kept, because another computer may depend on
-    /// it, and changing it could cause a merge conflict there.
+    /// Present only in a learner's workspace. No program reads the link, but an update keeps it as it
+    /// is, because changing it could cause a merge conflict on another computer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub course: Option<CourseLink>,
     /// The exercises that a learner has removed, or that the workspace lacked when it became a

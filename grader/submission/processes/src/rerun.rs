@@ -34,8 +34,7 @@ const SHOW_VARIABLE: &str = "SPLITBRAIN_SHOW";
 /// The environment variable that asks a simulation to print [`END_MARK`] before its result.
 pub const MARK_VARIABLE: &str = "SPLITBRAIN_MARK_RESULT";
 /// The environment variable with which a workspace asks the course to report only the simplest
-/// failure. Older workspaces have no `--verbose` flag and do not set it, so they get the full
-/// report.
+/// failure.
 pub const BRIEF_VARIABLE: &str = "SPLITBRAIN_BRIEF";
 /// The marker that ends the journal once a search has found a failure. In a simulation's output, it
 /// separates the runs from the result.

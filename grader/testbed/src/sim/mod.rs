@@ -66,7 +66,6 @@ pub use crate::time::ms;
 
 use crate::engine::queue::Tag;
 use crate::faults::mix::FaultMix;
-use crate::network::Network;
 use linearizability::{Apply, Model};
 use liveness::Goal;
 use safety::{Keys, Safety};

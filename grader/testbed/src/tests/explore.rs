@@ -6,8 +6,8 @@ use super::election::{
 use super::toys::{Do, assert_has, count_events, diaries, plan};
 use crate::faults::instance::FaultKind;
 use crate::{
-    Boot, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What,
-    World, ms,
+    Boot, Check, Cluster, Effects, Failure, Fault, Network, NodeId, Origin, Process, What, World,
+    ms,
 };
 
 fn run_with_faults(w: &mut World<Voter>) -> Check {
@@ -17,7 +17,12 @@ fn run_with_faults(w: &mut World<Voter>) -> Check {
             .loss(0.1)
             .duplication(0.1),
     );
-    plan(w, [1, 2, 3, 1, 2, 3].map(FaultKind::Crash), ms(3_000), ms(50));
+    plan(
+        w,
+        [1, 2, 3, 1, 2, 3].map(FaultKind::Crash),
+        ms(3_000),
+        ms(50),
+    );
     let partitions = [1, 2].map(|alone| FaultKind::Partition(vec![alone]));
     plan(w, partitions, ms(3_000), ms(300));
     w.invariant(RULE, one_leader_a_term());

@@ -43,7 +43,10 @@ pub(super) fn apply(
             course = with_versions.map_err(Failure::usage)?;
         }
         match workspace {
-            Some(workspace) => course.or_versions_of(workspace).map_err(Failure::usage),
+            Some(workspace) => {
+                let versions = starter::export::versions_in(workspace);
+                course.or_versions(&versions).map_err(Failure::usage)
+            }
             None => Ok(course),
         }
     })?;

@@ -28,7 +28,7 @@ pub fn add(workspace: &Workspace, name: &str, mut manifest: String) -> Result<()
     )
 }
 
-/// Adds the settings that a project lacks if it was made by hand or by an earlier release.
+/// Adds the settings that a project lacks, for example because it was made by hand.
 pub fn complete(workspace: &Workspace, name: &str) -> Result<(), Failure> {
     let root = workspace.root();
     let manifest = read_manifest(root).unwrap_or_default();

@@ -123,12 +123,7 @@ fn a_log_opens_with_conflict_markers_and_a_damaged_line_is_named() {
         "progress/log.jsonl",
         format!("\u{feff}{}", log.replace('\n', "\r\n")),
     );
-    let expected = [
-        "public 1/2",
-        "graded 75 ",
-        "quiz 1/1",
-        "line 10 of",
-    ];
+    let expected = ["public 1/2", "graded 75 ", "quiz 1/1", "line 10 of"];
     workspace.run("progress").expect(0, &expected);
     workspace.run("hint 1.2").expect(0, &["hint 2 of 2"]);
 

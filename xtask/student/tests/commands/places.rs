@@ -44,18 +44,19 @@ fn each_computer_keeps_its_own_course_and_git_sees_none() {
 }
 
 #[test]
-fn an_update_on_one_computer_leaves_the_other_its_course() {
+fn an_update_on_one_computer_merges_with_the_course_that_the_other_has_recorded() {
     let workspace = Workspace::new();
     let [desktop, laptop] = Computer::two(&workspace);
     start_as_released(&desktop, "desktop");
     laptop.git("pull --no-rebase --no-edit");
-    program(&workspace, "laptop");
     start_as_released(&laptop, "laptop");
 
     workspace.start(&program(&workspace, "desktop"));
     desktop.commit();
     laptop.git("pull --no-rebase --no-edit");
     desktop.git("pull --no-rebase --no-edit ../laptop");
+    laptop.answer("book").expect(3, &["cargo xtask start"]);
+    workspace.start_at(laptop.root(), &program(&workspace, "laptop"));
     laptop.run("book", &["built by laptop"]);
     desktop.run("book", &["built by desktop"]);
 }

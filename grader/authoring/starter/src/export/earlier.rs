@@ -51,13 +51,8 @@ impl Earlier {
             starters,
         };
 
-        // Older records lack `left_out`. Infer it now, because the update overwrites the evidence.
-        let stored: serde_json::Value = read_json(&path).unwrap_or_default();
-        if earlier.record.course.is_some() && stored.get("left_out").is_none() {
-            let missing = earlier.unknown_exercises(course, workspace);
-            let left_out = migrate::infer_left_out(missing, &earlier.given);
-            earlier.record.left_out.extend(left_out);
-        }
+        let missing = earlier.unknown_exercises(course, workspace);
+        migrate::add_left_out(&mut earlier.record, workspace, missing, &earlier.given);
         Ok(earlier)
     }
 

@@ -7,11 +7,12 @@ use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::path::Path;
 
-use formats::catalogue;
+use formats::catalogue::{self, Catalogue};
 use formats::exported::{Given, Record, checksum};
+use formats::version::{Version, Versions};
 use source::{Files, ROOT_FILE, read_modules};
 
-use super::destination::{read_text, remove_leftovers};
+use super::destination::{read_json, read_text, remove_leftovers};
 use super::lock::{self, LOCK};
 use super::undo;
 
@@ -31,10 +32,41 @@ pub(super) fn is_unrecorded_workspace(folder: &Path) -> bool {
     folder.join("crates").is_dir() && (title.ends_with(TITLE_END) || has_catalogue)
 }
 
+/// Returns the version of each exercise in a `workspace`. Any other folder has none.
+pub fn versions_in(workspace: &Path) -> Versions {
+    let record: Record = read_json(&workspace.join(Record::PATH)).unwrap_or_default();
+    if !record.versions.is_empty() {
+        return record.versions;
+    }
+
+    // Release 0.5.0 had the versions only at the end of the exercises' titles.
+    let catalogue: Option<Catalogue> = read_json(&workspace.join(catalogue::PATH));
+    let exercises = catalogue.into_iter().flat_map(|it| it.exercises);
+    let versions = exercises.map(|exercise| {
+        let is_syllabus = exercise.spec.title.ends_with(" (syllabus version)");
+        (exercise.spec.package, Version::syllabus_if(is_syllabus))
+    });
+    versions.collect()
+}
+
+/// Adds `left_out` to a learner's `record` that was stored without it. `missing` are the exercises
+/// that the workspace lacks. This has to precede the update, which overwrites the evidence.
+pub(super) fn add_left_out(
+    record: &mut Record,
+    workspace: &Path,
+    missing: Vec<String>,
+    given: &Given,
+) {
+    let stored: serde_json::Value = read_json(&workspace.join(Record::PATH)).unwrap_or_default();
+    if record.course.is_some() && stored.get("left_out").is_none() {
+        record.left_out.extend(infer_left_out(missing, given));
+    }
+}
+
 /// Returns those of the `missing` exercises that were left out on purpose, for a record that has no
 /// such list. The workspace keeps a copy of the course's whole lock file, so an exercise is new
 /// only if that copy does not name it.
-pub(super) fn infer_left_out(mut missing: Vec<String>, given: &Given) -> Vec<String> {
+fn infer_left_out(mut missing: Vec<String>, given: &Given) -> Vec<String> {
     if let Some(known) = given
         .root
         .get(LOCK)

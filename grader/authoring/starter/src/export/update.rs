@@ -74,7 +74,7 @@ pub(super) fn apply(
     }
     record.versions = super::versions(course, exercises);
     let mut renewal = summarise(workspace, earlier, &record, present, files);
-    for (name, before) in course::Course::versions_in(workspace) {
+    for (name, before) in super::migrate::versions_in(workspace) {
         let before = undo::exported_version(&earlier.record, &name).unwrap_or(before);
         if let Some(&now) = record.versions.get(&name).filter(|now| **now != before) {
             record.first_versions.entry(name.clone()).or_insert(before);

@@ -195,7 +195,8 @@ fn asks(entry: &Entry, open: &OpenQuestion) -> bool {
 
 /// Returns the markup of the sheet, or that of the answers if the sheet was lost.
 fn section(entry: &Entry) -> &str {
-    entry.sheet
+    entry
+        .sheet
         .as_deref()
         .or(entry.answers.as_deref())
         .unwrap_or_default()

@@ -89,7 +89,11 @@ fn read(pages: [&str; 2]) -> Result<Printed, String> {
 fn read_with(record: &str, [sheets, key]: [&str; 2]) -> Result<Printed, String> {
     let folder = tempfile::tempdir().unwrap();
     let files = ExamFiles::new(folder.path(), "raft-core");
-    for (path, text) in [(&files.record, record), (&files.sheets, sheets), (&files.key, key)] {
+    for (path, text) in [
+        (&files.record, record),
+        (&files.sheets, sheets),
+        (&files.key, key),
+    ] {
         if !text.is_empty() {
             std::fs::write(path, text).unwrap();
         }
