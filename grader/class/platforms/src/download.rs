@@ -194,7 +194,7 @@ impl HandIn {
     /// Any other is extracted into its own folder in `scratch`, with those names restored. This
     /// replaces an earlier extraction of the same submission.
     ///
-    /// If this submission is damaged or far too large, or `scratch` cannot be written.
+    /// Fails if this submission is damaged or far too large, or `scratch` cannot be written.
     pub fn lay_out(&self, scratch: &Path) -> Result<PathBuf, DownloadError> {
         lay_out::lay_out(&self.label, &self.content, scratch)
     }
@@ -202,7 +202,7 @@ impl HandIn {
 
 /// Lists the submissions in a folder or a platform's zip, without extracting them.
 ///
-/// If `path` cannot be read, or contains no submissions.
+/// Fails if `path` cannot be read, or contains no submissions.
 pub fn open(path: &Path, options: &Options) -> Result<Download, DownloadError> {
     open::open(path, options)
 }

@@ -4,7 +4,7 @@ mod names;
 mod writer;
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 pub use writer::Writer;
 
@@ -100,36 +100,9 @@ pub struct FeedbackError {
 /// Any number that they had before is removed. It may come from another assignment, and Moodle
 /// would then give the feedback to the wrong student.
 ///
-/// If the table is not a Moodle grading worksheet.
+/// Fails if the table is not a Moodle grading worksheet.
 pub fn address(items: &mut [Feedback], worksheet: &Table) -> Result<Vec<Note>, FillError> {
     let without_folder = items.iter_mut().filter(|item| !item.has_moodle_folder());
     let mut people: Vec<&mut Person> = without_folder.map(|item| &mut item.person).collect();
     add_participant_numbers(worksheet, &mut people)
-}
-
-/// Writes the feedback to a zip for uploading, and returns notes for the instructor.
-///
-/// If the zip cannot be written. An existing file is then left intact.
-pub fn write_zip(
-    layout: Layout,
-    items: &[Feedback],
-    to: &Path,
-) -> Result<Vec<Note>, FeedbackError> {
-    write_all(Writer::zip(layout, to)?, items)
-}
-
-/// Writes the feedback to a folder, replacing files of the same names.
-///
-/// If a file cannot be written.
-pub fn write_folder(
-    layout: Layout,
-    items: &[Feedback],
-    to: &Path,
-) -> Result<Vec<Note>, FeedbackError> {
-    write_all(Writer::folder(layout, to), items)
-}
-
-fn write_all(mut writer: Writer, items: &[Feedback]) -> Result<Vec<Note>, FeedbackError> {
-    items.iter().try_for_each(|item| writer.add(item))?;
-    writer.finish()
 }

@@ -11,7 +11,6 @@ mod blackboard;
 mod brightspace;
 mod canvas;
 mod entry;
-mod error;
 mod gradebook;
 mod matching;
 mod moodle;
@@ -19,12 +18,12 @@ mod number;
 mod sheet;
 mod update;
 
+pub use crate::fill_error::FillError;
+pub use crate::number::parse_number;
 use entry::Entry;
-pub use error::FillError;
 pub use gradebook::Assignment;
+pub(crate) use moodle::add_participant_numbers;
 pub use moodle::is_worksheet;
-pub(crate) use moodle::{add_participant_numbers, grade_column};
-pub use number::parse_number;
 pub use sheet::{Flavour, Value, csv, read_csv};
 pub use update::canvas_user;
 pub use update::{Kept, Record, Records, Sent, Timing, note_scores, update};
@@ -65,8 +64,8 @@ pub struct Filled {
 ///
 /// Unlike [`update()`], this may replace grades that the instructor entered on the platform.
 ///
-/// If the file is not recognised, the assignment is missing or ambiguous, or the platform would
-/// refuse the grades.
+/// Fails if the file is not recognised, the assignment is missing or ambiguous, or the platform
+/// would refuse the grades.
 pub fn fill(
     table: Table,
     column: Option<&Assignment>,

@@ -186,3 +186,9 @@ fn is_group(text: &str, len: usize) -> bool {
 fn is_first_group(text: &str, max_len: usize) -> bool {
     (1..=max_len).any(|len| is_group(text, len)) && !text.starts_with('0')
 }
+
+/// Reads the number in a cell, in any spelling that [`Number`] accepts. A single point or comma is
+/// the decimal separator.
+pub fn parse_number(text: &str) -> Option<f64> {
+    Some(text.parse::<Number>().ok()?.to_f64())
+}

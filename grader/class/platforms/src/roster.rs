@@ -16,6 +16,7 @@ mod rows;
 mod scores;
 mod time;
 pub(crate) mod worksheet;
+pub(crate) mod worksheet_columns;
 
 use std::path::Path;
 
@@ -71,7 +72,7 @@ impl Roster {
     /// Reads a roster, detecting its separator, encoding and header row. Times without a zone are
     /// interpreted in the system's time zone.
     ///
-    /// If the file is not a table, has no column of ids, or contains an ambiguous id or date.
+    /// Fails if the file is not a table, has no column of ids, or contains an ambiguous id or date.
     pub fn read(path: &Path) -> Result<Self, RosterError> {
         Self::read_in(path, &TimeZone::system())
     }

@@ -56,7 +56,7 @@ pub struct Table {
 impl Table {
     /// Reads a file.
     ///
-    /// If the file cannot be read as a table. The message includes its path.
+    /// Fails if the file cannot be read as a table. The message includes its path.
     pub fn read(path: &Path) -> Result<Self, TableError> {
         let read = || {
             let mut bytes = Vec::new();
@@ -73,7 +73,7 @@ impl Table {
 
     /// Reads a file's content.
     ///
-    /// If the bytes are not a valid table, or it is too large.
+    /// Fails if the bytes are not a valid table, or it is too large.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
         refuse_other_formats(bytes)?;
         let encoding = Encoding::of(bytes);
@@ -219,7 +219,7 @@ impl Table {
     /// Sets the text of a cell. If the dialect cannot represent a backslash before a quote, a space
     /// is inserted between them.
     ///
-    /// If there is no such row, or no such column in the header.
+    /// Panics if there is no such row, or no such column in the header.
     pub fn set(&mut self, row: usize, column: usize, text: &str) {
         assert!(
             column < self.headers.len(),

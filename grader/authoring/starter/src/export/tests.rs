@@ -285,8 +285,8 @@ fn a_dependency_that_students_do_not_get_is_an_error() {
 
 #[test]
 fn a_package_of_the_students_commands_that_is_missing_is_named() {
-    let rules = "[package]\nname = \"rules\"\n";
-    let error = exported_with(&[("crates/rules/Cargo.toml", rules)])
+    let formats = "[package]\nname = \"formats\"\n";
+    let error = exported_with(&[("crates/formats/Cargo.toml", formats)])
         .unwrap_err()
         .to_string();
     assert!(error.contains("has no member `student`"), "{error}");

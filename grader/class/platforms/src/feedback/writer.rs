@@ -50,7 +50,7 @@ impl Writer {
     /// Creates a writer for a zip. An existing file stays intact until [`finish`](Self::finish)
     /// replaces it.
     ///
-    /// If a temporary file cannot be created next to `to`.
+    /// Fails if a temporary file cannot be created next to `to`.
     pub fn zip(layout: Layout, to: &Path) -> Result<Self, FeedbackError> {
         let file = temp_file_beside(to).map_err(error_at(to))?;
         Ok(Self {
@@ -60,8 +60,6 @@ impl Writer {
     }
 
     /// Writes the files of one person.
-    ///
-    /// If a file cannot be written.
     pub fn add(&mut self, item: &Feedback) -> Result<(), FeedbackError> {
         self.people.push(item.person.clone());
         let prefix = match names::prefix(self.layout, item) {
@@ -98,8 +96,6 @@ impl Writer {
     }
 
     /// Completes the zip, and returns notes on skipped feedback and on how to upload.
-    ///
-    /// If the zip cannot be written.
     pub fn finish(mut self) -> Result<Vec<Note>, FeedbackError> {
         if let Some(zip) = self.zip {
             let file = zip.finish().map_err(io::Error::from);

@@ -1,6 +1,6 @@
 //! Gradebooks with one column for each assignment.
 
-use super::error::{FillError, listed};
+use crate::fill_error::{FillError, listed};
 use crate::names::is_number;
 
 /// Selects an assignment in a gradebook.

@@ -3,14 +3,14 @@
 //! By default, the importer expects commas, UTF-8 and rows of equal length. It refuses the whole
 //! file if a field ends in a backslash, and silently skips rows that it cannot use.
 
-mod columns;
 pub(super) mod comment;
 
-pub(super) use self::columns::{Columns, USERNAME, select_header};
 use super::matching::{Rows, Unmatched};
 use super::{FillError, Filled, Grade, number, parse_number};
 use crate::note::{Causes, Note, excerpt};
 use crate::person::{IdKind, Person};
+use crate::roster::worksheet_columns;
+pub(super) use crate::roster::worksheet_columns::{Columns, USERNAME, select_header};
 use crate::table::{Table, is_formula};
 
 const FILE: &str = "the worksheet";
@@ -51,12 +51,7 @@ pub fn is_worksheet(table: &Table) -> bool {
 
 /// Checks whether the table looks like a worksheet, although columns may have been removed.
 pub(super) fn resembles_worksheet(table: &Table) -> bool {
-    columns::find_identifier(table).is_some()
-}
-
-/// Returns the column of the grades, if the table is a worksheet with points.
-pub(crate) fn grade_column(table: &Table) -> Option<usize> {
-    Columns::find(table).ok().map(|columns| columns.grade)
+    worksheet_columns::find_identifier(table).is_some()
 }
 
 /// Returns the assignment's maximum points, if the worksheet states them.

@@ -1,7 +1,7 @@
 //! Formats and parses points.
 
 use super::FillError;
-use crate::number::Number;
+use crate::number::{Number, parse_number};
 use crate::table::Table;
 
 /// Rounds to two decimal places, which is what platforms display. Halves round away from zero.
@@ -17,12 +17,6 @@ pub(super) fn points(points: f64, decimal: char) -> String {
         "-0" => "0".to_owned(),
         _ => text.replace('.', decimal.encode_utf8(&mut [0; 4])),
     }
-}
-
-/// Reads the number in a cell, in any spelling that [`Number`] accepts. A single point or comma is
-/// the decimal separator.
-pub fn parse_number(text: &str) -> Option<f64> {
-    Some(text.parse::<Number>().ok()?.to_f64())
 }
 
 /// Returns the first number among the words of a column's title, such as `1 200` in

@@ -55,7 +55,7 @@ impl<T: Into<Self>> From<Option<T>> for Value {
 
 /// Writes a table with one header row. [`read_csv`] reads it back.
 ///
-/// If a row does not have exactly one value for each column.
+/// Panics if a row does not have exactly one value for each column.
 pub fn csv<C, R>(columns: &[C], rows: impl IntoIterator<Item = R>, flavour: Flavour) -> Vec<u8>
 where
     C: AsRef<str>,
@@ -103,7 +103,7 @@ where
 /// Reads a table that [`csv()`] wrote, and removes the protective apostrophes. The table may have
 /// been saved by a spreadsheet in between.
 ///
-/// If the bytes are not a valid table.
+/// Fails if the bytes are not a valid table.
 pub fn read_csv(bytes: &[u8]) -> Result<Table, TableError> {
     Table::from_bytes(bytes).map(Table::without_guards)
 }

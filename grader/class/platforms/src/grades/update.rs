@@ -38,8 +38,6 @@ pub type Records = BTreeMap<String, Record>;
 /// A grade without points withdraws the student's earlier grade. If `overwrite` returns true for a
 /// grade's index, its row is replaced whatever it holds. `saved_at` is when the file was
 /// downloaded, and `maximum` is the grade for full points.
-///
-/// As for [`fill`](super::fill).
 pub fn update(
     table: Table,
     column: Option<&Assignment>,

@@ -12,9 +12,10 @@ use super::columns::{Column, find, kind_name};
 use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
+use super::worksheet_columns::Columns;
 use super::{Enrolled, Roster, worksheet};
-use crate::grades::{grade_column, parse_number};
 use crate::note::excerpt;
+use crate::number::parse_number;
 use crate::person::{Id, IdKind, Person};
 use crate::table::Table;
 
@@ -40,7 +41,7 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
     let mut due_dates = vec![None; times.len()];
     if layout.is_worksheet() {
         status = column(Column::Status);
-        grade = grade_column(table);
+        grade = Columns::find(table).ok().map(|columns| columns.grade);
         due_dates = worksheet::overridden_due_dates(table, zone)?;
     }
 

@@ -56,7 +56,7 @@ impl ScoreTable {
     /// Reads the table that has the column `header`. Students are identified as in a roster, and
     /// summary rows are skipped.
     ///
-    /// If the table or its ids cannot be read, or it does not have exactly one such column.
+    /// Fails if the table or its ids cannot be read, or it does not have exactly one such column.
     pub fn read(path: &Path, header: &str) -> Result<Self, ScoresError> {
         let in_file = |cause| RosterError::File {
             path: path.to_owned(),
@@ -113,7 +113,8 @@ impl ScoreTable {
     /// Reads each student's score from a column. Every column has the same students in the same
     /// order.
     ///
-    /// The table has no such column or several, or a decimal comma has split one of its cells.
+    /// Fails if the table has no such column or several, or a decimal comma has split one of its
+    /// cells.
     pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
         let column = self.find(header)?;
         let is_pending = self.pending_rule(column);

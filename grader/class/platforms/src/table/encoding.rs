@@ -45,7 +45,8 @@ impl Encoding {
 
     /// Decodes the text after the byte order mark.
     ///
-    /// Some of the bytes are invalid. Replacing them would corrupt a file that is written back.
+    /// Fails if some of the bytes are invalid. Replacing them would corrupt a file that is written
+    /// back.
     pub fn decode(self, bytes: &[u8]) -> Result<String, TableError> {
         match self.codec.decode_with_bom_removal(bytes) {
             (text, false) => Ok(text.into_owned()),

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use platforms::download::{self, HandIn, Options};
-use platforms::feedback::{Feedback, Layout, write_folder};
+use platforms::feedback::{Feedback, Layout, Writer};
 use platforms::grades::{Grade, Records, update};
 use platforms::roster::{Roster, attribute};
 use platforms::table::Table;
@@ -107,7 +107,9 @@ fn folders_of(hand_in: &HandIn, around: &Path) -> String {
     let folder = tempfile::tempdir_in(around).unwrap();
     let files = vec![("feedback.md".to_owned(), Vec::new())];
     let feedback = Feedback::on(hand_in, &hand_in.members[0], Layout::Moodle, files);
-    let notes = write_folder(Layout::Moodle, &[feedback], folder.path()).unwrap();
+    let mut writer = Writer::folder(Layout::Moodle, folder.path());
+    writer.add(&feedback).unwrap();
+    let notes = writer.finish().unwrap();
     let inside = std::fs::read_dir(folder.path()).unwrap();
     let names = inside.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     names.last().unwrap_or_else(|| notes[0].text.clone())

@@ -2,11 +2,19 @@
 
 use std::fs::File;
 
-use platforms::feedback::{Feedback, Layout, address, write_folder, write_zip};
+use platforms::feedback::{Feedback, Layout, Writer, address};
+use platforms::note::Note;
 use platforms::person::{IdKind, Person};
 use zip::ZipArchive;
 
 use super::table;
+
+fn write_all(mut writer: Writer, items: &[Feedback]) -> Vec<Note> {
+    for item in items {
+        writer.add(item).unwrap();
+    }
+    writer.finish().unwrap()
+}
 
 /// Creates feedback for a student whom only the `label` identifies.
 fn feedback_on(label: &str, name: &str) -> Feedback {
@@ -31,7 +39,7 @@ fn both_files(prefix: &str) -> [String; 2] {
 fn packed(layout: Layout, items: &[Feedback]) -> (Vec<String>, Vec<String>) {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("out/feedback.zip");
-    let notes = write_zip(layout, items, &path).unwrap();
+    let notes = write_all(Writer::zip(layout, &path).unwrap(), items);
     let mut zip = ZipArchive::new(File::open(path).unwrap()).unwrap();
     let mut paths = Vec::new();
     for number in 0..zip.len() {
@@ -153,7 +161,7 @@ fn no_name_leads_out_of_the_folder() {
         &"ü".repeat(300),
     ];
     let items = labels.map(|label| feedback(Person::new(label, []), label, label));
-    let notes = write_folder(Layout::Plain, &items, &to).unwrap();
+    let notes = write_all(Writer::folder(Layout::Plain, &to), &items);
     assert_eq!(notes, []);
     let mut found: Vec<String> = std::fs::read_dir(&to)
         .unwrap()
@@ -198,7 +206,8 @@ fn members_of_a_group_share_one_folder_but_nothing_is_overwritten() {
 #[test]
 fn a_write_error_includes_the_path() {
     let folder = tempfile::tempdir().unwrap();
-    let error = write_zip(Layout::Plain, &[], folder.path())
+    let error = Writer::zip(Layout::Plain, folder.path())
+        .and_then(Writer::finish)
         .unwrap_err()
         .to_string();
     assert!(error.contains(folder.path().to_str().unwrap()), "{error}");

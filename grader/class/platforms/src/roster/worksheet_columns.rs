@@ -3,11 +3,11 @@
 
 use std::collections::BTreeSet;
 
-use super::super::{FillError, parse_number};
-use crate::number::Number;
+use super::worksheet;
+use crate::fill_error::FillError;
+use crate::number::{Number, parse_number};
 use crate::participant::{Identifier, number_at_end};
 use crate::person::{IdKind, Person};
-use crate::roster::worksheet;
 use crate::table::Table;
 
 const IDENTIFIER: &str = "Identifier";
@@ -26,7 +26,7 @@ const STUDENT_NUMBER: [&str; 8] = [
     "Codice identificativo",
     "Numer ID",
 ];
-pub(in crate::grades) const USERNAME: [&str; 10] = [
+pub(crate) const USERNAME: [&str; 10] = [
     "Username",
     "Anmeldename",
     "Benutzername",
@@ -48,15 +48,15 @@ const NO: [&str; 12] = [
 ];
 
 /// The indices of a worksheet's columns.
-pub(in crate::grades) struct Columns {
+pub(crate) struct Columns {
     identifier: usize,
     name: Option<usize>,
     id_columns: Vec<(usize, IdKind)>,
-    pub(in crate::grades) grade: usize,
-    pub(super) maximum: Option<usize>,
+    pub(crate) grade: usize,
+    pub(crate) maximum: Option<usize>,
     changeable: Option<usize>,
-    pub(in crate::grades) modified: usize,
-    pub(in crate::grades) comment: Option<usize>,
+    pub(crate) modified: usize,
+    pub(crate) comment: Option<usize>,
 }
 
 fn is_english(headers: &[String]) -> bool {
@@ -66,7 +66,7 @@ fn is_english(headers: &[String]) -> bool {
 
 /// Selects the worksheet's header row. Students' text could imitate a header, but they cannot write
 /// to the first column, so that column is checked first.
-pub(in crate::grades) fn select_header(table: Table) -> Table {
+pub(crate) fn select_header(table: Table) -> Table {
     if names_participants(&table) {
         table
     } else {
@@ -84,7 +84,7 @@ fn names_participants(table: &Table) -> bool {
 }
 
 /// Finds the column of participant numbers, which only Moodle's files have.
-pub(super) fn find_identifier(table: &Table) -> Option<usize> {
+pub(crate) fn find_identifier(table: &Table) -> Option<usize> {
     table
         .column(&[IDENTIFIER])
         .or_else(|| names_participants(table).then_some(0))
@@ -147,7 +147,7 @@ fn is_scale(cell: &str) -> bool {
 }
 
 impl Columns {
-    pub(in crate::grades) fn find(table: &Table) -> Result<Self, FillError> {
+    pub(crate) fn find(table: &Table) -> Result<Self, FillError> {
         // Start with the columns that are easy to recognise in any language.
         let identifier = find_identifier(table).ok_or_else(|| {
             not_a_worksheet("no column names participants by number, such as \"Participant 4711\"")
@@ -207,7 +207,7 @@ impl Columns {
     }
 
     /// Returns the student in each row.
-    pub(in crate::grades) fn people(&self, table: &Table) -> Vec<Person> {
+    pub(crate) fn people(&self, table: &Table) -> Vec<Person> {
         let person = |row: crate::table::Row<'_>| {
             let number = number_at_end(row[self.identifier].trim());
             let others = self.id_columns.iter().map(|&(at, kind)| (kind, &row[at]));
@@ -219,7 +219,7 @@ impl Columns {
 
     /// Returns how many decimal places Moodle displays. A spreadsheet may have dropped trailing
     /// zeros, so we go by the grade or maximum that has the most digits after its decimal point.
-    pub(in crate::grades) fn decimals(&self, table: &Table) -> usize {
+    pub(crate) fn decimals(&self, table: &Table) -> usize {
         let columns = self.maximum.into_iter().chain([self.grade]);
         let cells = columns.flat_map(|at| table.cells(at));
         let numbers = cells.filter_map(|cell| cell.parse::<Number>().ok());
@@ -229,21 +229,21 @@ impl Columns {
 
     /// Returns the time of a row's grade in a numeric format, if we can parse the original but
     /// Moodle's importer cannot.
-    pub(in crate::grades) fn readable_time(&self, table: &Table, row: usize) -> Option<String> {
+    pub(crate) fn readable_time(&self, table: &Table, row: usize) -> Option<String> {
         let is_known_language = worksheet::submission(table, row).time.is_some();
         let time = worksheet::wall_clock(table.cell(row, self.modified))?;
         (is_known_language && self.looks_stale(table, row))
             .then(|| time.strftime("%Y-%m-%d %H:%M").to_string())
     }
 
-    pub(super) fn is_locked(&self, table: &Table, row: usize) -> bool {
+    pub(crate) fn is_locked(&self, table: &Table, row: usize) -> bool {
         self.changeable
             .is_some_and(|column| is_one_of(table.cell(row, column), &NO))
     }
 
     /// Checks whether the time of the row's grade is in a language other than English. The importer
     /// cannot parse such a time, and skips the row as being older than the stored grade.
-    pub(super) fn looks_stale(&self, table: &Table, row: usize) -> bool {
+    pub(crate) fn looks_stale(&self, table: &Table, row: usize) -> bool {
         let time = table.cell(row, self.modified);
         let mut words = time
             .split(|char: char| !char.is_alphabetic())
