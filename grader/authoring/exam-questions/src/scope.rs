@@ -22,7 +22,7 @@ impl Scope {
 
     /// Like [`Self::of_exercise`], but includes the exercises that come earlier in `plan`.
     ///
-    /// There is no such plan, or the exercise is not in it.
+    /// Fails if there is no such plan, or the exercise is not in it.
     pub fn in_plan(outline: &Outline, exercise: &str, plan: &str) -> Result<Self, String> {
         let mut taught = outline.exercises_of(plan).ok_or_else(|| {
             let known = outline.plan_names().join(", ");

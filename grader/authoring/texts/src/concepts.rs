@@ -157,7 +157,7 @@ fn covered_by<'a>(spec: &'a Spec, code: &str) -> Option<&'a str> {
 /// What `cargo xtask concepts` prints: the table of the exercises called `names`, or of all that
 /// have a spec, and the counts over the whole course.
 ///
-/// A name is unknown, or one of the files cannot be used.
+/// Fails if a name is unknown, or one of the files cannot be used.
 pub fn overview(course: &Course, names: &[String]) -> Result<String, CourseError> {
     let concepts = Concepts::load(&course.concepts_path())
         .map_err(|ConceptsError { path, fault }| CourseError::Unreadable { path, fault })?;

@@ -65,8 +65,6 @@ fn proposals(matrix: &Matrix, spec: &Spec, mutants: &[Mutant]) -> Vec<Proposal> 
 
 /// Updates the headers that are incomplete or disagree with the matrix, and `mutants/costs.json` if
 /// the exercise has one. Returns the changed paths, relative to the checkout's root.
-///
-/// A mutant cannot be read or written.
 pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<String>> {
     let mut written = Vec::new();
     // Without a spec there was nothing to try.

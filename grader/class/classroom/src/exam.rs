@@ -69,8 +69,6 @@ pub enum ExamError {
 
 impl Exam {
     /// Reads the rosters as `grade --class` does.
-    ///
-    /// One of them cannot be read.
     pub fn new(rosters: &[PathBuf], zone: &TimeZone) -> Result<Self, ClassError> {
         let roster = people::roster(rosters, zone)?.unwrap_or_default();
         Ok(Self {
@@ -92,8 +90,8 @@ impl Exam {
     /// Reads each student's submission for the one exercise that `class` names. No code is compiled
     /// or run.
     ///
-    /// The download cannot be read. Problems with single submissions are reported in the notes and
-    /// the key instead.
+    /// Fails if the download cannot be read. Problems with single submissions are reported in the
+    /// notes and the key instead.
     pub fn add_hand_ins(&mut self, class: &Class<'_>) -> Result<(), ClassError> {
         let exercises = class.named_exercises()?;
         let (roster, download) = class.open()?;

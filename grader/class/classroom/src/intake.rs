@@ -26,7 +26,7 @@ pub struct Intake {
 impl Intake {
     /// Reads the files that `class` names.
     ///
-    /// One of them cannot be used, or an exercise is unknown.
+    /// Fails if one of them cannot be used, or an exercise is unknown.
     pub fn read(class: &Class<'_>) -> Result<Self, ClassError> {
         check_names(class.rules, class.course)?;
         for name in class.exercises {

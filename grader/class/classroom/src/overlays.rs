@@ -194,8 +194,6 @@ impl Overlays {
 
     /// Adds the `specs`, by exercise, that `class.toml` names. Each takes the place of the
     /// remembered one when its exercise is graded.
-    ///
-    /// A spec cannot be read.
     pub fn add_class_specs(
         &mut self,
         specs: &BTreeMap<String, PathBuf>,
@@ -215,8 +213,6 @@ impl Overlays {
     }
 
     /// Returns the course to grade with, with the chosen overlays applied.
-    ///
-    /// A copy cannot be unpacked.
     pub fn course(&mut self) -> Result<Course, OverlayError> {
         let choices = self.choices.iter();
         let overlays = choices.map(|(name, choice)| (name, choice.for_grading()));
@@ -225,8 +221,6 @@ impl Overlays {
 
     /// Stores the overlays that apply after `run`. Returns the course for computing points, and
     /// notes for the instructor.
-    ///
-    /// The gradebook cannot be written, or a copy cannot be unpacked.
     pub fn remember(
         &mut self,
         run: &Run,

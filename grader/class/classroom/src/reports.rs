@@ -41,8 +41,6 @@ pub struct Reports<'a> {
 impl Reports<'_> {
     /// Builds the data for the class page, with placeholders that [`write_page`](Self::write_page)
     /// replaces with the reports.
-    ///
-    /// The gradebook cannot be read.
     pub fn overview(&self, title: &str) -> Result<Overview, GradebookError> {
         let exercises = self
             .standings
@@ -60,8 +58,6 @@ impl Reports<'_> {
     }
 
     /// Writes the page of an [`overview`](Self::overview), with its reports.
-    ///
-    /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_page(&self, overview: &Overview, to: &mut dyn Write) -> io::Result<()> {
         let mistakes = self.standings.iter().map(|results| {
             let verdicts = results
@@ -100,8 +96,6 @@ impl Reports<'_> {
     }
 
     /// Writes all students' test results as `JUnit` XML.
-    ///
-    /// The gradebook cannot be read, or `to` cannot be written.
     pub fn write_junit(&self, to: &mut dyn Write) -> io::Result<()> {
         to.write_all(junit::BEFORE_SUITES.as_bytes())?;
         for results in self.standings {

@@ -160,7 +160,7 @@ impl Review {
     /// Fails if it is unknown in which time zone the gradebook's points were computed, and this
     /// computer's zone does not reproduce them.
     ///
-    /// That is the case, or the gradebook or a spec cannot be read.
+    /// Fails if that is the case, or the gradebook or a spec cannot be read.
     pub fn check_first_zone(
         gradebook: &Gradebook,
         course: &Course,
@@ -180,8 +180,6 @@ impl Review {
     }
 
     /// Reviews every exercise of the gradebook after a `run`.
-    ///
-    /// The gradebook or a spec cannot be read.
     pub fn after(
         run: &Run,
         gradebook: &Gradebook,
@@ -229,8 +227,6 @@ impl Review {
     }
 
     /// Stores the results from which a later `correct` starts.
-    ///
-    /// The gradebook cannot be written.
     pub fn store(&self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {
         gradebook.all_or_nothing(|gradebook| {
             for (exercise, results) in &self.reported {

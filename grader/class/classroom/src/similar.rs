@@ -112,8 +112,6 @@ pub fn compare(class: &Class<'_>, to: &Path) -> Result<Compared, SimilarError> {
 
 /// Works like [`compare`], and also compares with `others`. The first submission of every pair is
 /// from `class`.
-///
-/// The same as for [`compare`].
 pub fn compare_among(
     class: &Class<'_>,
     others: &OtherWork,

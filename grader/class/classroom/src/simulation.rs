@@ -136,7 +136,7 @@ impl fmt::Display for Summary {
 
 /// Writes the class of `plan` into the folder `to`, which must be empty or not exist.
 ///
-/// The plan is invalid, the course cannot be read, or the folder cannot be written.
+/// Fails if the plan is invalid, the course cannot be read, or the folder cannot be written.
 pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, SimulationError> {
     if plan.students == 0 || plan.students > MOST_STUDENTS {
         return Err(SimulationError::Students(plan.students));

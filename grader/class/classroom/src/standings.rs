@@ -68,8 +68,6 @@ pub struct Entry {
 
 impl Entry {
     /// Returns a copy with the full verdicts from the gradebook.
-    ///
-    /// The gradebook cannot be read.
     pub fn with_details(
         &self,
         gradebook: &Gradebook,
@@ -181,8 +179,6 @@ fn compute(
 /// Computes the standings in every exercise of the course that the gradebook has records for, and
 /// stores the points so that the next call can report changes. The verdicts have
 /// [no details](Verdict::drop_details), so that a large class fits in memory.
-///
-/// The gradebook cannot be used, or a spec cannot be read.
 pub fn all_standings(
     gradebook: &mut Gradebook,
     rules: &Rules,

@@ -17,8 +17,6 @@ use crate::standings::{Entry, Standings};
 
 /// Formats the summary of a run. `all` covers the whole gradebook, because new rules can change the
 /// points in any exercise.
-///
-/// The gradebook cannot be read.
 pub fn summary(
     run: &Run,
     gradebook: &Gradebook,

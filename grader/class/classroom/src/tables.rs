@@ -58,7 +58,8 @@ pub enum GradesError {
 
 /// Returns the maximum grade that a platform's worksheet or gradebook states, if any.
 ///
-/// The file cannot be read, does not accept grades, or has no maximum although `is_required`.
+/// Fails if the file cannot be read, does not accept grades, or has no maximum although
+/// `is_required`.
 pub fn maximum_in(
     file: &Path,
     column: Option<&str>,
@@ -246,8 +247,6 @@ fn comment(entry: &Entry) -> String {
 ///
 /// Points that are open appear only in the extra column `so far`, so that they cannot be imported
 /// by accident. If any student has left the course, another column says who is on the roster.
-///
-/// The gradebook cannot be read.
 pub fn csv(
     gradebook: &Gradebook,
     standings: &[Standings],

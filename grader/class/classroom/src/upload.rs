@@ -84,8 +84,6 @@ pub fn fill_grades(
 
 /// Stores what these `files` show for the grades that earlier runs have written into a platform's
 /// files: changes by hand, excuses, and Canvas's late penalties. Other files are ignored.
-///
-/// The gradebook cannot be used.
 pub fn note_exports<'a>(
     gradebook: &mut Gradebook,
     files: impl IntoIterator<Item = &'a PathBuf>,

@@ -16,8 +16,8 @@ pub fn with_zone(rules: Rules, stored: &StoredZone) -> Rules {
 /// Fails if a guess at the zone would decide which submissions are late. `times` are those of a
 /// new download.
 ///
-/// The submissions' times name a zone and a deadline does not, or the other way round, or the
-/// computer's zone has no name under which the gradebook could remember it.
+/// Fails if the submissions' times name a zone and a deadline does not, or the other way round, or
+/// the computer's zone has no name under which the gradebook could remember it.
 pub fn check_zone(rules: &Rules, stored: &StoredZone, times: TimeKinds) -> Result<(), ClassError> {
     let deadlines = rules.kinds_of_deadline();
     let is_mixed =

@@ -73,8 +73,6 @@ impl Gradebook {
     ///
     /// Code that was recorded before counts as the same attempt. It keeps its number and its
     /// earliest submission time, so submitting it again cannot make it late.
-    ///
-    /// The file cannot be written.
     pub fn record(
         &mut self,
         submissions: &BTreeMap<StudentKey, Vec<HandedIn>>,
@@ -83,8 +81,6 @@ impl Gradebook {
     }
 
     /// Returns each student's attempts at an exercise, sorted by number.
-    ///
-    /// The file cannot be read.
     pub fn attempts(
         &self,
         exercise: &str,
@@ -93,8 +89,6 @@ impl Gradebook {
     }
 
     /// Returns one student's attempts at an exercise, sorted by number.
-    ///
-    /// The file cannot be read.
     pub fn attempts_of(
         &self,
         exercise: &str,
@@ -108,8 +102,6 @@ impl Gradebook {
     ///
     /// `score` applies the current weights to a verdict, or returns `None` to keep its points.
     /// Parsing reports is slow, so attempts with identical test outcomes share one scored verdict.
-    ///
-    /// The file cannot be read.
     pub fn scored_attempts(
         &self,
         exercise: &str,
@@ -172,24 +164,18 @@ impl Gradebook {
     }
 
     /// Returns the sorted names of the exercises that have an attempt or a correction.
-    ///
-    /// The file cannot be read.
     pub fn exercises(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1";
         self.select(sql, [], |row| row.get(0))
     }
 
     /// Returns the students who have an attempt at an exercise.
-    ///
-    /// The file cannot be read.
     pub fn submitters(&self, exercise: &str) -> Result<BTreeSet<StudentKey>, GradebookError> {
         let sql = "SELECT DISTINCT student FROM attempt WHERE exercise = ?";
         self.select(sql, [exercise], |row| row.get(0))
     }
 
     /// Returns the [`tests`](Attempt::tests) with which an exercise was last graded.
-    ///
-    /// The file cannot be read.
     pub fn latest_tests(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
         let sql = "SELECT tests FROM latest_tests WHERE exercise = ?";
         let mut tests: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
@@ -210,8 +196,6 @@ impl Gradebook {
     }
 
     /// Returns whether any attempt had this name in its download.
-    ///
-    /// The file cannot be read.
     pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {
         self.exists("SELECT 1 FROM attempt WHERE label = ?", label)
     }

@@ -62,8 +62,6 @@ pub struct Reported {
 
 impl Gradebook {
     /// Sets the student's points for `exercise`, overriding the test results.
-    ///
-    /// The file cannot be written.
     pub fn correct(
         &mut self,
         student: StudentKey,
@@ -92,8 +90,6 @@ impl Gradebook {
     }
 
     /// Removes a correction so that the tests count again. Returns whether there was one.
-    ///
-    /// The file cannot be written.
     pub fn withdraw_correction(
         &mut self,
         student: StudentKey,
@@ -115,8 +111,6 @@ impl Gradebook {
     }
 
     /// Returns the corrections for an exercise, by student.
-    ///
-    /// The file cannot be read.
     pub fn corrections(
         &self,
         exercise: &str,
@@ -135,8 +129,6 @@ impl Gradebook {
     }
 
     /// Stores what a correction has overruled, once that is known.
-    ///
-    /// The file cannot be written.
     pub fn keep_basis(
         &mut self,
         student: StudentKey,
@@ -149,8 +141,6 @@ impl Gradebook {
     }
 
     /// Returns each student's result in an exercise, as the last command computed it.
-    ///
-    /// The file cannot be read.
     pub fn reported(
         &self,
         exercise: &str,
@@ -166,8 +156,6 @@ impl Gradebook {
     }
 
     /// Stores these students' results for [`reported`](Self::reported).
-    ///
-    /// The file cannot be written.
     pub fn keep_reported(
         &mut self,
         exercise: &str,

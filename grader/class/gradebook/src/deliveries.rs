@@ -37,8 +37,6 @@ impl Gradebook {
     ///
     /// A submission belongs to the people whom the current download and roster name. If an earlier
     /// run credited it to anyone else, such as a former group member, they lose it.
-    ///
-    /// The file cannot be written.
     pub fn enter(
         &mut self,
         deliveries: &[Delivery<'_>],

@@ -77,7 +77,7 @@ impl<'a> Directory<'a> {
 
     /// Finds a student by any of their ids, or by a unique name.
     ///
-    /// No student has the id, or several do.
+    /// Fails if no student has the id, or several do.
     pub fn find(&self, id: &str) -> Result<&'a Student, GradebookError> {
         let wanted = id.trim().to_lowercase();
         let get = |lookup, text: &str| self.students.get(&(lookup, text.to_owned()));
@@ -109,7 +109,7 @@ impl<'a> Directory<'a> {
 impl Gradebook {
     /// Finds a student by any of their ids, or by a unique name.
     ///
-    /// No student has the id, or several do.
+    /// Fails if no student has the id, or several do.
     pub fn student(&self, id: &str) -> Result<Student, GradebookError> {
         Directory::new(&self.students()?).find(id).cloned()
     }

@@ -74,8 +74,6 @@ impl Gradebook {
 
     /// Returns the time of the newest download of an exercise that was graded without a roster. It
     /// covers the students who have no [time of their own](Enrolment::downloaded_at).
-    ///
-    /// The file cannot be read.
     pub fn downloaded_at(&self, exercise: &str) -> Result<Option<Timestamp>, GradebookError> {
         let sql = "SELECT saved_at FROM download WHERE exercise = ?";
         let times: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
@@ -83,8 +81,6 @@ impl Gradebook {
     }
 
     /// Returns the students' enrolments in an exercise.
-    ///
-    /// The file cannot be read.
     pub fn enrolments(
         &self,
         exercise: &str,
@@ -101,8 +97,6 @@ impl Gradebook {
     }
 
     /// Returns the names of all groups that appear in a submission or a roster.
-    ///
-    /// The file cannot be read.
     pub fn groups(&self) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT handed_in_by FROM attempt WHERE handed_in_by IS NOT NULL \
              UNION SELECT group_name FROM enrolment WHERE group_name IS NOT NULL";
@@ -110,8 +104,6 @@ impl Gradebook {
     }
 
     /// Records that a download from `saved_at` was graded without a roster.
-    ///
-    /// The file cannot be written.
     pub fn keep_download(
         &mut self,
         exercise: &str,
@@ -124,8 +116,6 @@ impl Gradebook {
     }
 
     /// Replaces the given students' `enrolments` in an exercise.
-    ///
-    /// The file cannot be written.
     pub fn keep_enrolments(
         &mut self,
         exercise: &str,

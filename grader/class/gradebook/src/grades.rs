@@ -23,8 +23,6 @@ pub struct Change {
 impl Gradebook {
     /// Stores the current points for an exercise, and returns the changes since the last call. A
     /// student's first points are not a change.
-    ///
-    /// The file cannot be read or written.
     pub fn tell_points(
         &mut self,
         exercise: &str,
@@ -72,8 +70,6 @@ impl Gradebook {
     }
 
     /// Returns each student's history of reported points for an exercise, oldest first.
-    ///
-    /// The file cannot be read.
     pub fn told_points(
         &self,
         exercise: &str,

@@ -23,8 +23,6 @@ pub struct Overlay {
 
 impl Gradebook {
     /// Returns the stored overlay of each exercise.
-    ///
-    /// The file cannot be read.
     pub fn overlays(&self) -> Result<BTreeMap<String, Overlay>, GradebookError> {
         let sql = "SELECT exercise, folder, files, is_used FROM overlay";
         let rows: Vec<(String, Option<String>, String, bool)> =
@@ -53,8 +51,6 @@ impl Gradebook {
 
     /// Replaces the overlays of the given exercises. Paths inside the gradebook's folder are stored
     /// as relative paths, so that the folder can be moved.
-    ///
-    /// The file cannot be written.
     pub fn keep_overlays(
         &mut self,
         overlays: &BTreeMap<String, Overlay>,

@@ -12,8 +12,6 @@ use crate::store::{Gradebook, variant_name};
 impl Gradebook {
     /// Adds new people and updates known ones, overriding any conflicting ids in the gradebook.
     /// Returns their keys in the order of `people`.
-    ///
-    /// The file cannot be written.
     pub fn enrol(&mut self, people: &[Person]) -> Result<Vec<StudentKey>, GradebookError> {
         let people: Vec<&Person> = people.iter().collect();
         self.transaction(|tx| {
@@ -26,16 +24,12 @@ impl Gradebook {
     }
 
     /// Returns all students in the order in which they were added.
-    ///
-    /// The file cannot be read.
     pub fn students(&self) -> Result<Vec<Student>, GradebookError> {
         load_students(&self.connection).map_err(|error| self.wrap_error(error))
     }
 
     /// Returns the students who are no longer on the roster. Their records are kept in case they
     /// return. The set is empty if the latest roster is anonymous.
-    ///
-    /// The file cannot be read.
     pub fn leavers(&self) -> Result<BTreeSet<StudentKey>, GradebookError> {
         let mut named = self.students()?;
         named.retain(Student::is_named);

@@ -15,8 +15,6 @@ const IMPORT_BATCH_SIZE: usize = 100;
 
 impl Gradebook {
     /// Returns the cached verdict for a fingerprint.
-    ///
-    /// The file cannot be read.
     pub fn result(&self, fingerprint: &str) -> Result<Option<Verdict>, GradebookError> {
         if self.distrusted.contains(fingerprint) {
             return Ok(None);
@@ -31,8 +29,6 @@ impl Gradebook {
 
     /// Ignores the cached results of a student's attempts, so that they are tested again. Each one
     /// stays in the file until [`keep_result`](Self::keep_result) replaces it.
-    ///
-    /// The file cannot be read.
     pub fn distrust_results_of(&mut self, student: StudentKey) -> Result<(), GradebookError> {
         let sql = "SELECT fingerprint FROM attempt WHERE student = ?";
         let fingerprints: Vec<String> = self.select(sql, [student], |row| row.get(0))?;
@@ -41,15 +37,11 @@ impl Gradebook {
     }
 
     /// Whether any result of this exercise is stored.
-    ///
-    /// The file cannot be read.
     pub fn has_results(&self, exercise: &str) -> Result<bool, GradebookError> {
         self.exists("SELECT 1 FROM result WHERE exercise = ?", exercise)
     }
 
     /// Caches a verdict, unless the fingerprint already has one.
-    ///
-    /// The file cannot be written.
     pub fn keep_result(
         &mut self,
         fingerprint: &str,
@@ -70,7 +62,7 @@ impl Gradebook {
     /// Imports the cached results of another gradebook, such as a shard's, and returns their
     /// number. Attempts and grades are not imported.
     ///
-    /// One of the files cannot be used. Results that were already imported are kept.
+    /// Fails if one of the files cannot be used. Results that were already imported are kept.
     pub fn take_results_of(&mut self, other: &Self) -> Result<usize, GradebookError> {
         let mut query = other
             .connection

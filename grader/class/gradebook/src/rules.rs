@@ -87,8 +87,6 @@ impl Rules {
     }
 
     /// Parses and validates `text`. The `path` is used only in errors.
-    ///
-    /// The same as for [`read`](Self::read).
     pub fn parse(text: &str, path: &Path) -> Result<Self, RulesError> {
         let file: File = toml::from_str(text).map_err(|error| RulesError::NotUnderstood {
             path: path.to_owned(),

@@ -5,8 +5,6 @@ use crate::store::Gradebook;
 
 impl Gradebook {
     /// Returns the seed that is stored for an exercise.
-    ///
-    /// The file cannot be read.
     pub fn seed(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
         let sql = "SELECT text FROM seed WHERE exercise = ?";
         let mut seeds: Vec<String> = self.select(sql, [exercise], |row| row.get(0))?;
@@ -14,8 +12,6 @@ impl Gradebook {
     }
 
     /// Returns the seed that was stored last, unless `exercise` has already been graded.
-    ///
-    /// The file cannot be read.
     pub fn inherited_seed(&self, exercise: &str) -> Result<Option<String>, GradebookError> {
         let sql = "SELECT text FROM seed \
                    WHERE NOT EXISTS (SELECT 1 FROM attempt WHERE attempt.exercise = ?) ORDER BY id";
@@ -24,8 +20,6 @@ impl Gradebook {
     }
 
     /// Stores the seed that an exercise was graded with.
-    ///
-    /// The file cannot be written.
     pub fn keep_seed(&mut self, exercise: &str, seed: &str) -> Result<(), GradebookError> {
         let sql = "INSERT OR REPLACE INTO seed (exercise, text) VALUES (?, ?)";
         self.transaction(|tx| tx.execute(sql, [exercise, seed]).map(drop))

@@ -128,8 +128,6 @@ impl Gradebook {
     }
 
     /// Runs `work`, and then undoes its changes.
-    ///
-    /// The file cannot be written.
     pub fn try_out<T>(&mut self, work: impl FnOnce(&mut Self) -> T) -> Result<T, GradebookError> {
         let undone: Result<Infallible, T> =
             self.all_or_nothing(|gradebook| Err(work(gradebook)))?;

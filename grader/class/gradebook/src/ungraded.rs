@@ -89,8 +89,6 @@ impl Ungraded {
 impl Gradebook {
     /// Returns the students without a verdict in an exercise, and those whose submission belongs to
     /// its other version.
-    ///
-    /// The file cannot be read.
     pub fn ungraded(
         &self,
         exercise: &str,
@@ -119,8 +117,6 @@ impl Gradebook {
     }
 
     /// Removes the students who only stood in for a folder, once a roster has replaced them.
-    ///
-    /// The file cannot be written.
     pub fn remove_placeholders(&mut self) -> Result<(), GradebookError> {
         let sql = "DELETE FROM student WHERE NOT is_listed AND id NOT IN ( \
                    SELECT student FROM student_id WHERE kind <> 'folder' \
@@ -129,8 +125,6 @@ impl Gradebook {
     }
 
     /// Replaces these students' entries in [`ungraded`](Self::ungraded), or removes them.
-    ///
-    /// The file cannot be written.
     pub fn set_ungraded(
         &mut self,
         exercise: &str,
@@ -161,8 +155,6 @@ impl Gradebook {
     }
 
     /// Describes the submissions for an exercise that match no student.
-    ///
-    /// The file cannot be read.
     pub fn strays(&self, exercise: &str) -> Result<Vec<String>, GradebookError> {
         let sql = "SELECT DISTINCT detail FROM stray WHERE exercise = ? \
                    AND (section = 0 OR section IN (SELECT section FROM student))";
@@ -171,8 +163,6 @@ impl Gradebook {
 
     /// Stores the `strays` of a download that was `saved_at` that time, and graded with this
     /// `roster`. If it `is_complete`, they replace those of that roster's older downloads.
-    ///
-    /// The file cannot be written.
     pub fn set_strays(
         &mut self,
         exercise: &str,

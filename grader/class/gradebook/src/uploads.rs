@@ -8,8 +8,6 @@ use crate::store::Gradebook;
 
 impl Gradebook {
     /// Returns what earlier runs wrote for each student in an exercise.
-    ///
-    /// The file cannot be read.
     pub fn upload_records(&self, exercise: &str) -> Result<Records, GradebookError> {
         let sql = "SELECT platform_row, record FROM upload WHERE exercise = ?";
         let rows: Vec<(String, String)> = self.select(sql, [exercise], |row| row.try_into())?;
@@ -19,8 +17,6 @@ impl Gradebook {
     }
 
     /// Stores these records in place of those for the same rows.
-    ///
-    /// The file cannot be written.
     pub fn keep_upload_records(
         &mut self,
         exercise: &str,

@@ -26,8 +26,6 @@ pub struct GradedAs {
 
 impl Gradebook {
     /// Returns the version that the class takes, for each exercise whose version was ever chosen.
-    ///
-    /// The file cannot be read.
     pub fn versions(&self) -> Result<Versions, GradebookError> {
         self.select("SELECT exercise, is_syllabus FROM version", [], |row| {
             Ok((row.get(0)?, Version::syllabus_if(row.get(1)?)))
@@ -35,8 +33,6 @@ impl Gradebook {
     }
 
     /// Stores the version that an exercise was graded with.
-    ///
-    /// The file cannot be written.
     pub fn keep_version(&mut self, exercise: &str, version: Version) -> Result<(), GradebookError> {
         let sql = "INSERT OR REPLACE INTO version (exercise, is_syllabus) VALUES (?, ?)";
         let is_syllabus = version == Version::Syllabus;

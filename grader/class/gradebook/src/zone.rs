@@ -32,7 +32,7 @@ pub struct StoredZone {
 impl Gradebook {
     /// Returns the remembered time zone.
     ///
-    /// The file cannot be read, or this computer does not know the zone.
+    /// Fails if the file cannot be read, or this computer does not know the zone.
     pub fn zone(&self) -> Result<StoredZone, GradebookError> {
         let sql = "SELECT name, is_settled FROM time_zone";
         let mut rows: Vec<(Option<String>, bool)> = self.select(sql, [], |row| row.try_into())?;
@@ -53,8 +53,6 @@ impl Gradebook {
 
     /// Remembers the `zone`, if it has a name. Stored times that named no zone move with it, so
     /// that they still show what the platform showed.
-    ///
-    /// The file cannot be read or written.
     pub fn keep_zone(&mut self, zone: &TimeZone, is_chosen: bool) -> Result<(), GradebookError> {
         let Some(name) = zone.iana_name() else {
             return Ok(());

@@ -45,7 +45,7 @@ pub struct HandoutError {
 impl Handout {
     /// Reads the handout at `path`. Any text is Markdown, so only reading can fail.
     ///
-    /// [`HandoutError`] if there is no such file or it is not UTF-8.
+    /// Fails if there is no such file or it is not UTF-8.
     pub fn read(path: &Path) -> Result<Self, HandoutError> {
         let text = formats::text::read(path).map_err(|error| HandoutError {
             path: path.to_owned(),

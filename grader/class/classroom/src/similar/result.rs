@@ -50,8 +50,6 @@ pub(super) fn write(folder: &Path, similarity: &Similarity) -> Result<(), Simila
 }
 
 /// Reads the results that [`compare`](super::compare) wrote to `folder`.
-///
-/// [`SimilarError::NoResult`].
 pub fn read(folder: &Path) -> Result<Vec<Similarity>, SimilarError> {
     let to_error = |path: &Path, cause: String| SimilarError::NoResult {
         path: path.to_owned(),

@@ -104,7 +104,7 @@ pub enum Answer {
 impl Expectations {
     /// Reads `expected.json` from `folder`.
     ///
-    /// [`SimulationError::Expectations`] if the file is missing or of another format.
+    /// Fails if the file is missing or of another format.
     pub fn read(folder: &Path) -> Result<Self, SimulationError> {
         let path = folder.join(EXPECTED);
         let to_error = |error: String| SimulationError::Expectations {

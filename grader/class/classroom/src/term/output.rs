@@ -183,8 +183,8 @@ impl Term<'_> {
     /// Fills the final marks into one assignment of a platform's file, as
     /// [`fill_grades`](crate::fill_grades) does with grades.
     ///
-    /// The file does not accept grades, or its maximum differs from the scheme's. Marks are never
-    /// rescaled, since that would round them twice.
+    /// Fails if the file does not accept grades, or its maximum differs from the scheme's. Marks
+    /// are never rescaled, since that would round them twice.
     pub fn fill(
         &self,
         file: &Path,

@@ -18,8 +18,6 @@ const SECONDS_PER_DAY: f64 = 24.0 * 60.0 * 60.0;
 impl Rules {
     /// Returns the settings outside `[final]` that have no effect. The class's exercises are those
     /// that are `planned`, graded, or named in these rules.
-    ///
-    /// The gradebook cannot be read.
     pub fn ineffective_settings(
         &self,
         planned: &[&str],

@@ -99,7 +99,7 @@ fn count_weeks(plan: &Plan, exercise: &str) -> usize {
 impl Scheme {
     /// Validates the scheme against `course`, and expands its plans.
     ///
-    /// A message that names the invalid setting and says how to fix it.
+    /// The error names the invalid setting and says how to fix it.
     pub fn resolve(&self, course: &Course) -> Result<Weighting<'_>, String> {
         self.resolve_in(&Curriculum::from_course(course))
     }

@@ -14,7 +14,7 @@ use super::walk::add_file;
 
 /// Returns the function bodies that `changes` replace in the reference.
 ///
-/// Explains why replacing bodies is not enough.
+/// The error explains why replacing bodies is not enough.
 pub(super) fn bodies(reference: &Outlined<'_>, changes: &[Change]) -> Result<Vec<Body>, String> {
     let paths: BTreeSet<&str> = changes.iter().map(|change| change.path.as_str()).collect();
     let mut bodies = Vec::new();

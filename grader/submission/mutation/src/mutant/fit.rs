@@ -86,7 +86,7 @@ fn patched(mutant: &Mutant, reference: &SourceTree) -> Result<Vec<Change>, Vec<M
 
 /// Returns the files of `tree` with the changes of `fit` applied.
 ///
-/// If `fit` was made from another tree.
+/// Panics if `fit` was made from another tree.
 pub fn splice(tree: &SourceTree, fit: &Fit) -> Files {
     let mut files = tree.texts();
     for (path, text) in &mut files {

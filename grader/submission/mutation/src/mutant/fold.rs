@@ -15,7 +15,7 @@ use super::changes::{Body, Fit};
 /// Each arm is a complete body, so its tail expression, temporaries, `return` and `?` all behave as
 /// they did before.
 ///
-/// If a fit is not [body-only](Fit::is_body_only) or was made from another tree.
+/// Panics if a fit is not [body-only](Fit::is_body_only) or was made from another tree.
 pub fn fold(tree: &SourceTree, fits: &[(u32, &Fit)], selector: &str) -> Files {
     let mut arms: BTreeMap<(&str, usize), Function<'_>> = BTreeMap::new();
     for (number, fit) in fits {

@@ -12,8 +12,6 @@ use super::read::Mutant;
 
 /// Rewrites each patch in `folder` whose lines have moved in the `reference`, and returns the
 /// changed paths. A patch that no longer applies is left alone; [`super::fit()`] explains why.
-///
-/// A file cannot be written.
 pub fn reanchor(folder: &Path, reference: &SourceTree) -> std::io::Result<Vec<PathBuf>> {
     let (mutants, _) = load_folder(folder);
     let mut written = Vec::new();

@@ -10,7 +10,8 @@ use super::outlined::Outlined;
 /// Makes each of the `functions`, given as `name` or `Type::name`, begin with `todo!()`, and applies
 /// the `patches`. A patch may remove lines that a later one would change.
 ///
-/// Describes a function that the `reference` lacks, or a patch that conflicts with an earlier one.
+/// The error describes a function that the `reference` lacks, or a patch that conflicts with an
+/// earlier one.
 pub fn leave_unfinished(
     reference: &SourceTree,
     functions: &[String],
