@@ -1,0 +1,44 @@
+//! Tests what random histories draw, and how a failing one is shrunk.
+
+use std::cell::RefCell;
+
+use test_kit::{Run, for_histories};
+
+fn digits(run: &Run) -> (u64, Vec<u64>) {
+    (run.setting(100), run.history(40, || run.draw(0..=9)))
+}
+
+#[test]
+fn histories_include_defaults_extremes_long_runs_and_bursts() {
+    let drawn = RefCell::new(Vec::new());
+    for_histories(120, digits, |setting, steps, _| {
+        drawn.borrow_mut().push((*setting, steps.to_vec()));
+        Ok(())
+    });
+    let drawn = drawn.into_inner();
+
+    let count = |wanted| drawn.iter().filter(|(it, _)| *it == wanted).count();
+    assert!(count(100) >= 40, "{} of 120 are defaults", count(100));
+    assert!(count(10) > 0 && count(1000) > 0, "an extreme is missing");
+    let long = drawn.iter().filter(|(_, steps)| steps.len() >= 2000);
+    assert_eq!(long.count(), 6);
+    let bursts = drawn.iter().flat_map(|(_, steps)| steps.chunk_by(u64::eq));
+    assert!(bursts.map(<[u64]>::len).max() >= Some(100));
+}
+
+#[test]
+fn a_failure_in_a_long_history_is_shrunk_to_the_steps_that_matter() {
+    let draw = |_: &Run| ("settings", (0..3000).collect());
+    let play = |_: &&str, steps: &[u32], run: &Run| {
+        for step in steps {
+            run.step(format!("step {step}"));
+        }
+        match steps.contains(&7) && steps.contains(&2900) {
+            true => Err("a rule broke".to_owned()),
+            false => Ok(()),
+        }
+    };
+    let cause = std::panic::catch_unwind(|| for_histories(1, draw, play)).unwrap_err();
+    let expected = "a rule broke\nin the run with seed 0\n  \"settings\"\n  step 7\n  step 2900";
+    assert_eq!(cause.downcast_ref::<String>().unwrap(), expected);
+}
