@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Review, Run, Sandbox,
-    Standings, without_leavers,
+    Assessments, Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Review,
+    Run, Sandbox, Standings, without_leavers,
 };
 use commands::args::GradeArgs;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
@@ -24,7 +24,7 @@ use crate::class_files::{
 };
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
-use crate::{retest, specs, upload, versions};
+use crate::{markers, retest, specs, upload, versions};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -84,7 +84,9 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     let mut files = file_roles(flags, &gradebook_path, &rules_path, &rules);
     files.check()?;
     let outputs = Outputs::open(flags)?;
-    name_legacy_encodings(flags.roster.iter().chain(&flags.grades))?;
+    let tables = flags.roster.iter().chain(&flags.grades).cloned();
+    name_legacy_encodings(tables.chain(Assessments::files(&rules, &rules_path)))?;
+    let assessments = Assessments::read(&rules, &rules_path).map_err(Failure::usage)?;
 
     // Read the download before opening the gradebook, so that bad input does not create one.
     let zone = stored_zone(&gradebook_path)?;
@@ -160,14 +162,15 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     let (course, overlay_notes) = overlays
         .remember(&run, &mut gradebook)
         .map_err(overlay_failure)?;
-    let mut all = classroom::all_standings(&mut gradebook, rules, &course).map_err(failure)?;
+    let mut all =
+        classroom::all_standings(&mut gradebook, rules, &assessments, &course).map_err(failure)?;
 
     // Find the doubts. The upload leaves their students out, and may itself raise or settle some.
     let mut not_applied = overlays.unapplied().to_vec();
     not_applied.extend(specs::unused(&course, rules, &rules_path, &gradebook)?);
     let review = |all: &mut [Standings], gradebook: &Gradebook| {
-        let review =
-            Review::after(&run, gradebook, &course, rules, &not_applied).map_err(failure)?;
+        let review = Review::after(&run, gradebook, &course, rules, &assessments, &not_applied)
+            .map_err(failure)?;
         for standings in all {
             standings.mark_open(&review.doubts);
         }
@@ -203,11 +206,21 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
         output::print(&format!("\n{note}\n"))?;
     }
 
-    // Write the output files.
+    // Write the output files. A shard knows too little of the class to write the markers' tables.
+    if !run.is_shard {
+        output::print(&markers::update_tables(
+            flags,
+            rules,
+            &rules_path,
+            &all,
+            &gradebook,
+        )?)?;
+    }
     let notes = outputs.write(&Results {
         upload: upload.as_ref(),
         title: &format!("{}: {}", request.session.course().title(), name_of(class)),
         run: &run,
+        review: &review,
         standings: &standings_of_run(&all, &run),
         all: &all,
         current: &current,

@@ -52,8 +52,8 @@ pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
                 .map_err(Failure::setup)?;
             if existed {
                 format!(
-                    "withdrew the correction of {name} for `{exercise}`: the points from the \
-                     tests count again"
+                    "withdrew the correction of {name} for `{exercise}`: the points that they \
+                     have earned count again"
                 )
             } else {
                 format!("{name} had no correction for `{exercise}`; nothing has changed")

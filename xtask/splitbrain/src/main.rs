@@ -14,6 +14,7 @@ mod generate;
 mod grade_tests;
 mod hunt;
 mod list;
+mod markers;
 mod marks;
 mod mutants;
 mod new;

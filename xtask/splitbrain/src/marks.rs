@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use classroom::Overlays;
 use classroom::term::{Inputs, Term, TermError};
+use classroom::{Assessments, Overlays, count};
 use commands::args::ClassArgs;
 use commands::exit::{FINDINGS, Failure, SUCCESS};
 use commands::output;
@@ -32,6 +32,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, session: Session) -> Result<u8, F
     let rules = classroom::with_zone(rules, &zone);
     classroom::check_zone(&rules, &zone, TimeKinds::default()).map_err(class::failure)?;
     let tables = arguments.roster.iter().chain(&arguments.grades).cloned();
+    let tables = tables.chain(Assessments::files(&rules, &rules_path));
     name_legacy_encodings(tables.chain(column_files(&rules, &rules_path)))?;
 
     // Use the versions and overlays that the exercises were graded with.
@@ -89,7 +90,7 @@ pub fn write(to: &Path, arguments: &ClassArgs, session: Session) -> Result<u8, F
     report_file(&mut message, to, what, &term.notes_on_table());
     if let (Some(OutputFile { path, outlet }), Some(filled)) = (upload, filled) {
         outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
-        let what = format!("{} marks, ready to upload", filled.filled);
+        let what = format!("{}, ready to upload", count(filled.filled, "mark"));
         report_file(&mut message, &path, &what, &filled.notes);
     }
     table

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use classroom::similar::{self, Similarity};
 use classroom::tables::GradesError;
-use classroom::{Reports, Run, Standings, tables};
+use classroom::{Assessments, Reports, Review, Run, Standings, count, tables};
 use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use commands::file_roles::FileRoles;
@@ -35,6 +35,7 @@ pub struct OutputFile {
 pub struct Results<'a> {
     pub title: &'a str,
     pub run: &'a Run,
+    pub review: &'a Review,
     /// The standings in the exercises that this run has graded.
     pub standings: &'a [Standings],
     /// The standings in every exercise of the gradebook.
@@ -80,6 +81,9 @@ impl<'a> Outputs<'a> {
             let mut overview = overview.map_err(Failure::setup)?;
             overview.without_names = self.arguments.without_names;
             overview.similar.clone_from(&self.similar);
+            let students = gradebook.students().map_err(Failure::setup)?;
+            overview.to_review =
+                classroom::to_review(results.run, results.review, results.current, &students);
             outlet
                 .write_with(|file| enrolled.write_page(&overview, file))
                 .map_err(Failure::setup)?;
@@ -112,10 +116,7 @@ impl<'a> Outputs<'a> {
         if let (Some(upload), Some(OutputFile { path, outlet })) = (results.upload, &self.graded) {
             let filled = upload.as_ref().map_err(Failure::usage)?;
             outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
-            let what = match filled.filled {
-                1 => "1 grade, ready to upload".to_owned(),
-                grades => format!("{grades} grades, ready to upload"),
-            };
+            let what = format!("{}, ready to upload", count(filled.filled, "grade"));
             report_file(&mut message, path, &what, &filled.notes);
         }
         Ok(message)
@@ -156,6 +157,10 @@ pub fn file_roles(
     files.reads(
         "a column of the final marks",
         column_files(rules, rules_path),
+    );
+    files.reads(
+        "a table of marks by hand or of a check",
+        Assessments::files(rules, rules_path),
     );
 
     files.writes(

@@ -51,8 +51,9 @@ impl Line {
             format!(", about {} left", time(time_left))
         });
         let text = format!(
-            "graded {} of {} submissions{time_left}",
-            progress.done, progress.of
+            "graded {} of {}{time_left}",
+            progress.done,
+            classroom::count(progress.of, "submission")
         );
 
         // Ignore write errors, which are no reason to stop grading.

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use classroom::NotApplied;
 use commands::exit::Failure;
-use course::Course;
+use course::{BesidesTests, Course};
 use gradebook::{Gradebook, Rules};
 
 /// Returns the specs that the rules at `path` name, by exercise.
@@ -16,6 +16,23 @@ pub fn named_in(
 ) -> Result<BTreeMap<String, PathBuf>, Failure> {
     classroom::check_names(rules, course).map_err(Failure::usage)?;
     Ok(rules.specs(path))
+}
+
+/// Returns the marks by hand and the required checks of each exercise that has any.
+pub fn besides_tests(rules: &Rules, course: &Course) -> BTreeMap<String, BesidesTests> {
+    let mut all = BTreeMap::new();
+    for name in course.written() {
+        let criteria = rules.by_hand(name).iter();
+        let checks = rules.checks(name).into_iter();
+        let besides = BesidesTests {
+            by_hand: criteria.map(|it| (it.name.clone(), it.points)).collect(),
+            checks: checks.map(|it| (it.name, it.cap)).collect(),
+        };
+        if besides != BesidesTests::default() {
+            all.insert(name.to_owned(), besides);
+        }
+    }
+    all
 }
 
 /// Finds each spec beside the rules that is meant for a graded exercise, but that neither the rules

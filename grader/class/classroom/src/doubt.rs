@@ -47,11 +47,21 @@ pub enum Kind {
     UnknownTime,
     /// Two versions of the code have the same time.
     ReusedTime,
+    /// A mark by hand is missing or unclear.
+    NotMarked,
+    /// The marks by hand are for another attempt than the one that counts.
+    MarkedOtherCode,
+    /// The markers' table has a row that matches no attempt.
+    UnknownMarks,
+    /// A required check has no clear result.
+    NotChecked,
+    /// The student has failed a required check since their points were corrected.
+    FailedSinceCorrection,
     /// The late penalty depends on the late days that an exercise with a doubt has left.
     LateDays,
     /// The platform shows another grade.
     OnPlatform,
-    /// The tests now give more than a correction does.
+    /// The student has now earned more than a correction gives.
     Overtaken,
     /// The exercise or column has no results for the student's section.
     NotGraded,
@@ -90,9 +100,14 @@ impl Kind {
             Self::OldTests => "the points come from earlier tests",
             Self::UnknownTime => "the time of a submission is unknown",
             Self::ReusedTime => "two different submissions have the same time",
+            Self::NotMarked => "the marks by hand are not complete",
+            Self::MarkedOtherCode => "the marks by hand are for another version of the code",
+            Self::UnknownMarks => "a row of marks matches no submission",
+            Self::NotChecked => "a required check has no result",
+            Self::FailedSinceCorrection => "a required check was failed after a correction",
             Self::LateDays => "the late days depend on an earlier exercise that is open",
             Self::OnPlatform => "the platform shows another grade",
-            Self::Overtaken => "the tests now give more than a correction",
+            Self::Overtaken => "the student has now earned more than a correction",
             Self::NotGraded => "there are no results yet",
             Self::NoResult => "a result is missing or unclear",
             Self::UnknownResult => "a result matches no student",
@@ -108,7 +123,27 @@ impl Kind {
 
     /// Returns whether settling such a doubt can change how many late days an exercise uses.
     pub(crate) fn can_change_lateness(self) -> bool {
-        !matches!(self, Self::OnPlatform | Self::Overtaken | Self::OtherShard)
+        !matches!(
+            self,
+            Self::OnPlatform
+                | Self::Overtaken
+                | Self::OtherShard
+                | Self::NotChecked
+                | Self::FailedSinceCorrection
+        )
+    }
+
+    /// Returns whether only the run that merges the shards can settle such a doubt.
+    fn is_left_to_the_merge(self) -> bool {
+        matches!(
+            self,
+            Self::OtherShard
+                | Self::NotMarked
+                | Self::MarkedOtherCode
+                | Self::UnknownMarks
+                | Self::NotChecked
+                | Self::UnknownResult
+        )
     }
 
     /// Says what settles a doubt about `item`, in words that follow "To settle this, ". Returns
@@ -119,7 +154,13 @@ impl Kind {
         let or_correct =
             |action: &str| format!("{action}. You can also set the points with {set_points}");
         Some(match self {
-            Self::NotApplied | Self::LateDays | Self::NotGraded | Self::NoResult => return None,
+            Self::NotApplied
+            | Self::LateDays
+            | Self::NotGraded
+            | Self::NoResult
+            | Self::NotMarked
+            | Self::MarkedOtherCode
+            | Self::NotChecked => return None,
             Self::UnknownName => {
                 "correct the name in class.toml, or pass the roster that has it".to_owned()
             }
@@ -144,11 +185,12 @@ impl Kind {
                  replace its grade by grading with `--grades FILE --overwrite STUDENT`, or remove \
                  it there and export again"
             ),
-            Self::Overtaken => format!(
-                "let the tests count with {correct} --withdraw`, or confirm the points with \
+            Self::Overtaken | Self::FailedSinceCorrection => format!(
+                "remove the correction with {correct} --withdraw`, or confirm the points with \
                  {set_points}"
             ),
             Self::UnknownResult => "correct the id, or delete the row".to_owned(),
+            Self::UnknownMarks => "correct the row, or delete it".to_owned(),
             Self::ExcusedOnPlatform => {
                 or_correct("add the student under [[final.excused]] in class.toml")
             }
@@ -219,40 +261,63 @@ impl Doubts {
 
     fn shown(&self, is_shard: bool) -> impl Iterator<Item = (&Doubt, &[StudentKey])> {
         self.iter()
-            .filter(move |(doubt, _)| !is_shard || doubt.kind != Kind::OtherShard)
+            .filter(move |(doubt, _)| !is_shard || !doubt.kind.is_left_to_the_merge())
     }
 
-    /// Formats the doubts by kind, each kind with what settles it.
-    pub(crate) fn text(&self, students: &[Student], is_shard: bool) -> String {
+    /// Returns the doubts that need attention, by kind.
+    pub(crate) fn by_kind(&self, is_shard: bool) -> Vec<OfOneKind<'_>> {
         let shown: Vec<_> = self.shown(is_shard).collect();
-        if shown.is_empty() {
-            return "Nothing needs your attention.\n".to_owned();
-        }
-        let students: BTreeMap<_, _> = students.iter().map(|it| (it.key, it)).collect();
-
-        let mut text = "Needs your attention\n".to_owned();
-        for doubts in shown.chunk_by(|(one, _), (next, _)| one.kind == next.kind) {
+        let kinds = shown.chunk_by(|(one, _), (next, _)| one.kind == next.kind);
+        let kinds = kinds.map(|doubts| {
             let (first, _) = doubts[0];
-            let lines = doubts
-                .iter()
-                .map(|(doubt, named)| doubt.line(named, &students));
-            text += &format!(
-                "  {}\n{}",
-                first.kind.reason(),
-                list(&lines.collect::<Vec<_>>())
-            );
-
             let has_one_item = doubts.iter().all(|(doubt, _)| doubt.item == first.item);
             let item = match first.item.as_str() {
                 item if has_one_item && !item.is_empty() => item,
                 _ => "EXERCISE",
             };
-            if let Some(remedy) = first.kind.remedy(item) {
-                text += &format!("    To settle this, {}.\n", one_line(&remedy));
+            let remedy = first.kind.remedy(item);
+            OfOneKind {
+                kind: first.kind,
+                doubts: doubts.to_vec(),
+                advice: remedy.map(|remedy| format!("To settle this, {}.", one_line(&remedy))),
+            }
+        });
+        kinds.collect()
+    }
+
+    /// Formats the doubts by kind, each kind with what settles it.
+    pub(crate) fn text(&self, students: &[Student], is_shard: bool) -> String {
+        let kinds = self.by_kind(is_shard);
+        if kinds.is_empty() {
+            return "Nothing needs your attention.\n".to_owned();
+        }
+        let students: BTreeMap<_, _> = students.iter().map(|it| (it.key, it)).collect();
+
+        let mut text = "Needs your attention\n".to_owned();
+        for OfOneKind {
+            kind,
+            doubts,
+            advice,
+        } in kinds
+        {
+            let lines = doubts
+                .iter()
+                .map(|(doubt, named)| doubt.line(named, &students));
+            text += &format!("  {}\n{}", kind.reason(), list(&lines.collect::<Vec<_>>()));
+            if let Some(advice) = advice {
+                text += &format!("    {advice}\n");
             }
         }
         text
     }
+}
+
+/// The doubts of one kind, each with its students.
+pub(crate) struct OfOneKind<'a> {
+    pub(crate) kind: Kind,
+    pub(crate) doubts: Vec<(&'a Doubt, &'a [StudentKey])>,
+    /// A sentence that says what settles them, unless their details do.
+    pub(crate) advice: Option<String>,
 }
 
 impl Doubt {

@@ -7,23 +7,22 @@ mod stamp;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use gradebook::{Student, StudentKey};
+use gradebook::{Attempt, Standing, Student, StudentKey};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::download::{HandIn, Platform};
 use platforms::feedback::{Feedback, FeedbackError, Layout, Writer, address};
 use platforms::note::Note;
 use platforms::person::Person;
 use platforms::table::Table;
-use verdict::report::{self, Format, Style, html};
+use verdict::report::{self, html};
 use verdict::score::Verdict;
 
 use self::earlier::Earlier;
 use self::edits::Edits;
 use self::stamp::Audience;
 use crate::doubt::Kind;
-use crate::message::one_line;
+use crate::explanation::{self, Line};
 use crate::people::{display_name, key};
-use crate::reasons;
 use crate::run::Run;
 use crate::standings::{Absent, Entry, Standings};
 
@@ -66,6 +65,8 @@ type LoadDetails<'a, E> = &'a dyn Fn(&Standings, &Entry) -> Result<Entry, E>;
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Reader {
     Student,
+    /// All members of a group who have the same grade, but for different reasons.
+    GroupWithOneGrade,
     /// All members of a group with different grades.
     Group,
 }
@@ -266,9 +267,13 @@ fn for_members(
         });
         return each.collect();
     }
+    let grades = |parts: &[Part<'_>]| parts.iter().map(Part::grade).collect::<Vec<_>>();
+    let first = &parts_by_member[0];
+    if is_for_all && parts_by_member.iter().all(|it| grades(it) == grades(first)) {
+        return for_all(&files(first, Reader::GroupWithOneGrade));
+    }
     differing.extend(people.iter().map(|person| display_name(person)));
-    let shared = files(&parts_by_member[0], Reader::Group);
-    for_all(&shared)
+    for_all(&files(first, Reader::Group))
 }
 
 /// The folder of one member of a group whose grades differ.
@@ -307,11 +312,28 @@ impl Part<'_> {
         }
     }
 
-    fn verdict(&self) -> Option<&Verdict> {
-        match self {
-            Self::Tested(_, entry) => Some(&entry.standing.latest.verdict),
-            Self::Corrected(..) => None,
+    /// Returns the test results to show, each with its heading.
+    fn reports(&self, reader: Reader) -> Vec<(String, &Verdict)> {
+        let Self::Tested(_, entry) = self else {
+            return Vec::new();
+        };
+        let Standing {
+            attempt, latest, ..
+        } = &entry.standing;
+        if reader != Reader::Student {
+            let heading = "Test results of your group's latest submission";
+            return vec![(heading.to_owned(), &latest.verdict)];
         }
+        if attempt.number == latest.number {
+            return vec![("Test results".to_owned(), &attempt.verdict)];
+        }
+        let heading = |attempt: &Attempt, role| {
+            format!("Test results of attempt {}, which {role}", attempt.number)
+        };
+        vec![
+            (heading(attempt, "counts"), &attempt.verdict),
+            (heading(latest, "does not count"), &latest.verdict),
+        ]
     }
 
     /// Returns why the student's points are open, if they are.
@@ -319,69 +341,70 @@ impl Part<'_> {
         self.standings().open.get(&self.student().key).copied()
     }
 
-    /// Formats the grade on the platform's scale, as in "17.5 of 20 points: passed".
-    fn grade(&self) -> String {
+    /// Returns the grade on the platform's scale, as in "17.5 of 20 points: passed", and the CSS
+    /// class for its colour.
+    fn grade(&self) -> (String, &'static str) {
         if let Some(doubt) = self.doubt() {
-            return format!("not final yet, because {}", doubt.reason());
+            return (format!("not final yet, because {}", doubt.reason()), "half");
         }
         let (grade, passed) = match self {
             Self::Tested(_, entry) => (entry.grade, entry.standing.passed),
             Self::Corrected(_, absent) => (absent.grade.unwrap_or_default(), absent.passed),
         };
-        let passed = if passed { "passed" } else { "not passed" };
+        let (passed, colour) = if passed {
+            ("passed", "good")
+        } else {
+            ("not passed", "bad")
+        };
         let maximum = self.standings().scale.maximum;
-        format!("{grade} of {maximum} points: {passed}")
+        (format!("{grade} of {maximum} points: {passed}"), colour)
     }
 
-    fn reasons(&self) -> Vec<String> {
+    /// Explains the grade. While it is open, only the facts that no decision can change are shown.
+    fn calculation(&self, reader: Reader) -> Vec<Line> {
         match self {
-            _ if self.doubt().is_some() => Vec::new(),
-            Self::Tested(_, entry) => reasons::all(entry),
-            Self::Corrected(_, absent) => {
-                absent.correction.iter().map(reasons::correction).collect()
+            Self::Tested(_, entry) if reader != Reader::Student => {
+                vec![explanation::tests(&entry.standing.latest.verdict)]
             }
-        }
-    }
-
-    /// Returns a heading for the report if its points may differ from the reader's grade.
-    fn heading(&self, reader: Reader) -> Option<&'static str> {
-        match self {
-            _ if reader == Reader::Group => Some("Test results of your group's latest hand-in"),
-            Self::Tested(_, entry)
-                if self.doubt().is_some()
-                    || entry.standing.latest.verdict.points != Some(entry.standing.points) =>
-            {
-                Some("Test results of your latest hand-in")
+            Self::Tested(standings, entry) if self.doubt().is_some() => {
+                let mut lines = explanation::submission(standings, &entry.standing);
+                lines.push(explanation::tests(&entry.standing.attempt.verdict));
+                lines
             }
-            _ => None,
+            Self::Tested(standings, entry) => explanation::of_entry(standings, entry),
+            Self::Corrected(..) if reader != Reader::Student || self.doubt().is_some() => {
+                Vec::new()
+            }
+            Self::Corrected(_, absent) => absent
+                .correction
+                .iter()
+                .map(explanation::of_correction)
+                .collect(),
         }
     }
 }
 
 fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
-    let parts = parts.iter().map(|part| {
-        let mut texts = Vec::new();
-        if reader == Reader::Student {
-            let mut head = format!("**Your grade: {}.**", part.grade());
-            for reason in part.reasons() {
-                head.push(' ');
-                head.push_str(&report::markdown_text(&one_line(&reason)));
-            }
-            texts.push(head);
+    let mut blocks = Vec::new();
+    for part in parts {
+        let spec = &part.standings().exercise.spec;
+        let title = report::markdown_text(&format!("{} {}", spec.id, spec.title));
+        if parts.len() > 1 {
+            blocks.push(format!("# {title}"));
         }
-        if let Some(heading) = part.heading(reader) {
-            texts.push(format!("## {heading}"));
+        if reader != Reader::Group {
+            blocks.push(format!("**Your grade: {}.**", part.grade().0));
         }
-        if let Some(verdict) = part.verdict() {
-            texts.push(report::render(
-                std::slice::from_ref(verdict),
-                Format::Markdown,
-                &Style::default(),
-            ));
+        let calculation = part.calculation(reader);
+        if !calculation.is_empty() {
+            blocks.push(explanation::markdown(&title, &calculation));
         }
-        texts.join("\n\n")
-    });
-    parts.collect::<Vec<_>>().join("\n\n")
+        for (heading, verdict) in part.reports(reader) {
+            blocks.push(format!("## {heading}"));
+            blocks.push(report::markdown_details(verdict));
+        }
+    }
+    blocks.join("\n\n") + "\n"
 }
 
 fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
@@ -398,28 +421,35 @@ fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
                     content="default-src 'none'; img-src data:; style-src 'unsafe-inline'";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
-                style { (PreEscaped(html::STYLE)) (PreEscaped(html::PAGE)) }
+                style { (PreEscaped(html::STYLE)) (PreEscaped(html::PAGE)) (PreEscaped(explanation::STYLE)) }
             }
             body {
                 main {
                     h1 { (title) }
-                    @for part in parts {
-                        section {
-                            @if parts.len() > 1 { h2 { (part.standings().exercise.spec.title) } }
-                            @if reader == Reader::Student {
-                                p { strong { "Your grade: " (part.grade()) "." }
-                                    @for reason in part.reasons() { " " (reason) } }
-                            }
-                            @if let Some(heading) = part.heading(reader) { h2 { (heading) } }
-                            @if let Some(verdict) = part.verdict() {
-                                @let is_nested = parts.len() > 1 || part.heading(reader).is_some();
-                                @let level = if is_nested { 3 } else { 2 };
-                                (PreEscaped(html::fragment(verdict, level)))
+                    @if let [part] = parts {
+                        (section(part, reader))
+                    } @else {
+                        @for part in parts {
+                            section {
+                                h2 { (part.standings().exercise.spec.title) }
+                                (section(part, reader))
                             }
                         }
                     }
                 }
             }
+        }
+    }
+}
+
+fn section(part: &Part<'_>, reader: Reader) -> Markup {
+    let (grade, colour) = part.grade();
+    html! {
+        @if reader != Reader::Group { p.grade.(colour) { "Your grade: " (grade) "." } }
+        (explanation::table(&part.calculation(reader)))
+        @for (heading, verdict) in part.reports(reader) {
+            h2 { (heading) }
+            (PreEscaped(html::details(verdict, 3)))
         }
     }
 }

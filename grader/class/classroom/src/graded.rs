@@ -13,6 +13,7 @@ use verdict::score::Outcome;
 
 use self::platform::OnPlatform;
 pub(crate) use self::platform::Penalty;
+use crate::assessments::{Assessed, Assessments};
 use crate::deadlines::{Deadlines, share_extension};
 use crate::error::ClassError;
 use crate::late_days::Work;
@@ -33,6 +34,7 @@ pub(crate) struct Graded<'a> {
     /// The verdicts in these attempts have the current points, but no details.
     pub(crate) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
     pub(crate) corrections: BTreeMap<StudentKey, Correction>,
+    pub(crate) assessed: Assessed<'a>,
     pub(crate) ungraded: BTreeMap<StudentKey, Pending>,
     /// Descriptions of the submissions that match no student.
     pub(crate) strays: Vec<String>,
@@ -56,9 +58,11 @@ impl<'a> Graded<'a> {
         course: &Course,
         name: &'a str,
         students: &[Student],
+        assessments: &'a Assessments,
     ) -> Result<Self, ClassError> {
         let exercise = course.exercise(name)?;
-        let attempts = gradebook.scored_attempts(name, |verdict| rescored(&exercise, verdict))?;
+        let attempts = gradebook
+            .scored_attempts(name, &exercise.spec, |verdict| rescored(&exercise, verdict))?;
         let enrolments = gradebook.enrolments(name)?;
         let mut team_extensions = HashMap::new();
         for enrolment in enrolments.values() {
@@ -70,6 +74,7 @@ impl<'a> Graded<'a> {
         Ok(Self {
             name,
             corrections: gradebook.corrections(name)?,
+            assessed: assessments.of(name, students),
             ungraded: gradebook.ungraded(name)?,
             strays: gradebook.strays(name)?,
             reported: gradebook.reported(name)?,
@@ -91,9 +96,12 @@ impl<'a> Graded<'a> {
         let mut attempts = self.attempts.get(&student.key).cloned().unwrap_or_default();
         let enrolment = self.enrolments.get(&student.key);
         share_extension(&mut attempts, enrolment);
+        let mut conditions = deadlines.conditions(self.name, student, enrolment, &attempts);
+        self.assessed
+            .apply(student.key, &mut attempts, &mut conditions);
         Work {
             exercise: self.name,
-            conditions: deadlines.conditions(self.name, student, enrolment, &attempts),
+            conditions,
             correction: self.corrections.get(&student.key),
             attempts,
         }

@@ -98,7 +98,9 @@ impl Work<'_> {
             choices.push(Choice::WithoutLateDays);
         }
         if self.conditions.attempt == Counting::Best {
-            choices.extend((0..self.attempts.len()).map(Choice::Only));
+            // The worth of an attempt that the markers have not read is unknown.
+            let marked = (0..self.attempts.len()).filter(|&at| self.attempts[at].is_marked());
+            choices.extend(marked.map(Choice::Only));
         }
         choices.push(Choice::Nothing);
         choices

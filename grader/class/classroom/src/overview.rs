@@ -1,6 +1,6 @@
 //! Builds the data for the class page from the standings.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use gradebook::{Gradebook, GradebookError, Pending, Student, StudentKey, Ungraded};
 use jiff::{Timestamp, Zoned};
@@ -9,8 +9,10 @@ use verdict::score::{Outcome, Row, Status, Verdict};
 use crate::doubt::Kind;
 use crate::page::{self, Overview};
 use crate::people::key;
-use crate::reasons;
+use crate::review::Review;
+use crate::run::Run;
 use crate::standings::{Absent, Entry, Standings};
+use crate::{explanation, notices};
 
 /// Completes an overview from its `exercises`, which must be in the same order as `standings`.
 pub(crate) fn from_exercises(
@@ -29,6 +31,7 @@ pub(crate) fn from_exercises(
     students.sort_by_cached_key(|student| student.person.name.to_lowercase());
     let students = students.into_iter().map(|student| page::Student {
         key: key(&student.person),
+        ids: student.ids().map(|id| id.text.clone()).collect(),
         name: student.person.name,
     });
     Ok(Overview {
@@ -38,7 +41,65 @@ pub(crate) fn from_exercises(
         exercises,
         without_names: false,
         similar: Vec::new(),
+        to_review: Vec::new(),
     })
+}
+
+/// Returns what the summary of a `run` lists about the submissions, for an overview of `standings`.
+pub fn to_review(
+    run: &Run,
+    review: &Review,
+    standings: &[Standings],
+    students: &[Student],
+) -> Vec<page::ReviewGroup> {
+    let keys: BTreeMap<_, _> = students
+        .iter()
+        .map(|it| (it.key, key(&it.person)))
+        .collect();
+    let item = |students: &[StudentKey], exercise: &str, text: &str| page::ReviewItem {
+        students: students
+            .iter()
+            .filter_map(|it| keys.get(it))
+            .cloned()
+            .collect(),
+        exercise: standings.iter().position(|it| it.exercise.name == exercise),
+        text: text.to_owned(),
+    };
+    let mut groups = Vec::new();
+    let mut add = |heading: String, advice: &str, items: Vec<page::ReviewItem>| {
+        if !items.is_empty() {
+            groups.push(page::ReviewGroup {
+                heading,
+                advice: advice.to_owned(),
+                items,
+            });
+        }
+    };
+
+    for of_kind in review.doubts.by_kind(run.is_shard) {
+        let doubts = of_kind.doubts.iter();
+        add(
+            format!("Needs your attention: {}", of_kind.kind.reason()),
+            &of_kind.advice.unwrap_or_default(),
+            doubts
+                .map(|(doubt, students)| item(students, &doubt.item, &doubt.detail))
+                .collect(),
+        );
+    }
+    let information = |heading| format!("For your information: {heading}");
+    for notice in notices::find(&standings.iter().collect::<Vec<_>>()) {
+        let items = notice
+            .submissions
+            .iter()
+            .map(|(results, entry, text)| item(&[entry.student.key], &results.exercise.name, text));
+        add(information(notice.heading), notice.advice, items.collect());
+    }
+    let left_aside = run
+        .left_aside
+        .iter()
+        .map(|it| item(&[], "", &it.to_string()));
+    add(information("not graded"), "", left_aside.collect());
+    groups
 }
 
 /// Adds the submissions without a verdict to `exercises`. Returns the students to omit because
@@ -80,7 +141,8 @@ fn add_ungraded(
                 (None, _) => continue,
             };
             exercise.hand_ins.push(page::HandIn {
-                remarks: vec![remark],
+                is_open: open.is_some(),
+                remark: Some(remark),
                 ..page::HandIn::without_verdict(key(&student.person))
             });
         }
@@ -120,6 +182,8 @@ pub(crate) fn exercise(
         },
         graded_at: last.map(|time| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()),
         hand_ins: submissions,
+        totals: standings.totals(),
+        mistakes: page::Mistakes::count(standings),
         criteria: tally.criteria(),
         tests: tally.tests,
     })
@@ -129,47 +193,34 @@ fn open_remark(doubt: Kind) -> String {
     format!("The points are open, because {}.", doubt.reason())
 }
 
-fn remarks(standings: &Standings, student: &Student) -> Vec<String> {
-    let doubt = standings.open.get(&student.key).copied();
-    doubt.map(open_remark).into_iter().collect()
-}
-
 /// Returns the page's entry for a student who has a correction but no submission.
 fn correction_only(standings: &Standings, absent: &Absent) -> Option<page::HandIn> {
     let correction = absent.correction.as_ref()?;
+    let doubt = standings.open.get(&absent.student.key).copied();
     Some(page::HandIn {
         points: absent.grade,
         passed: absent.passed,
-        correction: Some(page::Correction {
-            before: None,
-            reason: correction.reason.clone(),
-        }),
-        remarks: remarks(standings, &absent.student),
+        is_open: doubt.is_some(),
+        is_corrected: true,
+        remark: doubt.map(open_remark),
+        calculation: vec![explanation::of_correction(correction)],
         ..page::HandIn::without_verdict(key(&absent.student.person))
     })
 }
 
 fn graded_submission(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
     let standing = &entry.standing;
-    let verdict = &entry.standing.attempt.verdict;
-    let before = verdict
-        .points
-        .map(|points| standings.scale.of(f64::from(points)));
+    let doubt = standings.open.get(&entry.student.key).copied();
     page::HandIn {
         student: key(&entry.student.person),
         points: Some(entry.grade),
-        outcome: Some(verdict.outcome),
         passed: standing.passed,
-        late: reasons::lateness(entry),
-        correction: standing
-            .correction
-            .as_ref()
-            .map(|correction| page::Correction {
-                before,
-                reason: correction.reason.clone(),
-            }),
-        remarks: remarks(standings, &entry.student),
-        seconds: verdict.times.total_ms / 1000.0,
+        is_open: doubt.is_some(),
+        is_late: explanation::lateness(standing).is_some(),
+        is_corrected: standing.correction.is_some(),
+        remark: doubt.map(open_remark),
+        calculation: explanation::of_entry(standings, entry),
+        seconds: Some(standing.attempt.verdict.times.total_ms / 1000.0),
         report,
     }
 }

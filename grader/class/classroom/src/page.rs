@@ -7,7 +7,7 @@ mod attention;
 mod chart;
 mod exercise;
 pub(crate) mod format;
-pub(crate) mod mistakes;
+mod mistakes;
 mod overview;
 mod reports;
 mod security;
@@ -15,7 +15,10 @@ mod similar;
 pub(crate) mod stats;
 mod students;
 
-pub use overview::{Correction, Criterion, Exercise, HandIn, Overview, Scale, Student, Test};
+pub use mistakes::Mistakes;
+pub use overview::{
+    Criterion, Exercise, HandIn, Overview, ReviewGroup, ReviewItem, Scale, Student, Test,
+};
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 
@@ -30,13 +33,13 @@ const SCRIPT: &str = include_str!("page/class.js");
 
 /// Renders the page as HTML.
 pub fn render(overview: &Overview) -> String {
-    render_with(overview, &[])
-}
-
-/// Renders the page with a [`mistakes::section`] for each exercise.
-pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
     let roster = StudentIndex::new(overview);
-    let style = format!("{}{STYLE}", verdict::report::html::STYLE);
+    let style = [
+        verdict::report::html::STYLE,
+        STYLE,
+        crate::explanation::STYLE,
+    ]
+    .concat();
     let title = match overview.title.trim() {
         "" => "Class".to_owned(),
         title => text(title),
@@ -59,11 +62,11 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
                     (contents(overview, roster.students.len()))
                     @if overview.exercises.len() > 1 { (exercise::table(overview)) }
                     @if overview.without_names {
-                        (exercise::sections(overview, mistakes, None))
+                        (exercise::sections(overview, None))
                     } @else {
                         (attention::section(overview, &roster))
                         (similar::section(&overview.similar))
-                        (exercise::sections(overview, mistakes, Some(&roster)))
+                        (exercise::sections(overview, Some(&roster)))
                         (students::section(overview, &roster))
                         (reports::section(overview, &roster))
                     }
@@ -77,15 +80,9 @@ pub(crate) fn render_with(overview: &Overview, mistakes: &[Markup]) -> String {
 
 /// Renders the totals and the navigation links.
 fn contents(overview: &Overview, students: usize) -> Markup {
-    let submissions: usize = overview
-        .exercises
-        .iter()
-        .map(|exercise| exercise.hand_ins.len())
-        .sum();
     html! {
         p.quiet {
-            (format::count(students, "student", "students")) ", "
-            (format::count(submissions, "submission", "submissions"))
+            (format::count(students, "student", "students"))
             @if let Some(made) = &overview.made_at { ", as of " (text(made)) }
         }
         @if !overview.without_names { nav aria-label="Contents" {
@@ -105,21 +102,21 @@ fn text(raw: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use verdict::score::Outcome;
-
-    use super::{Exercise, HandIn, Overview, Scale, Student, render};
+    use super::{Exercise, HandIn, Mistakes, Overview, Scale, Student, render};
+    use crate::standings::Totals;
 
     #[test]
     fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {
         let submission = |student: &str| HandIn {
             points: Some(f64::NAN),
-            outcome: Some(Outcome::Graded),
+
             report: "<p>a report</p>".into(),
             ..HandIn::without_verdict(student.into())
         };
         let overview = Overview {
             students: vec![Student {
                 key: "k1".into(),
+                ids: Vec::new(),
                 name: " ".into(),
             }],
             exercises: vec![Exercise {
@@ -131,6 +128,8 @@ mod tests {
                 },
                 graded_at: None,
                 hand_ins: vec![submission("k1"), submission("k2")],
+                totals: Totals::default(),
+                mistakes: Mistakes::default(),
                 criteria: Vec::new(),
                 tests: Vec::new(),
             }],

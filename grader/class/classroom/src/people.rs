@@ -3,6 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 use std::path::PathBuf;
 
+use gradebook::Student;
 use jiff::tz::TimeZone;
 use platforms::person::{Id, IdKind, Person};
 use platforms::roster::{Enrolled, Roster, RosterError};
@@ -29,6 +30,41 @@ pub fn display_name(person: &Person) -> String {
 fn is_anonymous(person: &Person) -> bool {
     let number = person.id(IdKind::MoodleParticipant);
     number.is_some_and(|number| number.text == key(person) && person.name.ends_with(&number.text))
+}
+
+/// Finds the student whom a row in a table of results belongs to.
+pub(crate) struct IdLookup<'a>(HashMap<Id, Vec<&'a Student>>);
+
+impl<'a> IdLookup<'a> {
+    pub(crate) fn new(students: &'a [Student]) -> Self {
+        let mut by_id: HashMap<Id, Vec<&Student>> = HashMap::new();
+        for student in students {
+            for id in student.ids() {
+                by_id.entry(id.without_zeros()).or_default().push(student);
+            }
+        }
+        Self(by_id)
+    }
+
+    /// Returns the student with the ids of a `row`. The error says that they belong to several.
+    pub(crate) fn find(&self, row: &Person) -> Result<Option<&'a Student>, String> {
+        let ids = row.ids.iter();
+        let mut students = ids
+            .filter_map(|id| self.0.get(&id.without_zeros()))
+            .flatten();
+        let Some(&one) = students.next() else {
+            return Ok(None);
+        };
+        match students.find(|other| other.key != one.key) {
+            None => Ok(Some(one)),
+            Some(other) => Err(format!(
+                "the ids in this row belong to two students, {} and {}; check whether one column \
+                 was sorted without the others, and correct the file",
+                display_name(&one.person),
+                display_name(&other.person)
+            )),
+        }
+    }
 }
 
 /// Reads the `files` and [merges](merge) them.

@@ -59,14 +59,7 @@ impl Reports<'_> {
 
     /// Writes the page of an [`overview`](Self::overview), with its reports.
     pub fn write_page(&self, overview: &Overview, to: &mut dyn Write) -> io::Result<()> {
-        let mistakes = self.standings.iter().map(|results| {
-            let verdicts = results
-                .entries
-                .iter()
-                .map(|entry| &entry.standing.attempt.verdict);
-            page::mistakes::section(verdicts, &results.exercise.folder)
-        });
-        let page = page::render_with(overview, &mistakes.collect::<Vec<_>>());
+        let page = page::render(overview);
         let mut pieces = page.split(PLACEHOLDER);
         to.write_all(pieces.next().unwrap_or_default().as_bytes())?;
         for piece in pieces {
@@ -76,7 +69,7 @@ impl Reports<'_> {
             let entry = self
                 .with_details(results, entry)
                 .map_err(io::Error::other)?;
-            let report = html::fragment(&entry.standing.attempt.verdict, REPORT_HEADING);
+            let report = html::details(&entry.standing.attempt.verdict, REPORT_HEADING);
             write!(to, "{report}{rest}")?;
         }
         Ok(())

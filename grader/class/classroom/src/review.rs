@@ -15,6 +15,7 @@ use platforms::roster::Roster;
 
 pub(crate) use self::case::Case;
 use self::settings::Settings;
+use crate::assessments::Assessments;
 use crate::deadlines::Deadlines;
 use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
@@ -57,6 +58,7 @@ impl<'a> Records<'a> {
         gradebook: &Gradebook,
         course: &'a Course,
         rules: &'a Rules,
+        assessments: &'a Assessments,
         weighting: Option<&Weighting<'_>>,
         rosters: &[Roster],
         not_applied: &[NotApplied],
@@ -76,7 +78,13 @@ impl<'a> Records<'a> {
         let mut graded = Vec::new();
         for name in course.written() {
             if names.iter().any(|known| known == name) {
-                graded.push(Graded::read(gradebook, course, name, &students)?);
+                graded.push(Graded::read(
+                    gradebook,
+                    course,
+                    name,
+                    &students,
+                    assessments,
+                )?);
             }
         }
         graded.sort_by_key(|exercise| deadlines.order(exercise.name));
@@ -150,6 +158,18 @@ impl<'a> Records<'a> {
                     .doubts
                     .add(Kind::Unidentified, exercise.name, stray, []);
             }
+            for (student, row) in exercise.assessed.stray_marks(&exercise.attempts) {
+                review
+                    .doubts
+                    .add(Kind::UnknownMarks, exercise.name, &row, student);
+            }
+            for check in self.rules.checks(exercise.name) {
+                for row in exercise.assessed.stray_results(&check) {
+                    review
+                        .doubts
+                        .add(Kind::UnknownResult, exercise.name, row, []);
+                }
+            }
         }
         review.redundant = self.settings.finish(&mut review.doubts);
         review
@@ -169,8 +189,16 @@ impl Review {
         let stored = gradebook.zone()?;
         let is_guessed = stored.is_settled && stored.zone.is_none() && !rules.names_zone();
         if is_guessed
-            && Records::read(gradebook, course, rules, None, &[], &[])?
-                .has_other_penalties_than_before()
+            && Records::read(
+                gradebook,
+                course,
+                rules,
+                &Assessments::default(),
+                None,
+                &[],
+                &[],
+            )?
+            .has_other_penalties_than_before()
         {
             return Err(ClassError::NeedsZone(
                 rules.zone().iana_name().map(str::to_owned),
@@ -185,14 +213,23 @@ impl Review {
         gradebook: &Gradebook,
         course: &Course,
         rules: &Rules,
+        assessments: &Assessments,
         not_applied: &[NotApplied],
     ) -> Result<Self, ClassError> {
-        let mut records = Records::read(gradebook, course, rules, None, &[], not_applied)?;
+        let mut records = Records::read(
+            gradebook,
+            course,
+            rules,
+            assessments,
+            None,
+            &[],
+            not_applied,
+        )?;
         // If no submission got a verdict, only the reasons for that are stored.
         for name in course.written() {
             let is_graded = run.has_graded(name);
             if is_graded && records.graded.iter().all(|known| known.name != name) {
-                let graded = Graded::read(gradebook, course, name, &records.students)?;
+                let graded = Graded::read(gradebook, course, name, &records.students, assessments)?;
                 records.graded.push(graded);
             }
         }

@@ -108,8 +108,8 @@ impl fmt::Display for Summary {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(
             formatter,
-            "{} students in {}",
-            self.students,
+            "{} in {}",
+            crate::count(self.students, "student"),
             self.folder.display()
         )?;
         for download in &self.downloads {

@@ -4,17 +4,23 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use course::{Course, Exercise};
+use gradebook::calculation::{Cap, Step};
 use gradebook::rules::Scale;
 use gradebook::standing::standing;
 use gradebook::{
     Change, Correction, Directory, Gradebook, GradebookError, Rules, Standing, Student, StudentKey,
 };
+use jiff::Zoned;
+use jiff::tz::TimeZone;
 use verdict::grade::scored_anew;
 use verdict::score::{Outcome, Points, Verdict};
 
+use crate::assessments::{Assessed, Assessments};
 use crate::deadlines::{Deadlines, share_extension};
 use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
+use crate::explanation;
+use crate::page::stats::{mean, median};
 
 /// The results of the whole class in one exercise.
 #[derive(Debug, Clone)]
@@ -23,6 +29,10 @@ pub struct Standings {
     pub exercise: Exercise,
     /// The platform's scale.
     pub scale: Scale,
+    /// The deadline without extensions.
+    pub due: Option<Zoned>,
+    /// The time zone of the class.
+    pub zone: TimeZone,
     /// The students with an attempt, sorted by name.
     pub entries: Vec<Entry>,
     /// The students without an attempt who are on the roster or have a correction, sorted by name.
@@ -40,6 +50,51 @@ impl Standings {
         let students = present.chain(self.absent.iter().map(|absent| absent.student.key));
         let open = students.filter_map(|key| Some((key, doubts.about(&self.exercise.name, key)?)));
         self.open = open.collect();
+
+        // Students who are excused or have left raise no doubts, but half a grade is still no grade.
+        for Entry {
+            student, standing, ..
+        } in &self.entries
+        {
+            let mut steps = standing.calculation.steps();
+            let missing = steps.find_map(|(step, ..)| match step {
+                Step::ByHand(mark) if mark.points.is_none() => Some(Kind::NotMarked),
+                Step::Check(check) if check.result.is_none() => Some(Kind::NotChecked),
+                _ => None,
+            });
+            if let (Some(kind), None) = (missing, &standing.correction) {
+                self.open.entry(student.key).or_insert(kind);
+            }
+        }
+    }
+
+    /// Returns the statistics that both the terminal and the overview show.
+    pub fn totals(&self) -> Totals {
+        let entries = self
+            .entries
+            .iter()
+            .map(|it| (it.student.key, Some(it.grade), it.standing.passed));
+        let absent = self
+            .absent
+            .iter()
+            .map(|it| (it.student.key, it.grade, it.passed));
+        let mut grades = Vec::new();
+        let mut passed = 0;
+        for (student, grade, has_passed) in entries.chain(absent) {
+            if !self.open.contains_key(&student) {
+                grades.extend(grade);
+                passed += usize::from(has_passed);
+            }
+        }
+        let is_late = |entry: &&Entry| explanation::lateness(&entry.standing).is_some();
+        Totals {
+            graded: grades.len(),
+            passed,
+            open: self.open.len(),
+            late: self.entries.iter().filter(is_late).count(),
+            mean: mean(&grades),
+            median: median(grades),
+        }
     }
 
     /// Returns the students who have a correction, with or without an attempt.
@@ -53,6 +108,23 @@ impl Standings {
             .chain(absent)
             .filter_map(|(student, correction)| Some((student, correction.as_ref()?)))
     }
+}
+
+/// The statistics of one exercise. Grades that are open count only as `open` and as `late`.
+#[derive(Debug, Clone, Copy, Default, PartialEq)]
+pub struct Totals {
+    /// How many students have a grade, from a submission or from a correction.
+    pub graded: usize,
+    /// How many of them have passed.
+    pub passed: usize,
+    /// How many students' points are open.
+    pub open: usize,
+    /// How many of the attempts that count were late.
+    pub late: usize,
+    /// The mean of the grades, if there are any.
+    pub mean: Option<f64>,
+    /// The median of the grades, if there are any.
+    pub median: Option<f64>,
 }
 
 /// One student in one exercise.
@@ -121,6 +193,7 @@ fn record_points(
 fn compute(
     gradebook: &Gradebook,
     rules: &Rules,
+    assessments: &Assessments,
     exercises: &[Exercise],
     excused: &BTreeSet<(StudentKey, String)>,
 ) -> Result<Vec<Standings>, GradebookError> {
@@ -141,6 +214,7 @@ fn compute(
             exercise,
             &students,
             &corrections,
+            &assessments.of(&exercise.name, &students),
             &deadlines,
         )?;
         for entry in &entries {
@@ -161,6 +235,8 @@ fn compute(
         all.push(Standings {
             exercise: exercise.clone(),
             scale,
+            due: rules.due(&exercise.name),
+            zone: rules.zone(),
             open: BTreeMap::new(),
             changes: Vec::new(),
             entries,
@@ -182,6 +258,7 @@ fn compute(
 pub fn all_standings(
     gradebook: &mut Gradebook,
     rules: &Rules,
+    assessments: &Assessments,
     course: &Course,
 ) -> Result<Vec<Standings>, ClassError> {
     let attempted = gradebook.exercises()?;
@@ -191,7 +268,7 @@ pub fn all_standings(
         .map(|name| course.exercise(name))
         .collect::<Result<_, _>>()?;
     let excused = excused(rules, course, &gradebook.students()?);
-    let standings = compute(gradebook, rules, &exercises, &excused)?;
+    let standings = compute(gradebook, rules, assessments, &exercises, &excused)?;
     Ok(record_points(gradebook, standings)?)
 }
 
@@ -235,6 +312,7 @@ pub fn without_leavers<'a>(
         results
             .changes
             .retain(|change| !left.contains(&change.student));
+        results.open.retain(|student, _| !left.contains(student));
     }
     Cow::Owned(standings)
 }
@@ -261,6 +339,7 @@ fn entries(
     exercise: &Exercise,
     students: &[Student],
     corrections: &BTreeMap<StudentKey, Correction>,
+    assessed: &Assessed<'_>,
     deadlines: &Deadlines<'_>,
 ) -> Result<Vec<Entry>, GradebookError> {
     let enrolments = gradebook.enrolments(&exercise.name)?;
@@ -270,12 +349,14 @@ fn entries(
         let mut attempts = gradebook.attempts_of(&exercise.name, student.key)?;
         for attempt in &mut attempts {
             attempt.verdict = current_verdict(exercise, &attempt.verdict);
+            attempt.cap = Cap::of(&exercise.spec, &attempt.verdict);
             attempt.verdict.drop_details();
         }
 
         let enrolment = enrolments.get(&student.key);
         share_extension(&mut attempts, enrolment);
-        let conditions = deadlines.conditions(&exercise.name, student, enrolment, &attempts);
+        let mut conditions = deadlines.conditions(&exercise.name, student, enrolment, &attempts);
+        assessed.apply(student.key, &mut attempts, &mut conditions);
         if let Some(standing) = standing(&attempts, &conditions, corrections.get(&student.key)) {
             entries.push(Entry {
                 student: student.clone(),

@@ -5,15 +5,13 @@ use std::time::Duration;
 
 use gradebook::{Gradebook, GradebookError, Student};
 use platforms::person::{Id, Person};
-use verdict::score::{Outcome, Status};
 
-use crate::message::{Group, information};
-use crate::page::stats::median;
+use crate::message::{Group, count, information};
+use crate::notices;
 use crate::people::display_name;
-use crate::reasons;
 use crate::review::Review;
 use crate::run::Run;
-use crate::standings::{Entry, Standings};
+use crate::standings::Standings;
 
 /// Formats the summary of a run. `all` covers the whole gradebook, because new rules can change the
 /// points in any exercise.
@@ -46,27 +44,18 @@ pub fn summary(
     let mut students = gradebook.students()?;
     text += &format!("\n{}", review.doubts.text(&students, run.is_shard));
 
-    let list = |describe: &dyn Fn(&Entry) -> Option<String>| -> Vec<String> {
-        let mut lines = Vec::new();
-        for results in &standings {
-            for entry in &results.entries {
-                if let Some(fact) = describe(entry) {
-                    let name = display_name(&entry.student.person);
-                    lines.push(format!("{name}, {}: {fact}", results.exercise.name));
-                }
-            }
-        }
-        lines
-    };
-    let stopped = |outcome| list(&|entry| stopped_with(entry, outcome));
+    let notices = notices::find(&standings).map(|notice| {
+        let lines = notice.submissions.iter().map(|(results, entry, detail)| {
+            let name = display_name(&entry.student.person);
+            let colon = if detail.is_empty() { "" } else { ": " };
+            format!("{name}, {}{colon}{detail}", results.exercise.name)
+        });
+        (notice.heading, lines.collect())
+    });
     let submitted_nothing = submitted_nothing(run, &standings, &students);
     let leavers = gradebook.leavers()?;
     students.retain(|student| leavers.contains(&student.key));
     let groups = [
-        ("nothing gradable found", stopped(Outcome::Unusable)),
-        ("refused by the policy", stopped(Outcome::Refused)),
-        ("forged results", stopped(Outcome::Forged)),
-        ("tests that timed out", list(&timed_out)),
         ("points changed since the last run", changes(all)),
         (
             "not graded",
@@ -79,6 +68,7 @@ pub fn summary(
             students.iter().map(|it| display_name(&it.person)).collect(),
         ),
     ];
+    let groups = notices.into_iter().chain(groups);
     text += &information(groups.map(|(heading, lines)| Group { heading, lines }));
     if run.in_other_sections > 0 {
         text += &format!(
@@ -89,35 +79,26 @@ pub fn summary(
     Ok(text)
 }
 
-fn count(number: usize, noun: &str) -> String {
-    let plural = if number == 1 { "" } else { "s" };
-    format!("{number} {noun}{plural}")
-}
-
 /// The heading for settings that look wrong, but change no points so far.
 pub(crate) const REDUNDANT: &str = "settings that look wrong, but change no points so far";
 
 fn statistics_line(standings: &Standings) -> String {
-    let entries = &standings.entries;
-    let passed = entries.iter().filter(|entry| entry.standing.passed).count();
-    let is_late = |entry: &&Entry| reasons::lateness(entry).is_some();
-    let late = match entries.iter().filter(is_late).count() {
-        0 => String::new(),
-        late => format!("  {late} late"),
-    };
-    let open = match standings.open.len() {
-        0 => String::new(),
-        open => format!("  {open} open"),
-    };
-    let median = median(entries.iter().map(|entry| entry.grade).collect());
-    let median = (median.unwrap_or_default() * 1000.0).round() / 1000.0;
-    format!(
-        "  {:<28} {:>4} students  {:>4} passed  median {median} of {}{late}{open}\n",
-        standings.exercise.name,
-        entries.len(),
-        passed,
-        standings.scale.maximum
-    )
+    let totals = standings.totals();
+    let mut parts = Vec::new();
+    if let Some(median) = totals.median {
+        let median = (median * 1000.0).round() / 1000.0;
+        parts.push(format!("{:>13}", count(totals.graded, "student")));
+        parts.push(format!("{:>4} passed", totals.passed));
+        parts.push(format!("median {median} of {}", standings.scale.maximum));
+    }
+    if totals.late > 0 {
+        parts.push(format!("{} late", totals.late));
+    }
+    if totals.open > 0 {
+        let more = if totals.graded > 0 { " more" } else { "" };
+        parts.push(format!("{}{more} open", totals.open));
+    }
+    format!("  {:<28} {}\n", standings.exercise.name, parts.join("  "))
 }
 
 /// Lists the students who have no submission in this download or an earlier one, and no doubt.
@@ -138,24 +119,6 @@ fn submitted_nothing(run: &Run, standings: &[&Standings], students: &[Student]) 
     missing.map(display_name).collect()
 }
 
-fn stopped_with(entry: &Entry, outcome: Outcome) -> Option<String> {
-    let verdict = &entry.standing.attempt.verdict;
-    (verdict.outcome == outcome).then(|| {
-        let first = verdict
-            .findings
-            .first()
-            .map(|finding| finding.message.as_str());
-        first.unwrap_or(&verdict.summary).to_owned()
-    })
-}
-
-fn timed_out(entry: &Entry) -> Option<String> {
-    let rows = &entry.standing.attempt.verdict.criteria;
-    let tests = rows.iter().flat_map(|row| &row.tests);
-    let hung = tests.filter(|test| test.status == Status::TimedOut).count();
-    (hung > 0).then(|| format!("{}; the code may have an endless loop", count(hung, "test")))
-}
-
 fn changes(standings: &[Standings]) -> Vec<String> {
     let mut lines = Vec::new();
     for results in standings {
@@ -174,7 +137,9 @@ fn changes(standings: &[Standings]) -> Vec<String> {
         for change in &results.changes {
             let student = students.get(&change.student);
             let name = student.map_or(String::new(), |student| display_name(&student.person));
-            let result = if failed.contains(&change.student) {
+            let result = if results.open.contains_key(&change.student) {
+                " (so far)"
+            } else if failed.contains(&change.student) {
                 " (not passed)"
             } else {
                 ""

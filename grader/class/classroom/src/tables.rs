@@ -2,6 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
+use gradebook::calculation::Step;
 use gradebook::rules::Scale;
 use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
@@ -13,8 +14,8 @@ use platforms::person::{IdKind, Person};
 use platforms::table::{Table, TableError};
 use verdict::score::{Outcome, Points, StudentTests, Verdict};
 
+use crate::explanation::{self, Line};
 use crate::message::one_line;
-use crate::reasons;
 use crate::standings::{Absent, Entry, Standings};
 
 /// The id columns of the CSV table.
@@ -147,14 +148,18 @@ impl<'a> GradesFile<'a> {
             let points = Some(entry.standing.points);
             rows.push(GradeRow {
                 student: entry.student.key,
-                grade: self.scaled_grade(&entry.student, points, Some(comment(entry))),
+                grade: self.scaled_grade(
+                    &entry.student,
+                    points,
+                    Some(comment(self.standings, entry)),
+                ),
                 standing: Some(&entry.standing),
             });
         }
         for absent in &self.standings.absent {
             let correction = absent.correction.as_ref();
             let points = correction.map(|correction| correction.points);
-            let comment = correction.map(reasons::correction);
+            let comment = correction.map(|it| explanation::of_correction(it).plain());
             rows.push(GradeRow {
                 student: absent.student.key,
                 grade: self.scaled_grade(&absent.student, points, comment),
@@ -192,13 +197,13 @@ impl<'a> GradesFile<'a> {
 }
 
 /// Writes the short feedback for the platform's comment field.
-fn comment(entry: &Entry) -> String {
+fn comment(standings: &Standings, entry: &Entry) -> String {
     let standing = &entry.standing;
-    let verdict = &standing.latest.verdict;
-    // The first line has the points that count.
-    let is_from_tests = verdict.points == Some(standing.points);
+    let verdict = &standing.attempt.verdict;
+    let steps = explanation::steps(standing);
     let mut lines = Vec::new();
-    if is_from_tests {
+    // The first line has the points that count.
+    if steps.len() == 1 && standing.attempt.number == standing.latest.number {
         lines.push(verdict.summary.clone());
     } else {
         let passed = if standing.passed {
@@ -210,21 +215,12 @@ fn comment(entry: &Entry) -> String {
             "{} of 100 points: {passed} (from {})",
             standing.points, verdict.passing_score
         ));
-        lines.extend(reasons::all(entry));
-        lines.push(match (verdict.outcome, verdict.points) {
-            (Outcome::Graded, Some(points)) => {
-                format!("The tests gave your latest hand-in {points} of 100 points.")
-            }
-            _ => format!("Your latest hand-in: {}", verdict.summary),
-        });
+        let submission = explanation::submission(standings, standing);
+        lines.extend(submission.iter().chain(&steps).map(Line::plain));
     }
 
     lines.extend(verdict::report::next_step_lines(verdict));
     lines.extend(verdict::report::essential_rule_lines(verdict));
-    if is_from_tests {
-        lines.extend(reasons::all(entry));
-    }
-
     if verdict.outcome == Outcome::Graded {
         let lost = verdict
             .criteria
@@ -247,6 +243,7 @@ fn comment(entry: &Entry) -> String {
 ///
 /// Points that are open appear only in the extra column `so far`, so that they cannot be imported
 /// by accident. If any student has left the course, another column says who is on the roster.
+/// With marks by hand or required checks, a column has the steps of the calculation.
 pub fn csv(
     gradebook: &Gradebook,
     standings: &[Standings],
@@ -265,6 +262,14 @@ pub fn csv(
     let has_tests = standings
         .iter()
         .any(|results| results.exercise.spec.student_tests_percent.is_some());
+    let is_by_people = |entry: &Entry| {
+        let mut steps = entry.standing.calculation.steps();
+        steps.any(|(step, ..)| matches!(step, Step::ByHand(_) | Step::Check(_)))
+    };
+    let has_calculation = standings
+        .iter()
+        .flat_map(|it| &it.entries)
+        .any(is_by_people);
     let has_open = standings.iter().any(|results| !results.open.is_empty());
     let has_leavers = !leavers.is_empty();
     let ids = IDS.iter().map(|(name, _)| *name);
@@ -285,6 +290,7 @@ pub fn csv(
             "hand-in",
         ])
         .chain(has_tests.then_some("own tests of 100"))
+        .chain(has_calculation.then_some("calculation"))
         .chain(has_leavers.then_some("on the roster"))
         .chain(
             has_open
@@ -321,6 +327,13 @@ pub fn csv(
         ]);
         if has_tests {
             row.push(result.tests.map(|tests| f64::from(tests.score)).into());
+        }
+        if has_calculation {
+            let steps = result
+                .steps
+                .iter()
+                .map(|it| format!("{}: {}", it.label, it.text));
+            row.push(steps.collect::<Vec<_>>().join("; ").into());
         }
         if has_leavers {
             row.push(yes_or_no(!leavers.contains(&student.key)));
@@ -373,6 +386,7 @@ struct Cells {
     correction: Option<String>,
     label: Option<String>,
     tests: Option<StudentTests>,
+    steps: Vec<Line>,
 }
 
 impl Cells {
@@ -402,11 +416,12 @@ impl Cells {
             handed_in_at: standing.attempt.handed_in_at,
             late: match standing.lateness {
                 Lateness::TimeUnknown => Some("time unknown".to_owned()),
-                _ => reasons::lateness(entry),
+                _ => explanation::lateness(standing),
             },
             correction: standing.correction.as_ref().map(|it| it.reason.clone()),
             label: Some(verdict.submission.clone()),
             tests: verdict.student_tests,
+            steps: explanation::steps(standing),
         }
     }
 }

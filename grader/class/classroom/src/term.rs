@@ -21,6 +21,7 @@ use platforms::table::TableError;
 
 use self::columns::Tables;
 use self::exercises::Exercises;
+use crate::assessments::Assessments;
 use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
 use crate::overlays::NotApplied;
@@ -181,10 +182,12 @@ impl<'a> Term<'a> {
         let weighting = scheme.resolve(course).map_err(in_rules)?;
         crate::order::check_names(rules, course)?;
 
+        let assessments = Assessments::read(rules, inputs.rules_path)?;
         let mut records = Records::read(
             gradebook,
             course,
             rules,
+            &assessments,
             Some(&weighting),
             rosters,
             inputs.not_applied,

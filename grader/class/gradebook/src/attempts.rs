@@ -4,11 +4,13 @@ mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
+use formats::spec::Spec;
 use jiff::Timestamp;
 use rusqlite::{Row, params};
 use verdict::score::Verdict;
 
 pub(crate) use self::writing::record;
+use crate::calculation::{Cap, HandMark};
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::{Gradebook, time_in};
@@ -48,6 +50,8 @@ pub struct Attempt {
     pub student: StudentKey,
     /// The attempt's number, starting at 1 for each student and exercise.
     pub number: u32,
+    /// A digest of the submitted files.
+    pub content: String,
     /// When it was first submitted, if that is known.
     pub handed_in_at: Option<Timestamp>,
     /// All times at which this code was submitted, earliest first.
@@ -66,6 +70,17 @@ pub struct Attempt {
     pub tests: Option<String>,
     /// The verdict, with the weights that applied when it was graded.
     pub verdict: Verdict,
+    /// The cap for an essential rule. It is known only once the verdict has been scored again.
+    pub cap: Option<Cap>,
+    /// A mark for each criterion that is marked by hand. The gradebook does not store these.
+    pub marks: Vec<HandMark>,
+}
+
+impl Attempt {
+    /// Returns whether no mark by hand is missing.
+    pub fn is_marked(&self) -> bool {
+        self.marks.iter().all(|mark| mark.points.is_some())
+    }
 }
 
 impl Gradebook {
@@ -100,11 +115,12 @@ impl Gradebook {
 
     /// Works like [`attempts`](Self::attempts), but omits the verdicts' criteria and findings.
     ///
-    /// `score` applies the current weights to a verdict, or returns `None` to keep its points.
+    /// `score` applies the current `spec` to a verdict, or returns `None` to keep its points.
     /// Parsing reports is slow, so attempts with identical test outcomes share one scored verdict.
     pub fn scored_attempts(
         &self,
         exercise: &str,
+        spec: &Spec,
         score: impl Fn(&Verdict) -> Option<Verdict>,
     ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
         // The score for a student's own tests appears only in the report, so such results are never
@@ -115,11 +131,11 @@ impl Gradebook {
              attempt.fingerprint)) AS statuses FROM attempt JOIN result USING (fingerprint) WHERE \
              +attempt.exercise = ?1 AND {COUNTS} ORDER BY student, number, content"
         );
-        let mut shared: HashMap<String, Verdict> = HashMap::new();
+        let mut shared: HashMap<String, (Verdict, Option<Cap>)> = HashMap::new();
         let rows = self.select(&sql, [exercise], |row| {
             let statuses: Option<String> = row.get("statuses")?;
-            if let Some(verdict) = statuses.as_ref().and_then(|statuses| shared.get(statuses)) {
-                return read_attempt(row, verdict.clone()).map(Ok);
+            if let Some((verdict, cap)) = statuses.as_ref().and_then(|it| shared.get(it)) {
+                return read_attempt(row, verdict.clone(), *cap).map(Ok);
             }
 
             let stored = match self.verdict(&row.get::<_, String>("report")?) {
@@ -128,6 +144,7 @@ impl Gradebook {
             };
             let scored = score(&stored);
             let is_rescored = scored.is_some();
+            let cap = Cap::of(spec, scored.as_ref().unwrap_or(&stored));
             let verdict = Verdict {
                 criteria: Vec::new(),
                 findings: Vec::new(),
@@ -135,9 +152,9 @@ impl Gradebook {
                 ..scored.unwrap_or(stored)
             };
             if is_rescored && let Some(statuses) = statuses {
-                shared.insert(statuses, verdict.clone());
+                shared.insert(statuses, (verdict.clone(), cap));
             }
-            read_attempt(row, verdict).map(Ok)
+            read_attempt(row, verdict, cap).map(Ok)
         })?;
         by_student(rows)
     }
@@ -156,7 +173,7 @@ impl Gradebook {
         );
         let rows = self.select(&sql, params![exercise, first, last], |row| {
             match self.verdict(&row.get::<_, String>("report")?) {
-                Ok(verdict) => read_attempt(row, verdict).map(Ok),
+                Ok(verdict) => read_attempt(row, verdict, None).map(Ok),
                 Err(damaged) => Ok(Err(damaged)),
             }
         })?;
@@ -214,7 +231,11 @@ fn by_student(
 
 /// Builds an attempt from its row. Identical submissions share a stored `verdict`, so its paths are
 /// replaced with the attempt's own.
-fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt> {
+fn read_attempt(
+    row: &Row<'_>,
+    mut verdict: Verdict,
+    cap: Option<Cap>,
+) -> rusqlite::Result<Attempt> {
     verdict.submission = row.get("label")?;
     verdict.folder = row.get("folder")?;
     verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
@@ -222,6 +243,7 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
     Ok(Attempt {
         student: row.get("student")?,
         number: row.get("number")?,
+        content: row.get("content")?,
         handed_in_at: times.first().copied(),
         times,
         is_time_reused: row.get("is_time_reused")?,
@@ -231,6 +253,8 @@ fn read_attempt(row: &Row<'_>, mut verdict: Verdict) -> rusqlite::Result<Attempt
         group: row.get("handed_in_by")?,
         tests: row.get("tests")?,
         verdict,
+        cap,
+        marks: Vec::new(),
     })
 }
 

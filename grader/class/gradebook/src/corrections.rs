@@ -32,12 +32,15 @@ pub struct Correction {
 /// What the instructor knew about a student's work when they corrected its points.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Basis {
-    /// The points from the tests, after any late penalty.
+    /// The points that the student had earned without the correction.
     pub earned: Points,
     /// The differing grade that the platform showed.
     pub on_platform: Option<PlatformGrade>,
     /// The description of a submission that had not been graded.
     pub ungraded: Option<String>,
+    /// The names of the required checks that the student had failed.
+    #[serde(default)]
+    pub failed_checks: Vec<String>,
 }
 
 /// What a learning platform shows for a student.

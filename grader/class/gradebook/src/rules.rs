@@ -1,6 +1,7 @@
 //! Reads the rules of a class from `class.toml`: deadlines, late penalties, which attempt counts,
 //! the instructor's specs, and the platform's scale. Every setting is optional.
 
+mod by_hand;
 mod error;
 mod file;
 mod lint;
@@ -15,10 +16,13 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
 
+use by_hand::RequiredCheck;
+pub use by_hand::{CheckColumn, HandCriterion};
 pub use error::RulesError;
 pub use file::{Counting, Late};
 use file::{Extension, File, Terms, check};
 
+use crate::calculation::Check;
 use crate::scheme::Scheme;
 use crate::zone::TimeKinds;
 
@@ -40,6 +44,8 @@ pub struct Rules {
     extensions_of: BTreeMap<String, Vec<usize>>,
     /// The folder to grade, by the submission's name.
     choices: BTreeMap<String, String>,
+    /// The checks that exercises require, by name.
+    checks: BTreeMap<String, RequiredCheck>,
     /// Days that each student may be late without a penalty, in all exercises together.
     late_days: u32,
     /// The zone that the file names for times that have none.
@@ -60,6 +66,8 @@ pub struct Conditions {
     pub late: Option<Late>,
     /// The free late days that the student has left.
     pub late_days: u32,
+    /// The checks that the exercise requires, with the student's results.
+    pub checks: Vec<Check>,
 }
 
 /// The platform's scale for an exercise.
@@ -122,10 +130,12 @@ impl Rules {
                 assume_on_time: file.assume_on_time,
                 spec: None,
                 syllabus: file.syllabus,
+                by_hand: Vec::new(),
             },
             exercises: file.exercises,
             extensions: file.extensions,
             choices: file.choose,
+            checks: file.checks,
             late_days: file.late_days.unwrap_or_default(),
             zone: zone.transpose()?,
             default_zone: None,
@@ -135,6 +145,9 @@ impl Rules {
         check(&rules.common, "the top-level settings")?;
         for (name, terms) in &rules.exercises {
             check(terms, &format!("[exercises.{name}]"))?;
+        }
+        for (name, check) in &rules.checks {
+            check.validate(name)?;
         }
         for due in rules.deadlines() {
             rules.resolve_time(due)?;
@@ -173,7 +186,12 @@ impl Rules {
             .extensions
             .iter()
             .filter_map(|extension| extension.exercise.as_deref());
-        self.exercises.keys().map(String::as_str).chain(extended)
+        let checked = self.checks.values().flat_map(|check| &check.exercises);
+        self.exercises
+            .keys()
+            .chain(checked)
+            .map(String::as_str)
+            .chain(extended)
     }
 
     /// Returns the versions that the rules choose. The top-level setting applies only to those
@@ -237,6 +255,7 @@ impl Rules {
                 .unwrap_or_default(),
             late: self.setting(exercise, |terms| terms.late),
             late_days: self.late_days,
+            checks: self.checks(exercise),
         }
     }
 

@@ -1,9 +1,12 @@
-//! Applies deadlines, late penalties and corrections to a student's attempts.
+//! Chooses the attempt that counts, and applies the deadline to it.
+
+use std::cmp::Reverse;
 
 use jiff::{SignedDuration, Span, Timestamp, Zoned};
-use verdict::score::{Points, Verdict};
+use verdict::score::Points;
 
 use crate::attempts::Attempt;
+use crate::calculation::{Calculation, HandMark};
 use crate::corrections::Correction;
 use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late, end_of_minute};
 
@@ -14,12 +17,16 @@ pub struct Standing {
     pub points: Points,
     /// Whether they reach the passing score.
     pub passed: bool,
+    /// How the points came about.
+    pub calculation: Calculation,
     /// The attempt that counts.
     pub attempt: Attempt,
     /// The most recent attempt, which is not always the one that counts.
     pub latest: Attempt,
     /// How many attempts there are.
     pub attempts: usize,
+    /// The student's deadline, with any extension.
+    pub due: Option<Timestamp>,
     /// Whether and how the deadline changed the points.
     pub lateness: Lateness,
     /// The lateness of the most recent attempt.
@@ -61,29 +68,27 @@ pub fn standing(
     let latest = attempts
         .iter()
         .max_by_key(|attempt| recency(attempt, |_| true))?;
-    let judged = attempts.iter().map(|attempt| {
-        let lateness = lateness_of(attempt, conditions);
-        (
-            attempt,
-            lateness,
-            points_after_penalty(&attempt.verdict, lateness),
-        )
-    });
-    let (attempt, lateness, earned) = match conditions.attempt {
-        // `max_by_key` returns the last maximum, so reversing makes the earliest attempt win a tie.
-        Counting::Best => judged.rev().max_by_key(|(_, _, points)| *points),
+    let attempt = match conditions.attempt {
+        Counting::Best => best(attempts, conditions),
         // An attempt after closing does not replace an accepted one.
-        Counting::Last => judged.max_by_key(|(attempt, lateness, _)| {
-            let is_accepted = !matches!(lateness, Lateness::Closed(_));
+        Counting::Last => attempts.iter().max_by_key(|attempt| {
+            let is_accepted = !matches!(lateness_of(attempt, conditions), Lateness::Closed(_));
             let is_open = |time| is_open(time, attempt, conditions);
             (is_accepted, recency(attempt, is_open))
         }),
     }?;
 
-    let points = correction.map_or(earned, |correction| correction.points);
+    let (lateness, calculation) = judge(attempt, &attempt.marks, conditions);
+    let calculation = calculation
+        .with_checks(&conditions.checks)
+        .with_correction(correction);
+    let points = calculation.points();
+    let due = conditions.due.as_ref();
     Some(Standing {
         points,
         passed: points.reaches(attempt.verdict.passing_score),
+        calculation,
+        due: due.map(|due| effective_deadline(due, attempt.extended_until).timestamp()),
         attempt: attempt.clone(),
         latest: latest.clone(),
         latest_lateness: lateness_of(latest, conditions),
@@ -92,6 +97,50 @@ pub fn standing(
         late_days: late_days_used(attempt, lateness, conditions),
         correction: correction.cloned(),
     })
+}
+
+/// Returns the attempt that is worth the most after its late penalty.
+///
+/// Markers should not have to read every attempt. One that they have not marked is therefore expected
+/// to get the same marks as the last that they have, or full marks if there is none.
+fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Attempt> {
+    let expected = match attempts.iter().rfind(|attempt| attempt.is_marked()) {
+        Some(marked) => marked.marks.clone(),
+        None => attempts
+            .first()?
+            .marks
+            .iter()
+            .map(|it| HandMark::full(&it.criterion))
+            .collect(),
+    };
+
+    // `max_by_key` returns the last maximum, so reversing makes the earliest attempt win a tie.
+    attempts.iter().rev().max_by_key(|attempt| {
+        let marks = if attempt.is_marked() {
+            &attempt.marks
+        } else {
+            &expected
+        };
+        let (lateness, calculation) = judge(attempt, marks, conditions);
+        // The tests cannot see that code has been tidied up, so markers get the newest of equals.
+        let for_markers = (!marks.is_empty()).then(|| {
+            let is_accepted = !matches!(lateness, Lateness::Closed(_));
+            let late_days = late_days_used(attempt, lateness, conditions);
+            (is_accepted, Reverse(late_days), recency(attempt, |_| true))
+        });
+        (calculation.points(), for_markers)
+    })
+}
+
+/// Returns the lateness of an attempt, and what it is worth with these `marks` after the penalty.
+fn judge(
+    attempt: &Attempt,
+    marks: &[HandMark],
+    conditions: &Conditions,
+) -> (Lateness, Calculation) {
+    let on_time = Calculation::new(attempt, marks);
+    let lateness = lateness_with(attempt, on_time.points(), conditions);
+    (lateness, on_time.with_lateness(lateness))
 }
 
 /// Returns the last moment at which a new submission can change a student's points, or `None` if
@@ -163,6 +212,11 @@ fn is_open(time: Timestamp, attempt: &Attempt, conditions: &Conditions) -> bool 
 }
 
 fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
+    judge(attempt, &attempt.marks, conditions).0
+}
+
+/// Returns the lateness of an attempt that has `earned` these points.
+fn lateness_with(attempt: &Attempt, earned: Points, conditions: &Conditions) -> Lateness {
     let Some(due) = &conditions.due else {
         return match attempt.late {
             Some(true) if conditions.late.is_some() => Lateness::LateByUnknown,
@@ -189,7 +243,7 @@ fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
         return Lateness::Closed(by);
     }
     let days = started_days(due, handed_in_at) - i64::from(conditions.late_days);
-    Lateness::Late(by, penalty(late, days.max(0), &attempt.verdict))
+    Lateness::Late(by, penalty(late, days.max(0), earned))
 }
 
 /// Returns how many free late days an attempt uses. It uses none if there is no daily penalty.
@@ -242,22 +296,12 @@ fn started_days(due: &Zoned, time: Timestamp) -> i64 {
 }
 
 /// Returns the penalty for being `days` late.
-fn penalty(late: Late, days: i64, verdict: &Verdict) -> Points {
+fn penalty(late: Late, days: i64, earned: Points) -> Points {
     let cost = days as f64 * late.per_day;
     let cost = cost.min(late.at_most.unwrap_or(f64::MAX)).min(100.0);
-    let earned = f64::from(verdict.points.unwrap_or_default());
     Points::from(if late.of_earned {
-        cost * earned / 100.0
+        cost * f64::from(earned) / 100.0
     } else {
         cost
     })
-}
-
-fn points_after_penalty(verdict: &Verdict, lateness: Lateness) -> Points {
-    let earned = verdict.points.unwrap_or_default();
-    match lateness {
-        Lateness::Late(_, cost) => Points::from((f64::from(earned) - f64::from(cost)).max(0.0)),
-        Lateness::Closed(_) => Points::ZERO,
-        _ => earned,
-    }
 }

@@ -239,7 +239,10 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
         tests: None,
         extended_until: None,
         group: None,
+        content: format!("code {number}"),
         verdict: verdict(points, "a"),
+        cap: None,
+        marks: Vec::new(),
     }
 }
 
@@ -779,7 +782,9 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
         book.connection.execute(sql, [&name, status]).unwrap();
     }
     let points = |score: &dyn Fn(&Verdict) -> Option<Verdict>| -> Vec<f64> {
-        let attempts = book.scored_attempts("quorum", score).unwrap();
+        let attempts = book
+            .scored_attempts("quorum", &test_support::fixtures::quorum_spec(), score)
+            .unwrap();
         attempts
             .values()
             .map(|own| own[0].verdict.points.unwrap().into())

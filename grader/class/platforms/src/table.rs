@@ -19,7 +19,7 @@ use std::path::Path;
 pub use encoding::{Encoding, text_of};
 pub use error::TableError;
 use error::{MAX_FILE_MB, refuse_other_formats};
-pub(crate) use guard::{guarded, is_formula};
+pub(crate) use guard::{guarded, is_formula, unguarded};
 pub use records::Dialect;
 use records::{Cell, Lines, Quotes, Records, records};
 pub use row::Row;

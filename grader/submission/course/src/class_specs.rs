@@ -1,9 +1,19 @@
-//! Applies the specs that a class's `class.toml` names, and finds those that it should name.
+//! Applies what a class's `class.toml` says about the rubrics, and finds the specs that it should
+//! name.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use super::{Course, CourseError, overlay};
+
+/// What a class assesses in an exercise besides its tests.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct BesidesTests {
+    /// The name and the points of each criterion that is marked by hand.
+    pub by_hand: Vec<(String, u32)>,
+    /// The name of each required check, and the most points that a student can get after failing it.
+    pub checks: Vec<(String, u32)>,
+}
 
 impl Course {
     /// Uses the `specs`, by exercise, that the file `rules` names. Call this after adding the spec
@@ -56,6 +66,17 @@ impl Course {
         }
         self.class_rules = Some(rules.to_owned());
         Ok(self)
+    }
+
+    /// Records what the class assesses besides the tests, by exercise, so that handouts can show it.
+    pub fn with_besides_tests(mut self, besides_tests: BTreeMap<String, BesidesTests>) -> Self {
+        self.besides_tests = besides_tests;
+        self
+    }
+
+    /// Returns what the class assesses in `package` besides the tests, if anything.
+    pub fn besides_tests(&self, package: &str) -> Option<&BesidesTests> {
+        self.besides_tests.get(package)
     }
 
     /// Returns the file that was passed to [`with_class_specs`](Self::with_class_specs), if any.

@@ -38,7 +38,7 @@ pub fn total(rows: &[Row]) -> Points {
 
 /// Combines the points of `rows` with the score of the student's own tests, before any cap for a
 /// broken essential rule.
-pub(crate) fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> Points {
+pub fn total_with(rows: &[Row], student_tests: Option<StudentTests>) -> Points {
     student_tests.map_or(total(rows), |tests| tests.combined_with(total(rows)))
 }
 

@@ -20,6 +20,8 @@ struct ClassSpecs {
     versions: Versions,
     /// The path of the instructor's spec, by exercise.
     specs: BTreeMap<String, PathBuf>,
+    /// What the class assesses besides the tests, for the exercises that have any such thing.
+    besides_tests: BTreeMap<String, course::BesidesTests>,
 }
 
 /// Returns the course with the versions and specs that the workspace, the class's rules and the
@@ -52,7 +54,15 @@ pub(super) fn apply(
     })?;
     let session = session.with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
     let course = session.course().clone();
-    let Some((path, ClassSpecs { mut specs, .. })) = rules else {
+    let Some((
+        path,
+        ClassSpecs {
+            mut specs,
+            besides_tests,
+            ..
+        },
+    )) = rules
+    else {
         if Path::new(rules_file::NAME).exists() {
             refuse_unused_specs(&course, Path::new(rules_file::NAME), affected, workspace)?;
         }
@@ -60,6 +70,7 @@ pub(super) fn apply(
     };
     specs.retain(|name, _| affected.contains(name));
     let course = course
+        .with_besides_tests(besides_tests)
         .with_class_specs(&path, &specs)
         .map_err(Failure::usage)?;
     refuse_unused_specs(&course, &path, affected, workspace)?;
@@ -124,7 +135,8 @@ fn read_rules(
     }
     // A workspace need not remember a file that nobody has named, and that changes nothing.
     let chosen = class_specs(path, course)?;
-    let has_effect = !chosen.specs.is_empty() || !chosen.versions.is_empty();
+    let has_effect =
+        !chosen.specs.is_empty() || !chosen.versions.is_empty() || !chosen.besides_tests.is_empty();
     Ok(has_effect.then(|| (path.to_owned(), chosen)))
 }
 
@@ -133,6 +145,7 @@ fn class_specs(path: &Path, course: &Course) -> Result<ClassSpecs, Failure> {
     Ok(ClassSpecs {
         specs: specs::named_in(&rules, path, course)?,
         versions: rules.versions(course),
+        besides_tests: specs::besides_tests(&rules, course),
     })
 }
 

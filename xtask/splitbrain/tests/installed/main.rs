@@ -1,6 +1,8 @@
 //! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
+mod by_hand;
+#[cfg(target_os = "linux")]
 mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;

@@ -150,6 +150,17 @@ fn a_workspace_keeps_each_exercises_rubric_through_updates() {
     school.check(&format!("export --to {to}"), 0, "of 50 instead of 85");
     let handout = school.read(&format!("{to}/crates/quorum/README.md"));
     assert!(handout.contains("at most 25 of 100 points"), "{handout}");
+
+    let rules = "exercises.quorum.by-hand = { 'a|b' = 30 }\nchecks.oral.exercises = ['quorum']";
+    school.write("term/class.toml", rules);
+    school.succeed(&format!("export --to {to}"));
+    let handout = school.read(&format!("{to}/crates/quorum/README.md"));
+    for expected in [
+        "| the tests above | 70 |\n| a\\|b, marked by hand | 30 |",
+        "pass a check (oral).** If you fail or miss it, this exercise counts as 0.",
+    ] {
+        assert!(handout.contains(expected), "{expected} is not in {handout}");
+    }
 }
 
 #[test]

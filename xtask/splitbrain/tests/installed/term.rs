@@ -242,7 +242,7 @@ fn marks_go_into_canvas_and_what_was_entered_there_stays() {
     school.marks(
         "--grades canvas.csv --column 56",
         1,
-        "1 marks, ready to upload",
+        "1 mark, ready to upload",
     );
     assert!(!school.read("canvas-graded.csv").contains("Bob"));
     school.succeed("correct bob quorum 0 --reason Canvas");

@@ -68,7 +68,13 @@ pub(super) fn files(
 fn handout(course: &Course, exercise: &Exercise) -> Result<String, ExportError> {
     let place = course.outline().placement(&exercise.name);
     let features = exercise.features()?;
-    let part = |kind: &str| generated::part_with_features(kind, &exercise.spec, place, &features);
+    let part = |kind: &str| {
+        let text = generated::part_with_features(kind, &exercise.spec, place, &features)?;
+        Some(match course.besides_tests(&exercise.name) {
+            Some(besides) if kind == "points" => text + &generated::besides_tests(besides),
+            _ => text,
+        })
+    };
     Ok(marked::fill(&read(&exercise.handout_path())?, part))
 }
 

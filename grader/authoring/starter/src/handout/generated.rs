@@ -1,6 +1,6 @@
 //! Generates the parts of a handout that follow from the spec.
 
-use course::Features;
+use course::{BesidesTests, Features};
 use formats::catalogue::section_number;
 use formats::outline::{Placement, working_time};
 use formats::spec::{Credit, Criterion, EssentialRule, Spec};
@@ -178,6 +178,54 @@ fn points(spec: &Spec, features: &Features) -> String {
         text += &list_of_rules(&waived);
     }
     text
+}
+
+/// Returns the paragraphs that follow the points in a class that assesses more than the tests.
+pub(crate) fn besides_tests(besides: &BesidesTests) -> String {
+    let mut paragraphs = Vec::new();
+    if !besides.by_hand.is_empty() {
+        let share = 100
+            - besides
+                .by_hand
+                .iter()
+                .map(|(_, points)| points)
+                .sum::<u32>();
+        let mut table =
+            format!("| Part of your grade | Points |\n|---|---|\n| the tests above | {share} |");
+        for (name, points) in &besides.by_hand {
+            table += &format!("\n| {}, marked by hand | {points} |", escape(name));
+        }
+        let text = format!(
+            "**In your class, the tests give {share} of the 100 points**, so their score is scaled \
+             to that. The pass mark, the cap for an essential rule and any late penalty apply to \
+             the sum."
+        );
+        paragraphs.extend([item("", &text), table]);
+    }
+    for (name, cap) in &besides.checks {
+        let otherwise = match cap {
+            0 => "this exercise counts as 0".to_owned(),
+            cap => format!("you get at most {cap} of 100 points"),
+        };
+        let text = format!(
+            "**You must also pass a check ({}).** If you fail or miss it, {otherwise}.",
+            escape(name)
+        );
+        paragraphs.push(item("", &text));
+    }
+    paragraphs.iter().flat_map(|text| ["\n\n", text]).collect()
+}
+
+/// Keeps an instructor's `text` from being read as Markdown.
+fn escape(text: &str) -> String {
+    let mut escaped = String::new();
+    for character in text.chars() {
+        if "\\`*_[]<>|&~$".contains(character) {
+            escaped.push('\\');
+        }
+        escaped.push(character);
+    }
+    escaped
 }
 
 fn list_of_rules(rules: &[&EssentialRule]) -> String {

@@ -36,7 +36,7 @@ pub(super) fn distribution(submissions: &[HandIn], scale: Scale) -> Markup {
     let bars = bars(submissions, scale);
     let tallest = bars.iter().map(|bar| bar.total()).max().unwrap_or_default();
     if tallest == 0 {
-        return html! { p { "No student has points yet." } };
+        return html! { p { "No student has a grade yet." } };
     }
 
     let step = step(tallest);
@@ -100,7 +100,7 @@ fn px(value: f64) -> String {
 
 fn bars(submissions: &[HandIn], scale: Scale) -> [Bar; BARS] {
     let mut bars = [Bar::default(); BARS];
-    for submission in submissions {
+    for submission in submissions.iter().filter(|it| !it.is_open) {
         let Some(points) = submission.points else {
             continue;
         };
@@ -187,7 +187,7 @@ mod tests {
             passing: 70.0,
         };
         let descriptions = distribution(&[submission(None, false)], scale).into_string();
-        assert_eq!(descriptions, "<p>No student has points yet.</p>");
+        assert_eq!(descriptions, "<p>No student has a grade yet.</p>");
     }
 
     #[test]

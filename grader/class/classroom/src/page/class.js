@@ -31,14 +31,22 @@ const table = /** @type {HTMLTableElement} */ (part("points"));
 const rows = [...table.tBodies[0].rows];
 const heads = [...table.rows[0].cells];
 
-// Every word must stand somewhere in name or key, whatever its accents.
-const plain = (/** @type {string} */ text) => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+// These letters have no accent that could be removed, but people type them in this way.
+const SPELLINGS = new Map(Object.entries({ ı: "i", ł: "l", đ: "d", ð: "d", ħ: "h", ø: "o", ß: "ss", æ: "ae", œ: "oe", þ: "th" }));
+
+// Every word must appear in the name or in an id, whatever its accents and apostrophes.
+const plain = (/** @type {string} */ text) =>
+  text
+    .toLowerCase()
+    .normalize("NFKD")
+    .replace(/[\p{M}'’ʼ]/gu, "")
+    .replace(/\P{ASCII}/gu, (letter) => SPELLINGS.get(letter) ?? letter);
 const wanted = /** @type {HTMLInputElement} */ (part("wanted"));
 const search = () => {
   const words = plain(wanted.value).split(/\s+/);
   let found = 0;
   for (const row of rows) {
-    const text = plain(`${row.cells[0].textContent} ${row.cells[1].textContent}`);
+    const text = plain(`${row.cells[0].textContent} ${row.cells[1].textContent} ${row.dataset.ids ?? ""}`);
     row.hidden = !words.every((word) => text.includes(word));
     found += Number(!row.hidden);
   }

@@ -2,62 +2,31 @@
 
 use maud::{Markup, html};
 
-use super::chart;
 use super::format::{count, duration, number, percent};
 use super::overview::{Criterion, Exercise, Overview, StudentIndex, Test, report_anchor};
-use super::stats::{mean, median};
+use super::{chart, mistakes};
+
 use super::text;
 
 /// How many criteria are shown before the rest are collapsed.
 const MAX_SHOWN: usize = 5;
 
 /// Renders a section for each exercise. Without a `roster`, no student is named.
-pub(super) fn sections(
-    overview: &Overview,
-    mistakes: &[Markup],
-    roster: Option<&StudentIndex<'_>>,
-) -> Markup {
+pub(super) fn sections(overview: &Overview, roster: Option<&StudentIndex<'_>>) -> Markup {
     html! {
         section #exercises {
             h2 { "Exercises" }
             @if overview.exercises.is_empty() { p { "No exercise has been graded yet." } }
             @for (index, exercise) in overview.exercises.iter().enumerate() {
-                (section(exercise, index, mistakes.get(index), roster))
+                (section(exercise, index, roster))
             }
         }
     }
 }
 
-/// Summary statistics for one exercise.
-struct Figures {
-    submissions: usize,
-    passed: usize,
-    median: Option<f64>,
-    mean: Option<f64>,
-    seconds: f64,
-}
-
-impl Figures {
-    fn new(exercise: &Exercise) -> Self {
-        let submissions = &exercise.hand_ins;
-        let points: Vec<f64> = submissions
-            .iter()
-            .filter_map(|submission| submission.points)
-            .collect();
-        Self {
-            submissions: submissions.len(),
-            passed: submissions
-                .iter()
-                .filter(|submission| submission.passed)
-                .count(),
-            mean: mean(&points),
-            median: median(points),
-            seconds: submissions
-                .iter()
-                .map(|submission| submission.seconds)
-                .sum(),
-        }
-    }
+/// Returns the seconds that grading took for each submission.
+fn seconds(exercise: &Exercise) -> impl Iterator<Item = f64> {
+    exercise.hand_ins.iter().filter_map(|it| it.seconds)
 }
 
 fn or_dash(value: Option<f64>) -> String {
@@ -72,7 +41,8 @@ pub(super) fn table(overview: &Overview) -> Markup {
         div.wide tabindex="0" { table {
             thead { tr {
                 th scope="col" { "Exercise" }
-                th.number scope="col" { "Submissions" }
+                th.number scope="col" { "Grades" }
+                th.number scope="col" { "Open" }
                 th.number scope="col" { "Passed" }
                 th.number scope="col" { "Median" }
                 th.number scope="col" { "Average" }
@@ -80,20 +50,21 @@ pub(super) fn table(overview: &Overview) -> Markup {
                 th.number scope="col" { "Grading time" }
             } }
             tbody { @for (index, exercise) in overview.exercises.iter().enumerate() {
-                @let figures = Figures::new(exercise);
+                @let totals = exercise.totals;
                 tr {
                     th scope="row" { a href={ "#e" (index) } { (short_title(exercise)) } }
-                    td.number { (figures.submissions) }
+                    td.number { (totals.graded) }
+                    td.number { (totals.open) }
                     td.number {
-                        (bar(figures.passed as f64 / figures.submissions.max(1) as f64)) " "
-                        (percent(figures.passed as f64, figures.submissions as f64))
+                        (bar(totals.passed as f64 / totals.graded.max(1) as f64)) " "
+                        (percent(totals.passed as f64, totals.graded as f64))
                     }
-                    td.number { (or_dash(figures.median)) }
-                    td.number { (or_dash(figures.mean)) }
+                    td.number { (or_dash(totals.median)) }
+                    td.number { (or_dash(totals.mean)) }
                     td.number {
                         (number(exercise.scale.passing)) " of " (number(exercise.scale.maximum))
                     }
-                    td.number { (duration(figures.seconds)) }
+                    td.number { (duration(seconds(exercise).sum())) }
                 }
             } }
         } }
@@ -120,24 +91,23 @@ fn title(exercise: &Exercise) -> String {
     text(&format!("{} {}", exercise.id, exercise.title))
 }
 
-fn section(
-    exercise: &Exercise,
-    index: usize,
-    mistakes: Option<&Markup>,
-    roster: Option<&StudentIndex<'_>>,
-) -> Markup {
-    let figures = Figures::new(exercise);
+fn section(exercise: &Exercise, index: usize, roster: Option<&StudentIndex<'_>>) -> Markup {
+    let totals = exercise.totals;
     html! {
         section.exercise id={ "e" (index) } {
             h3 { (title(exercise)) }
             p {
-                strong {
-                    (figures.passed) " of "
-                    (count(figures.submissions, "hand-in", "hand-ins")) " passed"
+                @if totals.graded > 0 {
+                    strong {
+                        (totals.passed) " of " (count(totals.graded, "hand-in", "hand-ins")) " passed"
+                    }
+                    " (" (percent(totals.passed as f64, totals.graded as f64)) "). Median "
+                    (or_dash(totals.median)) ", average " (or_dash(totals.mean)) " of "
+                    (number(exercise.scale.maximum)) " points. "
                 }
-                " (" (percent(figures.passed as f64, figures.submissions as f64)) "). Median "
-                (or_dash(figures.median)) ", average " (or_dash(figures.mean)) " of "
-                (number(exercise.scale.maximum)) " points."
+                @if totals.open > 0 {
+                    (count(totals.open, "grade is", "grades are")) " open, and not counted here."
+                }
             }
             div.columns {
                 figure {
@@ -149,9 +119,9 @@ fn section(
                 }
                 (hardest(&exercise.criteria))
             }
-            @if let Some(mistakes) = mistakes { (mistakes) }
+            (mistakes::section(&exercise.mistakes, index, roster))
             (never_passed(&exercise.tests))
-            p.quiet { (grading_time(exercise, index, roster, &figures)) }
+            p.quiet { (grading_time(exercise, index, roster)) }
         }
     }
 }
@@ -199,7 +169,7 @@ fn hardest(criteria: &[Criterion]) -> Markup {
                 (rows(first))
                 @if !others.is_empty() {
                     details {
-                        summary { (count(others.len(), "easier criterion", "easier criteria")) }
+                        summary { (count(others.len(), "other criterion", "other criteria")) }
                         (rows(others))
                     }
                 }
@@ -231,24 +201,21 @@ fn never_passed(tests: &[Test]) -> Markup {
     }
 }
 
-fn grading_time(
-    exercise: &Exercise,
-    index: usize,
-    roster: Option<&StudentIndex<'_>>,
-    figures: &Figures,
-) -> Markup {
-    let slowest = exercise
+fn grading_time(exercise: &Exercise, index: usize, roster: Option<&StudentIndex<'_>>) -> Markup {
+    let timed = exercise
         .hand_ins
         .iter()
-        .max_by(|one, other| one.seconds.total_cmp(&other.seconds));
+        .filter_map(|it| Some((it.seconds?, &it.student)));
+    let slowest = timed.max_by(|one, other| one.0.total_cmp(&other.0));
+    let total: f64 = seconds(exercise).sum();
     html! {
         @if let Some(graded) = &exercise.graded_at { "Graded " (text(graded)) ". " }
-        @if let Some(slowest) = slowest {
-            "Grading took " (duration(figures.seconds)) " in total, "
-            (duration(figures.seconds / figures.submissions as f64)) " on average, and at most "
-            (duration(slowest.seconds))
+        @if let Some((longest, slowest)) = slowest {
+            "Grading took " (duration(total)) " in total, "
+            (duration(total / seconds(exercise).count() as f64)) " on average, and at most "
+            (duration(longest))
             @if let Some(roster) = roster {
-                @let (student, name) = roster.student(&slowest.student);
+                @let (student, name) = roster.student(slowest);
                 ", for " a href={ "#" (report_anchor(student, index)) } { (text(name)) }
             }
             "."

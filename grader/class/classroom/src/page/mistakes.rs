@@ -2,64 +2,116 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::path::Path;
 
 use maud::{Markup, html};
 use mutation::diagnosis::{story_command, story_figure};
-use verdict::score::{Finding, Outcome, Verdict};
+use verdict::score::{Finding, Outcome};
 
 use super::format::{count, prose};
+use super::overview::StudentIndex;
 use super::text;
 use crate::message::one_line;
+use crate::people::key;
+use crate::standings::Standings;
 
+/// How many mistakes are shown, besides those that are as frequent as the last of them.
 const MAX_SHOWN: usize = 3;
 
-/// Renders the section from the verdicts that count. `folder` is the exercise's folder, which has
-/// its stories.
-pub(crate) fn section<'a>(verdicts: impl Iterator<Item = &'a Verdict>, folder: &Path) -> Markup {
-    let mut by_title: BTreeMap<&str, (usize, &Finding)> = BTreeMap::new();
-    let mut imperfect = 0;
-    let mut diagnosed = 0;
-    for verdict in
-        verdicts.filter(|verdict| verdict.outcome == Outcome::Graded && !verdict.is_full())
-    {
-        let findings = verdict.findings.iter();
-        let mut mistakes = findings
-            .filter_map(|finding| Some((finding.known_mistake()?, finding)))
-            .peekable();
-        imperfect += 1;
-        diagnosed += usize::from(mistakes.peek().is_some());
-        for (title, finding) in mistakes {
-            by_title.entry(title).or_insert((0, finding)).0 += 1;
+/// The known mistakes in the attempts that count.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Mistakes {
+    /// How many submissions lost points in tests.
+    imperfect: usize,
+    /// How many of them have a known mistake.
+    diagnosed: usize,
+    /// The mistakes to show, with the most frequent one first.
+    most_frequent: Vec<Mistake>,
+}
+
+#[derive(Debug, Clone, PartialEq)]
+struct Mistake {
+    title: String,
+    message: String,
+    /// The keys of the students who made it.
+    students: Vec<String>,
+    story_command: Option<String>,
+    story_figure: Option<String>,
+}
+
+impl Mistakes {
+    pub(crate) fn count(standings: &Standings) -> Self {
+        let mut mistakes = Self::default();
+        let mut by_title: BTreeMap<&str, (&Finding, Vec<String>)> = BTreeMap::new();
+        for entry in &standings.entries {
+            let verdict = &entry.standing.attempt.verdict;
+            if verdict.outcome != Outcome::Graded || verdict.is_full() {
+                continue;
+            }
+            let findings = verdict.findings.iter();
+            let mut known = findings
+                .filter_map(|finding| Some((finding.known_mistake()?, finding)))
+                .peekable();
+            mistakes.imperfect += 1;
+            mistakes.diagnosed += usize::from(known.peek().is_some());
+            for (title, finding) in known {
+                let (_, students) = by_title.entry(title).or_insert((finding, Vec::new()));
+                students.push(key(&entry.student.person));
+            }
         }
+
+        let mut ranked: Vec<_> = by_title.into_iter().collect();
+        ranked.sort_by_key(|(_, (_, students))| Reverse(students.len()));
+        let last_shown = ranked.get(MAX_SHOWN - 1);
+        let min_students = last_shown.map_or(0, |(_, (_, students))| students.len());
+        for (title, (finding, students)) in ranked {
+            if students.len() >= min_students {
+                mistakes.most_frequent.push(Mistake {
+                    title: title.to_owned(),
+                    message: finding.message.clone(),
+                    students,
+                    story_command: story_command(finding).map(str::to_owned),
+                    story_figure: story_figure(finding, &standings.exercise.folder),
+                });
+            }
+        }
+        mistakes
     }
-    let mut mistakes: Vec<_> = by_title.into_iter().collect();
-    mistakes.sort_by_key(|(_, (students, _))| Reverse(*students));
+}
+
+/// Renders the mistakes in the `exercise` at this index. Without a `roster`, no student is named.
+pub(super) fn section(
+    mistakes: &Mistakes,
+    exercise: usize,
+    roster: Option<&StudentIndex<'_>>,
+) -> Markup {
     html! {
-        @if diagnosed > 0 {
+        @if mistakes.diagnosed > 0 {
             h4 { "Most frequent mistakes" }
             p.quiet {
-                "The grader recognised a known mistake in " (diagnosed) " of "
-                (count(imperfect, "submission", "submissions"))
+                "The grader recognised a known mistake in " (mistakes.diagnosed) " of "
+                (count(mistakes.imperfect, "submission", "submissions"))
                 " that lost points in tests. Each match is a guess, and other submissions may \
                  contain the same mistakes."
             }
-            ol { @for (title, (students, finding)) in mistakes.into_iter().take(MAX_SHOWN) { li {
+            ul { @for mistake in &mistakes.most_frequent { li {
                 p {
-                    strong { (prose(&text(title))) }
-                    " (" (count(students, "student", "students")) ")"
-                    @for line in finding.message.lines() { br; (prose(&one_line(line))) }
+                    strong { (prose(&text(&mistake.title))) }
+                    " (" (count(mistake.students.len(), "student", "students")) ")"
+                    @for line in mistake.message.lines() { br; (prose(&one_line(line))) }
                 }
-                (story(finding, folder))
+                @if let Some(roster) = roster {
+                    p { (roster.links(&mistake.students, Some(exercise))) }
+                }
+                (story(mistake))
             } } }
         }
     }
 }
 
-fn story(finding: &Finding, folder: &Path) -> Markup {
+fn story(mistake: &Mistake) -> Markup {
     html! {
-        @if let Some(command) = story_command(finding) {
-            @if let Some(figure) = story_figure(finding, folder) {
+        @if let Some(command) = &mistake.story_command {
+            @if let Some(figure) = &mistake.story_figure {
                 details {
                     summary { "The story that shows it: " code { (text(command)) } }
                     pre.code tabindex="0" { (figure) }

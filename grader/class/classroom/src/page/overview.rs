@@ -2,40 +2,67 @@
 
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
-use verdict::score::Outcome;
+use maud::{Markup, html};
+
+use super::mistakes::Mistakes;
+use super::text;
+use crate::explanation::Line;
+use crate::standings::Totals;
 
 /// A class and its submissions.
-#[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct Overview {
     /// The page's title, such as the course and its term.
     pub title: String,
     /// When the data was read, formatted for display.
-    #[serde(default)]
     pub made_at: Option<String>,
     /// All students, including those who submitted nothing.
     pub students: Vec<Student>,
     /// The exercises, in their order in the course.
     pub exercises: Vec<Exercise>,
     /// Whether to omit everything about individual students, so that the page can be shared.
-    #[serde(default)]
     pub without_names: bool,
     /// The results of the similarity check, for each exercise that it compared.
-    #[serde(default)]
     pub similar: Vec<crate::similar::Similarity>,
+    /// What the instructor should look at.
+    pub to_review: Vec<ReviewGroup>,
+}
+
+/// The things to review that have one cause.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReviewGroup {
+    /// The cause.
+    pub heading: String,
+    /// What to do about it. It may be empty.
+    pub advice: String,
+    /// The cases.
+    pub items: Vec<ReviewItem>,
+}
+
+/// One thing to review.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ReviewItem {
+    /// The keys of the students whom it concerns.
+    pub students: Vec<String>,
+    /// The index of the exercise that it concerns.
+    pub exercise: Option<usize>,
+    /// The particulars, which may be empty.
+    pub text: String,
 }
 
 /// A student in the class.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Student {
     /// An id that distinguishes the student from all others.
     pub key: String,
+    /// All of the student's ids, for the search.
+    pub ids: Vec<String>,
     /// The student's name, or their key if the name is unknown.
     pub name: String,
 }
 
 /// One exercise of the whole class.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Exercise {
     /// The exercise's number in the course, such as `EX00`.
     pub id: String,
@@ -44,10 +71,13 @@ pub struct Exercise {
     /// The scale of its points.
     pub scale: Scale,
     /// When it was last graded, formatted for display.
-    #[serde(default)]
     pub graded_at: Option<String>,
     /// The submission that counts for each student, in any order.
     pub hand_ins: Vec<HandIn>,
+    /// The statistics of the grades.
+    pub totals: Totals,
+    /// The most frequent known mistakes.
+    pub mistakes: Mistakes,
     /// How the class did in each criterion, in the handout's order.
     pub criteria: Vec<Criterion>,
     /// How the class did in each hidden test.
@@ -55,7 +85,7 @@ pub struct Exercise {
 }
 
 /// The scale of an exercise's points.
-#[derive(Debug, Clone, Copy, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq)]
 pub struct Scale {
     /// The points for full marks.
     pub maximum: f64,
@@ -64,29 +94,28 @@ pub struct Scale {
 }
 
 /// One student's submission for one exercise, with its result.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct HandIn {
     /// The student's key.
     pub student: String,
     /// The points on the exercise's scale that count in the end, after lateness and corrections;
     /// none while there is no verdict.
     pub points: Option<f64>,
-    /// The outcome of grading, or `None` while the instructor's decision is needed.
-    pub outcome: Option<Outcome>,
-    /// Whether it is passed.
+    /// Whether the points reach the passing score.
     pub passed: bool,
-    /// How late it was and what that costs, such as "2 days, 20 % off"; none if it was in time.
-    #[serde(default)]
-    pub late: Option<String>,
-    /// What an instructor changed.
-    #[serde(default)]
-    pub correction: Option<Correction>,
-    /// Further notes for the instructor, as complete sentences.
-    #[serde(default)]
-    pub remarks: Vec<String>,
-    /// The seconds that grading it took.
-    pub seconds: f64,
-    /// The HTML from [`verdict::report::html::fragment`], with headings at level
+    /// Whether the points are in doubt.
+    pub is_open: bool,
+    /// Whether the attempt that counts was late.
+    pub is_late: bool,
+    /// Whether the instructor has set the points.
+    pub is_corrected: bool,
+    /// A sentence that says why the points are open or missing.
+    pub remark: Option<String>,
+    /// How the points came about.
+    pub calculation: Vec<Line>,
+    /// The seconds that grading it took, if it was graded.
+    pub seconds: Option<f64>,
+    /// The HTML from [`verdict::report::html::details`], with headings at level
     /// [`super::REPORT_HEADING`]. It is inserted without escaping.
     pub report: String,
 }
@@ -96,29 +125,13 @@ impl HandIn {
     pub(crate) fn without_verdict(student: String) -> Self {
         Self {
             student,
-            points: None,
-            outcome: None,
-            passed: false,
-            late: None,
-            correction: None,
-            remarks: Vec::new(),
-            seconds: 0.0,
-            report: String::new(),
+            ..Self::default()
         }
     }
 }
 
-/// Points that an instructor changed.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
-pub struct Correction {
-    /// The points before, if there were any.
-    pub before: Option<f64>,
-    /// The instructor's reason.
-    pub reason: String,
-}
-
 /// How a class did in one criterion.
-#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct Criterion {
     /// Its name.
     pub name: String,
@@ -133,7 +146,7 @@ pub struct Criterion {
 }
 
 /// How a class did in one hidden test.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Test {
     /// The test's name, as `file::test`.
     pub name: String,
@@ -191,6 +204,22 @@ impl<'a> StudentIndex<'a> {
     /// Looks up a submission by the indices of its student and exercise.
     pub(crate) fn submission(&self, student: usize, exercise: usize) -> Option<&'a HandIn> {
         self.submissions[exercise][student]
+    }
+
+    /// Links to the reports of the students with these `keys`, or to their sections if they have no
+    /// report in the `exercise`.
+    pub(super) fn links(&self, keys: &[String], exercise: Option<usize>) -> Markup {
+        let students = keys.iter().filter_map(|key| self.by_key.get(key.as_str()));
+        html! {
+            @for (nth, &student) in students.enumerate() {
+                @let target = match exercise {
+                    Some(at) if self.submission(student, at).is_some() => report_anchor(student, at),
+                    _ => anchor(student),
+                };
+                @if nth > 0 { ", " }
+                a href={ "#" (target) } { (text(self.students[student].1)) }
+            }
+        }
     }
 
     /// Returns a student's index and name.

@@ -1,11 +1,11 @@
 //! Renders each submission's report in a collapsed section.
 
 use maud::{Markup, PreEscaped, html};
-use verdict::score::Outcome;
 
-use super::format::number;
+use super::format::{number, prose};
 use super::overview::{Exercise, HandIn, Overview, StudentIndex, anchor, report_anchor};
 use super::text;
+use crate::explanation;
 use crate::message::one_line;
 
 pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup {
@@ -42,7 +42,8 @@ fn report(exercise: &Exercise, submission: &HandIn, anchor: &str) -> Markup {
                 (text(&exercise.id)) " " (text(&exercise.title)) ": " (result(exercise, submission))
             }
             div id=(anchor) {
-                (changes(submission))
+                @if let Some(remark) = &submission.remark { p.half { (prose(&one_line(remark))) } }
+                (explanation::table(&submission.calculation))
                 noscript { (PreEscaped(&submission.report)) }
             }
         }
@@ -50,31 +51,16 @@ fn report(exercise: &Exercise, submission: &HandIn, anchor: &str) -> Markup {
 }
 
 fn result(exercise: &Exercise, submission: &HandIn) -> Markup {
-    let points = submission.points.map(number);
     html! {
-        @match points {
-            Some(points) => { strong { (points) } " of " (number(exercise.scale.maximum)) }
-            None => strong { "no points yet" }
-        }
-        @if submission.points.is_some() && submission.outcome != Some(Outcome::GraderFault) {
-            ", " @if submission.passed { "passed" } @else { span.bad { "not passed" } }
-        }
-        @if submission.late.is_some() { ", late" }
-        @if submission.correction.is_some() { ", corrected" }
-    }
-}
-
-/// Renders the lateness, correction and remarks, which the grader's report lacks.
-fn changes(submission: &HandIn) -> Markup {
-    html! {
-        @if let Some(late) = &submission.late { p { "Late: " (text(late)) "." } }
-        @if let Some(correction) = &submission.correction {
-            p {
-                "Corrected by the instructor"
-                @if let Some(before) = correction.before { " from " (number(before)) " points" }
-                ": " (one_line(&correction.reason))
+        @match submission.points.map(number) {
+            _ if submission.is_open => strong.half { "open" },
+            None => strong { "no points" },
+            Some(points) => {
+                strong { (points) } " of " (number(exercise.scale.maximum)) ", "
+                @if submission.passed { "passed" } @else { span.bad { "not passed" } }
             }
         }
-        @for remark in &submission.remarks { p { (one_line(remark)) } }
+        @if submission.is_late { ", late" }
+        @if submission.is_corrected { ", corrected" }
     }
 }

@@ -2,6 +2,7 @@
 
 use maud::{Markup, html};
 
+use super::format::count;
 use super::text;
 use crate::similar::{Pair, Similarity};
 
@@ -20,7 +21,8 @@ pub(super) fn section(results: &[Similarity]) -> Markup {
         @for result in results {
             h3 { (text(&result.exercise)) }
             p.quiet {
-                (result.compared) " submissions compared by " (text(&result.detector))
+                (count(result.compared, "submission", "submissions"))
+                " compared by " (text(&result.detector))
                 "; similar pairs: " (result.pairs.len())
                 @if result.pairs.len() > MAX_LISTED {
                     ", of which the first " (MAX_LISTED) " are listed"

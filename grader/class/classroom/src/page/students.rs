@@ -12,7 +12,7 @@ pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup 
             h2 { "Students" }
             // The script reveals the search box, which does not work without it.
             div.search #search hidden {
-                label for="wanted" { "Search by name or key" } " "
+                label for="wanted" { "Search by name, email address or other id" } " "
                 input #wanted type="search" autocomplete="off" spellcheck="false" {}
                 " " span.quiet #found role="status" {}
             }
@@ -23,7 +23,7 @@ pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup 
                 b { "L" } " late, "
                 b { "C" } " corrected by the instructor, "
                 b { "–" } " not submitted, "
-                b { "?" } " no verdict yet."
+                b { "?" } " open or not graded."
             }
             div.wide.tall tabindex="0" role="region"
                 aria-label="Points of all students" { table #points {
@@ -50,10 +50,14 @@ fn row(overview: &Overview, roster: &StudentIndex<'_>, student: usize) -> Markup
     let passed = submissions
         .clone()
         .flatten()
-        .filter(|submission| submission.passed)
+        .filter(|submission| submission.passed && !submission.is_open)
         .count();
+    let ids = overview
+        .students
+        .get(student)
+        .map(|it| text(&it.ids.join(" ")));
     html! {
-        tr {
+        tr data-ids=[ids] {
             th scope="row" { a href={ "#" (anchor(student)) } { (text(name)) } }
             td { (text(key)) }
             @if overview.exercises.len() > 1 { td.number data-value=(passed) { (passed) } }
@@ -68,18 +72,23 @@ fn cell(submission: Option<&HandIn>, anchor: &str) -> Markup {
     let Some(submission) = submission else {
         return html! { td.number { (sign("–", "not submitted")) } };
     };
+    let points = if submission.is_open {
+        None
+    } else {
+        submission.points
+    };
     html! {
-        td.number data-value=[submission.points.map(number)] {
-            @if !submission.passed && submission.points.is_some() {
+        td.number data-value=[points.map(number)] {
+            @if !submission.passed && points.is_some() {
                 span.bad { (sign("✗", "not passed")) } " "
             }
-            @if submission.late.is_some() { b { (sign("L", "late")) } " " }
-            @if submission.correction.is_some() { b { (sign("C", "corrected")) } " " }
+            @if submission.is_late { b { (sign("L", "late")) } " " }
+            @if submission.is_corrected { b { (sign("C", "corrected")) } " " }
             a href={ "#" (anchor) } {
-                @if let Some(points) = submission.points {
+                @if let Some(points) = points {
                     (number(points))
                 } @else {
-                    (sign("?", "no verdict yet"))
+                    (sign("?", "open or not graded"))
                 }
             }
         }

@@ -1,5 +1,6 @@
 //! Finds the doubts about one student's points in one exercise.
 
+use gradebook::calculation::Calculation;
 use gradebook::rules::{COURSE_MAXIMUM, Counting};
 use gradebook::standing::{Lateness, standing};
 use gradebook::{
@@ -58,8 +59,62 @@ impl<'a> Case<'a> {
             }
             (None, None) => vec![self.ungraded()],
         };
-        let doubts = doubts.into_iter().chain([self.other_grade_on_platform()]);
-        doubts.flatten().collect()
+        let doubts = doubts.into_iter().chain([self.unmarked()]).flatten();
+        doubts
+            .chain(self.checks())
+            .chain(self.other_grade_on_platform())
+            .collect()
+    }
+
+    /// Detects missing marks by hand. A correction replaces them, unless the attempt came later.
+    fn unmarked(&self) -> Option<(Kind, String)> {
+        let attempt = &self.counted.standing.as_ref()?.attempt;
+        if self
+            .work
+            .correction
+            .is_some_and(|it| attempt.number <= it.last_attempt)
+        {
+            return None;
+        }
+        self.graded.assessed.unmarked(attempt, &self.work.attempts)
+    }
+
+    /// Returns the doubts about the required checks. A correction does not waive a check, and
+    /// overrules only a failure that the instructor could see.
+    fn checks(&self) -> Vec<(Kind, String)> {
+        let mut doubts = Vec::new();
+        if self.work.attempts.is_empty() {
+            return doubts;
+        }
+        let assessed = &self.graded.assessed;
+        for check in &self.work.conditions.checks {
+            doubts.extend(assessed.unchecked(self.student.key, check));
+            if !check.is_failed() {
+                continue;
+            }
+            match self.work.correction {
+                // A row with a mistyped id may be this student's second try.
+                None => {
+                    let rows = assessed.stray_results(check).iter();
+                    doubts.extend(rows.map(|row| (Kind::UnknownResult, row.clone())));
+                }
+                Some(correction)
+                    if correction.points > Points::whole(check.cap)
+                        && !self
+                            .basis_of(correction)
+                            .failed_checks
+                            .contains(&check.name) =>
+                {
+                    let detail = format!(
+                        "corrected to {}, but has not passed `{}`",
+                        correction.points, check.name
+                    );
+                    doubts.push((Kind::FailedSinceCorrection, detail));
+                }
+                Some(_) => {}
+            }
+        }
+        doubts
     }
 
     /// Returns the points that count, or `None` if there is neither an attempt nor a correction.
@@ -108,7 +163,14 @@ impl<'a> Case<'a> {
 
     /// Returns what a correction would overrule now.
     pub(super) fn basis(&self) -> Basis {
+        let failed = self
+            .work
+            .conditions
+            .checks
+            .iter()
+            .filter(|it| it.is_failed());
         Basis {
+            failed_checks: failed.map(|check| check.name.clone()).collect(),
             earned: self.earned_with(|_| true),
             on_platform: self.graded.platform.shown(self.student),
             ungraded: self.submission_without_verdict().map(|(_, detail)| detail),
@@ -278,8 +340,11 @@ impl<'a> Case<'a> {
             .work
             .attempts
             .iter()
-            .filter(|it| it.late == Some(false));
-        on_time.filter_map(|attempt| attempt.verdict.points).max()
+            .filter(|it| it.late == Some(false) && it.is_marked());
+        let checks = &self.work.conditions.checks;
+        on_time
+            .map(|it| Calculation::new(it, &it.marks).with_checks(checks).points())
+            .max()
     }
 
     /// Returns what Canvas's late policy has done to a late submission that the rules cannot judge.

@@ -85,7 +85,8 @@ pub fn summary(compared: &Compared, folder: &Path) -> String {
     } in &compared.exercises
     {
         text += &format!(
-            "{exercise}: {compared} submissions compared by {detector}; similar pairs: {}\n",
+            "{exercise}: {} compared by {detector}; similar pairs: {}\n",
+            crate::count(*compared, "submission"),
             pairs.len()
         );
         for Pair(works) in pairs.iter().take(MAX_PRINTED) {

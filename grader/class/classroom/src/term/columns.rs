@@ -7,12 +7,12 @@ use gradebook::scheme::{Column, Exact, Score};
 use gradebook::{Student, StudentKey};
 use platforms::note::excerpt;
 use platforms::number::Number;
-use platforms::person::Id;
+
 use platforms::roster::{ScoreRow, ScoreTable};
 
 use super::{Cell, Notes, TermError, Topic};
 use crate::doubt::Kind;
-use crate::people::display_name;
+use crate::people::{IdLookup, display_name};
 use crate::review::Records;
 
 /// The parsed contents of a cell.
@@ -29,7 +29,7 @@ enum Value {
 pub(super) struct Tables<'a> {
     records: &'a Records<'a>,
     rules_path: &'a Path,
-    by_id: HashMap<Id, Vec<&'a Student>>,
+    students: IdLookup<'a>,
     files: HashMap<PathBuf, File<'a>>,
 }
 
@@ -41,16 +41,10 @@ struct File<'a> {
 
 impl<'a> Tables<'a> {
     pub(super) fn new(records: &'a Records<'a>, rules_path: &'a Path) -> Self {
-        let mut by_id: HashMap<Id, Vec<&Student>> = HashMap::new();
-        for student in &records.students {
-            for id in student.ids() {
-                by_id.entry(id.without_zeros()).or_default().push(student);
-            }
-        }
         Self {
             records,
             rules_path,
-            by_id,
+            students: IdLookup::new(&records.students),
             files: HashMap::new(),
         }
     }
@@ -171,24 +165,8 @@ impl<'a> Tables<'a> {
     ) -> Result<Vec<Option<&'a Student>>, TermError> {
         let mut owners = Vec::new();
         for row in rows {
-            let ids = row.person.ids.iter();
-            let mut students = ids
-                .filter_map(|id| self.by_id.get(&id.without_zeros()))
-                .flatten();
-            let owner = students.next().copied();
-            if let Some(one) = owner
-                && let Some(other) = students.find(|other| other.key != one.key)
-            {
-                let error = format!(
-                    "line {}: the ids in this row belong to two students, {} and {}; check \
-                     whether one column was sorted without the others, and correct the file",
-                    row.line,
-                    display_name(&one.person),
-                    display_name(&other.person)
-                );
-                return Err(TermError::input(path, error));
-            }
-            owners.push(owner);
+            let in_row = |error| TermError::input(path, format!("line {}: {error}", row.line));
+            owners.push(self.students.find(&row.person).map_err(in_row)?);
         }
         if owners.iter().all(Option::is_none) {
             let error = "no row has an id that the gradebook knows; add a column `email`, \
@@ -242,18 +220,15 @@ fn parse_rows(
     Ok(Parsed { values, unmatched })
 }
 
-/// Parses a cell, and returns `None` if it is blank. Moodle exports a blank as a dash, and Canvas
-/// as `N/A`.
+/// Parses a cell, and returns `None` if it is blank.
 fn parse_cell(row: &ScoreRow, column: &Column) -> Result<Option<Value>, String> {
-    let text = row.text.as_str();
-    match text.to_ascii_lowercase().as_str() {
-        _ if row.is_pending => return Ok(Some(Value::Pending)),
-        "" | "-" | "--" | "–" | "—" | "n/a" => return Ok(None),
-        "absent" | "missing" => return Ok(Some(Value::Missing)),
-        "excused" | "ex" | "exempt" => return Ok(Some(Value::Excused)),
-        _ => {}
-    }
-    parse_points(text, column).map(|points| Some(Value::Points(points)))
+    Ok(Some(match row.text.as_str() {
+        _ if row.is_pending => Value::Pending,
+        _ if row.is_blank() => return Ok(None),
+        _ if row.is_absent() => Value::Missing,
+        _ if row.is_excused() => Value::Excused,
+        text => Value::Points(parse_points(text, column)?),
+    }))
 }
 
 /// Reads the points or the percentage in a cell.

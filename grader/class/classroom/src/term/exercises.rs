@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use gradebook::calculation::{HandMark, Step, difference};
 use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::scheme::{Mark, Score, Weighting};
 use gradebook::standing::Lateness;
@@ -74,6 +75,9 @@ impl<'a> Exercises<'a> {
                 .next()?
                 .clone();
             perfect.verdict.points = Some(Points::from(COURSE_MAXIMUM));
+            perfect.cap = None;
+            let criteria = rules.by_hand(case.graded.name).iter();
+            perfect.marks = criteria.map(HandMark::full).collect();
             perfect.handed_in_at = Some(start);
             perfect.times = vec![start];
             perfect.late = None;
@@ -218,23 +222,29 @@ fn cell(case: &Case<'_>) -> Cell {
 }
 
 fn submission_cell(standing: &Standing, case: &Case<'_>) -> Cell {
-    let verdict = &standing.attempt.verdict;
-    let cell = Cell::earned(case.points().unwrap_or_default());
-    // A penalty cannot take more points than the tests gave.
-    let earned = verdict.points.unwrap_or_default();
-    match (standing.lateness, case.canvas_penalty()) {
-        (Lateness::Late(..), _) if verdict.outcome != Outcome::Graded => {
-            cell.with_remark("the submission could not be tested")
-        }
-        (Lateness::Late(_, cost), _) if cost.min(earned) > Points::ZERO => {
-            cell.with_remark(&format!("after a late penalty of {}", cost.min(earned)))
-        }
-        (Lateness::Closed(_), _) => cell.with_remark("handed in after closing"),
-        (_, Some(Penalty::Leaves(left))) if case.on_time_points() >= Some(left) => {
+    let mut cell = Cell::earned(case.points().unwrap_or_default());
+    let is_tested = standing.attempt.verdict.outcome == Outcome::Graded;
+    for (step, before, after) in standing.calculation.steps() {
+        cell.remarks.push(match step {
+            Step::Late(Lateness::Closed(_)) => "handed in after closing".to_owned(),
+            Step::Late(_) if after < before => {
+                format!("after a late penalty of {}", difference(before, after))
+            }
+            Step::Late(Lateness::Late(..)) if !is_tested => {
+                "the submission could not be tested".to_owned()
+            }
+            Step::Check(check) if check.is_failed() => {
+                format!("the required check {} was not passed", check.name)
+            }
+            _ => continue,
+        });
+    }
+    match case.canvas_penalty() {
+        Some(Penalty::Leaves(left)) if case.on_time_points() >= Some(left) => {
             cell.with_remark("the attempt that was on time counts")
         }
-        (_, Some(Penalty::Leaves(left))) => {
-            let cost = Points::from(f64::from(standing.points) - f64::from(left));
+        Some(Penalty::Leaves(left)) => {
+            let cost = difference(standing.points, left);
             cell.with_remark(&format!("after a late penalty of {cost} in Canvas"))
         }
         _ => cell,

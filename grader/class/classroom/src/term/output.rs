@@ -9,7 +9,7 @@ use platforms::table::Table;
 
 use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
-use crate::message::{Group, information};
+use crate::message::{Group, count, information};
 use crate::page::stats::median;
 use crate::people::display_name;
 use crate::summary::REDUNDANT;
@@ -233,9 +233,10 @@ impl Term<'_> {
         let scheme = self.weighting.scheme;
         let marks: Vec<f64> = self.rows.iter().filter_map(Row::final_mark).collect();
         let mut text = format!(
-            "{} of {} students have a final mark",
+            "{} of {} {} a final mark",
             marks.len(),
-            self.rows.len()
+            count(self.rows.len(), "student"),
+            if self.rows.len() == 1 { "has" } else { "have" }
         );
         if let Some(median) = median(marks) {
             let median = (median * 1000.0).round() / 1000.0;

@@ -7,7 +7,8 @@ use std::time::Duration;
 
 use classroom::simulation::{self, Expectations, ExpectedHandIn, Plan, Platform};
 use classroom::{
-    ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings, summary, tables,
+    Assessments, ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings,
+    summary, tables,
 };
 use course::{Course, Exercise};
 use gradebook::{Gradebook, Rules};
@@ -157,7 +158,15 @@ impl Class {
         }
         let (run, mut standings) = grade(self.folder.path(), &files, GRADEBOOK, &self.rules);
         let gradebook = &self.gradebook();
-        let review = Review::after(&run, gradebook, &self.course(), &self.rules, &[]).unwrap();
+        let review = Review::after(
+            &run,
+            gradebook,
+            &self.course(),
+            &self.rules,
+            &Assessments::default(),
+            &[],
+        )
+        .unwrap();
         for results in &mut standings {
             results.mark_open(&review.doubts);
         }
@@ -265,7 +274,8 @@ pub fn grade(
         .expect("the class can be graded")
         .expect("nothing is refused");
     let mut gradebook = gradebook.into_inner().expect("no worker panicked");
-    let standings = classroom::all_standings(&mut gradebook, rules, &course);
+    let standings =
+        classroom::all_standings(&mut gradebook, rules, &Assessments::default(), &course);
     (run, standings.expect("the gradebook can be read"))
 }
 

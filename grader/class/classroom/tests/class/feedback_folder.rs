@@ -67,7 +67,7 @@ fn edited_feedback_stays_until_it_changes_and_is_then_saved() {
         "<p>Well done.</p>"
     );
     let new = class.read("feedback/ada/feedback.md");
-    assert!(new.contains("`a_b` needs a Vec&lt;u8&gt;."), "{new}");
+    assert!(new.contains("`a_b` needs a Vec&lt;u8&gt; |"), "{new}");
 
     class.correct("ada", 80.0, "oral exam");
     assert_eq!(write(&class, &[list]).1, "");

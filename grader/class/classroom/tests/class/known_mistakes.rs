@@ -1,5 +1,6 @@
 //! A class whose mistakes the mutants explain, or only resemble.
 
+use classroom::Assessments;
 use classroom::Reports;
 use course::Course;
 use gradebook::Rules;
@@ -102,7 +103,12 @@ fn in_every_format(verdict: &Verdict) {
 
 fn page(class: &Class, course: &Course) -> String {
     let mut book = class.gradebook();
-    let standings = classroom::all_standings(&mut book, &Rules::default(), course);
+    let standings = classroom::all_standings(
+        &mut book,
+        &Rules::default(),
+        &Assessments::default(),
+        course,
+    );
     let reports = Reports {
         gradebook: &book,
         standings: &standings.expect("it can be read"),

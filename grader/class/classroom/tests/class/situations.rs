@@ -139,12 +139,16 @@ fn feedback_says_why_a_better_but_late_version_does_not_count() {
     class.hand_in("ada", Version::Right);
     let graded = class.grade(&[&list("2026-10-08 11:00")]);
     assert_eq!(graded.points("Ada"), first.points("Ada"));
-    let told = graded.feedback["ada"].lines().next().unwrap_or_default();
-    assert!(told.contains("Attempt 1 of 2 counts"), "{told}");
-    assert!(
-        told.contains("Your latest hand-in was 2 days 23 hours late: 90 of 100 points deducted"),
-        "{told}"
-    );
+    let told = &graded.feedback["ada"];
+    for expected in [
+        "| Submission | attempt 1 of 2, submitted on 2026-10-04 12:00",
+        "| Not counted | attempt 2 of 2, submitted on 2026-10-08 11:00",
+        " late. Tests: 100 of 100 points |",
+        "## Test results of attempt 1, which counts",
+        "## Test results of attempt 2, which does not count",
+    ] {
+        assert!(told.contains(expected), "expected `{expected}` in:\n{told}");
+    }
 }
 
 fn points_from_earlier_tests_are_named() {

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use classroom::simulation::{Answer, Platform};
-use classroom::{Reports, Standings};
+use classroom::{Assessments, Reports, Standings};
 use gradebook::Rules;
 use libtest_mimic::{Arguments, Trial};
 use platforms::person::{IdKind, Person};
@@ -124,7 +124,12 @@ fn grades_need_no_reports_in_memory() {
     let (class, _) = Class::simulated(Platform::Moodle, 2);
     let graded = class.grade_simulated();
     let whole = graded.standings;
-    let brief = classroom::all_standings(&mut class.gradebook(), &class.rules, &class.course());
+    let brief = classroom::all_standings(
+        &mut class.gradebook(),
+        &class.rules,
+        &Assessments::default(),
+        &class.course(),
+    );
     let brief = brief.expect("the gradebook can be read");
 
     let tests = |standings: &[Standings]| -> usize {

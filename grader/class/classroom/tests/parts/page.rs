@@ -74,11 +74,38 @@ fn search_finds_a_name_without_its_accents_and_sorting_puts_the_best_first() {
 
 #[test]
 #[ignore = "needs Chromium"]
+fn search_finds_any_id_and_letters_that_have_no_accent_to_remove() {
+    let mut overview = class(30, 1);
+    overview.students[2].name = "Işıl Źródłołąka-Đặng d’Weißdorn".into();
+    overview.students[2]
+        .ids
+        .push("first.last@example.org".into());
+    let (mut browser, _folder) = opened(&overview);
+    for query in [
+        "isil",
+        "IŞIL",
+        "zrodlolaka",
+        "dang",
+        "d'weissdorn",
+        "first.last@example.org",
+    ] {
+        browser.eval(&format!(
+            "wanted.value = {query:?}; wanted.dispatchEvent(new Event('input'))"
+        ));
+        assert_eq!(
+            browser.eval("found.textContent"),
+            json!("1 of 30"),
+            "{query}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
 fn a_name_stays_text() {
     let mut overview = class(30, 2);
     overview.title = HOSTILE.into();
-    let correction = overview.exercises[0].hand_ins[4].correction.as_mut();
-    correction.expect("somebody is corrected").reason = HOSTILE.into();
+    overview.exercises[0].hand_ins[4].calculation[0].comment = vec![HOSTILE.into()];
     let (mut browser, _folder) = opened(&overview);
     let named = "[...document.querySelectorAll('#points tbody th')].map((it) => it.textContent)";
     let names = browser.eval(named);

@@ -9,6 +9,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use super::COURSE_MAXIMUM;
+use super::by_hand::{self, HandCriterion, RequiredCheck};
 use crate::scheme::Scheme;
 use crate::whole_number;
 
@@ -32,6 +33,8 @@ pub(super) struct File {
     pub(super) extensions: Vec<Extension>,
     #[serde(default)]
     pub(super) choose: BTreeMap<String, String>,
+    #[serde(default)]
+    pub(super) checks: BTreeMap<String, RequiredCheck>,
     #[serde(rename = "final")]
     pub(super) scheme: Option<Scheme>,
 }
@@ -51,6 +54,9 @@ pub(super) struct Terms {
     pub(super) spec: Option<PathBuf>,
     /// Whether the class takes the exercise's syllabus version.
     pub(super) syllabus: Option<bool>,
+    /// The criteria that are marked by hand. They have no default.
+    #[serde(default, deserialize_with = "by_hand::criteria")]
+    pub(super) by_hand: Vec<HandCriterion>,
 }
 
 /// Which attempt counts.
@@ -73,7 +79,7 @@ pub struct Late {
     pub grace: SignedDuration,
     /// The penalty for each started day, in points out of 100.
     pub per_day: f64,
-    /// Whether `per_day` and `at_most` are percentages of the points that the tests gave.
+    /// Whether `per_day` and `at_most` are percentages of the points earned.
     pub of_earned: bool,
     /// The largest penalty.
     pub at_most: Option<f64>,

@@ -8,10 +8,10 @@ use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
 use crate::names::is_number;
-use crate::note::excerpt;
+use crate::note::{excerpt, is_printable};
 use crate::number::Number;
 use crate::person::{IdKind, Person};
-use crate::table::{Row, Table};
+use crate::table::{Row, Table, guarded, unguarded};
 
 /// One student's score in an external table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,6 +25,29 @@ pub struct ScoreRow {
     /// Whether the platform says that the work is not fully graded yet. The cell may have the
     /// points so far.
     pub is_pending: bool,
+}
+
+impl ScoreRow {
+    /// Whether the cell has no result. Moodle exports a blank as a dash, and Canvas as `N/A`.
+    pub fn is_blank(&self) -> bool {
+        self.says(&["", "-", "--", "–", "—", "n/a"])
+    }
+
+    /// Whether the cell says that the student was absent.
+    pub fn is_absent(&self) -> bool {
+        self.says(&["absent", "missing"])
+    }
+
+    /// Whether the cell says that the student is excused.
+    pub fn is_excused(&self) -> bool {
+        self.says(&["excused", "ex", "exempt"])
+    }
+
+    fn says(&self, words: &[&str]) -> bool {
+        words
+            .iter()
+            .any(|word| self.text.eq_ignore_ascii_case(word))
+    }
 }
 
 /// Why a column of results cannot be read.
@@ -50,6 +73,8 @@ pub struct ScoreTable {
     table: Table,
     /// The students, each with the index of their row.
     students: Vec<(usize, Person)>,
+    /// What to do if a column is missing, or is there twice.
+    advice: &'static str,
 }
 
 impl ScoreTable {
@@ -58,6 +83,15 @@ impl ScoreTable {
     ///
     /// Fails if the table or its ids cannot be read, or it does not have exactly one such column.
     pub fn read(path: &Path, header: &str) -> Result<Self, ScoresError> {
+        Self::read_with_advice(path, header, "Name one with `header` in class.toml")
+    }
+
+    /// Works like [`read`](Self::read), with other `advice` in the errors about the headers.
+    pub fn read_with_advice(
+        path: &Path,
+        header: &str,
+        advice: &'static str,
+    ) -> Result<Self, ScoresError> {
         let in_file = |cause| RosterError::File {
             path: path.to_owned(),
             cause: Box::new(cause),
@@ -73,6 +107,7 @@ impl ScoreTable {
             path: path.to_owned(),
             table: table.header_where(is_header),
             students: Vec::new(),
+            advice,
         };
         scores.find(header)?;
 
@@ -141,6 +176,65 @@ impl ScoreTable {
         Ok(scores.collect())
     }
 
+    /// Works like [`column`](Self::column), but returns `None` if there is no such column.
+    pub fn optional_column(&self, header: &str) -> Result<Option<Vec<ScoreRow>>, ScoresError> {
+        self.find_optional(header)?
+            .map(|_| self.column(header))
+            .transpose()
+    }
+
+    /// Returns each student's cell in a column of free text. A missing column has empty cells.
+    pub fn texts(&self, header: &str) -> Result<Vec<String>, ScoresError> {
+        let column = self.find_optional(header)?;
+        let texts = self.students.iter().map(|(row, _)| {
+            let text = column.map_or("", |column| self.table.cell(*row, column));
+            unguarded(text).trim().to_owned()
+        });
+        Ok(texts.collect())
+    }
+
+    /// Returns the lines of the students' rows that have no text outside these `columns`.
+    pub fn lines_with_only(&self, columns: &[&str]) -> Vec<usize> {
+        let known: Vec<usize> = columns.iter().flat_map(|it| self.find(it)).collect();
+        let rows: Vec<Row<'_>> = self.table.rows().collect();
+        let has_only_known = |row: &Row<'_>| {
+            let mut cells = row.iter().enumerate();
+            cells.all(|(at, text)| known.contains(&at) || text.trim().is_empty())
+        };
+        let of_students = self.students.iter().map(|(at, _)| rows[*at]);
+        of_students
+            .filter(has_only_known)
+            .map(|row| row.line())
+            .collect()
+    }
+
+    /// Returns the file with the new `rows`, any of their `columns` that it lacks, and without the rows
+    /// at the `obsolete` lines. Everything else stays as it is.
+    pub fn extended(
+        &self,
+        columns: &[String],
+        rows: &[Vec<String>],
+        obsolete: &[usize],
+    ) -> Result<Vec<u8>, ScoresError> {
+        let as_text = |text: &str| guarded(&text.replace(|it| !is_printable(it), " ")).into_owned();
+        let mut table = self.table.clone();
+        let mut places = Vec::new();
+        for header in columns {
+            let known = self.find_optional(header)?;
+            places.push(known.unwrap_or_else(|| table.add_column(&as_text(header))));
+        }
+        let rows = rows.iter().map(|row| {
+            let mut cells = vec![String::new(); table.headers().len()];
+            for (text, &place) in row.iter().zip(&places) {
+                cells[place] = as_text(text);
+            }
+            cells
+        });
+        let left_out = table.rows().filter(|row| obsolete.contains(&row.line()));
+        let left_out: Vec<usize> = left_out.map(|row| row.position()).collect();
+        Ok(table.to_bytes_with(&left_out, &rows.collect::<Vec<_>>()))
+    }
+
     /// Finds a row in which a typed `45,5` has become a score of 45, and a 5 where no number
     /// belongs.
     fn find_split_number<'t>(&self, rows: &[Row<'t>], column: usize) -> Option<Row<'t>> {
@@ -179,6 +273,12 @@ impl ScoreTable {
         }
     }
 
+    fn find_optional(&self, header: &str) -> Result<Option<usize>, ScoresError> {
+        let wanted = simplify(header);
+        let is_there = self.table.headers().iter().any(|it| simplify(it) == wanted);
+        is_there.then(|| self.find(header)).transpose()
+    }
+
     fn find(&self, header: &str) -> Result<usize, ScoresError> {
         /// The number of columns that the error message lists.
         const MAX_LISTED: usize = 100;
@@ -200,10 +300,10 @@ impl ScoreTable {
             .map(|name| excerpt(name))
             .collect();
         Err(self.column_error(format!(
-            "expected one column `{header}`, found {}; the columns are `{}`. Name one with \
-             `header` in class.toml",
+            "expected one column `{header}`, found {}; the columns are `{}`. {}",
             columns.len(),
-            names.join("`, `")
+            names.join("`, `"),
+            self.advice
         )))
     }
 

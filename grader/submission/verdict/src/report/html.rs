@@ -12,7 +12,7 @@ mod message;
 mod picture;
 mod placement;
 
-pub use fragment::fragment;
+pub use fragment::{details, fragment};
 
 /// The CSS for fragments. It takes its colours from variables that the surrounding page defines.
 pub const STYLE: &str = include_str!("html/fragment.css");

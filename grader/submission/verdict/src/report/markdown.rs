@@ -75,17 +75,40 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
         prose(&verdict.id),
         prose(&verdict.title)
     ));
+    blocks.push(origin(verdict));
+    let word = words::verdict(verdict);
+    let line = format!(
+        "**{word}**: {}. {}",
+        words::score(verdict),
+        summary(verdict)
+    );
+    blocks.push(line.trim_end().to_owned());
+    add_details(blocks, verdict);
+}
+
+/// Renders a report without its title and its result, for a text that states a grade of its own.
+pub fn markdown_details(verdict: &Verdict) -> String {
+    let mut blocks = vec![origin(verdict), summary(verdict)];
+    blocks.retain(|block| !block.is_empty());
+    add_details(&mut blocks, verdict);
+    blocks.join("\n\n")
+}
+
+fn origin(verdict: &Verdict) -> String {
     let provenance = words::provenance(verdict).map_or(String::new(), |said| format!(", {said}"));
-    blocks.push(format!(
+    format!(
         "{} from {}{}",
         prose(&verdict.exercise),
         code(words::origin(verdict)),
         prose(&provenance)
-    ));
-    let word = words::verdict(verdict);
-    let summary = escaped(&sanitize::long_line(&words::summary(verdict)));
-    let line = format!("**{word}**: {}. {summary}", words::score(verdict));
-    blocks.push(line.trim_end().to_owned());
+    )
+}
+
+fn summary(verdict: &Verdict) -> String {
+    escaped(&sanitize::long_line(&words::summary(verdict)))
+}
+
+fn add_details(blocks: &mut Vec<String>, verdict: &Verdict) {
     if let Some(entries) = unfinished::entries(verdict) {
         let mut text = format!("{}\n", unfinished::HEADING);
         for entry in entries {

@@ -15,7 +15,8 @@ fn check(edit: &str, rules: &str, expected: &[&str]) {
     let (gradebook, course, _folder) = open(&format!("{sql}{edit}"));
     let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
     let rules = Rules::parse(&text, "class.toml".as_ref()).unwrap();
-    let records = Records::read(&gradebook, &course, &rules, None, &[], &[]).unwrap();
+    let assessments = crate::Assessments::default();
+    let records = Records::read(&gradebook, &course, &rules, &assessments, None, &[], &[]).unwrap();
     let review = records.review(|_| true);
     let mut lines = review.redundant;
     let doubts = review.doubts.iter().map(|(doubt, _)| doubt);

@@ -1,10 +1,12 @@
 //! A deterministic class for the page's tests, with a wide range of outcomes.
 
+use classroom::explanation::Line;
 use classroom::page::{
-    Correction, Criterion, Exercise, HandIn, Overview, REPORT_HEADING, Scale, Student, Test,
+    Criterion, Exercise, HandIn, Mistakes, Overview, REPORT_HEADING, Scale, Student, Test,
 };
+use classroom::standings::Totals;
 use formats::spec::Credit;
-use verdict::report::html::fragment;
+use verdict::report::html::details;
 use verdict::score::{Outcome, Place, Points, Row, Status, TestResult, Times, Verdict};
 
 /// A name that attempts HTML injection.
@@ -45,11 +47,13 @@ pub fn class(students: usize, exercises: usize) -> Overview {
         .enumerate()
         .map(|(at, name)| Student {
             key: format!("{:05}", 41_000 + at * 37),
+            ids: Vec::new(),
             name,
         })
         .collect();
     Overview {
         similar: Vec::new(),
+        to_review: Vec::new(),
         title: "Distributed systems, winter 2026".into(),
         made_at: Some("23 December 2026, 16:00".into()),
         exercises: (0..exercises).map(|at| exercise(at, &students)).collect(),
@@ -94,6 +98,12 @@ fn exercise(number: usize, students: &[Student]) -> Exercise {
             passing: 70.0,
         },
         graded_at: Some("22 December 2026, 03:12".into()),
+        totals: Totals {
+            graded: verdicts.len(),
+            passed: graded.iter().filter(|verdict| verdict.passed).count(),
+            ..Totals::default()
+        },
+        mistakes: Mistakes::default(),
         criteria: criteria.collect(),
         tests: tests.collect(),
         hand_ins: verdicts
@@ -115,16 +125,18 @@ fn hand_in(at: usize, student: &Student, verdict: &Verdict) -> HandIn {
                 points
             }
         }),
-        outcome: Some(verdict.outcome),
         passed: verdict.passed,
-        late: (at % 17 == 3).then(|| "2 days".into()),
-        correction: corrected.then(|| Correction {
-            before: points,
-            reason: "Events: the handout allowed this too.".into(),
-        }),
-        remarks: Vec::new(),
-        seconds: verdict.times.total_ms / 1_000.0,
-        report: fragment(verdict, REPORT_HEADING),
+        is_open: points.is_none(),
+        is_late: at % 17 == 3,
+        is_corrected: corrected,
+        remark: None,
+        calculation: vec![Line {
+            label: "Tests".into(),
+            text: verdict.summary.clone(),
+            ..Line::default()
+        }],
+        seconds: Some(verdict.times.total_ms / 1_000.0),
+        report: details(verdict, REPORT_HEADING),
     }
 }
 

@@ -18,6 +18,16 @@ use crate::score::{Outcome, Row, TestResult, Verdict};
 pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
     add_result(&mut html, verdict);
+    finish(html, verdict, heading)
+}
+
+/// Works like [`fragment`], but leaves out the result, for a page that states a grade of its own.
+pub fn details(verdict: &Verdict, heading: u8) -> String {
+    finish(String::from("<div class=\"verdict\">\n"), verdict, heading)
+}
+
+/// Adds everything that follows the result to a fragment's `html`.
+fn finish(mut html: String, verdict: &Verdict, heading: u8) -> String {
     let provenance = words::provenance(verdict).map_or(String::new(), |said| format!(", {said}"));
     add!(
         html,

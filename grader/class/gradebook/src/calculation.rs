@@ -1,0 +1,205 @@
+//! Calculates a grade step by step. Every output takes its points, and its explanation, from here.
+
+use formats::spec::Spec;
+use verdict::score::{self, Outcome, Points, Verdict};
+
+use crate::attempts::Attempt;
+use crate::corrections::Correction;
+use crate::rules::HandCriterion;
+use crate::standing::Lateness;
+
+/// The limit on the points of an attempt that fails a test of an essential rule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Cap {
+    /// The most points that the attempt can get.
+    pub at_most: Points,
+    /// What the tests would give without the cap, out of 100.
+    pub uncapped: Points,
+}
+
+impl Cap {
+    /// Returns the cap on a `verdict` that still has its criteria. Unlike the verdict's points, this
+    /// also shows a cap that the tests alone do not reach.
+    pub fn of(spec: &Spec, verdict: &Verdict) -> Option<Self> {
+        let points = verdict.points?;
+        let uncapped = match verdict.outcome {
+            Outcome::Graded => score::total_with(&verdict.criteria, verdict.student_tests),
+            _ => points,
+        };
+        if points < uncapped {
+            return Some(Self {
+                at_most: points,
+                uncapped,
+            });
+        }
+
+        let essential = || spec.essential_rules.iter().flat_map(|rule| &rule.tests);
+        let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
+        let is_capped = tests.any(|test| !test.passed() && essential().any(|it| *it == test.name));
+        is_capped.then(|| Self {
+            // A verdict from earlier tests may be above the cap, and keeps its points.
+            at_most: Points::whole(spec.max_points_with_broken_rule()).max(points),
+            uncapped: points,
+        })
+    }
+}
+
+/// What the markers have entered for one criterion.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HandMark {
+    /// The criterion.
+    pub criterion: HandCriterion,
+    /// The points, or `None` until they have been entered.
+    pub points: Option<Points>,
+    /// The comment for the student, which may be empty.
+    pub comment: String,
+}
+
+impl HandMark {
+    /// Returns a mark with all of the `criterion`'s points.
+    pub fn full(criterion: &HandCriterion) -> Self {
+        Self {
+            criterion: criterion.clone(),
+            points: Some(Points::whole(criterion.points)),
+            comment: String::new(),
+        }
+    }
+}
+
+/// A student's result in a check that an exercise requires.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Check {
+    /// The check's name in the rules.
+    pub name: String,
+    /// The most points that the exercise gives after a failure.
+    pub cap: u32,
+    /// The result, or `None` until there is one.
+    pub result: Option<CheckResult>,
+}
+
+/// How a check has ended.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum CheckResult {
+    /// The student has passed.
+    Passed,
+    /// The student has failed.
+    Failed,
+    /// The student did not come, which counts as a failure.
+    Absent,
+    /// The student need not take the check.
+    Excused,
+}
+
+impl Check {
+    /// Returns whether the result limits the points to the [`cap`](Self::cap).
+    pub fn is_failed(&self) -> bool {
+        matches!(self.result, Some(CheckResult::Failed | CheckResult::Absent))
+    }
+}
+
+/// One step of a [`Calculation`].
+#[derive(Debug, Clone, PartialEq)]
+pub enum Step {
+    /// The tests give their share of the points.
+    Tests {
+        /// The tests' score out of 100, before any cap.
+        score: Points,
+        /// How many of the 100 points the criteria that are marked by hand leave to the tests.
+        share: u32,
+    },
+    /// A mark by hand is added.
+    ByHand(HandMark),
+    /// The cap for an essential rule lowers the sum.
+    Cap,
+    /// The attempt was late, which may cost points.
+    Late(Lateness),
+    /// The exercise requires this check.
+    Check(Check),
+    /// The instructor has replaced the result of the earlier steps.
+    Correction(Correction),
+}
+
+/// How a student's points for an exercise came about. It has only the steps that apply.
+#[derive(Debug, Clone, Default, PartialEq)]
+pub struct Calculation {
+    /// Each step, with the points after it.
+    steps: Vec<(Step, Points)>,
+}
+
+impl Calculation {
+    /// Adds up what an `attempt` is worth with these `marks`, if it is on time.
+    pub fn new(attempt: &Attempt, marks: &[HandMark]) -> Self {
+        let mut calculation = Self::default();
+        let score = attempt.cap.map(|cap| cap.uncapped);
+        let score = score.or(attempt.verdict.points).unwrap_or_default();
+        let share = 100 - marks.iter().map(|mark| mark.criterion.points).sum::<u32>();
+        calculation.add(Step::Tests { score, share }, score.percent(share));
+
+        for mark in marks {
+            let sum = calculation.points() + mark.points.unwrap_or_default();
+            calculation.add(Step::ByHand(mark.clone()), sum);
+        }
+        if let Some(cap) = attempt.cap
+            && cap.at_most < calculation.points()
+        {
+            calculation.add(Step::Cap, cap.at_most);
+        }
+        calculation
+    }
+
+    /// Deducts the late penalty, as far as there are points to deduct it from.
+    pub(crate) fn with_lateness(mut self, lateness: Lateness) -> Self {
+        let left = match lateness {
+            Lateness::NoDeadline | Lateness::InTime | Lateness::TimeUnknown => return self,
+            Lateness::LateByUnknown | Lateness::LateWithoutRules => self.points(),
+            Lateness::Late(_, cost) => difference(self.points(), cost),
+            Lateness::Closed(_) => Points::ZERO,
+        };
+        self.add(Step::Late(lateness), left);
+        self
+    }
+
+    /// Limits the points to the cap of each check that the student has failed.
+    pub fn with_checks(mut self, checks: &[Check]) -> Self {
+        for check in checks {
+            let mut points = self.points();
+            if check.is_failed() {
+                points = points.min(Points::whole(check.cap));
+            }
+            self.add(Step::Check(check.clone()), points);
+        }
+        self
+    }
+
+    /// Replaces the points with those of the `correction`, if there is one.
+    pub fn with_correction(mut self, correction: Option<&Correction>) -> Self {
+        if let Some(correction) = correction {
+            self.add(Step::Correction(correction.clone()), correction.points);
+        }
+        self
+    }
+
+    fn add(&mut self, step: Step, points: Points) {
+        self.steps.push((step, points));
+    }
+
+    /// Returns the result, out of 100. A mark that has not been entered adds nothing to it.
+    pub fn points(&self) -> Points {
+        let last = self.steps.last();
+        last.map_or(Points::ZERO, |(_, points)| *points)
+    }
+
+    /// Returns each step with the points before and after it.
+    pub fn steps(&self) -> impl Iterator<Item = (&Step, Points, Points)> {
+        self.steps
+            .iter()
+            .scan(Points::ZERO, |points, (step, after)| {
+                Some((step, std::mem::replace(points, *after), *after))
+            })
+    }
+}
+
+/// Subtracts `less` from `points`, but stops at 0.
+pub fn difference(points: Points, less: Points) -> Points {
+    Points::from((f64::from(points) - f64::from(less)).max(0.0))
+}

@@ -1,0 +1,180 @@
+//! The settings for what people assess: criteria that are marked by hand, and required checks.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+
+use platforms::note::excerpt;
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer};
+use toml::Spanned;
+
+use super::Rules;
+use crate::calculation::Check;
+
+/// A criterion that is marked by hand.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct HandCriterion {
+    /// The name that markers and students see.
+    pub name: String,
+    /// How many of the exercise's 100 points it is worth.
+    pub points: u32,
+}
+
+/// A table under `[checks]`.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub(super) struct RequiredCheck {
+    pub(super) exercises: Vec<String>,
+    /// The table of results, relative to the rules' folder.
+    file: Option<PathBuf>,
+    /// The column's header, if it is not the check's name.
+    header: Option<String>,
+    #[serde(default, deserialize_with = "crate::whole_number::deserialize")]
+    cap: Option<u32>,
+}
+
+impl RequiredCheck {
+    pub(super) fn validate(&self, name: &str) -> Result<(), String> {
+        let place = format!("[checks.{}]", excerpt(name));
+        if self.exercises.is_empty() {
+            return Err(format!(
+                "{place} applies to nothing; list the `exercises` that require it"
+            ));
+        }
+        match self.cap {
+            Some(cap @ 100..) => Err(format!("`cap` in {place} is {cap}, but must be below 100")),
+            _ => Ok(()),
+        }
+    }
+}
+
+/// Where the results of a check are.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CheckColumn<'a> {
+    /// The check's name.
+    pub name: &'a str,
+    /// The path of the table.
+    pub file: PathBuf,
+    /// The header of the column with the results.
+    pub header: &'a str,
+}
+
+/// Deserializes `by-hand`, and keeps its criteria in the order in which they are written.
+pub(super) fn criteria<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Vec<HandCriterion>, D::Error> {
+    let written = BTreeMap::<String, Spanned<f64>>::deserialize(deserializer)?;
+    let mut written: Vec<_> = written.into_iter().collect();
+    written.sort_by_key(|(_, points)| points.span().start);
+
+    let mut names = BTreeSet::new();
+    let mut criteria = Vec::new();
+    for (name, points) in written {
+        let name = name.trim().to_owned();
+        let points = points.into_inner();
+        let problem = if name.contains(char::is_control) || !name.contains(char::is_alphabetic) {
+            "needs a name with letters, on one line"
+        } else if !names.insert(name.to_lowercase()) {
+            "is named twice"
+        } else if points.fract() != 0.0 || !(1.0..100.0).contains(&points) {
+            "needs a whole number of points from 1 to 99"
+        } else {
+            let points = points as u32;
+            criteria.push(HandCriterion { name, points });
+            continue;
+        };
+        let name = excerpt(&name);
+        return Err(D::Error::custom(format!(
+            "the criterion `{name}` {problem}"
+        )));
+    }
+    match criteria.iter().map(|it| it.points).sum::<u32>() {
+        sum @ 100.. => Err(D::Error::custom(format!(
+            "these criteria have {sum} points, but must leave some of the 100 to the tests"
+        ))),
+        _ => Ok(criteria),
+    }
+}
+
+impl Rules {
+    /// Returns the criteria of an exercise that are marked by hand.
+    pub fn by_hand(&self, exercise: &str) -> &[HandCriterion] {
+        let terms = self.exercises.get(exercise);
+        terms.map_or(&[], |terms| &terms.by_hand)
+    }
+
+    /// Returns the checks that an exercise requires, without results.
+    pub fn checks(&self, exercise: &str) -> Vec<Check> {
+        let checks = self.checks.iter();
+        checks
+            .filter(|(_, check)| check.exercises.iter().any(|name| name == exercise))
+            .map(|(name, check)| Check {
+                name: name.clone(),
+                cap: check.cap.unwrap_or_default(),
+                result: None,
+            })
+            .collect()
+    }
+
+    /// Returns the path of the markers' table for each exercise that has one. `path` is the rules'
+    /// own file.
+    pub fn marks_files(&self, path: &Path) -> BTreeMap<&str, PathBuf> {
+        let exercises = self.exercises.iter();
+        exercises
+            .filter(|(_, terms)| !terms.by_hand.is_empty())
+            .map(|(name, _)| {
+                (
+                    name.as_str(),
+                    path.with_file_name(format!("{name}-marks.csv")),
+                )
+            })
+            .collect()
+    }
+
+    /// Returns where the results of each check are. `path` is the rules' own file.
+    pub fn check_columns(&self, path: &Path) -> impl Iterator<Item = CheckColumn<'_>> {
+        let folder = path.with_file_name("");
+        self.checks.iter().map(move |(name, check)| CheckColumn {
+            name,
+            file: match &check.file {
+                Some(file) => folder.join(file),
+                None => folder.join(format!("{name}.csv")),
+            },
+            header: check.header.as_deref().unwrap_or(name),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::tests::{parsed, refusal};
+
+    #[test]
+    fn criteria_keep_their_order() {
+        let rules = parsed("exercises.a.by-hand = { style = 10, design = 20 }");
+        let names: Vec<_> = rules.by_hand("a").iter().map(|it| &it.name).collect();
+        assert_eq!(names, ["style", "design"]);
+    }
+
+    #[test]
+    fn impossible_settings_are_refused() {
+        for (rules, expected) in [
+            (
+                "exercises.a.by-hand = { x = 60, y = 40 }",
+                "have 100 points",
+            ),
+            ("exercises.a.by-hand = { x = 0 }", "from 1 to 99"),
+            ("exercises.a.by-hand = { x = 7.5 }", "a whole number"),
+            ("exercises.a.by-hand = { x = 5, X = 5 }", "named twice"),
+            ("exercises.a.by-hand = { '' = 5 }", "needs a name"),
+            ("checks.oral.exercises = []", "applies to nothing"),
+            (
+                "checks.oral = { exercises = ['a'], cap = 100 }",
+                "below 100",
+            ),
+        ] {
+            let error = refusal(rules);
+            assert!(error.contains(expected), "{rules}\n{error}");
+        }
+    }
+}
