@@ -18,7 +18,7 @@ pub mod protocol;
 pub use comments::is_same_code;
 pub use limit::{LARGEST_FILE, read_at_most};
 pub use link::CourseLink;
-pub use projects::{PROJECTS, package_name, with_optimised_tests, with_project};
+pub use projects::{PROJECT_ANCHOR, PROJECTS, package_name, with_optimised_tests, with_project};
 
 /// The checksums of all files that the last export wrote.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

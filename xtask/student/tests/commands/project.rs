@@ -4,9 +4,11 @@ use std::path::Path;
 use std::process::Command;
 
 use course::Course;
+use formats::exported::{Record, checksum};
+use test_support::files;
 
 use crate::computer::Computer;
-use crate::workspace::{Answer, Workspace, cargo_in, checkout};
+use crate::workspace::{Answer, Workspace, cargo_in, checkout, manifest};
 
 #[test]
 fn a_project_needs_a_free_name_and_leaves_the_exercises_alone() {
@@ -131,6 +133,62 @@ fn the_instructors_next_exercise_is_pulled_without_a_conflict() {
         manifest.contains("[profile.test.package.consensus]\nopt-level = 2"),
         "{manifest}"
     );
+}
+
+/// Adds the package `tools/rules` to an export, in the place that it had up to release 0.6.0.
+fn add_rules_package(root: &Path) {
+    let read = |path| std::fs::read_to_string(root.join(path)).unwrap();
+    let workspace_manifest = read("Cargo.toml")
+        .replacen(
+            "\"tools/formats\",",
+            "\"tools/rules\",\n    \"tools/formats\",",
+            1,
+        )
+        .replacen(
+            "\nformats = { path",
+            "\nrules = { path = \"tools/rules\" }\nformats = { path",
+            1,
+        );
+
+    let mut record: Record = serde_json::from_str(&read(Record::PATH)).unwrap();
+    for (path, text) in [
+        ("Cargo.toml", workspace_manifest.as_str()),
+        ("tools/rules/Cargo.toml", &manifest("rules")),
+        ("tools/rules/src/lib.rs", "mod policy;"),
+        ("tools/rules/src/policy.rs", ""),
+    ] {
+        files::write(&root.join(path), text);
+        let sum = checksum(text.as_bytes());
+        record.files.insert(path.to_owned(), sum);
+    }
+    record.manifest = Some(workspace_manifest);
+    let record = serde_json::to_string(&record).unwrap();
+    files::write(&root.join(Record::PATH), record);
+}
+
+#[test]
+fn the_update_that_replaces_tools_rules_is_pulled_without_a_conflict() {
+    let workspace = Workspace::new();
+    let beside = |name| Computer::at(&workspace, workspace.root().with_file_name(name));
+    let [class, own] = ["class", "own"].map(beside);
+    let course = Course::find(checkout()).unwrap();
+    starter::export::export(&course, &["EX0".to_owned()], class.root()).unwrap();
+    add_rules_package(class.root());
+    class.git("init");
+    class.commit();
+    class.git("clone . ../own");
+    own.run("project consensus", &[]);
+    own.commit();
+
+    // The second update must not remove the line either.
+    for _ in 0..2 {
+        starter::export::renew(&course, &[], class.root()).unwrap();
+        class.commit();
+        own.git("pull --no-rebase --no-edit");
+    }
+    Answer::of(&mut cargo_in(own.root(), "tree -p consensus -p rules")).expect(0, &[]);
+    assert!(!own.root().join("tools/rules/src/policy.rs").exists());
+    assert!(!own.read("Cargo.toml").contains("rules = {"));
 }
 
 #[test]

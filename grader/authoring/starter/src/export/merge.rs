@@ -124,10 +124,12 @@ impl Merged {
             }
         }
 
-        // A project may inherit a dependency that the course no longer needs.
-        if !is_dependencies && let Some(own) = own.as_table_like_mut() {
+        if let Some(own) = own.as_table_like_mut() {
             for (key, base_item) in base.into_iter().flat_map(entries) {
+                // A project may inherit a dependency that the course no longer needs.
+                let may_be_used = is_dependencies && !is_tool(base_item);
                 if new.get(key).is_none()
+                    && !may_be_used
                     && own.get(key).is_some_and(|item| is_same(item, base_item))
                 {
                     own.remove(key);
@@ -211,6 +213,12 @@ fn insert_key(table: &mut Item, key: &str, item: &Item) {
         let rank = |key: &str| order.iter().position(|other| other == key);
         table.sort_values_by(|left, _, right, _| rank(left).cmp(&rank(right)));
     }
+}
+
+/// Whether a `dependency` is in `tools/`, from where an update removes the packages that it drops.
+fn is_tool(dependency: &Item) -> bool {
+    let path = dependency.get("path").and_then(Item::as_str);
+    path.is_some_and(|path| path.starts_with("tools/"))
 }
 
 fn entries(table: &Item) -> impl Iterator<Item = (&str, &Item)> {

@@ -8,7 +8,7 @@ use std::convert::Infallible;
 use std::path::Path;
 
 use formats::catalogue::{self, Catalogue};
-use formats::exported::{Given, Record, checksum};
+use formats::exported::{Given, PROJECT_ANCHOR, Record, checksum};
 use formats::version::{Version, Versions};
 use source::{Files, ROOT_FILE, read_modules};
 
@@ -177,6 +177,27 @@ pub(super) fn recognise_other_versions(
             // This may be an earlier release's text or the student's, so it gets a backup.
             record.files.insert(path.clone(), String::new());
         }
+    }
+}
+
+/// Leaves an empty package in the place of `tools/rules`, if a class's workspace has that one.
+///
+/// Students list their projects directly above it in `Cargo.toml`. If the update removed its line,
+/// each of them would get a merge conflict when they pull.
+pub(super) fn keep_line_below_projects(record: &Record, files: &mut Files) {
+    const PACKAGE: &str = "[package]\nname = \"rules\"\nedition.workspace = true\n";
+    const LIBRARY: &str = "//! This package is empty. Its line in the workspace's `Cargo.toml`\n\
+                           //! lets git merge your projects with an update.\n";
+
+    let has_rules = record.files.contains_key("tools/rules/Cargo.toml");
+    if record.course.is_none()
+        && has_rules
+        && let Some(manifest) = files.get_mut("Cargo.toml")
+        && let Some(position) = manifest.find(PROJECT_ANCHOR)
+    {
+        manifest.insert_str(position + PROJECT_ANCHOR.len(), "\n    \"tools/rules\",");
+        files.insert("tools/rules/Cargo.toml".to_owned(), PACKAGE.to_owned());
+        files.insert("tools/rules/src/lib.rs".to_owned(), LIBRARY.to_owned());
     }
 }
 

@@ -8,7 +8,7 @@ pub const PROJECTS: &str = "projects";
 
 /// Projects are listed below this member. No export changes this line or the next, so git can
 /// merge a student's new project with an instructor's new exercise.
-const ANCHOR: &str = "\"tools/student\",";
+pub const PROJECT_ANCHOR: &str = "\"tools/student\",";
 
 /// Returns a workspace's `manifest` with the project `name` among its members, or `None` if it has
 /// no list of members.
@@ -25,7 +25,7 @@ pub fn with_project(manifest: &str, name: &str) -> Option<String> {
         if without_comment(line).contains(']') {
             break;
         }
-        if without_comment(line) == ANCHOR {
+        if without_comment(line) == PROJECT_ANCHOR {
             position = line_start + line.trim_end().len();
         }
         line_start += line.len();
