@@ -4,6 +4,7 @@
 pub mod backtrace;
 mod cause;
 pub mod evidence;
+pub mod github;
 mod outcome;
 mod own_tests;
 mod render;

@@ -29,9 +29,10 @@ Usage: cargo xtask COMMAND [EXERCISE]
 
   list                              Show the exercises with their numbers, and your projects
   next [EXERCISE]                   Show the next exercise and its lesson, or switch to EXERCISE
-  check [EXERCISE] [--step N] [--all]
+  check [EXERCISE] [--step N] [--all] [--github]
                                     Check the grader's rules and the prototype, and run the public
-                                    tests and stories; --step stops at that step of the lesson
+                                    tests and stories; --step stops at that step of the lesson;
+                                    --github checks all started exercises, for GitHub Actions
   watch [EXERCISE]                  Check whenever you save a file, with keys for hints and for
                                     moving on to the next exercise
   replay [EXERCISE] [TEST|STORY|SEED] [--debugger gdb|lldb|editor] [--all]
@@ -94,6 +95,7 @@ pub enum Command {
         all: bool,
         step: Option<usize>,
     },
+    CheckOnGithub,
     Watch,
     Hint {
         section: Option<String>,
@@ -149,6 +151,7 @@ impl Command {
     pub fn builds(&self) -> bool {
         match self {
             Self::Check { .. }
+            | Self::CheckOnGithub
             | Self::Watch
             | Self::Submit
             | Self::Replay(_)
@@ -205,6 +208,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     let mut words = Vec::new();
     let mut all = false;
     let mut step = None;
+    let mut github = false;
     let mut reports = Vec::new();
     let mut seed = None;
     let mut web = false;
@@ -218,6 +222,7 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
             (_, Arg::Short('h') | Arg::Long("help")) => return Ok(None),
             ("check" | "replay", Arg::Long("all")) => all = true,
             ("check", Arg::Long("step")) => step = Some(parser.value()?.parse()?),
+            ("check", Arg::Long("github")) => github = true,
             ("grade", Arg::Long("verbose")) => verbose = true,
             ("progress", Arg::Long("add")) => reports.extend(parser.values()?.map(PathBuf::from)),
             ("progress", Arg::Long("json")) => json = true,
@@ -246,6 +251,8 @@ fn parse_request(mut parser: Parser) -> Result<Option<Request>, lexopt::Error> {
     let mut take_detail = || if has_detail { words.pop() } else { None };
     let command = match name.as_str() {
         "help" => return Ok(None),
+        "check" if github && step.is_some() => return Err("`--github` checks all steps".into()),
+        "check" if github => Command::CheckOnGithub,
         "check" => Command::Check { all, step },
         "watch" => Command::Watch,
         "hint" => Command::Hint {

@@ -92,6 +92,10 @@ fn run() -> Result<u8, Failure> {
             (None, Some(step)) => check::step_command(&workspace, exercise()?, *step, *all),
             (None, None) => check::command(&workspace, exercise()?, *all),
         },
+        Command::CheckOnGithub => {
+            let named = request.exercise.is_some().then(exercise).transpose()?;
+            check::github::command(&workspace, named)
+        }
         Command::Watch => match project {
             Some(name) => watch::project(&workspace, &name),
             None => watch::exercises(&workspace, exercise()?),

@@ -106,7 +106,8 @@ pub fn notes(exercise: &Exercise, checked: &Checked) -> Vec<String> {
     notes
 }
 
-fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
+/// Formats each problem, with at most `printed_lines` of a test's output.
+pub fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) -> Vec<String> {
     match outcome {
         Outcome::Unreadable(problems)
         | Outcome::Refused(problems)

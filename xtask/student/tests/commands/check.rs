@@ -1,6 +1,6 @@
 //! `check`, at each of its stages.
 
-use crate::workspace::{FIRST_STEPS, NODES, SPEC, Workspace};
+use crate::workspace::{FIRST_STEPS, NODES, SPEC, Workspace, checkout};
 
 const LIB: &str = "crates/quorum/src/lib.rs";
 
@@ -237,4 +237,29 @@ fn a_mistyped_name_and_a_damaged_workspace_are_not_the_fault_of_the_code() {
         .expect(2, &["quorum has no simulation"]);
     workspace.write("tools/course.json", "{");
     workspace.run("check").expect(3, &["tools/ is damaged"]);
+}
+
+#[test]
+fn the_workflow_s_command_annotates_each_problem_of_a_started_exercise() {
+    let workspace = Workspace::new();
+    let workflow = checkout().join("grader/authoring/starter/src/export/check.yml");
+    let workflow = std::fs::read_to_string(workflow).unwrap();
+    let (_, command) = workflow.trim_end().split_once("run: cargo xtask ").unwrap();
+    workspace.run(command).expect(0, &["nothing to check"]);
+
+    workspace.solve("nodes / 2");
+    let failed_test = "\n::error file=crates/quorum/public/first_steps.rs,line=12,title=quorum::✗ \
+                       half is no majority (failed)  (handout 1.2 Majorities)%0A  two of four";
+    workspace.run(command).expect(1, &[failed_test]);
+
+    let in_code = "\n::error file=crates/quorum/src/nodes.rs,line=2,title=quorum::";
+    for body in ["nodes % true", "std::fs::read(\"answer\").unwrap().len()"] {
+        workspace.solve(body);
+        workspace.run(command).expect(1, &[in_code]);
+    }
+
+    workspace.solve("nodes / 2 + 1");
+    let passed = workspace.run(command);
+    passed.expect(0, &["public tests 2 of 2"]);
+    passed.expect_no("::error");
 }
