@@ -7,8 +7,8 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use classroom::{
-    Assessments, Class, ClassError, Intake, Order, OverlayError, Overlays, Part, Progress, Review,
-    Run, Sandbox, Standings, without_leavers,
+    Assessments, Class, ClassError, GradedPush, Intake, Order, OverlayError, Overlays, Part,
+    Progress, Review, Run, Sandbox, Standings, without_leavers,
 };
 use commands::args::GradeArgs;
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
@@ -24,7 +24,7 @@ use crate::class_files::{
 };
 use crate::outputs::{Outputs, Results, file_roles};
 use crate::seeds::Seeds;
-use crate::{markers, retest, specs, upload, versions};
+use crate::{markers, push, retest, specs, upload, versions};
 
 /// The conventional exit code after Ctrl-C.
 const INTERRUPTED: i32 = 130;
@@ -73,8 +73,18 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
         .class
         .as_deref()
         .ok_or_else(|| Failure::usage("name the class with `--class DIR|ZIP`"))?;
-    let rules = read_rules(flags.rules.as_deref(), class)?;
     let rules_path = rules_path(flags.rules.as_deref(), class);
+    let (rules, arguments) = match &flags.push[..] {
+        [_, branch] => match push::prepare(arguments, branch, &rules_path)? {
+            Some(prepared) => prepared,
+            None => return Ok(SUCCESS),
+        },
+        _ => (
+            read_rules(flags.rules.as_deref(), class)?,
+            arguments.clone(),
+        ),
+    };
+    let arguments = &arguments;
     let gradebook_path = flags
         .gradebook
         .clone()
@@ -84,9 +94,13 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     let mut files = file_roles(flags, &gradebook_path, &rules_path, &rules);
     files.check()?;
     let outputs = Outputs::open(flags)?;
-    let tables = flags.roster.iter().chain(&flags.grades).cloned();
-    name_legacy_encodings(tables.chain(Assessments::files(&rules, &rules_path)))?;
-    let assessments = Assessments::read(&rules, &rules_path).map_err(Failure::usage)?;
+    // A student who pushes must neither see a note on these tables, nor depend on them.
+    let mut assessments = Assessments::default();
+    if flags.push.is_empty() {
+        let tables = flags.roster.iter().chain(&flags.grades).cloned();
+        name_legacy_encodings(tables.chain(Assessments::files(&rules, &rules_path)))?;
+        assessments = Assessments::read(&rules, &rules_path).map_err(Failure::usage)?;
+    }
 
     // Read the download before opening the gradebook, so that bad input does not create one.
     let zone = stored_zone(&gradebook_path)?;
@@ -145,6 +159,10 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
         gradebook
             .take_results_of(&shard)
             .map_err(gradebook_failure)?;
+    }
+    if let [repository, _] = &flags.push[..] {
+        let graded = request.grade_push(&machine, &course, &intake, gradebook, repository)?;
+        return push::report(&graded, &request.rules);
     }
     install_interrupt_handler();
     let began = Instant::now();
@@ -342,6 +360,24 @@ impl Request<'_> {
             }
             Err(RunError(failure)) => Err(failure),
         }
+    }
+
+    /// Grades the last push to one `repository`.
+    fn grade_push(
+        &self,
+        machine: &Machine,
+        course: &Course,
+        intake: &Intake,
+        gradebook: Gradebook,
+        repository: &str,
+    ) -> Result<GradedPush, Failure> {
+        let gradebook = Mutex::new(gradebook);
+        let outcome = self.session.with_progress(self.arguments.jobs, |options| {
+            let order = self.order(machine, course, options);
+            classroom::grade_push(machine, &order, intake, &gradebook, repository)
+        });
+        let outcome = outcome.map_err(failure)?;
+        outcome.map_err(|refused| machine.0.refusal(&refused.exercises))
     }
 
     /// Translates the flags into an order for `classroom`.

@@ -20,6 +20,7 @@ mod mutants;
 mod new;
 mod outputs;
 mod progress;
+mod push;
 mod retest;
 mod rules_file;
 mod seeds;

@@ -153,6 +153,7 @@ pub fn file_roles(
     );
     files.reads("--gradebook", [gradebook]);
     files.reads("--rules", [rules_path]);
+    files.reads("the log of pushes", rules.git().map(|git| &git.pushes));
     files.reads("a spec in the rules", rules.specs(rules_path).into_values());
     files.reads(
         "a column of the final marks",

@@ -33,6 +33,8 @@ pub enum Kind {
     NotApplied,
     /// A submission needs a decision, or the machine or the course failed.
     NoVerdict,
+    /// A push could not be graded, or the log of pushes may lack one.
+    UnreadPush,
     /// A submission's authors are not all known.
     Unidentified,
     /// The roster shows a submission that the download lacks.
@@ -93,6 +95,7 @@ impl Kind {
             Self::Setting => "a setting looks mistyped",
             Self::NotApplied => "the exercise was graded with other settings",
             Self::NoVerdict => "a submission has no verdict",
+            Self::UnreadPush => "a push may not have been graded",
             Self::Unidentified => "the author of a submission is unknown",
             Self::NotInDownload => "a submission is missing from the download",
             Self::OtherShard => "another shard grades the submission",
@@ -166,6 +169,10 @@ impl Kind {
             }
             Self::Setting => "correct the setting in class.toml".to_owned(),
             Self::NoVerdict => or_correct("deal with the problem above, and grade again"),
+            Self::UnreadPush => or_correct(
+                "collect the repositories and their log again, as docs/git.md describes, or \
+                 correct the log",
+            ),
             Self::Unidentified => "correct the submission's name or the roster, or remove the \
                 submission from the download, and grade again"
                 .to_owned(),
@@ -178,7 +185,7 @@ impl Kind {
             Self::OldTests => or_correct("grade the download that contains it again"),
             Self::UnknownTime | Self::ReusedTime => or_correct(&format!(
                 "grade with a --roster whose column `submitted at` has the time of this code, or \
-                 write `assume-on-time = true` under [exercises.{item}] in class.toml"
+                 with a git server's log of pushes as docs/git.md describes, or write `assume-on-time = true` under [exercises.{item}] in class.toml"
             )),
             Self::OnPlatform => format!(
                 "enter the points that should count with {set_points}. If the platform is wrong, \

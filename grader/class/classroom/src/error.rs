@@ -41,6 +41,9 @@ pub enum ClassError {
         if .0.is_some() { "if this computer's zone is the right one" } else { "with your own zone" }
     )]
     NeedsZone(Option<String>),
+    /// A hook asks about a repository that has no push to the graded branch.
+    #[error("the class has no repository `{0}` with a logged push to the graded branch")]
+    NoPush(String),
     /// The submissions cannot be unpacked into a temporary folder.
     #[error("the submissions cannot be unpacked: {0}; free some disk space")]
     Scratch(std::io::Error),
@@ -60,7 +63,7 @@ impl ClassError {
                     | GradebookError::Sqlite { .. }
                     | GradebookError::Damaged { .. }
             ),
-            Self::Scratch(_) => false,
+            Self::Scratch(_) | Self::Download(DownloadError::Git(_)) => false,
             _ => true,
         }
     }

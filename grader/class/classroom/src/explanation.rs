@@ -132,6 +132,9 @@ fn describe_attempt(standings: &Standings, attempt: &Attempt, attempts: usize) -
     if attempts > 1 {
         facts.push(format!("attempt {} of {attempts}", attempt.number));
     }
+    if let Some(commit) = &attempt.commit {
+        facts.push(format!("commit {}", gradebook::short_commit(commit)));
+    }
     if let Some(time) = attempt.handed_in_at {
         facts.push(format!("submitted on {}", format_time(standings, time)));
     }

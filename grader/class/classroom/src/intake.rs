@@ -33,10 +33,18 @@ impl Intake {
             class.course.package_of(name)?;
         }
         let (roster, download) = class.open()?;
+        // A log has no later pushes, however recently the repositories were fetched.
+        let saved_at = match &download.push_log {
+            Some(log) => {
+                let pushed = download.hand_ins.iter().filter_map(|it| it.handed_in_at);
+                pushed.fold(last_change(log), Timestamp::max)
+            }
+            None => last_change(class.path),
+        };
         Ok(Self {
             roster,
             download,
-            saved_at: last_change(class.path).min(Timestamp::now()),
+            saved_at: saved_at.min(Timestamp::now()),
         })
     }
 
@@ -46,7 +54,8 @@ impl Intake {
         // A submission has its time from the download if it can, and otherwise from the roster.
         let (has_times, has_zone) = match &self.roster {
             _ if submissions.any(|it| it.handed_in_at.is_some()) => {
-                (true, self.download.platform == Platform::Gradescope)
+                let is_gradescope = self.download.platform == Platform::Gradescope;
+                (true, is_gradescope || self.download.push_log.is_some())
             }
             Some(roster) => (
                 roster.people.iter().any(|it| it.handed_in_at.is_some()),

@@ -7,9 +7,14 @@ use course::Exercise;
 use formats::version::Versions;
 use platforms::download::{DownloadError, HandIn};
 use source::Files;
+use verdict::grade::digest_of;
 use verdict::submission::{self, Submission, SubmissionError};
 
 use crate::order::Class;
+
+/// The question about a submission whose exercise cannot be inferred.
+pub(crate) const NO_EXERCISE: &str =
+    "no folder in the submission is named after an exercise; name the exercise in the command";
 
 /// The contents of one upload. Any unpacked files are removed on drop.
 pub(crate) struct Opened<'a> {
@@ -34,6 +39,17 @@ impl<'a> Opened<'a> {
         upload: &HandIn,
         scratch: &Path,
     ) -> Self {
+        Self::at(class, exercises, upload, None, scratch)
+    }
+
+    /// Works like [`new`](Self::new), but can open one `commit` of a repository's history.
+    pub(crate) fn at(
+        class: &Class<'_>,
+        exercises: &'a [Exercise],
+        upload: &HandIn,
+        commit: Option<&str>,
+        scratch: &Path,
+    ) -> Self {
         let mut opened = Self {
             path: PathBuf::new(),
             submissions: Vec::new(),
@@ -43,11 +59,11 @@ impl<'a> Opened<'a> {
             fault: None,
             is_unpacked: false,
         };
-        match upload.lay_out(scratch) {
+        match upload.lay_out_at(commit, scratch) {
             Ok(path) => {
                 opened.is_unpacked = path.starts_with(scratch);
                 opened.path = path;
-                opened.read(class, exercises, &upload.label);
+                opened.read(class, exercises, &upload.label, commit.is_some());
             }
             Err(error @ DownloadError::Unwritable { .. }) => opened.fault = Some(error.to_string()),
             Err(error) => opened.questions.push(error.to_string()),
@@ -55,14 +71,40 @@ impl<'a> Opened<'a> {
         opened
     }
 
-    fn read(&mut self, class: &Class<'_>, exercises: &'a [Exercise], label: &str) {
+    /// Returns the digest that identifies a `submission` as an attempt. An unreadable one has no
+    /// files to hash, so its error message identifies it.
+    pub(crate) fn digest(
+        &self,
+        exercise: &Exercise,
+        submission: &Result<Submission, SubmissionError>,
+        label: &str,
+    ) -> String {
+        match submission {
+            Ok(sources) => {
+                let with_tests = self.test_files.get(&exercise.name);
+                digest_of(with_tests.unwrap_or(&sources.files))
+            }
+            Err(error) => {
+                let why = replace_path(&error.to_string(), &self.path, label);
+                digest_of(&Files::from([(exercise.name.clone(), why)]))
+            }
+        }
+    }
+
+    /// Finds the `exercises`. If this `is_commit` of a history, it may be from before the student
+    /// had an exercise or the chosen folder, so that neither needs to be there.
+    fn read(&mut self, class: &Class<'_>, exercises: &'a [Exercise], label: &str, is_commit: bool) {
         let known = class.course.entries();
         let choice = class.rules.choice(label);
-        let path = match choice {
+        let mut path = match choice {
             Some(inner) => self.path.join(inner),
             None => self.path.clone(),
         };
-        let listed = submission::HandIn::open(&path);
+        let mut listed = submission::HandIn::open(&path);
+        if is_commit && matches!(listed, Err(SubmissionError::NoSuchPath(_))) {
+            path.clone_from(&self.path);
+            listed = submission::HandIn::open(&path);
+        }
         if let Err(SubmissionError::NoSuchPath(_)) = &listed {
             let mut folder = PathBuf::from(label);
             folder.extend(choice);
@@ -85,13 +127,9 @@ impl<'a> Opened<'a> {
             }
             Err(_) => Vec::new(),
         };
-        if wanted.is_empty() {
+        if wanted.is_empty() && !(is_commit && listed.is_ok()) {
             self.questions.push(match &listed {
-                Ok(_) => {
-                    "no folder in the submission is named after an exercise; name the exercise \
-                     in the command"
-                        .to_owned()
-                }
+                Ok(_) => NO_EXERCISE.to_owned(),
                 Err(error) => replace_path(&error.to_string(), &self.path, label),
             });
         }

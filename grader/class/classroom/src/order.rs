@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use course::{Course, Exercise};
 use gradebook::Rules;
-use platforms::download::{self, Download};
+use platforms::download::{self, Download, PushLog};
 use platforms::roster::Roster;
 use verdict::grade::Options;
 
@@ -101,6 +101,10 @@ impl Class<'_> {
                 .flat_map(|entry| [entry.id.clone(), entry.package.clone()])
                 .collect(),
             students: listed.iter().map(|row| row.person.clone()).collect(),
+            pushes: self.rules.git().map(|git| PushLog {
+                path: git.pushes.clone(),
+                branch: git.branch.clone(),
+            }),
         };
         let download = download::open(self.path, &options)?;
         Ok((roster, download))

@@ -385,7 +385,7 @@ fn has_current_tests(exercise: &Exercise, verdict: &Verdict) -> bool {
 }
 
 /// Returns the [`rescored`] verdict if possible, and otherwise the stored one.
-fn current_verdict(exercise: &Exercise, verdict: &Verdict) -> Verdict {
+pub(crate) fn current_verdict(exercise: &Exercise, verdict: &Verdict) -> Verdict {
     let mut verdict = rescored(exercise, verdict).unwrap_or_else(|| verdict.clone());
     if !exercise.has_diagnosis() {
         verdict

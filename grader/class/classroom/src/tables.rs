@@ -270,6 +270,8 @@ pub fn csv(
         .iter()
         .flat_map(|it| &it.entries)
         .any(is_by_people);
+    let mut entries = standings.iter().flat_map(|it| &it.entries);
+    let has_commits = entries.any(|it| it.standing.attempt.commit.is_some());
     let has_open = standings.iter().any(|results| !results.open.is_empty());
     let has_leavers = !leavers.is_empty();
     let ids = IDS.iter().map(|(name, _)| *name);
@@ -289,6 +291,7 @@ pub fn csv(
             "correction",
             "hand-in",
         ])
+        .chain(has_commits.then_some("commit"))
         .chain(has_tests.then_some("own tests of 100"))
         .chain(has_calculation.then_some("calculation"))
         .chain(has_leavers.then_some("on the roster"))
@@ -325,6 +328,9 @@ pub fn csv(
             result.correction.into(),
             result.label.into(),
         ]);
+        if has_commits {
+            row.push(result.commit.into());
+        }
         if has_tests {
             row.push(result.tests.map(|tests| f64::from(tests.score)).into());
         }
@@ -385,6 +391,7 @@ struct Cells {
     late: Option<String>,
     correction: Option<String>,
     label: Option<String>,
+    commit: Option<String>,
     tests: Option<StudentTests>,
     steps: Vec<Line>,
 }
@@ -420,6 +427,7 @@ impl Cells {
             },
             correction: standing.correction.as_ref().map(|it| it.reason.clone()),
             label: Some(verdict.submission.clone()),
+            commit: standing.attempt.commit.clone(),
             tests: verdict.student_tests,
             steps: explanation::steps(standing),
         }

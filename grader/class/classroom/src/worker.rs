@@ -1,5 +1,7 @@
 //! Grades one upload at a time, and reuses the gradebook's cached results.
 
+mod pushes;
+
 use std::collections::BTreeMap;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::Path;
@@ -10,13 +12,13 @@ use gradebook::{Gradebook, GradebookError, GradedAs, HandedIn};
 use jiff::Timestamp;
 use mutation::diagnosis::Diagnoser;
 use platforms::download::HandIn;
-use source::Files;
 use student_tests::TestsGrader;
 use verdict::grade::{self, Examiner, digest_of, note_other_version};
 use verdict::run::ShortenedBecause;
 use verdict::score::{Outcome, Provenance, Verdict};
 use verdict::submission::{Submission, SubmissionError};
 
+pub(crate) use self::pushes::Gap;
 use crate::in_flight::InFlight;
 use crate::opened::{Opened, replace_path};
 use crate::order::Order;
@@ -52,6 +54,8 @@ pub(crate) struct Examined {
     pub(crate) cached: usize,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
+    /// The pushes that could not be graded.
+    pub(crate) gaps: Vec<Gap>,
     /// Why this machine could not unpack the upload.
     pub(crate) fault: Option<String>,
     /// The exercises that have no stored result and may not run here.
@@ -83,6 +87,10 @@ pub(crate) struct Worker<'a> {
     tools: BTreeMap<String, Tools<'a>>,
     /// The grader for students' own tests, or the error from creating it, by exercise.
     tests_graders: BTreeMap<String, Result<TestsGrader, String>>,
+    /// The digest of the starter code, by exercise.
+    starters: BTreeMap<String, Option<String>>,
+    /// What [`Worker::setup`] has returned, by exercise.
+    setups: BTreeMap<String, String>,
 }
 
 struct Tools<'a> {
@@ -113,6 +121,8 @@ impl<'a> Worker<'a> {
             context,
             tools: BTreeMap::new(),
             tests_graders: BTreeMap::new(),
+            starters: BTreeMap::new(),
+            setups: BTreeMap::new(),
         }
     }
 
@@ -125,6 +135,9 @@ impl<'a> Worker<'a> {
     /// Grades every exercise in an upload. Only the gradebook's errors are returned; any other
     /// problem becomes a verdict or a question.
     pub(crate) fn examine(&mut self, upload: &HandIn) -> Result<Examined, GradebookError> {
+        if let Some(history) = &upload.history {
+            return self.examine_pushes(upload, history);
+        }
         let mut examined = Examined::default();
         let context = self.context;
         let mut opened = Opened::new(
@@ -137,54 +150,47 @@ impl<'a> Worker<'a> {
         examined.fault = opened.fault.take();
         examined.verdicts.reserve_exact(opened.submissions.len());
         for (exercise, submission) in std::mem::take(&mut opened.submissions) {
-            let Some((attempt, origin)) =
-                self.examine_exercise(upload, exercise, &opened, submission)?
-            else {
-                examined.refused.push(exercise.name.clone());
-                continue;
-            };
-            examined.ran += usize::from(origin == Origin::Ran);
-            examined.cached += usize::from(origin == Origin::Cached);
-            examined.verdicts.push(attempt);
+            let attempt =
+                self.examine_exercise(upload, exercise, &opened, submission, &mut examined)?;
+            examined.verdicts.extend(attempt);
         }
         Ok(examined)
     }
 
-    /// Grades one exercise. Returns `None` if the sandbox does not permit it.
+    /// Grades one exercise, and counts that in `examined`. Returns `None` if the sandbox does not
+    /// permit it.
     fn examine_exercise(
         &mut self,
         upload: &HandIn,
         exercise: &Exercise,
         opened: &Opened<'_>,
         submission: Result<Submission, SubmissionError>,
-    ) -> Result<Option<(HandedIn, Origin)>, GradebookError> {
+        examined: &mut Examined,
+    ) -> Result<Option<HandedIn>, GradebookError> {
         let path = &opened.path;
-        let test_files = opened.test_files.get(&exercise.name);
-        let (content, graded) = match submission {
+        let content = opened.digest(exercise, &submission, &upload.label);
+        let graded = match submission {
             Ok(sources) => {
                 let Some(mut graded) =
                     self.look_up_or_grade(exercise, opened, &upload.label, &sources)?
                 else {
+                    examined.refused.push(exercise.name.clone());
                     return Ok(None);
                 };
                 graded.verdict.folder = Some(sources.folder.display().to_string());
                 graded.verdict.set_ignored(sources.ignored.clone());
-                (digest_of(test_files.unwrap_or(&sources.files)), graded)
+                graded
             }
-            // An unreadable submission has no files to hash, so its error message identifies it.
             Err(error) => {
-                let why = replace_path(&error.to_string(), path, &upload.label);
-                let content = digest_of(&Files::from([(exercise.name.clone(), why)]));
                 let mut fingerprint = content.clone();
                 if exercise.is_of_syllabus() {
                     fingerprint += " in the syllabus version";
                 }
-                let graded = Graded {
+                Graded {
                     verdict: self.run_examiner(exercise, path, Err(error)),
                     fingerprint,
                     origin: Origin::Stopped,
-                };
-                (content, graded)
+                }
             }
         };
         let Graded {
@@ -192,6 +198,8 @@ impl<'a> Worker<'a> {
             fingerprint,
             origin,
         } = graded;
+        examined.ran += usize::from(origin == Origin::Ran);
+        examined.cached += usize::from(origin == Origin::Cached);
 
         relabel(&mut verdict, path, &upload.label);
         if !verdict.outcome.is_our_fault() {
@@ -203,12 +211,22 @@ impl<'a> Worker<'a> {
                 self.gradebook()
                     .keep_result(&fingerprint, &verdict, graded_as)?;
             }
-            // The gradebook has the full verdict by now, so free the memory of its details.
-            verdict.criteria = Vec::new();
-            verdict.broken_rules = Vec::new();
-            verdict.findings = Vec::new();
+            verdict = without_details(verdict);
         }
-        let attempt = HandedIn {
+        let attempt = self.attempt(upload, exercise, content, fingerprint, verdict);
+        Ok(Some(attempt))
+    }
+
+    /// Combines a result with what the platform says about the `upload`.
+    fn attempt(
+        &mut self,
+        upload: &HandIn,
+        exercise: &Exercise,
+        content: String,
+        fingerprint: String,
+        verdict: Verdict,
+    ) -> HandedIn {
+        HandedIn {
             exercise: exercise.name.clone(),
             content,
             fingerprint,
@@ -219,9 +237,9 @@ impl<'a> Worker<'a> {
             late: upload.late,
             extended_until: upload.extended_until,
             group: group(upload),
+            push: None,
             verdict,
-        };
-        Ok(Some((attempt, origin)))
+        }
     }
 
     /// Returns a text that changes whenever the exercise's tests or their random inputs do.
@@ -392,6 +410,16 @@ impl<'a> Worker<'a> {
             .gradebook
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Frees the memory of a verdict's details, which the gradebook has.
+fn without_details(verdict: Verdict) -> Verdict {
+    Verdict {
+        criteria: Vec::new(),
+        broken_rules: Vec::new(),
+        findings: Vec::new(),
+        ..verdict
     }
 }
 

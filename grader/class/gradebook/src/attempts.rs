@@ -1,8 +1,11 @@
 //! Stores each student's attempts at an exercise.
 
+mod pushes;
+mod stored;
 mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::sync::Arc;
 
 use formats::spec::Spec;
 use jiff::Timestamp;
@@ -39,8 +42,24 @@ pub struct HandedIn {
     pub extended_until: Option<Timestamp>,
     /// The name of the group, for a group submission.
     pub group: Option<String>,
+    /// The push that submitted it, if it comes from a git server's log.
+    pub push: Option<Pushed>,
     /// The verdict. Its `submission` field is the submission's name in the download.
     pub verdict: Verdict,
+}
+
+/// Where a submission is in a git repository.
+#[derive(Debug, Clone)]
+pub struct Pushed {
+    /// The full id of the commit.
+    pub commit: String,
+    /// All commits of the repository that the log accounts for, whether they are attempts or not.
+    pub logged: Arc<BTreeSet<String>>,
+}
+
+/// Abbreviates the id of a commit for people to read.
+pub fn short_commit(id: &str) -> &str {
+    id.get(..10).unwrap_or(id)
 }
 
 /// An attempt in the gradebook.
@@ -56,6 +75,8 @@ pub struct Attempt {
     pub handed_in_at: Option<Timestamp>,
     /// All times at which this code was submitted, earliest first.
     pub times: Vec<Timestamp>,
+    /// The full id of the commit that first brought this code, if it was pushed.
+    pub commit: Option<String>,
     /// Whether its time already belonged to other code of the student, and so may be too early.
     pub is_time_reused: bool,
     /// Whether the platform marks it as late.
@@ -246,6 +267,7 @@ fn read_attempt(
         content: row.get("content")?,
         handed_in_at: times.first().copied(),
         times,
+        commit: pushes_in(row)?.into_iter().next().map(|(_, id)| id),
         is_time_reused: row.get("is_time_reused")?,
         late: row.get("late")?,
         is_current: row.get("is_current")?,
@@ -263,4 +285,10 @@ pub(crate) fn times_in(row: &Row<'_>) -> rusqlite::Result<Vec<Timestamp>> {
     let json: String = row.get("times")?;
     let times: BTreeSet<Timestamp> = serde_json::from_str(&json).unwrap_or_default();
     Ok(times.into_iter().collect())
+}
+
+/// Reads the time and the commit of each push of an attempt, earliest first.
+fn pushes_in(row: &Row<'_>) -> rusqlite::Result<Vec<(Timestamp, String)>> {
+    let json: String = row.get("pushes")?;
+    Ok(serde_json::from_str(&json).unwrap_or_default())
 }

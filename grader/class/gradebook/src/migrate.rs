@@ -290,6 +290,15 @@ UPDATE attempt SET downloaded_at = saved_at FROM download
 ALTER TABLE attempt ADD COLUMN was_replaced INTEGER NOT NULL DEFAULT 0;
 UPDATE attempt SET was_replaced = NOT is_current;
 
+-- The time and the commit of each push that brought this code, earliest first (JSON).
+ALTER TABLE attempt ADD COLUMN pushes TEXT NOT NULL DEFAULT '[]';
+
+-- What was found in the commits of a repository (JSON). It is only a cache.
+CREATE TABLE commit_cache (
+    search  TEXT PRIMARY KEY,
+    commits TEXT NOT NULL
+) STRICT;
+
 -- The tests with which an exercise was last graded. Here and in `attempt`, the digest of the tests
 -- is followed by the instructor's seed, if there is one.
 CREATE TABLE latest_tests (

@@ -19,7 +19,7 @@ use jiff::{Timestamp, ToSpan, Zoned};
 use by_hand::RequiredCheck;
 pub use by_hand::{CheckColumn, HandCriterion};
 pub use error::RulesError;
-pub use file::{Counting, Late};
+pub use file::{Counting, Git, Late, OnPush};
 use file::{Extension, File, Terms, check};
 
 use crate::calculation::Check;
@@ -52,6 +52,7 @@ pub struct Rules {
     zone: Option<TimeZone>,
     /// The zone to use if the file names none. `None` means the computer's.
     default_zone: Option<TimeZone>,
+    git: Option<Git>,
     scheme: Option<Scheme>,
 }
 
@@ -94,12 +95,15 @@ impl Rules {
         Self::parse(&text, path)
     }
 
-    /// Parses and validates `text`. The `path` is used only in errors.
+    /// Parses and validates `text`. `path` is the file that it comes from.
     pub fn parse(text: &str, path: &Path) -> Result<Self, RulesError> {
-        let file: File = toml::from_str(text).map_err(|error| RulesError::NotUnderstood {
+        let mut file: File = toml::from_str(text).map_err(|error| RulesError::NotUnderstood {
             path: path.to_owned(),
             fault: error,
         })?;
+        if let Some(git) = &mut file.git {
+            git.pushes = path.with_file_name("").join(&git.pushes);
+        }
         Self::of(file).map_err(|error| RulesError::Impossible {
             path: path.to_owned(),
             fault: error,
@@ -139,6 +143,7 @@ impl Rules {
             late_days: file.late_days.unwrap_or_default(),
             zone: zone.transpose()?,
             default_zone: None,
+            git: file.git,
             scheme: file.scheme,
         };
 
@@ -179,6 +184,16 @@ impl Rules {
         names.sort_unstable();
         names.dedup();
         names
+    }
+
+    /// Returns the exercises that have a section of their own.
+    pub fn listed_exercises(&self) -> impl Iterator<Item = &str> {
+        self.exercises.keys().map(String::as_str)
+    }
+
+    /// Returns the settings for git repositories.
+    pub fn git(&self) -> Option<&Git> {
+        self.git.as_ref()
     }
 
     fn named_exercises(&self) -> impl Iterator<Item = &str> {

@@ -73,7 +73,7 @@ pub fn standing(
         // An attempt after closing does not replace an accepted one.
         Counting::Last => attempts.iter().max_by_key(|attempt| {
             let is_accepted = !matches!(lateness_of(attempt, conditions), Lateness::Closed(_));
-            let is_open = |time| is_open(time, attempt, conditions);
+            let is_open = |time| is_open(time, attempt.extended_until, conditions);
             (is_accepted, recency(attempt, is_open))
         }),
     }?;
@@ -200,15 +200,17 @@ fn recency(
 }
 
 /// Returns whether submissions were still accepted at `time`.
-fn is_open(time: Timestamp, attempt: &Attempt, conditions: &Conditions) -> bool {
+pub fn is_open(
+    time: Timestamp,
+    extended_until: Option<Timestamp>,
+    conditions: &Conditions,
+) -> bool {
     let closes_after = conditions.late.and_then(|late| late.closes_after);
     conditions
         .due
         .as_ref()
         .zip(closes_after)
-        .is_none_or(|(due, span)| {
-            time <= add_span(&effective_deadline(due, attempt.extended_until), span)
-        })
+        .is_none_or(|(due, span)| time <= add_span(&effective_deadline(due, extended_until), span))
 }
 
 fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {

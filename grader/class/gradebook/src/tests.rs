@@ -49,6 +49,7 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
         late: None,
         extended_until: None,
         group: None,
+        push: None,
         verdict: verdict(points, content),
     }
 }
@@ -234,6 +235,7 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
         handed_in_at: time.map(|time| time.parse().unwrap()),
         times: time.iter().map(|time| time.parse().unwrap()).collect(),
         late: None,
+        commit: None,
         is_time_reused: false,
         is_current: true,
         tests: None,

@@ -16,6 +16,8 @@ pub enum Ungraded {
     OtherShard,
     /// The instructor has to decide something, or the course or the machine failed.
     NoVerdict,
+    /// A push could not be graded, or the log of pushes may lack one.
+    UnreadPush,
     /// The submission is a draft, or has no files.
     LeftAside,
     /// The roster says that the student has submitted, but the download lacks their work.
@@ -60,9 +62,10 @@ impl Pending {
 
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 7] = [
+    const STORED: [Self; 8] = [
         Self::OtherShard,
         Self::NoVerdict,
+        Self::UnreadPush,
         Self::LeftAside,
         Self::NotInDownload,
         Self::MaybeUnidentified,
@@ -75,6 +78,7 @@ impl Ungraded {
         match self {
             Self::OtherShard => "in another shard",
             Self::NoVerdict => "no verdict",
+            Self::UnreadPush => "push not graded",
             Self::LeftAside => "draft or text only",
             Self::NotInDownload => "not in the download",
             Self::MaybeUnidentified => "perhaps unidentified",
@@ -109,7 +113,10 @@ impl Gradebook {
         for (student, reason) in self.with_other_version(exercise)? {
             // A newer submission that still awaits its verdict matters more.
             let stored = ungraded.get(&student).map(|it| it.reason);
-            if !matches!(stored, Some(Ungraded::NoVerdict | Ungraded::OtherShard)) {
+            if !matches!(
+                stored,
+                Some(Ungraded::NoVerdict | Ungraded::UnreadPush | Ungraded::OtherShard)
+            ) {
                 ungraded.insert(student, Pending::new(reason, reason.outcome()));
             }
         }

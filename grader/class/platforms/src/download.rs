@@ -10,6 +10,7 @@ mod claim;
 mod error;
 mod gather;
 mod gradescope;
+mod history;
 mod ilias;
 mod item;
 mod lay_out;
@@ -17,6 +18,8 @@ mod moodle;
 mod naming;
 mod open;
 mod packed;
+mod push_log;
+mod repository;
 pub(crate) mod zone;
 
 use std::fmt;
@@ -27,7 +30,9 @@ use jiff::tz::TimeZone;
 
 use crate::person::{Id, Person};
 pub use error::DownloadError;
+pub use history::History;
 use lay_out::Content;
+pub use push_log::PushLog;
 
 /// Information that helps to interpret the names in a download.
 #[derive(Debug, Clone)]
@@ -40,6 +45,8 @@ pub struct Options {
     pub exercises: Vec<String>,
     /// The students on the roster, who settle names that can be read in several ways.
     pub students: Vec<Person>,
+    /// The log of pushes, which applies if the download is a folder of git repositories.
+    pub pushes: Option<PushLog>,
 }
 
 impl Default for Options {
@@ -49,6 +56,7 @@ impl Default for Options {
             time_zone: TimeZone::system(),
             exercises: Vec::new(),
             students: Vec::new(),
+            pushes: None,
         }
     }
 }
@@ -115,6 +123,8 @@ pub struct Download {
     pub hand_ins: Vec<HandIn>,
     /// The files and folders that belong to no submission.
     pub left_aside: Vec<LeftAside>,
+    /// The path of the log of pushes, if one was applied.
+    pub push_log: Option<PathBuf>,
 }
 
 /// A file or folder that was skipped because it belongs to no submission.
@@ -156,6 +166,8 @@ pub struct HandIn {
     pub superseded: Vec<String>,
     /// The full names of the submission's files and folders in the download.
     pub places: Vec<String>,
+    /// The pushes, if this is a git repository and the class has a log.
+    pub history: Option<History>,
     /// The name beside the id: a student's, a group's, or a placeholder in anonymous assignments.
     pub(crate) title: String,
     /// The part of the name that ends in the username. Usernames may contain the separator, so it
@@ -192,11 +204,27 @@ impl HandIn {
     ///
     /// A submission that is already on disk under the student's own file names is used in place.
     /// Any other is extracted into its own folder in `scratch`, with those names restored. This
-    /// replaces an earlier extraction of the same submission.
+    /// replaces an earlier extraction of the same submission. Of a repository with a
+    /// [history](Self::history), the last push is extracted.
     ///
     /// Fails if this submission is damaged or far too large, or `scratch` cannot be written.
     pub fn lay_out(&self, scratch: &Path) -> Result<PathBuf, DownloadError> {
-        lay_out::lay_out(&self.label, &self.content, scratch)
+        self.lay_out_at(None, scratch)
+    }
+
+    /// Works like [`lay_out`](Self::lay_out), but can extract an earlier `commit` of the history.
+    pub fn lay_out_at(
+        &self,
+        commit: Option<&str>,
+        scratch: &Path,
+    ) -> Result<PathBuf, DownloadError> {
+        match &self.history {
+            Some(history) => {
+                let folder = self.content.empty_folder(scratch)?;
+                history.pack(&self.label, commit, &folder)
+            }
+            None => lay_out::lay_out(&self.label, &self.content, scratch),
+        }
     }
 }
 

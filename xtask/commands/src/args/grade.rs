@@ -156,6 +156,19 @@ pub struct ClassArgs {
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
     #[arg(long, value_name = "TEXT", requires = "class")]
     pub prefix: Option<String>,
+    /// For a git server's hook: grade the last push to this repository and branch, and print what
+    /// the student may see
+    #[arg(
+        long,
+        num_args = 2,
+        value_names = ["REPOSITORY", "BRANCH"],
+        action = clap::ArgAction::Set,
+        requires = "class",
+        conflicts_with_all = [
+            "roster", "html", "feedback", "grades", "csv", "junit", "shard", "retest", "final"
+        ]
+    )]
+    pub push: Vec<String>,
     /// Grade only the K-th of N equal parts of the class; the other parts can run elsewhere
     #[arg(long, value_name = "K/N", requires = "class")]
     pub shard: Option<Shard>,

@@ -14,7 +14,7 @@ const TABLE: &str = "quorum-marks.csv";
 
 impl School {
     /// Sets a cell in the last row of the markers' table that has this `name` in any column.
-    fn enter(&self, name: &str, header: &str, text: &str) {
+    pub fn enter(&self, name: &str, header: &str, text: &str) {
         let mut table = Table::read(&self.path(TABLE)).unwrap();
         let row = table
             .rows()
@@ -24,13 +24,13 @@ impl School {
         fs::write(self.path(TABLE), table.to_bytes()).unwrap();
     }
 
-    fn mark(&self, name: &str, design: &str, style: &str) {
+    pub fn mark(&self, name: &str, design: &str, style: &str) {
         self.enter(name, "design (of 20)", design);
         self.enter(name, "style (of 10)", style);
     }
 
     #[track_caller]
-    fn has(&self, file: &str, parts: &[&str]) {
+    pub fn has(&self, file: &str, parts: &[&str]) {
         let text = self.read(file);
         for part in parts {
             assert!(text.contains(part), "expected `{part}` in:\n{text}");

@@ -1,6 +1,8 @@
 //! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
+mod assignment;
+#[cfg(target_os = "linux")]
 mod by_hand;
 #[cfg(target_os = "linux")]
 mod clusters;
@@ -8,6 +10,8 @@ mod clusters;
 mod confinement;
 #[cfg(target_os = "linux")]
 mod doubts;
+#[cfg(target_os = "linux")]
+mod git;
 #[cfg(target_os = "linux")]
 mod guesses;
 #[cfg(target_os = "linux")]
@@ -27,6 +31,8 @@ mod round_trip;
 mod rubrics;
 #[cfg(target_os = "linux")]
 mod school;
+#[cfg(target_os = "linux")]
+mod server;
 #[cfg(target_os = "linux")]
 mod settings;
 #[cfg(target_os = "linux")]

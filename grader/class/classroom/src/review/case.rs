@@ -2,10 +2,11 @@
 
 use gradebook::calculation::Calculation;
 use gradebook::rules::{COURSE_MAXIMUM, Counting};
-use gradebook::standing::{Lateness, standing};
+use gradebook::standing::{Lateness, is_open, standing};
 use gradebook::{
     Attempt, Basis, Correction, Pending, PlatformGrade, Rules, Standing, Student, Ungraded,
 };
+use jiff::Timestamp;
 use verdict::score::Points;
 
 use crate::doubt::Kind;
@@ -202,12 +203,26 @@ impl<'a> Case<'a> {
         self.graded.ungraded.get(&self.student.key)
     }
 
+    /// Returns whether a push that was made `since` that time could change the points, or save late
+    /// days.
+    fn depends_on_push(&self, since: Option<Timestamp>) -> bool {
+        let standing = self.counted.standing.as_ref();
+        let extended_until = self.work.attempts.iter().map(|it| it.extended_until).max();
+        let is_accepted = |time| is_open(time, extended_until.flatten(), &self.counted.conditions);
+        standing.is_none_or(|it| {
+            (self.can_change() || it.late_days > 0) && since.is_none_or(is_accepted)
+        })
+    }
+
     /// Detects a submission that is known to be the student's, but has no verdict.
     fn submission_without_verdict(&self) -> Option<(Kind, String)> {
         let pending = self.pending()?;
         let mut attempts = self.work.attempts.iter();
         match pending.reason {
             Ungraded::NoVerdict => Some((Kind::NoVerdict, pending.detail.clone())),
+            Ungraded::UnreadPush if self.depends_on_push(pending.submitted_at) => {
+                Some((Kind::UnreadPush, pending.detail.clone()))
+            }
             // Another download may have had it.
             Ungraded::NotInDownload
                 if self.can_change()

@@ -13,6 +13,7 @@ use crate::intake::Keys;
 use crate::message::truncate;
 use crate::people::display_name;
 use crate::ungraded;
+use crate::worker::Gap;
 
 /// What a run has found out about a download, besides its attempts.
 pub(crate) struct Findings<'a> {
@@ -169,6 +170,29 @@ pub(super) fn find_absent(
     }
 }
 
+/// Adds the students whose pushes were not all graded. `gaps` has an entry for each submission.
+pub(super) fn find_gaps(findings: &mut Findings<'_>, run: &mut Run, gaps: &[Vec<Gap>]) {
+    for ((upload, owners), gaps) in run.hand_ins.iter().zip(&run.owners).zip(gaps) {
+        let Some(first) = gaps.iter().min_by_key(|gap| gap.since) else {
+            continue;
+        };
+        let mut detail = format!("`{}`: {}", truncate(&upload.label), first.text);
+        if gaps.len() > 1 {
+            detail += &format!(" (and {} more)", gaps.len() - 1);
+        }
+        let pending = Pending {
+            submitted_at: first.since,
+            ..Pending::new(Ungraded::UnreadPush, &detail)
+        };
+        findings
+            .pending
+            .extend(owners.iter().map(|&key| (key, pending.clone())));
+        if run.exercises.is_empty() {
+            run.ownerless.push(detail);
+        }
+    }
+}
+
 /// Adds the students who have a submission in the download, and why any of these does not count.
 pub(super) fn find_present(
     findings: &mut Findings<'_>,
@@ -179,7 +203,7 @@ pub(super) fn find_present(
     for (upload, owners) in run.hand_ins.iter().zip(&run.owners) {
         findings.present.extend(owners);
         // A download cannot contain what was submitted after it was saved.
-        if upload.handed_in_at > Some(findings.saved_at) {
+        if upload.history.is_none() && upload.handed_in_at > Some(findings.saved_at) {
             let pending = ungraded::not_in_download(upload.handed_in_at);
             findings
                 .pending

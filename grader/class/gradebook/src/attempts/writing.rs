@@ -7,10 +7,10 @@ use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, params};
 use verdict::score::Verdict;
 
-use super::{HandedIn, times_in};
+use super::stored::Stored;
+use super::{HandedIn, pushes};
 use crate::identity::StudentKey;
 use crate::results;
-use crate::store::time_in;
 use crate::versions::GradedAs;
 
 /// Records the students' submissions, which become their current attempts unless those come from a
@@ -20,21 +20,31 @@ pub(crate) fn record(
     submissions: &BTreeMap<StudentKey, Vec<impl Borrow<HandedIn>>>,
 ) -> rusqlite::Result<()> {
     for (&student, submissions) in submissions {
-        let submissions = || submissions.iter().map(Borrow::<HandedIn>::borrow);
-        for submission in submissions() {
-            keep_enrolment(tx, student, &submission.exercise)?;
-            let stored = Stored::read_all(tx, student, &submission.exercise)?;
-            if !stored.iter().any(|it| it.supersedes(submission)) {
+        let mut by_exercise: BTreeMap<&str, Vec<&HandedIn>> = BTreeMap::new();
+        for submission in submissions.iter().map(Borrow::<HandedIn>::borrow) {
+            let own = by_exercise.entry(&submission.exercise).or_default();
+            own.push(submission);
+        }
+        for (exercise, submissions) in by_exercise {
+            keep_enrolment(tx, student, exercise)?;
+            let stored = Stored::read_all(tx, student, exercise)?;
+            if !stored.iter().any(|it| it.supersedes(submissions[0])) {
                 tx.prepare_cached(
                     "UPDATE attempt SET is_current = 0 WHERE student = ? AND +exercise = ?",
                 )?
-                .execute(params![student, submission.exercise])?;
+                .execute(params![student, exercise])?;
             }
-        }
-        for submission in submissions() {
-            let full = GradedAs::default();
-            results::keep(tx, &submission.fingerprint, &submission.verdict, full)?;
-            store_attempt(tx, student, submission)?;
+
+            let mut pushed = Vec::new();
+            for submission in submissions {
+                let full = GradedAs::default();
+                results::keep(tx, &submission.fingerprint, &submission.verdict, full)?;
+                match submission.push {
+                    Some(_) => pushed.push(submission),
+                    None => store_attempt(tx, student, submission)?,
+                }
+            }
+            pushes::record(tx, student, &pushed)?;
         }
     }
     Ok(())
@@ -55,54 +65,7 @@ fn keep_enrolment(tx: &Connection, student: StudentKey, exercise: &str) -> rusql
     Ok(())
 }
 
-/// What is stored about one of a student's attempts, as far as a new download can change it.
-#[derive(Default)]
-struct Stored {
-    content: String,
-    number: u32,
-    label: String,
-    folder: Option<String>,
-    times: Vec<Timestamp>,
-    has_zone: bool,
-    is_time_reused: bool,
-    late: Option<bool>,
-    is_current: bool,
-    downloaded_at: Option<Timestamp>,
-    /// When the download was saved that the last of the `times` came with.
-    timed_by: Option<Timestamp>,
-}
-
 impl Stored {
-    fn read_all(
-        tx: &Connection,
-        student: StudentKey,
-        exercise: &str,
-    ) -> rusqlite::Result<Vec<Self>> {
-        let sql = "SELECT * FROM attempt WHERE student = ? AND +exercise = ?";
-        let mut query = tx.prepare_cached(sql)?;
-        let attempts = query.query_map(params![student, exercise], |row| {
-            Ok(Self {
-                content: row.get("content")?,
-                number: row.get("number")?,
-                label: row.get("label")?,
-                folder: row.get("folder")?,
-                times: times_in(row)?,
-                has_zone: row.get("has_zone")?,
-                is_time_reused: row.get("is_time_reused")?,
-                late: row.get("late")?,
-                is_current: row.get("is_current")?,
-                downloaded_at: time_in(row, "downloaded_at")?,
-                timed_by: time_in(row, "timed_by")?,
-            })
-        })?;
-        attempts.collect()
-    }
-
-    /// Returns whether this is a current attempt from a newer download than the `submission`.
-    fn supersedes(&self, submission: &HandedIn) -> bool {
-        self.is_current && self.downloaded_at > Some(submission.downloaded_at)
-    }
-
     /// Adds the time of a `submission` of this code. `others` are the student's other attempts.
     ///
     /// The time may come from a roster that does not belong to the download. That shows if the
@@ -152,10 +115,7 @@ fn store_attempt(
         .position(|it| it.content == submission.content)
     {
         Some(known) => others.swap_remove(known),
-        None => Stored {
-            number: others.iter().map(|it| it.number).max().unwrap_or(0) + 1,
-            ..Stored::default()
-        },
+        None => Stored::after(&others, &submission.content),
     };
     attempt.add_time(submission, &others);
     attempt.is_current |= !others.iter().any(|other| other.supersedes(submission));
@@ -165,38 +125,5 @@ fn store_attempt(
     if !was_on_time {
         attempt.late = submission.late;
     }
-
-    let verdict = &submission.verdict;
-    tx.prepare_cached(
-        "INSERT OR REPLACE INTO attempt (student, exercise, content, number, fingerprint, label, \
-         folder, ignored, handed_in_at, late, is_current, times, handed_in_by, extended_until, \
-         tests, has_zone, is_time_reused, downloaded_at, timed_by) \
-         VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
-    )?
-    .execute(params![
-        student,
-        submission.exercise,
-        submission.content,
-        attempt.number,
-        submission.fingerprint,
-        verdict.submission,
-        verdict.folder,
-        serde_json::to_string(&verdict.ignored).expect("texts are JSON"),
-        attempt.times.first().map(ToString::to_string),
-        attempt.late,
-        attempt.is_current,
-        serde_json::to_string(&attempt.times).expect("times are JSON"),
-        submission.group,
-        submission.extended_until.map(|time| time.to_string()),
-        submission.tests,
-        attempt.has_zone,
-        attempt.is_time_reused,
-        attempt.downloaded_at.map(|time| time.to_string()),
-        attempt.timed_by.map(|time| time.to_string()),
-    ])?;
-    if let Some(tests) = &submission.tests {
-        tx.prepare_cached("INSERT OR REPLACE INTO latest_tests (exercise, tests) VALUES (?, ?)")?
-            .execute([&submission.exercise, tests])?;
-    }
-    Ok(())
+    attempt.write(tx, student, submission)
 }

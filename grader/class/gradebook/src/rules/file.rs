@@ -35,6 +35,7 @@ pub(super) struct File {
     pub(super) choose: BTreeMap<String, String>,
     #[serde(default)]
     pub(super) checks: BTreeMap<String, RequiredCheck>,
+    pub(super) git: Option<Git>,
     #[serde(rename = "final")]
     pub(super) scheme: Option<Scheme>,
 }
@@ -57,6 +58,35 @@ pub(super) struct Terms {
     /// The criteria that are marked by hand. They have no default.
     #[serde(default, deserialize_with = "by_hand::criteria")]
     pub(super) by_hand: Vec<HandCriterion>,
+}
+
+/// How the students' git repositories are graded.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "kebab-case")]
+pub struct Git {
+    /// The server's log of pushes.
+    pub pushes: PathBuf,
+    /// The branch that is graded.
+    #[serde(default = "default_branch")]
+    pub branch: String,
+    /// What the server's hook shows a student.
+    #[serde(default)]
+    pub on_push: OnPush,
+}
+
+fn default_branch() -> String {
+    "main".to_owned()
+}
+
+/// How much a student learns about the hidden tests after a push.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum OnPush {
+    /// Only the points.
+    #[default]
+    Points,
+    /// The whole report, with every failing case.
+    Report,
 }
 
 /// Which attempt counts.

@@ -3,6 +3,8 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
+use crate::table::TableError;
+
 /// Why a download cannot be read. None of these is a student's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum DownloadError {
@@ -107,6 +109,33 @@ pub enum DownloadError {
         /// The limit that it exceeds, with its unit.
         limit: String,
     },
+    /// The download has bare repositories, but the class has no log of their pushes.
+    #[error(
+        "`{0}` is a bare git repository, which is graded by its pushes. Name the server's log of \
+         pushes in class.toml, as `pushes = \"pushes.csv\"` under [git]; docs/git.md says how to \
+         get one"
+    )]
+    NoPushLog(String),
+    /// The repositories are in a zip.
+    #[error("{} holds git repositories; unpack it, and pass the folder", .0.display())]
+    PackedRepositories(PathBuf),
+    /// The log of pushes is not a table.
+    #[error("the log of pushes, {0}")]
+    PushTable(#[from] TableError),
+    /// The log of pushes lacks a column, or has an invalid row.
+    #[error("{}: {fault}", path.display())]
+    PushLog {
+        /// The log.
+        path: PathBuf,
+        /// What is wrong with it.
+        fault: String,
+    },
+    /// A repository lacks a commit that was pushed, or some of its files.
+    #[error("the repository does not have it, perhaps because of a force push")]
+    CommitMissing,
+    /// Git is not installed, or it cannot read a commit.
+    #[error("git failed: {0}")]
+    Git(io::Error),
     /// Nothing can be written to the scratch folder.
     #[error(
         "{} cannot be written: {cause}; check its permissions and the free space",

@@ -6,6 +6,7 @@ use std::io;
 use super::claim::{Claim, person};
 use super::item::Item;
 use super::lay_out::{Content, Piece, join};
+use super::repository::without_suffix;
 use super::{HandIn, LeftAside, Options, Platform, blackboard, canvas, gradescope, ilias, naming};
 use crate::person::IdKind;
 
@@ -106,7 +107,7 @@ fn is_platform_file(platform: Platform, item: &Item) -> bool {
 /// Treats the item's name, without prefix and extension, as a student's id.
 fn claim_by_name(platform: Platform, item: &Item, options: &Options) -> Result<Claim, String> {
     let name = if item.is_folder {
-        &item.name
+        without_suffix(&item.name)
     } else {
         naming::stem(&item.name)
             .ok_or("is neither a folder nor a .rs, .zip, .tar or .tar.gz file")?
@@ -273,6 +274,7 @@ fn finish(platform: Platform, number: usize, part: PartialSubmission) -> HandIn 
         folders: claim.folders,
         superseded,
         places,
+        history: None,
         title: claim.title,
         ends_in_username: claim.ends_in_username,
         content: Content { number, pieces },

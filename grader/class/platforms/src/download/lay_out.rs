@@ -9,9 +9,9 @@ use super::item::Item;
 use super::naming::stem;
 
 /// The limit on the files of one submission, not counting build output.
-const MAX_FILES: usize = 20_000;
+pub(super) const MAX_FILES: usize = 20_000;
 /// The limit on the extracted size of one submission.
-const MAX_TOTAL_MIB: u64 = 1024;
+pub(super) const MAX_TOTAL_MIB: u64 = 1024;
 /// In a submission with several files, each that is not an archive is truncated to this size. That
 /// is above the grader's own limit, so the grader still sees that the file is too large.
 const MAX_FILE_MIB: u64 = 33;
@@ -33,6 +33,32 @@ pub(super) struct Piece {
     pub(super) item: Item,
 }
 
+impl Content {
+    /// Returns the submission's path if it needs neither extracting nor renaming.
+    pub(super) fn in_place(&self) -> Option<&Path> {
+        let [piece] = &*self.pieces else {
+            return None;
+        };
+        let has_original_name = piece.name.is_empty() || piece.name == piece.item.name;
+        if has_original_name {
+            piece.item.path()
+        } else {
+            None
+        }
+    }
+
+    /// Creates or empties the submission's own folder in `scratch`.
+    pub(super) fn empty_folder(&self, scratch: &Path) -> Result<PathBuf, DownloadError> {
+        let folder = scratch.join(format!("hand-in-{}", self.number));
+        let unwritable = |cause| DownloadError::unwritable(&folder, cause);
+        match std::fs::remove_dir_all(&folder) {
+            Err(error) if error.kind() != ErrorKind::NotFound => return Err(unwritable(error)),
+            _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
+        }
+        Ok(folder)
+    }
+}
+
 pub(super) fn lay_out(
     label: &str,
     content: &Content,
@@ -41,17 +67,11 @@ pub(super) fn lay_out(
     if content.pieces.is_empty() {
         return Err(DownloadError::HandInMissing(label.to_owned()));
     }
-    if let Some(path) = in_place(content) {
+    if let Some(path) = content.in_place() {
         return Ok(single_file(&Item::on_disk(path)).unwrap_or_else(|| path.to_owned()));
     }
 
-    let folder = scratch.join(format!("hand-in-{}", content.number));
-    let unwritable = |cause| DownloadError::unwritable(&folder, cause);
-    match std::fs::remove_dir_all(&folder) {
-        Err(error) if error.kind() != ErrorKind::NotFound => return Err(unwritable(error)),
-        _ => std::fs::create_dir_all(&folder).map_err(unwritable)?,
-    }
-
+    let folder = content.empty_folder(scratch)?;
     if let Err(error) = extract(label, content, &folder) {
         // The other submissions need the space. If this fails, `scratch` is removed later anyway.
         let _ = std::fs::remove_dir_all(&folder);
@@ -87,19 +107,6 @@ fn extract(label: &str, content: &Content, folder: &Path) -> Result<(), Download
             .ok_or_else(|| too_large(label, &format!("{MAX_TOTAL_MIB} MiB")))?;
     }
     Ok(())
-}
-
-/// Returns the submission's path if it needs neither extracting nor renaming.
-fn in_place(content: &Content) -> Option<&Path> {
-    let [piece] = &*content.pieces else {
-        return None;
-    };
-    let has_original_name = piece.name.is_empty() || piece.name == piece.item.name;
-    if has_original_name {
-        piece.item.path()
-    } else {
-        None
-    }
 }
 
 /// If `folder` contains just one source file or archive, returns that file to be graded instead.
@@ -170,7 +177,7 @@ fn join_within(folder: &Path, name: &str) -> Option<PathBuf> {
     Some(path)
 }
 
-fn too_large(label: &str, limit: &str) -> DownloadError {
+pub(super) fn too_large(label: &str, limit: &str) -> DownloadError {
     DownloadError::HandInTooLarge {
         label: label.to_owned(),
         limit: limit.to_owned(),

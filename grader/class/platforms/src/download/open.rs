@@ -11,7 +11,8 @@ use super::error::DownloadError;
 use super::gather::gather;
 use super::item::{Item, Listing};
 use super::packed::{Archive, Refused};
-use super::{Download, LeftAside, Options, Platform, naming};
+use super::push_log::PushLog;
+use super::{Download, LeftAside, Options, Platform, history, naming, repository};
 use crate::note::list;
 
 /// How many nested wrapper folders are searched. Browsers, platforms and people all add them.
@@ -72,8 +73,15 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadE
     }
     skipped.extend(listing.refused.iter().map(|(path, why)| skip(path, why)));
 
-    let (hand_ins, unassigned) = gather(platform, folder, &listing.items, options)
-        .map_err(|cause| DownloadError::unreadable(path, cause))?;
+    let gather = |items: &[Item]| {
+        gather(platform, folder, items, options)
+            .map_err(|cause| DownloadError::unreadable(path, cause))
+    };
+    let log = push_log_for(path, platform, &listing.items, options)?;
+    let (hand_ins, unassigned) = match log {
+        Some(log) => history::gather_with(log, &listing.items, options, gather)?,
+        None => gather(&listing.items)?,
+    };
     skipped.extend(unassigned);
     if hand_ins.is_empty() {
         let found = match skipped.as_slice() {
@@ -87,10 +95,38 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadE
         });
     }
     Ok(Download {
-        platform,
+        platform: log.map_or(platform, |_| Platform::Checkouts),
         hand_ins,
         left_aside: skipped,
+        push_log: log.map(|log| log.path.clone()),
     })
+}
+
+/// Returns the class's log of pushes if the `items` are repositories. Clones can also be graded as
+/// plain folders, but bare repositories need a log.
+fn push_log_for<'a>(
+    path: &Path,
+    platform: Platform,
+    items: &[Item],
+    options: &'a Options,
+) -> Result<Option<&'a PushLog>, DownloadError> {
+    if !matches!(platform, Platform::Checkouts | Platform::Plain) {
+        return Ok(None);
+    }
+    let found = items.iter().find(|item| is_repository(item, options));
+    match (found, &options.pushes) {
+        (None, _) => Ok(None),
+        (Some(item), _) if item.path().is_none() => {
+            Err(DownloadError::PackedRepositories(path.to_owned()))
+        }
+        (Some(item), None) => Err(DownloadError::NoPushLog(item.name.clone())),
+        (Some(_), Some(log)) => Ok(Some(log)),
+    }
+}
+
+/// Checks whether `item` is graded by its commits, rather than by its files.
+fn is_repository(item: &Item, options: &Options) -> bool {
+    repository::is_bare(item) || options.pushes.is_some() && item.contains(".git")
 }
 
 /// Opens a folder or zip, and returns its root together with any zip entries that were refused.
@@ -148,7 +184,7 @@ fn descend(path: &Path, mut folder: Item, options: &Options) -> Result<Vec<Level
             .map_err(|cause| DownloadError::unreadable(folder.path().unwrap_or(path), cause))?;
         let level = Level { folder, listing };
         let inner = match level.candidates()[..] {
-            [only] if only.is_folder => Some(only.clone()),
+            [only] if only.is_folder && !is_repository(only, options) => Some(only.clone()),
             _ => None,
         };
         levels.push(level);
@@ -261,9 +297,17 @@ fn package_name(folder: &Item) -> Option<String> {
 
 /// Whether a folder is a repository, or was made from one.
 fn is_checkout(item: &Item) -> bool {
-    [".git", ".github", ".classroom50.yml"]
-        .iter()
-        .any(|name| item.contains(name))
+    item.contains(".git")
+        || item.contains(".classroom50.yml")
+        || item.contains(".github") && !has_only_our_workflow(item)
+}
+
+/// Every exported workspace has a workflow, which therefore says nothing about where it has been.
+fn has_only_our_workflow(workspace: &Item) -> bool {
+    let list = |folder: &Item| folder.list_with(|_| true).unwrap_or_default().items;
+    let github = list(workspace).into_iter().find(|it| it.name == ".github");
+    let inside: Vec<Item> = github.iter().flat_map(list).collect();
+    matches!(&inside[..], [only] if matches!(&list(only)[..], [file] if file.name == "check.yml"))
 }
 
 fn describe_contents(items: &[Item]) -> String {

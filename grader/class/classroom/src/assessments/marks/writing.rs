@@ -14,6 +14,7 @@ use crate::standings::{Entry, Standings};
 use crate::tables::IDS;
 
 const NAME: &str = "name";
+const COMMIT: &str = "commit";
 const TIME: &str = "submitted at";
 
 /// The cells that tell a marker which submission a row is for, by header. None is empty.
@@ -93,7 +94,7 @@ pub fn updated_table(
 /// Returns the headers that a [`Description`] can have, in the order of a new table.
 fn describing_headers() -> Vec<&'static str> {
     let ids = IDS.map(|(header, _)| header);
-    [&[NAME], &ids[..], &[SUBMISSION, TIME, CODE]].concat()
+    [&[NAME], &ids[..], &[SUBMISSION, COMMIT, TIME, CODE]].concat()
 }
 
 /// Returns the columns that the new `rows` need in the `file`, or in a new one.
@@ -124,6 +125,7 @@ fn describe(entry: &Entry, standings: &Standings) -> Description {
             cells.extend(person.id(kind).map(|id| (header, id.text.clone())));
         }
     }
+    cells.extend(attempt.commit.clone().map(|commit| (COMMIT, commit)));
     if let Some(time) = attempt.handed_in_at {
         let time = time.to_zoned(standings.zone.clone());
         cells.insert(TIME, time.strftime("%Y-%m-%d %H:%M").to_string());

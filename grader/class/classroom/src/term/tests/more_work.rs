@@ -92,6 +92,7 @@ pub(super) fn submission(exercise: &str, points: u32, time: Timestamp) -> Handed
         late: None,
         extended_until: None,
         group: None,
+        push: None,
         verdict: Verdict {
             exercise: exercise.to_owned(),
             id: String::new(),

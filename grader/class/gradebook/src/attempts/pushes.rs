@@ -1,0 +1,93 @@
+//! Adds the pushes to a student's repository to their attempts.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use jiff::Timestamp;
+use rusqlite::{Connection, params};
+
+use super::HandedIn;
+use super::stored::Stored;
+use crate::identity::StudentKey;
+
+/// Records the `pushed` attempts at one exercise, which are in the order of their pushes.
+///
+/// The log decides about every commit that it mentions, so correcting a time or the graded branch
+/// corrects the attempts. A push that the log does not reach, at either end, is kept.
+pub(super) fn record(
+    tx: &Connection,
+    student: StudentKey,
+    pushed: &[&HandedIn],
+) -> rusqlite::Result<()> {
+    let Some(last) = pushed.last() else {
+        return Ok(());
+    };
+    let mut attempts = Stored::read_all(tx, student, &last.exercise)?;
+    let is_newest = !attempts.iter().any(|it| it.supersedes(last));
+    let logs = || pushed.iter().filter_map(|it| it.push.as_ref());
+    let is_logged = |(time, commit): &(Timestamp, String)| {
+        *time <= last.downloaded_at && logs().any(|push| push.logged.contains(commit))
+    };
+
+    // Take the logged pushes away from the attempts, and then hand them out again.
+    let mut changed = BTreeSet::new();
+    for attempt in attempts.iter_mut().filter(|it| !it.pushes.is_empty()) {
+        attempt.pushes.retain(|push| !is_logged(push));
+        changed.insert(attempt.content.clone());
+    }
+    let mut graded = BTreeMap::new();
+    for submission in pushed {
+        if !attempts.iter().any(|it| it.content == submission.content) {
+            attempts.push(Stored::after(&attempts, &submission.content));
+        }
+        graded.insert(&submission.content, submission);
+    }
+
+    for mut attempt in attempts {
+        let own = pushed.iter().filter(|it| it.content == attempt.content);
+        let own = own.filter_map(|it| Some((it.handed_in_at?, it.push.as_ref()?.commit.clone())));
+        attempt.pushes.extend(own);
+        attempt.pushes.sort_by_key(|(time, _)| *time);
+        attempt.pushes.dedup();
+        let submission = graded.get(&attempt.content);
+        if submission.is_some() || changed.contains(&attempt.content) {
+            attempt.times = attempt.pushes.iter().map(|(time, _)| *time).collect();
+        }
+
+        if let Some(submission) = submission {
+            attempt.has_zone = true;
+            attempt.is_time_reused = false;
+            attempt.late = None;
+            attempt.is_current |= is_newest && attempt.content == last.content;
+            attempt.downloaded_at = attempt.downloaded_at.max(Some(submission.downloaded_at));
+            attempt.write(tx, student, submission)?;
+        } else if changed.contains(&attempt.content) {
+            keep_or_remove(tx, student, &last.exercise, &attempt)?;
+        }
+    }
+    Ok(())
+}
+
+/// Updates an attempt that the log does not have, or removes it if it has no push left.
+fn keep_or_remove(
+    tx: &Connection,
+    student: StudentKey,
+    exercise: &str,
+    attempt: &Stored,
+) -> rusqlite::Result<()> {
+    const WHICH: &str = "WHERE student = ?1 AND exercise = ?2 AND content = ?3";
+    let Some(first) = attempt.times.first() else {
+        let sql = format!("DELETE FROM attempt {WHICH}");
+        let key = params![student, exercise, attempt.content];
+        return tx.execute(&sql, key).map(drop);
+    };
+    let sql = format!("UPDATE attempt SET handed_in_at = ?4, times = ?5, pushes = ?6 {WHICH}");
+    let values = params![
+        student,
+        exercise,
+        attempt.content,
+        first.to_string(),
+        serde_json::to_string(&attempt.times).expect("times are JSON"),
+        serde_json::to_string(&attempt.pushes).expect("pushes are JSON"),
+    ];
+    tx.execute(&sql, values).map(drop)
+}
