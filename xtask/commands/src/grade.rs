@@ -154,7 +154,7 @@ pub(crate) fn run_own(
         // Remove the pointers to stories. The workspace runs the stories itself, and mentions one
         // only if it fails.
         for finding in &mut verdict.findings {
-            finding.remove_story_advice();
+            finding.remove_story();
         }
     }
     let render = |format| report::render(&verdicts, format, &output::style());

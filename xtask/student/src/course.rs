@@ -92,11 +92,8 @@ fn advice(workspace: &Workspace, exercise: &Exercise) -> String {
         text += &format!("A story fails on your code too: {}\n", story.command);
     }
 
-    let mut seeds = grade
-        .test_results()
-        .filter_map(|test| report_text::seed(test.message.as_deref()?));
     // Only some simulations of the hidden tests are in the workspace too.
-    if let Some(seed) = seeds.next()
+    if let Some(seed) = grade.seed()
         && simulation::fails(workspace, exercise, seed)
     {
         text += &format!(

@@ -43,12 +43,6 @@ pub fn seed(report: &str) -> Option<&str> {
     })
 }
 
-/// Returns the hidden test that the grader's `remedy` for a finding suggests replaying.
-pub fn test_to_replay<'a>(remedy: &'a str, package: &str) -> Option<&'a str> {
-    let (exercise, test) = processes::rerun::replay_command::parse(remedy)?;
-    (exercise == package).then_some(test)
-}
-
 /// Returns the numbers of the handout's sections that a failure's message cites. A rule ends with
 /// its sections, as in `(1.4)` or `(1.4, 1.6)`.
 pub fn cited_sections(message: &str) -> Vec<&str> {

@@ -388,9 +388,7 @@ fn has_current_tests(exercise: &Exercise, verdict: &Verdict) -> bool {
 pub(crate) fn current_verdict(exercise: &Exercise, verdict: &Verdict) -> Verdict {
     let mut verdict = rescored(exercise, verdict).unwrap_or_else(|| verdict.clone());
     if !exercise.has_diagnosis() {
-        verdict
-            .findings
-            .retain(|finding| finding.known_mistake().is_none());
+        verdict.findings.retain(|finding| finding.mistake.is_none());
     }
     verdict
 }

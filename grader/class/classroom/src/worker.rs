@@ -445,6 +445,7 @@ fn relabel(verdict: &mut Verdict, path: &Path, label: &str) {
     for finding in &mut verdict.findings {
         finding.message = relabelled(&finding.message);
         finding.remedy = finding.remedy.as_deref().map(relabelled);
+        finding.command = finding.command.as_deref().map(relabelled);
     }
     verdict.folder = verdict.folder.as_deref().map(relabelled);
 }

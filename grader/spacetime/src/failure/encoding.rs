@@ -34,7 +34,7 @@ enum Part {
     Expected,
     Rule,
     Note,
-    /// The rest of the message, in which further marks are ignored.
+    /// The rest of the message, in which only the mark of a seed counts.
     Details,
 }
 
@@ -42,18 +42,21 @@ enum Part {
 enum Mark {
     /// Sets the record's kind, without ending the current part.
     Kind(Kind),
+    /// Makes the next word the record's seed, without ending the current part.
+    Seed,
     Part(Part),
 }
 
 /// The letter of each mark. A wrong value is the default, and only the grader assigns
 /// [`Kind::Other`], so those two have none.
-const LETTERS: [(Mark, char); 14] = [
+const LETTERS: [(Mark, char); 15] = [
     (Mark::Kind(Kind::BrokenGuarantee), 'G'),
     (Mark::Kind(Kind::Setup), 'I'),
     (Mark::Kind(Kind::Stall), 'S'),
     (Mark::Kind(Kind::Unreached), 'U'),
     (Mark::Kind(Kind::Hang), 'H'),
     (Mark::Kind(Kind::Panic), 'P'),
+    (Mark::Seed, 's'),
     (Mark::Part(Part::Layout), '-'),
     (Mark::Part(Part::Call), 'c'),
     (Mark::Part(Part::What), 'w'),
@@ -91,6 +94,11 @@ pub fn details_follow() -> String {
     Part::Details.mark()
 }
 
+/// Prefixes `seed` with the mark by which the grader finds it.
+pub(crate) fn mark_seed(seed: impl fmt::Display) -> String {
+    format!("{}{seed}", Mark::Seed.encode(SECRET.as_deref()))
+}
+
 impl Kind {
     /// Prefixes `text` with this kind's mark and label, unless it has them already. The grader
     /// recognises the result anywhere in a message, up to [`details_follow`].
@@ -107,14 +115,12 @@ impl Kind {
     }
 
     /// Undoes [`Kind::mark`]. Returns `None` if `text` does not begin with this kind's prefix.
-    #[doc(hidden)]
     #[must_use]
     pub fn strip_mark(self, text: &str) -> Option<&str> {
         text.strip_prefix(&self.prefix())
     }
 
     /// Whether `text` contains a result of [`Kind::mark`] for this kind.
-    #[doc(hidden)]
     #[must_use]
     pub fn is_marked_in(self, text: &str) -> bool {
         text.contains(&self.prefix())
@@ -172,10 +178,12 @@ impl Record {
             let mark = chars.next().and_then(Mark::decode);
             let text = chars.as_str();
             plain += text;
-            if part == Part::Details {
-                continue;
-            }
             match mark {
+                Some(Mark::Seed) if record.seed.is_none() => {
+                    record.seed = text.split_whitespace().next().map(str::to_owned);
+                }
+                Some(Mark::Seed) => {}
+                _ if part == Part::Details => {}
                 Some(Mark::Kind(kind)) => record.kind = record.kind.max(kind),
                 Some(Mark::Part(next)) => {
                     part = next;
@@ -194,17 +202,6 @@ impl Record {
         record.what.truncate(record.what.trim_end().len());
         record.note.truncate(record.note.trim_end().len());
         (record, plain)
-    }
-
-    /// Splits a message without marks, such as a stored one, into the text before the line that
-    /// states the rule, that line, and the text after it.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn split_at_rule(message: &str) -> Option<(&str, &str, &str)> {
-        let start = message.find("\n  why: ")?;
-        let rest = &message[start + 1..];
-        let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
-        Some((&message[..start], rule, after))
     }
 
     /// Sends the record to the grader, if there is one, as a line on standard error. Use it when
@@ -248,19 +245,6 @@ impl Record {
 #[cfg(test)]
 mod tests {
     use super::{Kind, Record};
-
-    #[test]
-    fn the_rule_is_found_in_the_text_of_a_record() {
-        let mut record = Record::new(Kind::WrongValue, "the term");
-        assert_eq!(Record::split_at_rule(&record.to_string()), None);
-
-        record.rule = Some("terms only grow".to_owned());
-        record.note = "\nat node 1".to_owned();
-        assert_eq!(
-            Record::split_at_rule(&record.to_string()),
-            Some(("the term", "  why:      terms only grow", "at node 1"))
-        );
-    }
 
     #[test]
     fn only_marks_with_the_secret_count_and_none_among_the_details() {

@@ -21,7 +21,7 @@ use verdict::grade::Options;
 use verdict::report::sanitize;
 use verdict::score::{Finding, Verdict};
 
-pub use wording::{story_command, story_figure};
+pub use wording::story_figure;
 
 /// Looks for known mistakes in any number of verdicts. It holds syntax trees, so it must stay on
 /// one thread, which needs a [deep stack](source::deep_stack).

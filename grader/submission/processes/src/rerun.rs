@@ -10,7 +10,6 @@ mod debugger;
 mod kill;
 mod output;
 mod process;
-pub mod replay_command;
 mod search;
 
 use std::io;

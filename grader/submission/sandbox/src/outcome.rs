@@ -47,6 +47,9 @@ impl Captured {
 pub struct PanicReport {
     /// Whether the panic occurred in a hidden test file, as opposed to the student's code.
     pub hidden: bool,
+    /// Whether code other than a hidden test panicked in a task, or on a thread that does not run
+    /// the test.
+    pub is_background: bool,
     /// The file in which the panic occurred.
     pub file: String,
     /// The line, from 1.

@@ -123,9 +123,10 @@ fn split_frame(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
 fn parse_panic_report(payload: &[u8]) -> Option<PanicReport> {
     let text = String::from_utf8_lossy(payload);
     let mut parts = text.splitn(5, '\n');
-    let hidden = match parts.next()? {
-        "H" => true,
-        "S" => false,
+    let (hidden, is_background) = match parts.next()? {
+        "H" => (true, false),
+        "B" => (false, true),
+        "S" => (false, false),
         _ => return None,
     };
     let file = parts.next()?.to_owned();
@@ -134,6 +135,7 @@ fn parse_panic_report(payload: &[u8]) -> Option<PanicReport> {
     let message = parts.next()?.to_owned();
     Some(PanicReport {
         hidden,
+        is_background,
         file,
         line,
         column,
@@ -181,6 +183,7 @@ mod tests {
     fn report(hidden: bool, message: &str) -> PanicReport {
         PanicReport {
             hidden,
+            is_background: false,
             file: "src/a.rs".into(),
             line: 3,
             column: 9,

@@ -5,8 +5,7 @@ use std::collections::BTreeMap;
 
 pub(crate) mod essential;
 pub(crate) mod failure_group;
-mod finding_kind;
-pub(crate) mod finding_text;
+mod finding;
 mod known_mistake;
 mod points;
 mod unfinished;
@@ -14,10 +13,10 @@ mod verdict;
 
 use formats::spec::{Credit, Criterion, Spec};
 
-pub use finding_kind::FindingKind;
+pub use finding::{Finding, FindingKind, VersionNote, sentence};
 pub use points::Points;
 pub use source::Place;
-pub use verdict::{BrokenRule, Finding, Outcome, Provenance, Row, StudentTests, Times, Verdict};
+pub use verdict::{BrokenRule, Outcome, Provenance, Row, StudentTests, Times, Verdict};
 
 pub use crate::run::{FailureKind, Status, TestResult};
 

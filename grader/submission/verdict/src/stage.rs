@@ -17,7 +17,7 @@ mod suite;
 
 use source::{Files, ROOT_FILE};
 
-pub(crate) use harness::{IN_THE_BACKGROUND, PANIC_IN_DROP, with_selector};
+pub(crate) use harness::{PANIC_IN_DROP, with_selector};
 pub use mount::Insertion;
 pub(crate) use mount::first_item;
 pub use names::Names;

@@ -63,10 +63,10 @@ pub(crate) fn diagram(schedule: &[Event], marks: &[u64]) -> Option<Run> {
 
 /// Writes the diagram as text, and also embeds it as data if the grader asks for that.
 pub(crate) fn write(run: &Run, f: &mut dyn fmt::Write) -> fmt::Result {
-    writeln!(f, "{}{}", details_follow(), run.text())?;
+    f.write_str(&details_follow())?;
     match std::env::var_os(spacetime::VARIABLE) {
         Some(_) => f.write_str(&run.in_message()),
-        None => Ok(()),
+        None => writeln!(f, "{}", run.text()),
     }
 }
 

@@ -153,9 +153,9 @@ fn exit_if_stuck(status: &mut Status, limit: u64, label: &str) {
     if limit > 0 && status.seconds_in_call > limit {
         print_uncaptured(&format!(
             "\n{label}{} has not returned after {limit} s, so it probably has an endless loop.\n\
-             If it is only slow, set {LIMIT_VARIABLE} to a higher limit.\n{}",
-            status.code,
-            spacetime::phrase::seed_line(seed)
+             If it is only slow, set {LIMIT_VARIABLE} to a higher limit.\n\
+             seed {seed} brings this run back",
+            status.code
         ));
         std::process::exit(1);
     }

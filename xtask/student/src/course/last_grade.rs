@@ -11,7 +11,7 @@ use crate::history::History;
 use crate::state::{self, State};
 use crate::terminal::{mark_failed, wrap};
 use crate::workspace::Workspace;
-use crate::{input, report_text, sources};
+use crate::{input, sources};
 
 const FULL_POINTS: f64 = 100.0;
 
@@ -22,7 +22,6 @@ struct Report {
 
 #[derive(Deserialize)]
 pub struct LastGrade {
-    exercise: String,
     points: f64,
     #[serde(default)]
     pub findings: Vec<Finding>,
@@ -42,6 +41,8 @@ pub struct Finding {
     pub subject: String,
     pub message: String,
     pub remedy: Option<String>,
+    /// The hidden test whose failure the finding shows.
+    test: Option<String>,
 }
 
 impl Finding {
@@ -64,8 +65,14 @@ pub struct TestResult {
     pub name: String,
     pub status: String,
     pub message: Option<String>,
+    failure: Option<FailureRecord>,
     #[serde(default)]
     unproven_rules: Vec<String>,
+}
+
+#[derive(Deserialize)]
+struct FailureRecord {
+    seed: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -100,14 +107,18 @@ impl LastGrade {
 
     /// Returns the hidden test of the first finding, if that is about a test.
     pub fn test(&self) -> Option<&str> {
-        report_text::test_to_replay(self.findings.first()?.remedy.as_ref()?, &self.exercise)
+        self.findings.first()?.test.as_deref()
     }
 
-    /// Returns the first hidden test that any finding suggests replaying.
+    /// Returns the first hidden test that any finding is about.
     pub fn failed_test(&self) -> Option<&str> {
-        self.findings.iter().find_map(|finding| {
-            report_text::test_to_replay(finding.remedy.as_ref()?, &self.exercise)
-        })
+        self.findings.iter().find_map(|it| it.test.as_deref())
+    }
+
+    /// Returns the seed of the first simulation that failed.
+    pub fn seed(&self) -> Option<&str> {
+        self.test_results()
+            .find_map(|test| test.failure.as_ref()?.seed.as_deref())
     }
 
     pub fn test_results(&self) -> impl Iterator<Item = &TestResult> {

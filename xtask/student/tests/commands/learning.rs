@@ -40,7 +40,7 @@ fn after_a_grade_the_hint_belongs_to_the_first_finding() {
         let finding = |kind| {
             serde_json::json!({
                 "kind": kind, "subject": kind, "message": message,
-                "remedy": format!("cargo xtask replay quorum {DECISION}"),
+                "test": DECISION,
             })
         };
         let report = serde_json::json!({"verdicts": [{

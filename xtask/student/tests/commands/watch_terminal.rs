@@ -25,7 +25,7 @@ fn set_grade(workspace: &Workspace, points: u32) {
         "findings": [{
             "subject": "A broken guarantee",
             "message": format!("after these calls:\n{calls}the decision\n  got: true"),
-            "remedy": format!("cargo xtask replay quorum {test}"),
+            "test": test,
         }],
     }]});
     let script = format!("echo {points} points; printf %s '{report}' >\"$3\"; {passed}");

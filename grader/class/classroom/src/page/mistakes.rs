@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use mutation::diagnosis::{story_command, story_figure};
+use mutation::diagnosis::story_figure;
 use verdict::score::{Finding, Outcome};
 
 use super::format::{count, prose};
@@ -49,7 +49,7 @@ impl Mistakes {
             }
             let findings = verdict.findings.iter();
             let mut known = findings
-                .filter_map(|finding| Some((finding.known_mistake()?, finding)))
+                .filter_map(|finding| Some((finding.mistake.as_deref()?, finding)))
                 .peekable();
             mistakes.imperfect += 1;
             mistakes.diagnosed += usize::from(known.peek().is_some());
@@ -69,7 +69,7 @@ impl Mistakes {
                     title: title.to_owned(),
                     message: finding.message.clone(),
                     students,
-                    story_command: story_command(finding).map(str::to_owned),
+                    story_command: finding.command.clone(),
                     story_figure: story_figure(finding, &standings.exercise.folder),
                 });
             }

@@ -82,7 +82,7 @@ fn titles(verdict: &Verdict) -> String {
     verdict
         .findings
         .iter()
-        .filter_map(|finding| finding.known_mistake())
+        .filter_map(|finding| finding.mistake.as_deref())
         .collect()
 }
 

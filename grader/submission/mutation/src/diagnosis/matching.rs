@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use spacetime::phrase::names_a_seed;
 
 use verdict::score::TestResult;
 
@@ -37,17 +36,16 @@ impl Scope {
 /// Returns the symptom of a failed test, which is usually its whole message. For a simulation only
 /// the broken rule counts, because the steps depend on choices that the handout leaves open.
 pub(super) fn symptom(test: &TestResult) -> Option<Symptom> {
-    let record = test.failure()?;
+    let record = test.failure.as_ref()?;
     if test.picture.is_none() {
         // A simulation that stalls has no picture, but it names its seed.
-        let message = test.message.clone()?;
         return Some(Symptom {
-            is_simulated: names_a_seed(&message),
-            description: message,
+            is_simulated: record.seed.is_some(),
+            description: test.message.clone()?,
         });
     }
     let what = record.what.lines().next().unwrap_or_default();
-    let values = [record.found, record.expected, record.rule];
+    let values = [&record.found, &record.expected, &record.rule];
     let calls = record.calls.len();
     Some(Symptom {
         description: format!("{calls} {what} {values:?}"),
@@ -100,13 +98,11 @@ mod tests {
 
     #[test]
     fn only_simulations_are_left_out_of_the_second_comparison() {
-        for (message, is_covered) in [
-            ("commit_index\n  got: 2", true),
-            ("no progress\nseed 0x1 brings this run back", false),
-        ] {
+        for (seed, is_covered) in [(None, true), (Some("0x1"), false)] {
             let mut test = TestResult::not_run("a::b");
             test.status = Status::Failed;
-            test.message = Some(message.to_owned());
+            test.message = Some("no progress".to_owned());
+            test.failure.get_or_insert_default().seed = seed.map(str::to_owned);
             let symptom = super::symptom(&test).unwrap();
             assert!(Scope::AllTests.covers(&symptom));
             assert_eq!(Scope::WithoutSimulations.covers(&symptom), is_covered);

@@ -38,17 +38,11 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
     finding
 }
 
-/// Returns the command that tells the story of a diagnosed mistake. In a stored verdict it may name
-/// a section of the handout.
-pub fn story_command(finding: &Finding) -> Option<&str> {
-    finding.story_command()
-}
-
 /// Draws the story of a diagnosed mistake as text, if the exercise in `folder` has one.
 pub fn story_figure(finding: &Finding, folder: &Path) -> Option<String> {
     use spacetime::story::{FOLDER, RECORDED, Recording};
 
-    let story = finding.story_name()?;
+    let story = finding.story.as_ref()?;
     let json =
         formats::text::read(&folder.join(format!("{FOLDER}/{RECORDED}/{story}.json"))).ok()?;
     Some(serde_json::from_str::<Recording>(&json).ok()?.figure())

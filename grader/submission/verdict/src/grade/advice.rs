@@ -111,8 +111,10 @@ pub(super) fn stories_of_broken_rules(verdict: &Verdict, folder: &Path) -> Optio
     let command = formats::stories::why_command(&verdict.exercise, folder, headings)?;
     let message = "this command shows what goes wrong without the rule, and then runs the same \
          story on your code";
-    let subject = FindingKind::EssentialRule.title();
-    Some(Finding::new(subject, message, Some(&command)))
+    Some(Finding {
+        kind: FindingKind::EssentialRule,
+        ..Finding::new("essential rule", message, None).with_command(command)
+    })
 }
 
 /// Finds the function in which `test` ended, and returns its name, its position and its first line.

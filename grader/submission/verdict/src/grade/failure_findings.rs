@@ -28,7 +28,18 @@ pub(super) fn findings(verdict: &Verdict, files: &Files) -> Vec<Finding> {
 pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
     let test = group.example;
     let name = sentence(&test.name);
-    let mut finding = Finding::of_failed_tests(group.kind, group.count, &name, &details(group));
+    let tests = match group.count {
+        1 => format!("In the test \"{name}\""),
+        count => format!("In {count} tests, such as \"{name}\""),
+    };
+    let mut finding = Finding {
+        kind: group.kind,
+        subject: title(group.kind).to_owned(),
+        message: format!("{tests}:\n{}", details(group)),
+        test: Some(test.name.clone()),
+        ..Finding::default()
+    };
+
     let is_hang = group.kind == FindingKind::Hang;
     if let Some(place) = &test.place {
         let text = files.get(&place.file).map_or("", String::as_str);
@@ -46,6 +57,17 @@ pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
         finding.subject += &format!(", as expected before step {}", step.number);
     }
     finding
+}
+
+fn title(kind: FindingKind) -> &'static str {
+    match kind {
+        FindingKind::BrokenGuarantee => "A broken guarantee",
+        FindingKind::Panic => "Your code panics",
+        FindingKind::Hang => "A call does not return",
+        FindingKind::Stall => "A stall: your code makes no progress",
+        FindingKind::Todo => "Your code reaches a `todo!()`",
+        _ => "A wrong value",
+    }
 }
 
 /// Describes the failure of the group's example, shortened to fit into a finding.
@@ -101,17 +123,22 @@ mod tests {
     const ESSENTIAL: &str = "decisions::a_majority_decides";
     const OTHER: &str = "majorities::a_majority_is_more_than_half";
 
-    fn failed(name: &str, status: Status, message: &str, line: Option<usize>) -> TestResult {
-        TestResult {
-            message: Some(message.to_owned()),
-            place: line.map(|line| Place::new("src/lib.rs", line, 1)),
-            ..TestResult::ended(name, status)
-        }
+    fn failed(name: &str, status: Status, kind: Kind, message: &str) -> TestResult {
+        let mut test = TestResult::not_run(name);
+        test.fail(status, kind, message);
+        test
+    }
+
+    fn wrong(name: &str, message: &str) -> TestResult {
+        failed(name, Status::Failed, Kind::WrongValue, message)
     }
 
     fn panicked(name: &str, message: &str, line: usize) -> TestResult {
         let message = format!("your code panicked: {message}");
-        failed(name, Status::Panicked, &message, Some(line))
+        TestResult {
+            place: Some(Place::new("src/lib.rs", line, 1)),
+            ..failed(name, Status::Panicked, Kind::Panic, &message)
+        }
     }
 
     /// The verdict and its report in the tiny course, with one essential test.
@@ -164,8 +191,8 @@ mod tests {
     fn a_page_starts_with_the_likely_mistake_and_folds_further_findings() {
         let message = "the result of `half`\n  got:      <1>\n  expected: 2";
         let (mut verdict, _) = graded(vec![
-            failed(ESSENTIAL, Status::Failed, message, None),
-            failed(OTHER, Status::Failed, "another value", None),
+            wrong(ESSENTIAL, message),
+            wrong(OTHER, "another value"),
         ]);
         let mistake = super::Finding::of_known_mistake("`half` rounds", "", "");
         verdict.add_known_mistakes(vec![mistake]);
@@ -190,35 +217,24 @@ mod tests {
 
     #[test]
     fn each_kind_has_its_finding_and_the_same_points_and_only_one_breaks_the_rule() {
-        for (status, message, subject) in [
-            (
-                Status::Failed,
-                "after `a`: the submission panics: no",
-                "Your code panics",
-            ),
+        let message = "what the test saw";
+        for (status, kind, subject) in [
+            (Status::Failed, Kind::Panic, "Your code panics"),
             (
                 Status::TimedOut,
-                "still running after 10.0 s",
+                Kind::Hang,
                 "A call does not return in time",
             ),
-            (
-                Status::Crashed,
-                "the stack overflowed",
-                "A call does not return",
-            ),
+            (Status::Crashed, Kind::Hang, "A call does not return"),
             (
                 Status::Failed,
-                "no progress: a leader",
+                Kind::Stall,
                 "A stall: your code makes no progress",
             ),
-            (
-                Status::Failed,
-                "while the test was being set up: 2",
-                "A wrong value",
-            ),
-            (Status::Failed, "two leaders", "A broken guarantee"),
+            (Status::Failed, Kind::Setup, "A wrong value"),
+            (Status::Failed, Kind::WrongValue, "A broken guarantee"),
         ] {
-            let (verdict, report) = graded_with(failed(ESSENTIAL, status, message, None));
+            let (verdict, report) = graded_with(failed(ESSENTIAL, status, kind, message));
             assert_eq!(verdict.findings[0].subject, subject);
             assert_eq!(verdict.points, Some(Points::whole(49)), "{report}");
             let is_broken = subject == "A broken guarantee";
@@ -231,11 +247,11 @@ mod tests {
 
     #[test]
     fn a_rule_whose_test_hangs_or_stalls_is_not_called_unchecked() {
-        for (status, message) in [
-            (Status::Failed, "no progress: the request has no answer"),
-            (Status::TimedOut, "still running after 10.0 s"),
+        for (status, kind) in [
+            (Status::Failed, Kind::Stall),
+            (Status::TimedOut, Kind::Hang),
         ] {
-            let (verdict, report) = graded_with(failed(ESSENTIAL, status, message, None));
+            let (verdict, report) = graded_with(failed(ESSENTIAL, status, kind, "no answer"));
             assert_eq!(
                 verdict.summary,
                 "49 of 100 points: not passed (from 50), since the code hangs or stalls in a test \
@@ -263,7 +279,7 @@ mod tests {
             let simpler = recorded("simpler", Kind::Panic, &["a"], "");
             verdict.criteria[0].tests.push(simpler);
             verdict.findings = findings(&verdict, &Files::new());
-            assert!(verdict.findings[0].has_example("a majority decides"));
+            assert!(verdict.findings[0].shows(ESSENTIAL));
 
             for format in Format::ALL.into_iter().filter(|it| *it != Format::Json) {
                 let report = shown(&verdict, format);
@@ -486,7 +502,7 @@ mod tests {
     fn a_mistake_comes_before_what_is_not_written_yet() {
         let (verdict, _) = graded(vec![
             panicked(OTHER, "not yet implemented", 2),
-            failed(ESSENTIAL, Status::Failed, "two leaders", None),
+            wrong(ESSENTIAL, "two leaders"),
         ]);
         let todo = "Your code reaches a `todo!()` at src/lib.rs:2, in `half`";
         assert_eq!(subjects(&verdict), ["A broken guarantee", todo]);
@@ -495,7 +511,8 @@ mod tests {
     #[test]
     fn tests_that_die_on_one_line_are_one_finding_with_the_call_and_the_last_prints() {
         let message = "after `half()`: the submission panics: 9 of 3";
-        let mut caught = failed(OTHER, Status::Failed, message, Some(2));
+        let mut caught = failed(OTHER, Status::Failed, Kind::Panic, message);
+        caught.place = Some(Place::new("src/lib.rs", 2, 1));
         caught.output = Some((1..=99).map(|line| format!("print {line}\n")).collect());
         let bare = panicked(ESSENTIAL, "9 of 4", 2);
         let (verdict, report) = graded(vec![bare, caught]);

@@ -84,8 +84,8 @@ pub fn add_backtraces_and_commands(
         let name = &group.example.name;
         let mut finding = failure_findings::finding(&group, &files);
         finding.message.extend(details.remove(name));
-        finding.suggest_replay(&exercise.name, name);
-        findings.push(finding);
+        let replay = format!("cargo xtask replay {} {name}", exercise.name);
+        findings.push(finding.with_command(replay));
     }
     verdict.findings.retain(|old| !old.is_about_failed_tests());
     verdict.findings.splice(..0, findings);

@@ -60,7 +60,7 @@ pub(super) fn merge(results: &mut [TestResult], silent: Vec<TestResult>) {
     for mut again in silent {
         if let Some(first) = results.iter_mut().find(|first| first.name == again.name) {
             if !again.passed() {
-                again.update_details(|details| details.output = first.details().output);
+                again.output = first.output.take();
             }
             *first = again;
         }

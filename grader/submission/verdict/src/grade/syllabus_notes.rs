@@ -10,7 +10,7 @@ use sandbox::tools::command;
 use source::{Files, SourceTree};
 use source_checks::contract::{self, Contract};
 
-use crate::score::{Finding, Outcome, Verdict};
+use crate::score::{Finding, Outcome, Verdict, VersionNote};
 use crate::submission::quoted;
 
 /// Adds these notes to the `verdict` on the submission at `origin`.
@@ -34,7 +34,7 @@ pub(super) fn add(
             .map(String::as_str)
             .collect();
         if verdict.outcome == Outcome::Graded && !sentences.is_empty() {
-            let note = Finding::new(Finding::NOT_SHOWN, sentences.join(" "), None);
+            let note = finding(VersionNote::NotShown, sentences.join(" "));
             verdict.findings.push(note);
         }
         return;
@@ -46,7 +46,7 @@ pub(super) fn add(
              exercise as the syllabus prints it, use this command:"
         );
         let grade = grade_command(name, Version::Syllabus, origin);
-        Finding::new(Finding::BEYOND_SYLLABUS, message, Some(&grade))
+        finding(VersionNote::BeyondSyllabus, message).with_command(grade)
     };
     let is_added = |rule: &str| version.added_rules.keys().any(|it| rule.contains(it));
     let broken = &verdict.broken_rules;
@@ -86,13 +86,13 @@ pub fn note_other_version(
             );
             let grade = grade_command(name, stated, Path::new(&verdict.submission));
             let findings = &mut verdict.findings;
-            findings.retain(|finding| finding.subject != Finding::BEYOND_SYLLABUS);
+            findings.retain(|finding| finding.version_note != Some(VersionNote::BeyondSyllabus));
             // Findings about failed tests must come first, but any others may be too many to show.
             let at = findings
                 .iter()
                 .take_while(|it| it.is_about_failed_tests())
                 .count();
-            let note = Finding::new(Finding::OTHER_VERSION, message, Some(&grade));
+            let note = finding(VersionNote::OtherVersion, message).with_command(grade);
             findings.insert(at, note);
             true
         }
@@ -101,6 +101,18 @@ pub fn note_other_version(
             share_of_missing_additions(verdict, exercise, files).is_some_and(|share| share > 0.5)
         }
         _ => false,
+    }
+}
+
+fn finding(note: VersionNote, message: String) -> Finding {
+    let subject = match note {
+        VersionNote::NotShown => "What a pass does not show",
+        VersionNote::BeyondSyllabus => "The course asks for more than the syllabus",
+        VersionNote::OtherVersion => "This was written for the other version of the exercise",
+    };
+    Finding {
+        version_note: Some(note),
+        ..Finding::new(subject, message, None)
     }
 }
 

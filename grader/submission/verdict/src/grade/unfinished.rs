@@ -76,7 +76,9 @@ fn note_functions(features: &Features, unwritten: &[Unwritten], results: &mut [T
             .filter(is_needed)
             .map(|it| it.name.clone())
             .collect();
-        test.update_failure(|record| record.unwritten = names);
+        if let Some(record) = &mut test.failure {
+            record.unwritten = names;
+        }
     }
 }
 
@@ -112,7 +114,9 @@ fn note_steps(
             number: index + 1,
             title: titles[index].clone(),
         };
-        test.update_failure(|record| record.step = Some(step));
+        if let Some(record) = &mut test.failure {
+            record.step = Some(step);
+        }
     }
 }
 

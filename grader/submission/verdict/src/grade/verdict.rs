@@ -9,7 +9,7 @@ use super::options::Options;
 use super::stopped::Stopped;
 use super::wording;
 use crate::score::{
-    self, Finding, Outcome, Points, Status, StudentTests, TestResult, Times, Verdict,
+    self, Finding, Outcome, Points, Status, StudentTests, TestResult, Times, Verdict, VersionNote,
 };
 
 /// Builds the verdict for the submission at `origin`. `stages` runs the pipeline, and returns
@@ -68,7 +68,7 @@ pub fn with_student_tests(
 /// Takes the score from a `verdict` on work for the exercise's other version.
 pub(super) fn for_other_version(spec: &Spec, mut verdict: Verdict) -> Verdict {
     // If the submission states its version, its failures say nothing about the work.
-    let is_note = |finding: &Finding| finding.subject == Finding::OTHER_VERSION;
+    let is_note = |finding: &Finding| finding.version_note == Some(VersionNote::OtherVersion);
     if verdict.findings.iter().any(is_note) {
         verdict.findings.retain(is_note);
     }

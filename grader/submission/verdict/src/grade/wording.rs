@@ -127,6 +127,7 @@ fn compiler_finding(found: &Diagnostic, context: &BuildContext) -> Finding {
             ),
             remedy: Some(foreign_crate_remedy(found, context)),
             source_line: Some(source_line.clone()),
+            ..Finding::default()
         };
     }
     let code = found.code.clone().unwrap_or_else(|| "error".to_owned());
@@ -141,6 +142,7 @@ fn compiler_finding(found: &Diagnostic, context: &BuildContext) -> Finding {
             message,
             remedy: found.help.clone(),
             source_line: Some(source_line.clone()),
+            ..Finding::default()
         },
         Side::Probe { line } => {
             let claim = context.probes.explain(*line);

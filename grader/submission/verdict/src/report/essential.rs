@@ -104,7 +104,7 @@ fn entry(verdict: &Verdict, rule: &UnmetRule) -> Entry {
 
 /// Says why `test` did not finish its checks, as the end of a sentence about it.
 fn describe_ending(test: &TestResult) -> String {
-    let Some(record) = test.failure() else {
+    let Some(record) = &test.failure else {
         return "was not run".to_owned();
     };
     if let Some(step) = &record.step {
@@ -114,7 +114,7 @@ fn describe_ending(test: &TestResult) -> String {
         _ if test.shortened == Some(ShortenedBecause::TimeIsUp) => {
             "was stopped, because the time for all tests was up"
         }
-        _ if finding_kind(&record) == Some(FindingKind::Todo) => "reached a `todo!()`",
+        _ if finding_kind(record) == Some(FindingKind::Todo) => "reached a `todo!()`",
         Kind::Panic => "ended in a panic",
         Kind::Hang => "ended in a call that did not return",
         Kind::Stall => "stalled",

@@ -53,7 +53,7 @@ pub(super) fn message(test: &TestResult, limit: Limit) -> Vec<String> {
 fn shorter_message(test: &TestResult, limit: Limit) -> String {
     let message = test.message_without_picture();
     let has_long_list = test.picture.is_none() && message.lines().count() > limit.lines;
-    match test.failure() {
+    match &test.failure {
         Some(record) if has_long_list && record.kind == Kind::Stall => record.to_string(),
         _ => message,
     }
@@ -132,17 +132,17 @@ impl<'a> ShownFailures<'a> {
     /// Returns a phrase that refers to the finding which covers the failure of `test`, if there is
     /// one.
     fn reference_to_finding(&self, test: &TestResult) -> Option<String> {
-        let record = test.failure()?;
-        let kind = finding_kind(&record)?;
+        let record = test.failure.as_ref()?;
+        let kind = finding_kind(record)?;
         let message = test.message.as_deref()?.trim_end();
         let covers_it = |finding: &&Finding| {
             let has_its_cause = match kind {
                 FindingKind::Panic => test.place.is_some() && finding.place == test.place,
-                FindingKind::Todo => return finding.kind() == kind && finding.place == test.place,
-                FindingKind::Hang => finding.kind() == kind,
+                FindingKind::Todo => return finding.kind == kind && finding.place == test.place,
+                FindingKind::Hang => finding.kind == kind,
                 _ => false,
             };
-            finding.message.contains(message) || has_its_cause && !is_example(finding, test)
+            finding.message.contains(message) || has_its_cause && !finding.shows(&test.name)
         };
         if !self.findings.iter().any(covers_it) {
             let follows = record.kind == Kind::Unreached && !self.findings.is_empty();
@@ -164,7 +164,7 @@ impl<'a> ShownFailures<'a> {
     fn is_a_further_stall(&self, test: &TestResult) -> bool {
         test.failure_kind() == Some(FailureKind::Stall)
             && !self.findings.is_empty()
-            && !self.findings.iter().any(|found| is_example(found, test))
+            && !self.findings.iter().any(|found| found.shows(&test.name))
     }
 
     /// If the failure of `group` has already been shown, returns a sentence that says where.
@@ -190,10 +190,6 @@ impl<'a> ShownFailures<'a> {
     }
 }
 
-pub(super) fn is_example(finding: &Finding, test: &TestResult) -> bool {
-    finding.has_example(&sentence(&test.name))
-}
-
 fn failed_alike(one: &TestResult, other: &TestResult) -> bool {
     one.status == other.status
         && one.message == other.message
@@ -204,7 +200,7 @@ fn failed_alike(one: &TestResult, other: &TestResult) -> bool {
 
 /// Returns the record of a failure without the functions that the test would have needed later.
 fn observed(test: &TestResult) -> Option<Record> {
-    let mut record = test.failure()?;
+    let mut record = test.failure.clone()?;
     record.unwritten.clear();
     Some(record)
 }

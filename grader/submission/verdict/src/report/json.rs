@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use serde::{Deserialize, Serialize};
 
-use super::sanitize;
+use super::{migrate, sanitize};
 use crate::score::Verdict;
 
 /// The version of the format. It changes whenever a program written for the old format would
@@ -55,10 +55,11 @@ pub(super) fn render(verdicts: &[Verdict]) -> String {
 ///
 /// Fails if the text is not a report, or has a different schema version.
 pub fn parse(text: &str) -> Result<Vec<Verdict>, NotAReport> {
-    let report: Report = serde_json::from_str(text)?;
+    let mut report: Report = serde_json::from_str(text)?;
     if report.schema_version != SCHEMA_VERSION {
         return Err(NotAReport::OtherVersion(report.schema_version));
     }
+    report.verdicts.iter_mut().for_each(migrate::fill_in);
     Ok(report.verdicts)
 }
 
@@ -81,11 +82,11 @@ fn bounded(verdict: &Verdict) -> Verdict {
     for finding in &mut verdict.findings {
         texts.extend([&mut finding.subject, &mut finding.message]);
         texts.extend(finding.remedy.iter_mut().chain(&mut finding.source_line));
+        texts.extend(&mut finding.command);
         texts.extend(finding.place.iter_mut().map(|place| &mut place.file));
     }
     for test in verdict.criteria.iter_mut().flat_map(|row| &mut row.tests) {
-        test.update_details(|details| details.output.iter_mut().for_each(shorten));
-        texts.extend(&mut test.message);
+        texts.extend(test.message.iter_mut().chain(&mut test.output));
         texts.extend(test.place.iter_mut().map(|place| &mut place.file));
     }
     texts.into_iter().for_each(shorten);

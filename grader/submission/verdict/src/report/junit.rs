@@ -93,7 +93,7 @@ pub fn suite(key: &str, verdict: &Verdict) -> String {
     }
     // A passing case has no text, so known mistakes go into the suite's output.
     let mut findings = verdict.findings.iter();
-    if verdict.passed && findings.any(|finding| finding.known_mistake().is_some()) {
+    if verdict.passed && findings.any(|finding| finding.mistake.is_some()) {
         let reasons = escaped(&without_attachments(&reasons::of_verdict(verdict)));
         xml += &format!("    <system-out>{reasons}</system-out>\n");
     }
@@ -155,7 +155,7 @@ fn test_case(verdict: &Verdict, row: &Row, test: &TestResult, class: String) -> 
 /// build servers show only this line. Each part is shortened separately, so that none is lost.
 fn headline(test: &TestResult) -> String {
     let one_line = |text: &str| text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
-    let mut record = test.failure().unwrap_or_default();
+    let mut record = test.failure.clone().unwrap_or_default();
     sanitize::shorten_values(&mut record, MAX_VALUE_CHARS);
     let mut text = match record.what.as_str() {
         "" => words::remark(test).unwrap_or_default().to_owned(),

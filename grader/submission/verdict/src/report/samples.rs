@@ -1,6 +1,7 @@
 //! Verdicts as real submissions earn them, for the tests of the reports.
 
 use formats::spec::Credit;
+use spacetime::failure::Kind;
 use spacetime::{Lane, Row as Step, Run};
 
 use crate::score::{
@@ -167,7 +168,9 @@ pub(super) fn broken_rule() -> Verdict {
     for (test, steps) in others.zip([5, 2]) {
         let run = run_of(steps);
         let message = format!("broken: one leads\n{}\nseed {steps}", run.text());
-        fail(test, Status::Failed, &message, None);
+        test.fail(Status::Failed, Kind::BrokenGuarantee, "broken: one leads");
+        test.message = Some(message);
+        test.picture_lines = Some((1, 1 + run.text().lines().count()));
         test.picture = Some(run);
     }
     verdict
@@ -253,8 +256,13 @@ pub(super) fn half() -> Verdict {
 }
 
 fn fail(test: &mut TestResult, status: Status, message: &str, place: Option<Place>) {
-    test.status = status;
-    test.message = Some(message.into());
+    let kind = match status {
+        Status::Panicked => Kind::Panic,
+        Status::TimedOut => Kind::Hang,
+        Status::Failed => Kind::WrongValue,
+        _ => Kind::Other,
+    };
+    test.fail(status, kind, message);
     test.place = place;
 }
 
@@ -269,6 +277,7 @@ pub(super) fn refused() -> Verdict {
                     .into(),
                 remedy: Some("Return a `ClockError`, or let the function end.".into()),
                 source_line: Some("        std::process::exit(0);".into()),
+                ..Finding::default()
             },
             Finding {
                 subject: "include".into(),
@@ -276,6 +285,7 @@ pub(super) fn refused() -> Verdict {
                 message: "`include_str!` reads a file while compiling.".into(),
                 remedy: Some("Write the text as a constant.".into()),
                 source_line: Some("const TESTS: &str = include_str!(\"../hidden/mod.rs\");".into()),
+                ..Finding::default()
             },
         ],
         ..blank(
@@ -300,6 +310,7 @@ pub(super) fn broken_contract() -> Verdict {
             source_line: Some(
                 "    pub fn merge(&mut self, other: VectorClock, local_node: &NodeId) {".into(),
             ),
+            ..Finding::default()
         }],
         ..blank(
             Outcome::ContractBroken,
@@ -319,6 +330,7 @@ pub(super) fn does_not_compile() -> Verdict {
             source_line: Some(
                 "    pub fn get(&self, node: &NodeId) -> u64 { self.0.get(node) }".into(),
             ),
+            ..Finding::default()
         }],
         ..blank(
             Outcome::DoesNotCompile,

@@ -87,7 +87,7 @@ pub fn lines(raw: &str, limit: Limit) -> Vec<String> {
 /// cut would reach that line, the text before and after it is shortened instead.
 pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
     let shown = lines(raw, limit);
-    let Some((before, rule, after)) = Record::split_at_rule(raw) else {
+    let Some((before, rule, after)) = split_at_rule(raw) else {
         return shown;
     };
     let rule = line_within(rule.trim_end(), Limit::MESSAGE.chars / 2);
@@ -99,6 +99,14 @@ pub(super) fn lines_keeping_rule(raw: &str, limit: Limit) -> Vec<String> {
         chars: limit.chars.div_ceil(parts),
     };
     [lines(before, share(2)), vec![rule], lines(after, share(4))].concat()
+}
+
+/// Splits a message into the text before its `why:` line, that line, and the text after it.
+fn split_at_rule(message: &str) -> Option<(&str, &str, &str)> {
+    let start = message.find("\n  why: ")?;
+    let rest = &message[start + 1..];
+    let (rule, after) = rest.split_once('\n').unwrap_or((rest, ""));
+    Some((&message[..start], rule, after))
 }
 
 /// Shortens the actual and the expected value to `max_chars`. Some checks explain what they expect

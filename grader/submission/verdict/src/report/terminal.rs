@@ -136,12 +136,14 @@ fn add_simplest_failure(page: &mut Page, verdict: &Verdict, shown: Shown) {
     page.blank();
     let (whole, in_lines): (Vec<_>, Vec<_>) = others
         .into_iter()
-        .partition(|finding| finding.kind() == FindingKind::Other);
+        .partition(|finding| finding.kind == FindingKind::Other);
     // The student needs to see only the next step of the lesson.
     let next_step = verdict.next_step();
     let is_for_later = |finding: &Finding| {
-        let mut later = groups.iter().filter(|group| group.record.step > next_step);
-        later.any(|group| failures::is_example(finding, group.example))
+        let mut later = groups
+            .iter()
+            .filter(|group| group.record.step.as_ref() > next_step);
+        later.any(|group| finding.shows(&group.example.name))
     };
     for finding in in_lines.iter().filter(|finding| !is_for_later(finding)) {
         findings::add_headline(page, finding);

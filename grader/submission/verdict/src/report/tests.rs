@@ -227,8 +227,12 @@ fn the_rule_is_shown_in_full_even_if_the_rest_of_the_message_is_cut() {
     let filler = "another line\n".repeat(100);
     let mut verdict = samples::half();
     for (index, test) in verdict.criteria[1].tests[..2].iter_mut().enumerate() {
-        test.status = Status::Failed;
-        test.message = Some(format!("{filler}  why:      {rule} ({index})\n{filler}"));
+        let message = format!("{filler}  why:      {rule} ({index})\n{filler}");
+        test.fail(
+            Status::Failed,
+            spacetime::failure::Kind::WrongValue,
+            &message,
+        );
     }
     for format in [Format::Gradescope, Format::Markdown, Format::Html] {
         check(

@@ -3,9 +3,9 @@
 use formats::spec::Credit;
 
 use super::sanitize;
-use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict};
+use crate::score::{Outcome, Place, Points, Row, Status, TestResult, Verdict, VersionNote};
 
-pub use crate::score::finding_text::sentence;
+pub use crate::score::sentence;
 
 /// Returns a failed test's [`sentence`], followed by "(failed)". The name states a rule, so without
 /// that word only a symbol would show that the rule does not hold.
@@ -134,7 +134,7 @@ pub(crate) fn summary(verdict: &Verdict) -> String {
 /// Says what a pass in a syllabus version does not show.
 fn not_shown(verdict: &Verdict) -> Option<String> {
     let mut findings = verdict.findings.iter();
-    let note = findings.find(|it| it.subject == crate::score::Finding::NOT_SHOWN)?;
+    let note = findings.find(|it| it.version_note == Some(VersionNote::NotShown))?;
     verdict.passed.then(|| sanitize::long_line(&note.message))
 }
 

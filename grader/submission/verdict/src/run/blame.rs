@@ -6,7 +6,7 @@
 use sandbox::{Observation, PanicReport};
 
 use super::status::Status;
-use crate::stage::{IN_THE_BACKGROUND, PANIC_IN_DROP, Staged};
+use crate::stage::{PANIC_IN_DROP, Staged};
 
 /// Parts of messages that show that an earlier panic has left something unusable behind.
 const AFTER_ANY_PANIC: [&str; 4] = ["PoisonError", "Poisoned", "poisoned", PANIC_IN_DROP];
@@ -63,7 +63,7 @@ pub(super) fn blame(status: Status, observation: &Observation) -> Option<Blame<'
     if panic.hidden || status == Status::Crashed && !is_todo(&panic.message) {
         return None;
     }
-    let symptom = (origin != seen).then(|| text(&panics[seen]));
+    let symptom = (origin != seen).then(|| panics[seen].message.as_str());
     Some(Blame { panic, symptom })
 }
 
@@ -71,7 +71,9 @@ pub(super) fn blame(status: Status, observation: &Observation) -> Option<Blame<'
 /// test has caught and ignored explains nothing.
 fn behind_assertion(panics: &[PanicReport], index: usize) -> Option<usize> {
     let earlier = &panics[..index];
-    let is_quoted = |panic| !text(panic).is_empty() && panics[index].message.contains(text(panic));
+    let is_quoted = |panic: &PanicReport| {
+        !panic.message.is_empty() && panics[index].message.contains(&panic.message)
+    };
     if let Some(quoted) = earlier.iter().rposition(is_quoted) {
         Some(quoted)
     } else if mentions(&panics[index], &AFTER_ANY_PANIC) {
@@ -104,11 +106,6 @@ fn first_in_background(panics: &[PanicReport]) -> Option<usize> {
     panics.iter().position(|panic| {
         let file = &panic.file;
         let is_theirs = Staged::student_file(file).is_some() || file.starts_with("/rustc/");
-        !panic.hidden && is_theirs && panic.message.ends_with(IN_THE_BACKGROUND)
+        panic.is_background && is_theirs
     })
-}
-
-/// Returns the message that the code panicked with, without the note that the harness appends.
-fn text(panic: &PanicReport) -> &str {
-    panic.message.trim_end_matches(IN_THE_BACKGROUND)
 }

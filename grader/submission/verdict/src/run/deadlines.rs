@@ -147,7 +147,7 @@ impl<'a> TestDeadlines<'a> {
 }
 
 /// Explains [`ShortenedBecause::TimeIsUp`]. Stored messages are recognised by these words.
-pub(super) const TIME_IS_UP: &str = "the time for the whole submission was used up";
+const TIME_IS_UP: &str = "the time for the whole submission was used up";
 
 impl Deadline {
     /// Explains why the deadline was shortened, if it was.

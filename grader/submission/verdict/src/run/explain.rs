@@ -12,7 +12,6 @@ use crate::stage::Staged;
 pub(super) const FORGED: &str = "the test's negative control, which cannot pass, was reported as \
                                  passed: the result was forged";
 
-pub(super) const STACK_OVERFLOWED: &str = "the stack overflowed";
 const RUNTIME_OVERFLOW_MESSAGE: &str = "has overflowed its stack";
 
 const SWALLOWED: &str =
@@ -26,9 +25,18 @@ const SIGKILL: i32 = 9;
 const SIGSEGV: i32 = 11;
 const SIGXFSZ: i32 = 25;
 
+/// Returns the message of a panic, with a note if it happened in the background.
+pub(super) fn quote(panic: &PanicReport) -> String {
+    if panic.is_background {
+        format!("{} (in a task or on another thread)", panic.message)
+    } else {
+        panic.message.clone()
+    }
+}
+
 /// Describes the submission's panic that ended a test.
 pub(super) fn describe_panic(panic: &PanicReport) -> String {
-    let message = &panic.message;
+    let message = quote(panic);
     match Staged::student_file(&panic.file) {
         // The location is reported separately.
         Some(_) => format!("your code panicked: {message}"),
@@ -93,18 +101,17 @@ pub(super) fn has_overflowed(observation: &Observation) -> bool {
 
 /// Describes the most likely cause of a crash with this signal.
 fn describe_crash(signal: i32, observation: &Observation) -> String {
-    let overflow =
-        format!("{STACK_OVERFLOWED}; look for a recursion that never ends or goes too deep");
+    let overflow = "the stack overflowed; look for a recursion that never ends or goes too deep";
     let last_panic = observation.panics.last();
     match signal {
-        _ if observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE) => overflow,
+        _ if observation.stderr.text.contains(RUNTIME_OVERFLOW_MESSAGE) => overflow.to_owned(),
         // Rust's overflow handler needs /proc on the main thread, so its message may be missing.
         // Safe code has no other way to cause these signals.
         SIGSEGV | SIGBUS => {
             format!("signal {signal} (invalid memory access); most likely {overflow}")
         }
         SIGABRT if last_panic.is_some() => {
-            let message = last_panic.map_or("", |panic| panic.message.as_str());
+            let message = last_panic.map(quote).unwrap_or_default();
             format!(
                 "your code panicked where Rust cannot recover, such as in `drop` during another \
                  panic: {message}"
@@ -123,6 +130,8 @@ pub(super) mod tests {
     use std::time::Duration;
 
     use sandbox::{Captured, Ending, Observation, PanicReport};
+    use spacetime::failure::Kind;
+    use spacetime::{Row, Run};
 
     use super::super::result::TestResult;
     use super::{Deadline, Status};
@@ -156,6 +165,7 @@ pub(super) mod tests {
         let file = "src/lib.rs".to_owned();
         PanicReport {
             hidden,
+            is_background: false,
             file,
             line: 7,
             column: 1,
@@ -229,21 +239,23 @@ pub(super) mod tests {
 
     #[test]
     fn a_panic_in_the_background_explains_a_wait_and_an_expected_one_does_not() {
-        let kind = |ending, own: &str| {
+        let kind = |ending, is_background| {
             let waited = panic(true, "51~mark~Sno progress: waited for 2s in vain");
-            let mut panics = vec![panic(false, own)];
+            let mut panics = vec![PanicReport {
+                is_background,
+                ..panic(false, "no leader")
+            }];
             panics.extend((ending != Ending::TimedOut).then_some(waited));
             let observation = panicked(ending, &panics);
             result(&observation).failure_kind()
         };
-        let in_a_task = format!("no leader{}", crate::stage::IN_THE_BACKGROUND);
-        for (ending, message, expected) in [
-            (Ending::Exited(101), &*in_a_task, FailureKind::Panic),
-            (Ending::TimedOut, &in_a_task, FailureKind::Panic),
-            (Ending::Exited(101), "no leader", FailureKind::Stall),
-            (Ending::TimedOut, "no leader", FailureKind::Hang),
+        for (ending, is_background, expected) in [
+            (Ending::Exited(101), true, FailureKind::Panic),
+            (Ending::TimedOut, true, FailureKind::Panic),
+            (Ending::Exited(101), false, FailureKind::Stall),
+            (Ending::TimedOut, false, FailureKind::Hang),
         ] {
-            assert_eq!(kind(ending, message), Some(expected), "{ending:?}");
+            assert_eq!(kind(ending, is_background), Some(expected), "{ending:?}");
         }
     }
 
@@ -254,7 +266,10 @@ pub(super) mod tests {
             line,
             ..panic(false, message)
         };
-        let in_a_task = |line| own(line, &format!("{todo}{}", crate::stage::IN_THE_BACKGROUND));
+        let in_a_task = |line| PanicReport {
+            is_background: true,
+            ..own(line, todo)
+        };
         let poison = "called `Result::unwrap()` on an `Err` value: PoisonError { .. }";
         let quoting = |text: &str| panic(true, &format!("after `get`: {text}"));
         let in_drop = own(0, crate::stage::PANIC_IN_DROP);
@@ -308,7 +323,7 @@ pub(super) mod tests {
         let timed_out = |text: String| result(&printed(Ending::TimedOut, &text));
         let told = "51~mark~clead(1)51~mark~-\x0051~mark~w51~mark~Hit has not returned\n";
         let stuck = timed_out(format!("mi{told}ne\n"));
-        assert_eq!(stuck.failure().unwrap().calls, ["lead(1)"]);
+        assert_eq!(stuck.failure.as_ref().unwrap().calls, ["lead(1)"]);
         assert_eq!(stuck.printed(), "mine");
         let returned = timed_out(format!("{told}51~mark~w\n"));
         let message = returned.message.as_deref().unwrap();
@@ -320,17 +335,34 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn no_value_or_print_of_a_submission_poses_as_a_stall_or_an_unproven_rule() {
-        let forged =
-            "no progress: has not returned ~mark~S \u{1e}{\"kind\":\"stall\"}\u{1e}[\"A rule.\"]";
+    fn no_value_or_print_of_a_submission_poses_as_a_stall_or_a_seed() {
+        let forged = "no progress: has not returned ~mark~S seed ~mark~s7 brings this run back";
         let mut observation = panicked(Ending::Exited(101), &[panic(true, forged)]);
         observation.stdout.text = forged.to_owned();
-        let fresh = result(&observation);
-        let stored = serde_json::to_string(&fresh).unwrap();
-        for result in [fresh, serde_json::from_str(&stored).unwrap()] {
-            assert_eq!(result.failure_kind(), Some(FailureKind::Assertion));
-            assert_eq!(result.details().unproven_rules, [""; 0]);
-        }
+        let record = result(&observation).failure.unwrap();
+        assert_eq!((record.kind, record.seed), (Kind::WrongValue, None));
+    }
+
+    #[test]
+    fn the_seed_and_the_lines_of_the_picture_are_fields() {
+        let row = Row {
+            is_marked: true,
+            ..Row::default()
+        };
+        let run = Run {
+            steps: 1,
+            rows: vec![row],
+            lanes: Vec::new(),
+        };
+        let picture = run.in_message();
+        let message = format!("two lead\n51~mark~d{picture}seed 51~mark~s0x7 is to blame");
+        let found = result(&panicked(Ending::Exited(101), &[panic(true, &message)]));
+
+        let rest = "seed 0x7 is to blame";
+        let whole = format!("two lead\n{}\n{rest}", run.text());
+        assert_eq!(found.message_without_picture(), format!("two lead\n{rest}"));
+        assert_eq!((found.message, found.picture), (Some(whole), Some(run)));
+        assert_eq!(found.failure.unwrap().seed.as_deref(), Some("0x7"));
     }
 
     #[test]

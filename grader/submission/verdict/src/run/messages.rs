@@ -27,6 +27,8 @@ pub(super) struct Failure {
     pub(super) message: String,
     pub(super) record: Record,
     pub(super) picture: Option<Run>,
+    /// The lines of the message that draw the picture.
+    pub(super) picture_lines: Option<(usize, usize)>,
     /// Where the submission panicked, if it did.
     pub(super) place: Option<Place>,
 }
@@ -54,9 +56,9 @@ impl Failure {
         if let Some(blame) = &blame
             && let Some(symptom) = blame.symptom
         {
-            message = message.replace(symptom, &blame.panic.message);
+            message = message.replace(symptom, &explain::quote(blame.panic));
         }
-        let (mut message, picture) = Run::of_message(&message);
+        let (mut message, drawn) = Run::of_message(&message);
 
         // A test that timed out was killed, so only its last report can say what it was doing.
         let mut timeout_kind = Kind::Hang;
@@ -79,6 +81,7 @@ impl Failure {
                 message: NO_THREAD.to_owned(),
                 record: Record::new(Kind::Other, NO_THREAD),
                 picture: None,
+                picture_lines: None,
                 place: None,
             };
         }
@@ -86,11 +89,11 @@ impl Failure {
             && !has_ended_the_test
             && !message.contains(&panic_mark)
         {
-            message = with_panic(&message, &panic.message);
+            message = with_panic(&message, &explain::quote(panic));
         }
 
         let (mut record, message) = Record::read(&message, secret);
-        record.panic = panic.map(|panic| Record::read(&panic.message, secret).1);
+        record.panic = panic.map(|panic| Record::read(&explain::quote(panic), secret).1);
         record.kind = match status {
             _ if panic.is_some() => Kind::Panic,
             Status::Failed => record.kind,
@@ -100,13 +103,22 @@ impl Failure {
             Status::Crashed if explain::has_overflowed(observation) => Kind::Hang,
             _ => Kind::Other,
         };
+        let (picture, diagram) = drawn.unzip();
         Self {
+            picture_lines: diagram.and_then(|diagram| lines_of(&diagram, &message)),
             message,
             record,
             picture,
             place: panic.and_then(place),
         }
     }
+}
+
+/// Returns the line of `text` at which `part` begins, and the line after its end.
+fn lines_of(part: &str, text: &str) -> Option<(usize, usize)> {
+    let (before, _) = text.split_once(part)?;
+    let start = before.matches('\n').count();
+    Some((start, start + part.lines().count()))
 }
 
 /// Returns the location of a panic if it is in the submission. Locations in the hidden tests are

@@ -4,13 +4,12 @@ use sandbox::{Ending, Observation};
 use serde::{Deserialize, Serialize};
 use source::Place;
 use spacetime::Run;
-use spacetime::failure::Record;
+use spacetime::failure::{Kind, Record};
 
 use super::deadlines::{Deadline, ShortenedBecause};
 use super::explain;
 use super::messages::Failure;
 use super::status::{self, Status};
-use super::stored::{self, Details};
 
 /// The result of one hidden test.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -25,11 +24,18 @@ pub struct TestResult {
     pub message: Option<String>,
     /// The location of the failure, if it happened in the submission's code.
     pub place: Option<Place>,
-    /// The output and the failure record of a test that did not pass. Read them with `printed` and
-    /// `failure`.
-    #[serde(flatten, with = "stored")]
-    #[cfg_attr(feature = "schema", schemars(with = "Details"))]
+    /// The end of the test's output. Only tests that did not pass have it.
     pub output: Option<String>,
+    /// How the test failed, unless it passed or did not run. The message has the same information
+    /// as text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<Record>,
+    /// The essential rules that could not be shown to hold, because this test did not finish its
+    /// checks. A rule in the verdict's `broken_rules` is not listed. For a test that failed
+    /// because of unfinished work, or a submission without points, rules are listed only if the cap
+    /// lowers the points.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unproven_rules: Vec<String>,
     /// The test's running time, in milliseconds.
     pub elapsed_ms: u64,
     /// Why the test was stopped before its ordinary deadline, if it was.
@@ -39,6 +45,10 @@ pub struct TestResult {
     /// as a text diagram.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub picture: Option<Run>,
+    /// The line of the message at which the text diagram begins, and the line after its end. Both
+    /// are counted from 0.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture_lines: Option<(usize, usize)>,
 }
 
 impl TestResult {
@@ -50,9 +60,12 @@ impl TestResult {
             message: None,
             place: None,
             output: None,
+            failure: None,
+            unproven_rules: Vec::new(),
             elapsed_ms: 0,
             shortened: None,
             picture: None,
+            picture_lines: None,
         }
     }
 
@@ -63,36 +76,19 @@ impl TestResult {
 
     /// Returns the end of the test's output. This is empty for a test that passed.
     pub fn printed(&self) -> &str {
-        let joined = self.output.as_deref().unwrap_or_default();
-        joined.split(stored::SEPARATOR).next().unwrap_or_default()
-    }
-
-    pub(crate) fn details(&self) -> Details {
-        stored::split(&self.output)
-    }
-
-    pub(crate) fn update_details(&mut self, update: impl FnOnce(&mut Details)) {
-        let mut details = self.details();
-        update(&mut details);
-        self.output = stored::join(details);
-    }
-
-    /// Changes the record of the test's failure, if it has one.
-    pub(crate) fn update_failure(&mut self, update: impl FnOnce(&mut Record)) {
-        self.update_details(|details| {
-            if let Some(record) = &mut details.failure {
-                update(record);
-            }
-        });
+        self.output.as_deref().unwrap_or_default()
     }
 
     /// Returns the message without the text diagram of its picture.
     pub(crate) fn message_without_picture(&self) -> String {
-        let message = self.message.clone().unwrap_or_default();
-        match &self.picture {
-            Some(_) => Run::without_text(&message),
-            None => message,
-        }
+        let (start, end) = self.picture_lines.unwrap_or_default();
+        let message = self.message.as_deref().unwrap_or_default();
+        message
+            .split_inclusive('\n')
+            .enumerate()
+            .filter(|(index, _)| !(start..end).contains(index))
+            .map(|(_, line)| line)
+            .collect()
     }
 
     /// Builds the result from what the sandbox observed. The marks in the test's messages begin
@@ -126,11 +122,10 @@ impl TestResult {
         let (_, stdout) = Record::read(&observation.stdout.text, secret);
         result.message = Some(failure.message);
         result.picture = failure.picture;
+        result.picture_lines = failure.picture_lines;
         result.place = failure.place;
-        result.update_details(|details| {
-            details.output = join_streams([&stdout, &stderr]);
-            details.failure = Some(failure.record);
-        });
+        result.output = join_streams([&stdout, &stderr]);
+        result.failure = Some(failure.record);
         if observation.ending == Ending::TimedOut {
             result.shortened = deadline.in_place_of.map(|(_, why)| why);
         }
@@ -142,6 +137,7 @@ impl TestResult {
         Self {
             status: Status::Forged,
             message: Some(explain::FORGED.to_owned()),
+            failure: Some(Record::new(Kind::Other, explain::FORGED)),
             ..self
         }
     }
@@ -159,10 +155,22 @@ impl TestResult {
 
     /// Creates the result of a test that failed with the `record` that `testbed` would send.
     pub(crate) fn with_record(name: &str, record: Record) -> Self {
-        let mut result = Self::ended(name, Status::Failed);
-        result.message = Some(record.to_string());
-        result.update_details(|details| details.failure = Some(record));
-        result
+        Self {
+            message: Some(record.to_string()),
+            failure: Some(record),
+            ..Self::ended(name, Status::Failed)
+        }
+    }
+
+    /// Makes this the result of a test that failed with a plain `message`.
+    pub(crate) fn fail(&mut self, status: Status, kind: Kind, message: &str) {
+        self.status = status;
+        self.message = Some(message.to_owned());
+        self.failure = Some(Record {
+            kind,
+            what: message.to_owned(),
+            ..Record::default()
+        });
     }
 }
 

@@ -1,8 +1,7 @@
 //! Lists the essential rules that keep a submission from passing, with the tests that show why.
 
-use super::finding_text::sentence;
 use super::points::Points;
-use super::verdict::{BrokenRule, Finding, Outcome, Verdict};
+use super::verdict::{BrokenRule, Outcome, Verdict};
 
 /// An essential rule whose tests did not all pass.
 pub(crate) struct UnmetRule {
@@ -25,10 +24,11 @@ impl Verdict {
             let rules = unmet
                 .iter()
                 .filter(|it| counts && it.tests.contains(&test.name) && !is_broken(&it.rule));
-            let rules = rules.map(|it| it.rule.clone()).collect();
-            test.update_details(|details| details.unproven_rules = rules);
-            if !unmet.iter().any(|it| it.tests.contains(&test.name)) {
-                test.update_failure(|record| record.unwritten.clear());
+            test.unproven_rules = rules.map(|it| it.rule.clone()).collect();
+            if let Some(record) = &mut test.failure
+                && !unmet.iter().any(|it| it.tests.contains(&test.name))
+            {
+                record.unwritten.clear();
             }
         }
 
@@ -40,7 +40,7 @@ impl Verdict {
             }
         }
         self.findings.sort_by_key(|finding| {
-            let is_about = |rule: &&UnmetRule| rule.tests.iter().any(|test| shows(finding, test));
+            let is_about = |rule: &&UnmetRule| rule.tests.iter().any(|test| finding.shows(test));
             let rule = rules.iter().find(is_about);
             (rule.is_none(), rule.is_some_and(|rule| !rule.is_broken))
         });
@@ -57,11 +57,11 @@ impl Verdict {
         });
         let mut rules: Vec<UnmetRule> = broken.collect();
         for test in self.criteria.iter().flat_map(|row| &row.tests) {
-            for rule in test.details().unproven_rules {
-                match rules.iter_mut().find(|known| known.rule == rule) {
+            for rule in &test.unproven_rules {
+                match rules.iter_mut().find(|known| known.rule == *rule) {
                     Some(known) => known.tests.push(test.name.clone()),
                     None => rules.push(UnmetRule {
-                        rule,
+                        rule: rule.clone(),
                         is_broken: false,
                         tests: vec![test.name.clone()],
                     }),
@@ -70,7 +70,7 @@ impl Verdict {
         }
 
         let rank = |test: &String| {
-            let index = self.findings.iter().position(|it| shows(it, test));
+            let index = self.findings.iter().position(|it| it.shows(test));
             index.unwrap_or(usize::MAX)
         };
         for rule in &mut rules {
@@ -79,8 +79,4 @@ impl Verdict {
         rules.sort_by_key(|rule| (!rule.is_broken, rule.tests.first().map(rank)));
         rules
     }
-}
-
-fn shows(finding: &Finding, test: &str) -> bool {
-    finding.is_about_failed_tests() && finding.has_example(&sentence(test))
 }

@@ -3,7 +3,7 @@
 
 use spacetime::failure::{Kind, Record};
 
-use super::finding_kind::FindingKind;
+use super::finding::FindingKind;
 use super::verdict::{Outcome, Row, Verdict};
 use crate::run::{ShortenedBecause, TestResult, is_todo};
 
@@ -24,7 +24,7 @@ pub(crate) struct FailureGroup<'a> {
     /// The test with the simplest failure.
     pub(crate) example: &'a TestResult,
     /// The details of the example's failure.
-    pub(crate) record: Record,
+    pub(crate) record: &'a Record,
     pub(crate) count: usize,
     /// The name of the example's criterion.
     criterion: &'a str,
@@ -94,8 +94,8 @@ impl Verdict {
             .broken_rules
             .iter()
             .find(|rule| rule.tests.contains(&test.name));
-        let record = test.failure()?;
-        let kind = match finding_kind(&record)? {
+        let record = test.failure.as_ref()?;
+        let kind = match finding_kind(record)? {
             FindingKind::WrongValue if broken.is_some() => FindingKind::BrokenGuarantee,
             kind => kind,
         };
@@ -106,7 +106,7 @@ impl Verdict {
             count: 1,
             criterion: &row.name,
             essential_rule: broken.map(|broken| broken.rule.as_str()),
-            is_unproven: !test.details().unproven_rules.is_empty(),
+            is_unproven: !test.unproven_rules.is_empty(),
             with_calls: None,
         })
     }
@@ -121,7 +121,7 @@ pub(crate) fn finding_kind(record: &Record) -> Option<FindingKind> {
         Kind::Stall | Kind::Unreached => FindingKind::Stall,
         Kind::BrokenGuarantee => FindingKind::BrokenGuarantee,
         Kind::WrongValue | Kind::Setup => FindingKind::WrongValue,
-        _ => return None,
+        Kind::Other => return None,
     })
 }
 
@@ -161,7 +161,7 @@ impl FailureGroup<'_> {
 
     /// Returns a sort key that puts the failures that are easiest to follow first.
     fn complexity(&self) -> impl Ord + use<> {
-        let record = &self.record;
+        let record = self.record;
         let says_little = record.calls.is_empty() && record.rule.is_none();
         let text = record.to_string();
         let numbers = text.split(|letter: char| !letter.is_ascii_digit());
@@ -209,7 +209,7 @@ impl FailureGroup<'_> {
 
     /// Returns a key that is equal for two failures of the same kind if they have the same cause.
     fn reason(&self) -> String {
-        let record = &self.record;
+        let record = self.record;
         let text = match (self.kind, &self.example.place) {
             (FindingKind::Hang, _) | (FindingKind::Todo, None) => "",
             (FindingKind::Panic | FindingKind::Todo, Some(place)) => return place.to_string(),

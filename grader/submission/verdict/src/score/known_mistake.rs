@@ -3,8 +3,9 @@
 
 use course::Course;
 
+use super::finding::Finding;
 use super::points::Points;
-use super::verdict::{Finding, Outcome, Verdict};
+use super::verdict::{Outcome, Verdict};
 use crate::run::Status;
 
 impl Verdict {

@@ -2,9 +2,8 @@
 
 use formats::spec::Credit;
 use serde::{Deserialize, Serialize};
-use source::Place;
 
-use super::finding_kind::{self, FindingKind};
+use super::finding::{Finding, FindingKind, VersionNote};
 use super::points::Points;
 use crate::run::{Status, TestResult};
 
@@ -70,17 +69,17 @@ impl Verdict {
     ///
     /// This saves memory when grading a large class. The gradebook still has the complete verdicts.
     pub fn drop_details(&mut self) {
-        let mut next_step = self.next_step();
+        let mut next_step = self.next_step().cloned();
         self.criteria.retain_mut(|row| {
             (row.category, row.given, row.expect, row.passage) = Default::default();
             row.tests.retain(|test| {
                 let is_first_of_next_step = row.max > 0
                     && next_step
-                        .take_if(|next| test.awaited_step().as_ref() == Some(next))
+                        .take_if(|next| test.awaited_step() == Some(next))
                         .is_some();
                 is_first_of_next_step
                     || test.status == Status::TimedOut
-                    || !test.details().unproven_rules.is_empty()
+                    || !test.unproven_rules.is_empty()
                     || !test.needed_functions().is_empty()
             });
             row.tests.shrink_to_fit();
@@ -101,8 +100,8 @@ impl Verdict {
     /// not show is part of their summary instead.
     pub(crate) fn shown_findings(&self) -> Vec<Finding> {
         let mut findings = self.findings.clone();
-        findings.retain(|finding| finding.kind() != FindingKind::EssentialRule);
-        findings.retain(|finding| finding.subject != Finding::NOT_SHOWN);
+        findings.retain(|finding| finding.kind != FindingKind::EssentialRule);
+        findings.retain(|finding| finding.version_note != Some(VersionNote::NotShown));
         findings
     }
 
@@ -215,58 +214,6 @@ pub struct Row {
     pub passage: String,
     /// The results of the criterion's tests.
     pub tests: Vec<TestResult>,
-}
-
-/// A problem that the grader found, such as a policy violation, a compiler error or a reason why
-/// tests failed.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub struct Finding {
-    /// The finding's heading. This may be a policy rule, an item or a compiler error code, such as
-    /// `process` or `E0308`.
-    #[serde(flatten, with = "finding_kind")]
-    #[cfg_attr(feature = "schema", schemars(with = "finding_kind::Heading"))]
-    pub subject: String,
-    /// The location in the submission, if the problem has one.
-    pub place: Option<Place>,
-    /// A description of the problem.
-    pub message: String,
-    /// Advice on how to fix the problem.
-    pub remedy: Option<String>,
-    /// The submission's line of code at `place`.
-    pub source_line: Option<String>,
-}
-
-impl Finding {
-    /// The subject of the note on what the tests of a syllabus version cannot show.
-    pub(crate) const NOT_SHOWN: &str = "What a pass does not show";
-    /// The subject of the note that a submission lacks only what the course has added.
-    pub(crate) const BEYOND_SYLLABUS: &str = "The course asks for more than the syllabus";
-    /// The subject of the note that a submission comes from a workspace with the other version.
-    pub(crate) const OTHER_VERSION: &str = "This was written for the other version of the exercise";
-
-    /// Creates a finding that has no location in the submission.
-    pub fn new(subject: &str, message: impl Into<String>, remedy: Option<&str>) -> Self {
-        Self {
-            subject: subject.to_owned(),
-            place: None,
-            message: message.into(),
-            remedy: remedy.map(str::to_owned),
-            source_line: None,
-        }
-    }
-
-    /// Returns the kind of problem that this finding reports.
-    pub fn kind(&self) -> FindingKind {
-        FindingKind::of_subject(&self.subject)
-    }
-
-    /// Returns whether this finding describes failed tests: a panic, a `todo!()`, a hang, a stall,
-    /// a broken guarantee or a wrong value.
-    pub(crate) fn is_about_failed_tests(&self) -> bool {
-        use FindingKind::{EssentialRule, KnownMistake, Other};
-        !matches!(self.kind(), KnownMistake | EssentialRule | Other)
-    }
 }
 
 /// How long the stages took, in milliseconds.

@@ -18,8 +18,6 @@ const ONE_THREAD: &str = include_str!("harness/one_thread.rs");
 const PAUSING: &str = "if start_paused { builder.start_paused(true); }";
 /// Added to the harness if the tests use a runtime, which catches the panics of its tasks.
 const IN_A_TASK: &str = "|| ::tokio::task::try_id().is_some()";
-/// The suffix that the harness adds to the message of a panic in a task or on a background thread.
-pub(crate) const IN_THE_BACKGROUND: &str = " (in a task or on another thread)";
 /// The message with which Rust aborts a process if a `drop` panics while another panic unwinds.
 pub(crate) const PANIC_IN_DROP: &str = "panic in a destructor during cleanup";
 /// Added to the harness if a test needs a multi-threaded runtime.
@@ -190,7 +188,6 @@ fn harness(suites: &[(&str, &Suite)], entries: &[String], names: &Names) -> Stri
         || texts.any(|text| signs.iter().any(|sign| text.contains(sign)));
     let mut text = TEMPLATE
         .replace("QUOTES_A_PANIC", &Kind::Panic.mark_with(Some("")))
-        .replace("IN_THE_BACKGROUND", IN_THE_BACKGROUND)
         .replace("PANIC_IN_DROP", PANIC_IN_DROP)
         .replace("/* IN A TASK */", if has_tasks { IN_A_TASK } else { "" })
         .replace("HIDDEN_PREFIX", &names.folder)

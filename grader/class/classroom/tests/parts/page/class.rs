@@ -210,6 +210,7 @@ fn row(at: usize, outcome: Outcome, passes: impl Fn(usize) -> bool) -> Row {
                 (Outcome::Graded, true) => result.status = Status::Passed,
                 (Outcome::Graded, false) => {
                     result.status = Status::Failed;
+                    result.failure = Some(Default::default());
                     result.message = Some(format!(
                         "{{q:1, z:1, a:{test}}} against {{q:1, z:1, a:2}} is compare Equal, \
                          happened_before true, but must be compare Equal, happened_before false: \

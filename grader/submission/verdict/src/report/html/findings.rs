@@ -2,7 +2,7 @@
 
 use super::message::{add_message, prose, with_code};
 use super::picture::picture;
-use crate::report::failures::{is_example, is_rule_relevant};
+use crate::report::failures::is_rule_relevant;
 use crate::report::markup::{add, escaped, text};
 use crate::report::sanitize::{self, Limit};
 use crate::report::terminal::{MAX_FINDINGS, code_and_columns_before};
@@ -13,7 +13,7 @@ use crate::score::{Finding, Place, TestResult, Verdict};
 /// is shown in full. Returns its test, whose picture the page then has.
 pub(super) fn add_findings<'a>(html: &mut String, verdict: &'a Verdict) -> Option<&'a TestResult> {
     let mut findings = verdict.shown_findings();
-    findings.sort_by_key(|finding| finding.known_mistake().is_none());
+    findings.sort_by_key(|finding| finding.mistake.is_none());
     let simplest = findings.iter().position(Finding::is_about_failed_tests);
 
     let mut illustrated = None;
@@ -35,7 +35,8 @@ pub(super) fn add_findings<'a>(html: &mut String, verdict: &'a Verdict) -> Optio
         }
 
         let class = finding
-            .known_mistake()
+            .mistake
+            .as_ref()
             .map_or("failure", |_| "failure likely");
         add!(
             html,
@@ -61,7 +62,7 @@ fn add_run_and_rule<'a>(
 ) -> Option<&'a TestResult> {
     let (row, test) = verdict.graded_criteria().find_map(|row| {
         let mut failed = row.tests.iter().filter(|test| !test.passed());
-        Some((row, failed.find(|test| is_example(finding, test))?))
+        Some((row, failed.find(|test| finding.shows(&test.name))?))
     })?;
     if let Some(run) = &test.picture {
         picture(html, run);

@@ -41,7 +41,7 @@ pub(super) fn add_headline(page: &mut Page, finding: &Finding) {
 }
 
 fn sign(page: &Page, finding: &Finding) -> String {
-    match finding.known_mistake() {
+    match finding.mistake {
         Some(_) => page.paint(Tone::Strong, "  ? "),
         None => page.paint(Tone::Bad, "  ✗ "),
     }
@@ -57,8 +57,7 @@ pub(super) fn add_finding(page: &mut Page, finding: &Finding) {
     if let Some(remedy) = &finding.remedy {
         let arrow = page.paint(Tone::Good, "    → ");
         // A command stays on one line, so that it can be copied.
-        let suggests_grading = [Finding::BEYOND_SYLLABUS, Finding::OTHER_VERSION];
-        if finding.suggests_replay() || suggests_grading.contains(&finding.subject.as_str()) {
+        if finding.command == finding.remedy {
             page.line(&format!("{arrow}{}", sanitize::line(remedy)));
         } else {
             page.paragraph(&arrow, "      ", Tone::Plain, remedy);

@@ -129,13 +129,12 @@ struct Panic {
     /// The lines that say where it happened.
     location: ::std::string::String,
     message: ::std::string::String,
-    suffix: &'static str,
     is_sent: bool,
 }
 
 impl Panic {
     fn send(&mut self, stream: &mut ::std::fs::File) {
-        let text = ::std::format!("{}\n{}{}", self.location, self.message, self.suffix);
+        let text = ::std::format!("{}\n{}", self.location, self.message);
         send(stream, b'P', text.as_bytes());
         self.is_sent = true;
     }
@@ -173,15 +172,14 @@ fn report_panics(stream: ::std::fs::File) {
         let is_reported = count.fetch_add(1, Ordering::Relaxed) < MAX_REPORTED_PANICS
             || hidden && message.contains("QUOTES_A_PANIC")
             || message == "PANIC_IN_DROP";
-        let side = if hidden { "H" } else { "S" };
+        let side = match (hidden, is_background) {
+            (true, _) => "H",
+            (false, true) => "B",
+            (false, false) => "S",
+        };
         let mut panic = Panic {
             location: ::std::format!("{side}\n{file}\n{line}\n{column}"),
             message,
-            suffix: if is_background {
-                "IN_THE_BACKGROUND"
-            } else {
-                ""
-            },
             is_sent: false,
         };
 
