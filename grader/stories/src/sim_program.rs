@@ -4,6 +4,8 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use testbed::Origin;
+use testbed::rerun::{self, Fact};
 use testbed::sim::{Search, Service, Sim, Summary};
 
 use crate::program::Program;
@@ -43,7 +45,7 @@ pub fn run<S: Service>(sim: impl FnOnce() -> Sim<S>) -> ExitCode {
         return Program::standalone(playable_sim::protocol(sim()), package).main();
     }
     let (code, text) = answer(&sim(), &arguments);
-    testbed::rerun::end_of_runs();
+    rerun::end_of_runs();
     match code {
         2 => eprintln!("error: {text}"),
         _ => println!("{}", text.trim_end()),
@@ -77,7 +79,13 @@ pub(crate) fn answer<S: Service>(sim: &Sim<S>, arguments: &[&str]) -> (u8, Strin
             );
         }
     };
-    match sim.search_quietly(search) {
+    let result = sim.search_quietly(search);
+    if let Err(failure) = &result
+        && let (Origin::Seed(seed), true) = (failure.origin, failure.repeatable)
+    {
+        rerun::note(Fact::Seed(seed));
+    }
+    match result {
         Ok(summary) => (0, format!("{}\n{summary}", headline(search, &summary))),
         Err(failure) if words.len() < arguments.len() => (1, format!("{failure:#}")),
         Err(failure) => (1, failure.to_string()),

@@ -273,9 +273,33 @@ pub(crate) fn node_name(node: NodeId) -> String {
         .unwrap_or_else(|| format!("node {node}"))
 }
 
-/// Marks the end of the runs in the output of a program: what follows is its result.
+/// A fact about a program's result that the commands of a workspace act on.
+#[derive(Debug, Clone, Copy)]
+pub enum Fact<'a> {
+    /// This seed repeats a failed run.
+    Seed(u64),
+    /// This story fails. The first one that is noted is the one that the report explains.
+    FailedStory(&'a str),
+    /// The first failed story got far enough to show that its rule is broken.
+    ShowsItsRule,
+}
+
+/// The lines that [`end_of_runs`] has to print for the facts.
+static FACTS: Mutex<String> = Mutex::new(String::new());
+
+/// Notes a `fact`, which [`end_of_runs`] passes on.
+pub fn note(fact: Fact<'_>) {
+    *lock(&FACTS) += &match fact {
+        Fact::Seed(seed) => format!("{END}seed {seed:#018x}\n"),
+        Fact::FailedStory(name) => format!("{END}story {name}\n"),
+        Fact::ShowsItsRule => format!("{END}shows-rule\n"),
+    };
+}
+
+/// Marks the end of the runs in the output of a program. A line for each [`Fact`] follows, and then
+/// the program prints its result.
 pub fn end_of_runs() {
     if is_replaying() || std::env::var_os(MARK_VARIABLE).is_some() {
-        println!("\n{END}");
+        print!("\n{END}\n{}", lock(&FACTS));
     }
 }

@@ -17,7 +17,7 @@ pub use last_grade::{Finding, LastGrade};
 use crate::exit::{self, FINDINGS, Failure, SUCCESS};
 use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
-use crate::{check, input, progress, report_text, simulation, sources, state};
+use crate::{check, excerpt, input, progress, simulation, sources, state};
 
 pub fn grade(workspace: &Workspace, exercise: &Exercise, verbose: bool) -> Result<u8, Failure> {
     let code = record_grade(workspace, exercise, verbose)?;
@@ -89,7 +89,7 @@ fn advice(workspace: &Workspace, exercise: &Exercise) -> String {
     if (grade.breaks_a_rule() || has_finding("known_mistake"))
         && let Some(story) = check::failing_story(workspace, exercise)
     {
-        text += &format!("A story fails on your code too: {}\n", story.command);
+        text += &format!("A story fails on your code too: cargo xtask why {package} {story}\n");
     }
 
     // Only some simulations of the hidden tests are in the workspace too.
@@ -129,7 +129,7 @@ pub fn hidden_test_silently(
     let mut output = String::new();
     let program = build_hidden_test(workspace, exercise, test, |command| {
         let finished = supervise(command, Duration::MAX, is_obsolete).map_err(Failure::setup)?;
-        output = report_text::final_error(&finished.output).to_owned();
+        output = excerpt::last_error(&finished.output).to_owned();
         Ok(if finished.has_passed() {
             SUCCESS
         } else {

@@ -48,6 +48,13 @@ pub fn message(text: &str, max_lines: usize) -> String {
     shown.join("\n")
 }
 
+/// Returns the last error in a program's `output`. Like Cargo, our programs begin an error with
+/// `error: `.
+pub fn last_error(output: &str) -> &str {
+    let error = output.rsplit("\nerror: ").next().unwrap_or_default();
+    error.trim().trim_start_matches("error: ")
+}
+
 /// Takes as many lines as the limits allow, and shortens the long ones.
 fn take_fitting<'a>(lines: impl Iterator<Item = &'a str>, max_lines: usize) -> Vec<String> {
     let mut room = max_lines.saturating_mul(MAX_AVERAGE_CHARS);

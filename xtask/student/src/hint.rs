@@ -100,7 +100,7 @@ fn reveal_for_story(workspace: &Workspace, exercise: &Exercise) -> Result<Option
     let Some(story) = check::failing_story(workspace, exercise) else {
         return Ok(None);
     };
-    let path = format!("stories/{}.story", story.name);
+    let path = format!("stories/{story}.story");
     let text = input::read_optional(&workspace.folder(exercise).join(path)).unwrap_or_default();
     let hints: Vec<Hint<'_>> = text
         .lines()

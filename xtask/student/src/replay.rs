@@ -16,7 +16,7 @@ pub use debugger::Debugger;
 use crate::cargo::Profile;
 use crate::exit::{self, FINDINGS, Failure, SUCCESS, USAGE};
 use crate::workspace::Workspace;
-use crate::{check, course, excerpt, project, report_text, simulation, state, terminal};
+use crate::{check, course, excerpt, project, simulation, state, terminal};
 
 /// The time limit for all scenarios and seeds of a simulation together.
 const SIMULATION_LIMIT: Duration = Duration::from_secs(120);
@@ -162,7 +162,7 @@ fn run_and_report(
     let has_own_result = matches!(kind, Kind::Story | Kind::Simulation | Kind::Project);
     if has_own_result && exit::chosen_code(rerun.finished.status) == Some(USAGE) {
         let output = rerun.finished.output.replace(END_MARK, "");
-        let error = report_text::final_error(&output);
+        let error = excerpt::last_error(&output);
         return Err(Failure::usage(excerpt::message(error, MAX_ERROR_LINES)));
     }
     if let Some(debugger) = request.debugger {
@@ -205,7 +205,7 @@ fn run_and_report(
     text += &debugger::advice(&again, std::env::consts::OS);
     if matches!(kind, Kind::Simulation | Kind::Project)
         && can_play
-        && let Some(seed) = report_text::seed(&rerun.result)
+        && let Some(seed) = &rerun.facts.seed
     {
         text += &format!(
             "To take over just before the last step:\n    cargo xtask play {package} --seed \

@@ -61,6 +61,7 @@ fn run(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String>
 /// Like [`run`], for plans that can be drawn again from their seed.
 fn run_seeded(name: &str, plans: &[Plan], judge: Judge<'_, Node>) -> Result<(), String> {
     search(plans, judge).map_err(|(report, seed)| {
+        rerun::note(rerun::Fact::Seed(seed));
         let seed = seed_line(format_args!("{seed:#018x}"));
         format!("── fails in {name} ──\n{report}\n{seed}")
     })

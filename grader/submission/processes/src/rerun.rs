@@ -6,6 +6,7 @@
 //! to a file, the *journal*, before it starts that run. Even after a hang or a crash, the journal
 //! therefore names the failing run, and a second process can repeat that run alone.
 
+mod conclusion;
 mod debugger;
 mod kill;
 mod output;
@@ -19,6 +20,7 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+pub use conclusion::{Conclusion, Facts};
 pub use debugger::Stack;
 pub use output::{Line, Panic, Transcript};
 pub use process::{CAN_LIMIT_MEMORY, Crash, Finished, IsObsolete, supervise};
@@ -74,6 +76,8 @@ pub struct Rerun {
     pub transcript: Transcript,
     /// The test's failure message, or a simulation's summary. Empty after a hang or a crash.
     pub result: String,
+    /// What a simulation has stated about its result.
+    pub facts: Facts,
     /// Whether the test was still making progress when its time ran out, which means that the code
     /// is slow but does not hang.
     pub is_slow: bool,
@@ -163,7 +167,9 @@ impl Program {
             [first, _, ..] if first.place.starts_with("hidden/") => {
                 rerun.result.clone_from(&first.message)
             }
-            _ if found.finished.has_ended => rerun.result = found.result,
+            _ if found.finished.has_ended => {
+                (rerun.result, rerun.facts) = (found.result, found.facts)
+            }
             _ => {}
         }
         Ok(rerun)
@@ -207,8 +213,10 @@ fn names_a_run(journal: &str) -> bool {
 impl Rerun {
     fn new(program: Program, finished: Finished) -> Self {
         let transcript = Transcript::read(&finished.output, &program.crates);
+        let Conclusion { facts, report } = transcript.conclusion();
         Self {
-            result: transcript.result(),
+            result: report,
+            facts,
             program,
             finished,
             transcript,

@@ -5,6 +5,7 @@ use std::process::ExitCode;
 use crate::process::Process;
 use crate::random::seed::{parse_seed, seed_for};
 use crate::report::failure::{Check, Failure};
+use crate::rerun::{self, Fact};
 use crate::search::cluster::Cluster;
 use crate::world::World;
 
@@ -48,7 +49,7 @@ impl Replay {
     pub fn main(&self) -> ExitCode {
         let arguments: Vec<String> = std::env::args().skip(1).collect();
         let (code, text) = self.answer(&arguments);
-        crate::rerun::end_of_runs();
+        rerun::end_of_runs();
         println!("{}", text.trim_end());
         ExitCode::from(code)
     }
@@ -93,6 +94,9 @@ impl Replay {
             let broken = (failure.rule.clone(), failure.message.clone());
             if !reported.contains(&broken) {
                 reported.push(broken);
+                if failure.repeatable {
+                    rerun::note(Fact::Seed(seed));
+                }
                 let report = if shows_schedule {
                     format!("{failure:#}")
                 } else {

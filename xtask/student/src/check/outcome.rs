@@ -3,8 +3,8 @@
 use formats::catalogue::{Exercise, PublicTest, section_number};
 
 use super::cause::{Cause, Kind};
+use crate::citation::cited_sections;
 use crate::history::Change;
-use crate::report_text;
 use crate::state::Score;
 
 pub struct Checked {
@@ -68,7 +68,7 @@ impl FailedTest {
     /// several rules, so its own label counts only if the message cites that section or none.
     pub fn section<'a>(&'a self, exercise: &'a Exercise) -> Option<&'a str> {
         let label = self.test.section.as_deref();
-        let cited = report_text::cited_sections(&self.cause.message);
+        let cited = cited_sections(&self.cause.message);
         if self.cause.kind != Kind::Assertion
             || cited.is_empty()
             || label.is_some_and(|label| cited.contains(&section_number(label)))

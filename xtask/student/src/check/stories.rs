@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use formats::catalogue::Exercise;
-use processes::rerun::{END_MARK, IsObsolete, MARK_VARIABLE, Program};
+use processes::rerun::{Conclusion, Facts, IsObsolete, MARK_VARIABLE, Program};
 
 use super::cause::Kind;
 use super::outcome::FailedTest;
@@ -12,7 +12,6 @@ use crate::cargo::{self, Build, Purpose};
 use crate::excerpt;
 use crate::exit::Failure;
 use crate::lesson::Lesson;
-use crate::report_text::{self, FailedStory};
 use crate::workspace::Workspace;
 
 /// The limit for all stories together. The simulation itself reports a hanging move much sooner.
@@ -30,20 +29,14 @@ pub struct Stories {
 }
 
 impl Stories {
-    /// Says which failures of the `report` are to be expected of a student who is at this `step`.
-    fn excuse_later_ones(
-        &mut self,
-        report: &[String],
-        package: &str,
-        lesson: &Lesson,
-        step: usize,
-    ) {
+    /// Says which failures of the `run` are to be expected of a student who is at this `step`.
+    fn excuse_later_ones(&mut self, run: &Run, package: &str, lesson: &Lesson, step: usize) {
         let step_of = |story: &str| Some(lesson.step_of_story(story)?.number);
         let describe_if_later = |story: &String| {
             let needed = step_of(story)?;
             (needed >= step).then(|| format!("{story} (step {needed})"))
         };
-        let failing = report_text::failing_stories(report);
+        let failing = &run.facts.failed_stories;
         let later: Vec<String> = failing.iter().filter_map(describe_if_later).collect();
         if later.len() < failing.len() {
             let note = "Until the public tests pass, any story may need a later step.";
@@ -51,7 +44,7 @@ impl Stories {
         } else if !later.is_empty() {
             // Only the count of the stories is still worth showing.
             self.one_fails = false;
-            self.notes = report[report.len() - 1..].to_vec();
+            self.notes = run.report.last().cloned().into_iter().collect();
         }
         if !later.is_empty() {
             self.notes.push(format!(
@@ -105,10 +98,11 @@ pub fn check(
         }
     };
 
-    let Run { has_passed, report } = run(&program, &["test"], is_obsolete)?;
-    let shown = match report.last() {
+    let tested = run(&program, &["test"], is_obsolete)?;
+    let has_passed = tested.has_passed;
+    let shown = match tested.report.last() {
         Some(count) if has_passed => count.clone(),
-        _ => excerpt::last_lines(&report, MAX_REPORT_LINES).0,
+        _ => excerpt::last_lines(&tested.report, MAX_REPORT_LINES).0,
     };
     let mut stories = Stories {
         one_fails: !has_passed,
@@ -118,7 +112,7 @@ pub fn check(
 
     if let (Some(step), false) = (open_step, has_passed) {
         let lesson = Lesson::read(workspace, exercise);
-        stories.excuse_later_ones(&report, &exercise.spec.package, &lesson, step);
+        stories.excuse_later_ones(&tested, &exercise.spec.package, &lesson, step);
     }
 
     // Random faults are worth trying only once everything else passes.
@@ -139,8 +133,8 @@ pub fn check(
     Ok(stories)
 }
 
-/// Finds a story whose rule the student's code breaks, if there is one.
-pub fn failing_story(workspace: &Workspace, exercise: &Exercise) -> Option<FailedStory> {
+/// Names a story whose rule the student's code breaks, if there is one.
+pub fn failing_story(workspace: &Workspace, exercise: &Exercise) -> Option<String> {
     let package = workspace.story_package(exercise)?;
     let Build::Binary(built) = cargo::build_program(
         workspace.root(),
@@ -153,13 +147,17 @@ pub fn failing_story(workspace: &Workspace, exercise: &Exercise) -> Option<Faile
         return None;
     };
     let program = test_process::program(&built, workspace, exercise);
-    let report = run(&program, &["test"], &|| false).ok()?.report;
-    report_text::failed_story(&report)
+    let facts = run(&program, &["test"], &|| false).ok()?.facts;
+    if !facts.shows_rule {
+        return None;
+    }
+    facts.failed_stories.into_iter().next()
 }
 
 /// The result of running the simulation's program.
 struct Run {
     has_passed: bool,
+    facts: Facts,
     /// The lines of the report, without the student's own output.
     report: Vec<String>,
 }
@@ -171,8 +169,7 @@ fn run(program: &Program, arguments: &[&str], is_obsolete: IsObsolete<'_>) -> Re
     let finished = program
         .execute(is_obsolete)
         .map_err(|error| not_run(&program, &error))?;
-    let mark = format!("\n{END_MARK}\n");
-    let report = finished.output.rsplit(&mark).next().unwrap_or_default();
+    let Conclusion { facts, report } = Conclusion::of_output(&finished.output);
     let mut lines: Vec<String> = report.lines().map(excerpt::line).collect();
     if !finished.has_ended {
         lines.push(format!(
@@ -185,6 +182,7 @@ fn run(program: &Program, arguments: &[&str], is_obsolete: IsObsolete<'_>) -> Re
     }
     Ok(Run {
         has_passed: finished.has_passed(),
+        facts,
         report: lines,
     })
 }

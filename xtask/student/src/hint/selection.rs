@@ -6,8 +6,8 @@ use source::Files;
 
 use super::list::{Hint, all_hints, section_hints};
 use crate::check::FailedTest;
+use crate::citation::cited_sections;
 use crate::course::LastGrade;
-use crate::report_text::cited_sections;
 
 /// Returns the hints for a public test. `files` are the exercise's files.
 pub fn for_public_test<'a>(

@@ -4,7 +4,6 @@ use processes::rerun::{Line, Rerun, Transcript};
 
 use crate::check::backtrace;
 use crate::excerpt::{self, last_lines};
-use crate::report_text;
 use crate::simulation::sources_folder;
 use crate::terminal::{FAINT, mark_failed};
 use crate::workspace::Workspace;
@@ -48,7 +47,10 @@ pub fn end_of(lines: &[String], transcript_path: &str) -> String {
 /// lines are shortened.
 pub fn result(rerun: &Rerun, has_all_lines: bool) -> String {
     let text = match rerun.transcript.students_panic() {
-        Some(panic) => report_text::shorten_quote(&rerun.result, &panic.message, MAX_PANIC_LINES),
+        Some(panic) => {
+            let shorter = excerpt::message(&panic.message, MAX_PANIC_LINES);
+            rerun.result.replace(&panic.message, &shorter)
+        }
         None => rerun.result.clone(),
     };
     let max_lines = if has_all_lines {

@@ -274,7 +274,7 @@ impl<'a> Session<'a, '_> {
             Some(format!("public::{}", failure.test.name))
         } else if outcome.story_fails() {
             // Without a story, `replay` searches for the failing run with random faults.
-            check::failing_story(self.workspace, self.exercise).map(|story| story.name)
+            check::failing_story(self.workspace, self.exercise)
         } else {
             return self.say("There is no failed test to replay.");
         };

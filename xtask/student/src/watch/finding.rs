@@ -8,10 +8,10 @@ use processes::rerun::{IsObsolete, Line};
 
 use crate::check::{self, Cause, Kind};
 use crate::course::{self, Finding, LastGrade};
+use crate::excerpt;
 use crate::exit::Failure;
 use crate::terminal::{BAD, BOLD, GOOD, StatusLine, wrap};
 use crate::workspace::Workspace;
-use crate::{excerpt, report_text};
 
 const MAX_MESSAGE_LINES: usize = 150;
 const MAX_PRINTED_LINES: usize = 20;
@@ -133,10 +133,26 @@ pub fn versions(grade: &LastGrade, retest: &Retest) -> Vec<String> {
             "{title}{rule}{message}  The test printed:\n{lines}"
         ));
     }
-    let shorter = report_text::with_fewer_calls(message);
+    let shorter = with_shorter_list(message);
     for rule in [&rule, ""] {
         for message in &shorter {
             versions.push(format!("{title}{rule}{}", wrap(message, "  ")));
+        }
+    }
+    versions
+}
+
+/// Returns `message`, followed by versions that leave out more and more of its first list, which
+/// usually has the calls. A list is the indented lines below a colon, and its last line remains.
+fn with_shorter_list(message: &str) -> Vec<String> {
+    let mut versions = vec![message.to_owned()];
+    if let Some(colon) = message.find(":\n  ") {
+        let (before, after) = message.split_at(colon);
+        let lines: Vec<&str> = after.lines().skip(1).collect();
+        let list = lines.iter().take_while(|line| line.starts_with("  "));
+        for first in 1..list.count() {
+            let rest = lines[first..].join("\n");
+            versions.push(format!("{before} (press a for the earlier ones):\n{rest}"));
         }
     }
     versions

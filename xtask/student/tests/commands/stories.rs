@@ -71,7 +71,7 @@ fn a_story_of_a_later_step_is_not_reported_as_a_failure() {
     workspace.write(
         "crates/quorum/simulation/src/main.rs",
         r#"fn main() {
-            println!("✗ failed story nine: it stalls\n✗ also failing: ten\n0 of 2 stories pass");
+            println!("\n■\n■story nine\n■story ten\n✗ it stalls\n0 of 2 stories pass");
             std::process::exit(1)
         }"#,
     );
@@ -203,7 +203,7 @@ fn a_failing_story_gets_the_hints_of_its_section() {
     workspace.solve("nodes / 2 + 1");
     workspace.write(
         "crates/quorum/simulation/src/main.rs",
-        r#"fn main() { println!("cargo xtask why quorum nine"); std::process::exit(1) }"#,
+        r#"fn main() { println!("\n■\n■story nine\n■shows-rule"); std::process::exit(1) }"#,
     );
     workspace
         .run("hint")

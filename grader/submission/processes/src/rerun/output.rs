@@ -5,7 +5,7 @@ use std::path::Path;
 
 use source::Place;
 
-use super::END_MARK;
+use super::{Conclusion, END_MARK};
 
 const CALL_MARK: &str = "▶ ";
 
@@ -58,7 +58,7 @@ pub struct Transcript {
     /// The panics, in the order in which they happened.
     pub panics: Vec<Panic>,
     /// The summary that a simulation prints after its runs.
-    conclusion: Option<String>,
+    conclusion: Option<Conclusion>,
 }
 
 /// Which part of a panic's report the next line belongs to.
@@ -85,7 +85,7 @@ impl Transcript {
         let mut lines = output.lines();
         while let Some(line) = lines.next() {
             if line == END_MARK {
-                transcript.conclusion = Some(lines.collect::<Vec<_>>().join("\n"));
+                transcript.conclusion = Some(Conclusion::read(lines));
                 break;
             }
             if line.ends_with(" --- FAILED") {
@@ -165,12 +165,13 @@ impl Transcript {
         self.lines.iter().any(|line| matches!(line, Line::Call(..)))
     }
 
-    pub(super) fn result(&self) -> String {
-        let last_panic = || Some(self.panics.last()?.message.clone());
-        self.conclusion
-            .clone()
-            .or_else(last_panic)
-            .unwrap_or_default()
+    /// Returns the conclusion of a simulation. That of a test is its last panic.
+    pub(super) fn conclusion(&self) -> Conclusion {
+        let last_panic = self.panics.last().map(|panic| panic.message.clone());
+        self.conclusion.clone().unwrap_or(Conclusion {
+            report: last_panic.unwrap_or_default(),
+            ..Conclusion::default()
+        })
     }
 }
 
@@ -228,7 +229,7 @@ mod tests {
             print("dropped"),
         ];
         assert_eq!(transcript.lines, expected);
-        assert_eq!(transcript.result(), "no");
+        assert_eq!(transcript.conclusion().report, "no");
     }
 
     #[test]

@@ -41,6 +41,7 @@ impl Program {
             return Ok(found);
         }
         rerun.result = found.result;
+        rerun.facts = found.facts;
         Ok(rerun)
     }
 
