@@ -1,7 +1,7 @@
 //! Recorded stories, which `why`, the lessons and the book can show without running any code.
 
-mod finding_text;
 mod highlight;
+mod migrate;
 mod svg;
 mod text;
 mod trace;
@@ -137,7 +137,13 @@ pub struct Node {
 #[non_exhaustive]
 pub enum Finding {
     /// A guarantee of the protocol is broken. The run goes on, to show the consequences.
-    Broken(String),
+    #[serde(deserialize_with = "migrate::broken")]
+    Broken {
+        /// The name of the guarantee.
+        guarantee: String,
+        /// How the run breaks it, without a full stop.
+        details: String,
+    },
     /// An `expect` is false. The run goes on.
     Unmet(String),
     /// A step that only sets the scene has failed, so the run says nothing about the story's rule.
@@ -156,7 +162,15 @@ impl Finding {
     /// Whether it is [`Finding::Broken`].
     #[must_use]
     pub fn is_broken_guarantee(&self) -> bool {
-        matches!(self, Self::Broken(_))
+        matches!(self, Self::Broken { .. })
+    }
+
+    /// Returns the name of the broken guarantee, if the finding is about one.
+    pub fn guarantee(&self) -> Option<&str> {
+        match self {
+            Self::Broken { guarantee, .. } => Some(guarantee),
+            _ => None,
+        }
     }
 }
 

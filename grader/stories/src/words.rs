@@ -44,8 +44,8 @@ impl Vocabulary {
 
     /// Returns a finding as the page shows it. A broken guarantee is described by its harm.
     pub(crate) fn verdict(&self, finding: &Finding) -> String {
-        if let Some((guarantee, details)) = finding.guarantee_and_details()
-            && let Some((_, harm)) = self.harms.iter().find(|(name, _)| *name == guarantee)
+        if let Finding::Broken { guarantee, details } = finding
+            && let Some((_, harm)) = self.harms.iter().find(|(name, _)| name == guarantee)
         {
             format!("{}: {details}.", harm.trim_end_matches('.'))
         } else {
@@ -55,7 +55,10 @@ impl Vocabulary {
 }
 
 pub(crate) fn finding_of(broken: &Broken) -> Finding {
-    Finding::broken(broken.rule(), &shorten(broken.message().to_owned()))
+    Finding::Broken {
+        guarantee: broken.rule().to_owned(),
+        details: shorten(broken.message().to_owned()),
+    }
 }
 
 pub(crate) fn first_word(text: &str) -> &str {

@@ -283,7 +283,10 @@ mod tests {
             step.sent.push((0, (*reply).to_owned()));
             trace.steps.push(step);
         }
-        trace.finding = is_broken.then(|| Finding::Broken(String::new()));
+        trace.finding = is_broken.then(|| Finding::Broken {
+guarantee: String::new(),
+details: String::new(),
+});
         trace
     }
 

@@ -271,11 +271,15 @@ mod tests {
             recording.without_rule.push(frame);
             super::problem_on_mutant(&recording).unwrap_or_default()
         };
-        assert_eq!(problem(&[Finding::Unmet, Finding::Broken]), "");
+        let broken = |guarantee| Finding::Broken {
+            guarantee,
+            details: String::new(),
+        };
+        assert_eq!(problem(&[Finding::Unmet, broken]), "");
         assert!(problem(&[]).contains("breaks no guarantee"));
         assert!(problem(&[Finding::Unmet]).contains("breaks no guarantee"));
         assert!(problem(&[Finding::Stalled]).contains("The plot stalls"));
-        assert!(problem(&[Finding::Broken, Finding::Panicked]).contains("does not reach its end"));
+        assert!(problem(&[broken, Finding::Panicked]).contains("does not reach its end"));
     }
 
     #[test]

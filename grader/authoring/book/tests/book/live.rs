@@ -543,10 +543,12 @@ fn assert_told_as_written(seen: &Value, story: &Recording, has_rule: bool) {
     assert_eq!(seen["scenes"], json!(expected), "{context}");
 
     let ends_with_answer = !scenes.last().unwrap().answer.is_empty();
-    let ending = match main_finding(frames).and_then(Finding::guarantee_and_details) {
-        None => "✓ Every guarantee holds.".to_owned(),
-        Some((guarantee, _)) if ends_with_answer => format!("✗ Broken guarantee: {guarantee}."),
-        Some((_, details)) => format!(": {details}.").replace('`', ""),
+    let ending = match main_finding(frames) {
+        Some(Finding::Broken { guarantee, .. }) if ends_with_answer => {
+            format!("✗ Broken guarantee: {guarantee}.")
+        }
+        Some(Finding::Broken { details, .. }) => format!(": {details}.").replace('`', ""),
+        _ => "✓ Every guarantee holds.".to_owned(),
     };
     let outcome = seen["outcome"].as_str().unwrap();
     assert!(
