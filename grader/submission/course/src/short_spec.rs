@@ -137,7 +137,6 @@ fn merge(course: &Spec, changes: Fields) -> Result<Value, Problem> {
                 }
                 limits
             }
-            // The course's tags stay, because a tag can turn on a rule of the policy.
             ("tags", Value::Array(mut added)) => {
                 added.retain(|tag| !course.tags.iter().any(|known| tag == known));
                 let tags = course.tags.iter().map(|tag| json!(tag));

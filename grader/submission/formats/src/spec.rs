@@ -7,6 +7,7 @@ use std::path::Path;
 
 mod check;
 mod error;
+mod migrate;
 mod model;
 mod naming;
 
@@ -34,6 +35,7 @@ impl Spec {
     pub fn from_json(text: &str, path: &Path) -> Result<Self, SpecError> {
         let mut spec: Self = crate::json::from_str(text)
             .map_err(|error| SpecError::new(path, vec![format!("is not a valid spec: {error}")]))?;
+        migrate::move_tags_to_fields(&mut spec);
         if spec.name.is_empty() {
             spec.name = spec.package.replace('-', "_");
         }

@@ -44,11 +44,6 @@ pub use rule::{ALL as RULES, Rule};
 /// The rule that refuses crates that the exercise does not list.
 pub const FOREIGN_CRATE: &Rule = rule::FOREIGN_CRATE;
 
-/// The spec tag that makes the policy refuse `static`.
-const SHARED_NOTHING: &str = "shared-nothing";
-/// The spec tag that lets code read the name of its thread.
-const THREAD_NAMES: &str = "thread-names";
-
 /// A violation of the policy, and its position in the submission.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Refusal {
@@ -79,18 +74,13 @@ impl std::fmt::Display for Refusal {
 /// Lists every violation of `rules` in `tree`, whose own tests must already have been removed. The
 /// list is sorted by file and position, with at most one refusal for each position and rule.
 pub fn inspect(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
-    inspect_with_tags(tree, rules, &[])
-}
-
-/// Like [`inspect`], but also applies the rules that the spec's `tags` turn on.
-pub fn inspect_with_tags(tree: &SourceTree, rules: &Rules, tags: &[String]) -> Vec<Refusal> {
-    refusals(tree, rules, tags, Blame::Cause)
+    refusals(tree, rules, Blame::Cause)
 }
 
 /// Like [`inspect`], but if other code casts doubt on a type, the refusal has the position of the
 /// type. This suits a caller that removes the refused code and keeps the rest.
 pub fn inspect_for_removal(tree: &SourceTree, rules: &Rules) -> Vec<Refusal> {
-    refusals(tree, rules, &[], Blame::Type)
+    refusals(tree, rules, Blame::Type)
 }
 
 /// What a refusal points to if a type is refused only because of other code.
@@ -100,7 +90,7 @@ enum Blame {
     Type,
 }
 
-fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> Vec<Refusal> {
+fn refusals(tree: &SourceTree, rules: &Rules, blame: Blame) -> Vec<Refusal> {
     let scanned_files: Vec<(TokenList, Vec<Path>)> = tree
         .files()
         .map(|file| {
@@ -141,10 +131,10 @@ fn refusals(tree: &SourceTree, rules: &Rules, tags: &[String], blame: Blame) -> 
         ));
         findings.extend(names::inspect(file, tokens, paths, rules));
         findings.extend(modules::inspect(file, tree));
-        if tags.iter().any(|tag| tag == SHARED_NOTHING) {
+        if rules.shared_nothing {
             findings.extend(shared_memory::inspect(tokens));
         }
-        if tags.iter().any(|tag| tag == THREAD_NAMES) {
+        if rules.thread_names {
             findings.retain(|finding| finding.rule != rule::THREAD_NAME);
         }
         refusals.extend(findings.into_iter().map(|finding| Refusal {

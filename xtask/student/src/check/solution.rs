@@ -158,7 +158,7 @@ impl<'a> Solution<'a> {
     /// crates that it is compiled with.
     fn refusals(&self, tree: &SourceTree, linked: &[String]) -> Option<Outcome> {
         let rules = Rules::new(&self.exercise.spec, linked.iter().map(String::as_str));
-        let refusals = policy::inspect_with_tags(tree, &rules, &self.exercise.spec.tags);
+        let refusals = policy::inspect(tree, &rules);
         if refusals.is_empty() {
             return None;
         }

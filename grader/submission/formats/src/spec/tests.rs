@@ -69,3 +69,17 @@ fn a_comment_is_named_as_the_cause() {
         "{error}"
     );
 }
+
+#[test]
+fn tags_that_were_settings_become_fields() {
+    for (tag, expected) in [
+        ("shared-nothing", (true, false)),
+        ("thread-names", (false, true)),
+    ] {
+        let mut stored = sound();
+        stored["tags"] = serde_json::json!(["design", tag]);
+        let spec = Spec::from_json(&stored.to_string(), Path::new("a-b.json")).unwrap();
+        assert_eq!((spec.shared_nothing, spec.thread_names), expected, "{tag}");
+        assert_eq!(spec.tags, ["design"]);
+    }
+}

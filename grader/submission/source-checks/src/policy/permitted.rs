@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use formats::spec::{Permission, Spec};
+use serde::Serialize;
 
 /// The crates and features that an exercise permits.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize)]
 pub struct Rules {
     /// The crates that a submission may use, by their names in Rust (`serde_json`).
     pub dependencies: BTreeSet<String>,
@@ -13,6 +14,10 @@ pub struct Rules {
     pub permissions: BTreeSet<Permission>,
     /// The crates that are available to the compiler, but that only the tests may use.
     pub foreign_crates: BTreeSet<String>,
+    /// Whether `static` is refused.
+    pub shared_nothing: bool,
+    /// Whether code may read the name of its thread.
+    pub thread_names: bool,
 }
 
 impl Rules {
@@ -38,6 +43,8 @@ impl Rules {
             dependencies,
             permissions,
             foreign_crates,
+            shared_nothing: spec.shared_nothing,
+            thread_names: spec.thread_names,
         }
     }
 

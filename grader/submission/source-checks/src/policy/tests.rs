@@ -4,7 +4,7 @@ use formats::spec::Permission;
 use source::ROOT_FILE;
 use test_support::fixtures::tree;
 
-use super::{Refusal, Rules, inspect, inspect_with_tags, neutralise};
+use super::{Refusal, Rules, inspect, neutralise};
 
 mod honest;
 mod refused;
@@ -14,8 +14,8 @@ fn rules() -> Rules {
     let names = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     Rules {
         dependencies: names(&["async_trait", "serde", "serde_json", "thiserror", "tokio"]),
-        permissions: BTreeSet::new(),
         foreign_crates: names(&["proptest", "tempfile", "testbed"]),
+        ..Rules::default()
     }
 }
 
@@ -107,10 +107,12 @@ fn refusals_come_in_the_order_of_files_and_places_one_a_place_and_rule() {
 
 #[test]
 fn statics_are_refused_only_where_nodes_share_nothing() {
-    let lines = |text: &str, tag: &str| -> Vec<usize> {
-        let tree = tree(&[(ROOT_FILE, text)]).without_tests();
-        let refusals = inspect_with_tags(&tree, &rules(), &[tag.to_owned()]);
-        refusals.iter().map(|refusal| refusal.line).collect()
+    let lines = |text: &str, shared_nothing| -> Vec<usize> {
+        let rules = Rules {
+            shared_nothing,
+            ..rules()
+        };
+        refusals(text, &rules).iter().map(|it| it.line).collect()
     };
     let text = "static A: std::sync::Mutex<u8> = std::sync::Mutex::new(0);
         thread_local!(static B: u8 = 0);
@@ -118,8 +120,8 @@ fn statics_are_refused_only_where_nodes_share_nothing() {
         make!(static);
         const D: &'static str = \"static\";
         #[cfg(test)] mod tests { static E: u8 = 0; }";
-    assert_eq!(lines(text, "shared-nothing"), [1, 2, 4]);
-    assert_eq!(lines(text, "sharding"), [0; 0]);
+    assert_eq!(lines(text, true), [1, 2, 4]);
+    assert_eq!(lines(text, false), [0; 0]);
 }
 
 #[test]

@@ -8,15 +8,10 @@ use super::stopped::Stopped;
 use super::wording;
 
 /// Returns the sources as the compiler should see them, or the reason why they may not be compiled.
-pub(super) fn sources(
-    rules: &Rules,
-    tags: &[String],
-    contract: &Contract,
-    files: &Files,
-) -> Result<Files, Stopped> {
+pub(super) fn sources(rules: &Rules, contract: &Contract, files: &Files) -> Result<Files, Stopped> {
     let tree = SourceTree::parse(files).map_err(|errors| wording::unparsed(&errors, files))?;
     let tree = tree.without_tests();
-    let refusals = policy::inspect_with_tags(&tree, rules, tags);
+    let refusals = policy::inspect(&tree, rules);
     if !refusals.is_empty() {
         return Err(wording::refused(&refusals, files));
     }

@@ -98,8 +98,7 @@ fn quote_errors(exercise: &Exercise, errors: &[Diagnostic]) -> String {
 pub(super) fn admit_reference(prepared: &Prepared) -> Result<Files, String> {
     let exercise = &prepared.kit.exercise;
     let tree = exercise.reference().map_err(|error| error.to_string())?;
-    let tags = &prepared.spec().tags;
-    sources(&prepared.rules, tags, &prepared.contract, &tree.texts()).map_err(|found| {
+    sources(&prepared.rules, &prepared.contract, &tree.texts()).map_err(|found| {
         let first = found.findings.first();
         let detail = first.map_or(String::new(), |finding| {
             let place = finding.place.as_ref();

@@ -79,7 +79,7 @@ impl<'a> Examiner<'a> {
         digest.add(&exercise.name);
         digest.add(context.recipe.fingerprint());
         digest.add(&self.options.seed);
-        digest.add(format!("{:?} {:?}", prepared.rules, spec.limits));
+        digest.add(serde_json::to_vec(&(&prepared.rules, spec.limits)).ok()?);
         digest.add(&context.probes.code);
         digest.add(std::fs::read(exercise.contract_path()).ok()?);
         for test in context.hidden.names() {

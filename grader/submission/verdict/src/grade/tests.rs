@@ -45,7 +45,7 @@ fn checked(text: String) -> Result<Files, Stopped> {
     let contract = "pub struct A; pub fn f(a: u8);";
     on_a_deep_stack(|| {
         let contract = Contract::parse(contract, Path::new("a.contract.rs")).unwrap();
-        sources(&Rules::default(), &[], &contract, &files)
+        sources(&Rules::default(), &contract, &files)
     })
     .unwrap()
 }
