@@ -7,7 +7,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
-use spacetime::story::{Frame, Narration, Recording};
+use spacetime::story::{Finding, Frame, Narration, Recording};
 
 use crate::game::Start;
 use crate::page::Service;
@@ -528,4 +528,16 @@ fn a_trace_links_a_late_message_to_the_step_that_sent_it() {
         [None, None, Some(0)]
     );
     assert_eq!(trace.before(3)[1].facts[0].1, "tea");
+}
+
+#[test]
+fn a_broken_guarantee_that_an_earlier_release_recorded_as_text_gets_its_fields() {
+    let stored = r#"{"broken":"a term has one leader. Here, term 2 has two."}"#;
+    let expected = Finding::Broken {
+        guarantee: "a term has one leader".to_owned(),
+        details: "term 2 has two".to_owned(),
+    };
+    for json in [stored, &serde_json::to_string(&expected).unwrap()] {
+        assert_eq!(serde_json::from_str::<Finding>(json).unwrap(), expected);
+    }
 }
