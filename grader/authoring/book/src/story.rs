@@ -229,8 +229,5 @@ fn sentence_html(text: &str) -> String {
 }
 
 pub(super) fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('"', "&quot;")
-        .replace('\n', "&#10;")
+    html_escape::encode_double_quoted_attribute(text).replace('\n', "&#10;")
 }

@@ -254,7 +254,7 @@ fn a_drawing_replaces_the_text_figure_and_its_words_stay_text() {
         page.starts_with("before\n<figure") && page.ends_with("</figure>\n\nafter"),
         "{page}"
     );
-    assert_contains(&page, &["<figcaption>&lt;b>&#10;&#10;<code>a</code><"]);
+    assert_contains(&page, &["<figcaption>&lt;b&gt;&#10;&#10;<code>a</code><"]);
     assert!(!page.contains("LETTERS"), "{page}");
 }
 

@@ -81,10 +81,7 @@ impl Canvas {
         for line in textwrap::wrap(text, width / CHAR_WIDTH) {
             let half = (line.chars().count() * CHAR_WIDTH / 2).min(self.width / 2);
             let x = x.clamp(half, self.width - half);
-            let line = line
-                .replace('&', "&amp;")
-                .replace('<', "&lt;")
-                .replace(char::is_control, " ");
+            let line = html_escape::encode_text_minimal(&line).replace(char::is_control, " ");
             self.y += LINE_HEIGHT;
             self.body += &format!(
                 "<text x=\"{x}\" y=\"{}\" {attributes}>{line}</text>\n",

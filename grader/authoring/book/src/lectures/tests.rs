@@ -186,7 +186,7 @@ fn an_instructor_s_deck_may_come_from_windows_and_lack_notes() {
     assert_eq!(page.matches("<section").count(), 2, "{page}");
     for part in [
         "<h1>Mine</h1>",
-        "A Vec&lt;u8> </p><pre>---&#10;Notes:",
+        "A Vec&lt;u8&gt; </p><pre>---&#10;Notes:",
         "<a href=\"votes.html\">",
     ] {
         assert!(page.contains(part), "expected {part} in {page}");

@@ -4,18 +4,7 @@ use super::sanitize;
 
 /// Escapes sanitized `text` for use between tags or in a quoted attribute.
 pub(super) fn escaped(text: &str) -> String {
-    let mut markup = String::with_capacity(text.len());
-    for character in text.chars() {
-        match character {
-            '&' => markup.push_str("&amp;"),
-            '<' => markup.push_str("&lt;"),
-            '>' => markup.push_str("&gt;"),
-            '"' => markup.push_str("&quot;"),
-            '\'' => markup.push_str("&#39;"),
-            _ => markup.push(character),
-        }
-    }
-    markup
+    html_escape::encode_quoted_attribute(text).into_owned()
 }
 
 /// Sanitizes and escapes `raw` as a single line, for use between tags or in an attribute.
@@ -47,7 +36,7 @@ mod tests {
     fn nothing_in_a_text_is_markup() {
         assert_eq!(
             escaped("</pre><b id=\"x\" class='y'>&amp;"),
-            "&lt;/pre&gt;&lt;b id=&quot;x&quot; class=&#39;y&#39;&gt;&amp;amp;"
+            "&lt;/pre&gt;&lt;b id=&quot;x&quot; class=&#x27;y&#x27;&gt;&amp;amp;"
         );
         assert_eq!(escaped("漢字 a > b]]>"), "漢字 a &gt; b]]&gt;");
     }

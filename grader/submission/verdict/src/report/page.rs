@@ -115,13 +115,7 @@ impl Page {
 
 /// Returns the width of `text` in columns, ignoring colour codes.
 pub(super) fn width(text: &str) -> usize {
-    let mut columns = 0;
-    let mut rest = text;
-    while let Some(start) = rest.find('\u{1b}') {
-        columns += rest[..start].width();
-        rest = rest[start..].split_once('m').map_or("", |(_, after)| after);
-    }
-    columns + rest.width()
+    anstream::adapter::strip_str(text).map(str::width).sum()
 }
 
 /// Sanitizes the texts of one table row and wraps each to the width of its column. Returns the

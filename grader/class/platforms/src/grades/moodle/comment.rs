@@ -7,17 +7,9 @@
 pub(in crate::grades) fn html(text: &str) -> String {
     let mut html = "<p>".to_owned();
     let mut after_blank = true;
-    for char in text
-        .trim_end()
-        .replace("\r\n", "\n")
-        .replace('\r', "\n")
-        .chars()
-    {
+    let text = text.trim_end().replace("\r\n", "\n").replace('\r', "\n");
+    for char in html_escape::encode_double_quoted_attribute(&text).chars() {
         match char {
-            '&' => html.push_str("&amp;"),
-            '<' => html.push_str("&lt;"),
-            '>' => html.push_str("&gt;"),
-            '"' => html.push_str("&quot;"),
             '\n' => html.push_str("<br>"),
             '\t' => html.push_str("&nbsp;&nbsp;&nbsp; "),
             // HTML would collapse consecutive spaces.
