@@ -52,8 +52,7 @@ pub(super) fn render(
     ]
 }
 
-/// Returns the flags for `grade`. Defaults are omitted, since a course of version 0.1.0 lacks these
-/// flags.
+/// Returns the flags for `grade`, without those that have their default values.
 fn grade_options(
     course: &Course,
     exercise: &Exercise,

@@ -51,6 +51,7 @@ impl Earlier {
             starters,
         };
 
+        migrate::add_manifest(&mut earlier.record, &earlier.given);
         let missing = earlier.unknown_exercises(course, workspace);
         migrate::add_left_out(&mut earlier.record, workspace, missing, &earlier.given);
         Ok(earlier)

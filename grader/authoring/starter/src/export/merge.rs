@@ -36,18 +36,13 @@ pub(super) fn manifest(workspace: &Path, earlier: &Earlier, files: &Files) -> Me
     let base_text = if earlier.record.files.get(MANIFEST) == Some(&checksum(&bytes)) {
         Some(&own_text)
     } else {
-        // Older records lack the manifest, but the one for `check` has the same dependencies.
-        let recorded = earlier.record.manifest.as_ref();
-        recorded.or(earlier.given.root.get(MANIFEST))
+        earlier.record.manifest.as_ref()
     };
     let new = parse(&files[MANIFEST]).expect("an export writes a list of members");
 
     let mut merged = Merged::default();
     let mut document = match (parse(&own_text), base_text.and_then(|text| parse(text))) {
-        (Some(mut own), Some(mut base)) => {
-            if base_text == earlier.given.root.get(MANIFEST) {
-                base["workspace"]["members"] = toml_edit::value(exported_members(earlier));
-            }
+        (Some(mut own), Some(base)) => {
             merged.merge_table(&[], own.as_item_mut(), Some(base.as_item()), new.as_item());
             own
         }
@@ -98,15 +93,6 @@ fn parse(text: &str) -> Option<DocumentMut> {
     let document: DocumentMut = text.parse().ok()?;
     let has_members = document.get("workspace")?.get("members")?.is_array();
     has_members.then_some(document)
-}
-
-fn exported_members(earlier: &Earlier) -> Array {
-    earlier
-        .record
-        .files
-        .keys()
-        .filter_map(|path| path.strip_suffix("/Cargo.toml"))
-        .collect()
 }
 
 impl Merged {

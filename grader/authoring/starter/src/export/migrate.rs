@@ -11,6 +11,7 @@ use formats::catalogue::{self, Catalogue};
 use formats::exported::{Given, PROJECT_ANCHOR, Record, checksum};
 use formats::version::{Version, Versions};
 use source::{Files, ROOT_FILE, read_modules};
+use toml_edit::{Array, DocumentMut};
 
 use super::destination::{read_json, read_text, remove_leftovers};
 use super::lock::{self, LOCK};
@@ -47,6 +48,23 @@ pub fn versions_in(workspace: &Path) -> Versions {
         (exercise.spec.package, Version::syllabus_if(is_syllabus))
     });
     versions.collect()
+}
+
+/// Adds the exported `manifest` to a `record` that was stored without it. The manifest for `check`
+/// has the same dependencies, and the record's files show the members.
+pub(super) fn add_manifest(record: &mut Record, given: &Given) {
+    let for_check = given.root.get("Cargo.toml");
+    if record.manifest.is_none()
+        && let Some(mut manifest) = for_check.and_then(|text| text.parse::<DocumentMut>().ok())
+        && let Some(members) = manifest
+            .get_mut("workspace")
+            .and_then(|workspace| workspace.get_mut("members"))
+    {
+        let paths = record.files.keys();
+        let folders = paths.filter_map(|path| path.strip_suffix("/Cargo.toml"));
+        *members = toml_edit::value(folders.collect::<Array>());
+        record.manifest = Some(manifest.to_string());
+    }
 }
 
 /// Adds `left_out` to a learner's `record` that was stored without it. `missing` are the exercises
