@@ -1,7 +1,6 @@
 //! Parses a mutant's header: the lines above its diff.
 
 use serde::{Deserialize, Serialize};
-use similar::get_close_matches;
 
 pub(super) struct Header {
     pub(super) title: String,
@@ -170,10 +169,9 @@ fn misspelt_key(line: &str) -> Option<&'static str> {
     if value.starts_with(':') {
         return None;
     }
-    let close = get_close_matches(key, &KEYS, 1, 0.75).pop()?;
     // A wrapped sentence may well continue with "breaks:".
     KEYS.into_iter()
-        .find(|known| *known == close && close != BREAKS)
+        .find(|known| *known != BREAKS && strsim::normalized_damerau_levenshtein(key, known) >= 0.7)
 }
 
 fn required<'a>(fields: &'a [Field], key: &'static str) -> Result<&'a Field, ParseError> {

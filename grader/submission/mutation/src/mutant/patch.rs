@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 
 use diffy::patch_set::{FileOperation, ParseOptions, PatchKind, PatchSet};
 use diffy::{Line, Patch};
-use similar::{Algorithm, DiffOp, capture_diff_slices};
 use source::{Edit, SourceTree};
 
 use super::changes::Change;
@@ -130,7 +129,7 @@ fn changes_of_file(
         path: path.to_owned(),
         edit,
     };
-    Ok(edits(before, &after).map(change).collect())
+    Ok(edits(before, &after).into_iter().map(change).collect())
 }
 
 /// Like [`changes_of_file`], but tolerates changes in the context lines.
@@ -260,25 +259,24 @@ fn line_of_hunk(text: &str, file: &FilePatch<'_>, hunk: usize) -> usize {
 }
 
 /// Returns the line edits that turn `before` into `after`.
-fn edits<'t>(before: &'t str, after: &'t str) -> impl Iterator<Item = Edit> + 't {
-    let old: Vec<&str> = before.split_inclusive('\n').collect();
-    let new: Vec<&str> = after.split_inclusive('\n').collect();
-    let starts: Vec<usize> = std::iter::once(0)
-        .chain(old.iter().scan(0, |at, line| {
-            *at += line.len();
-            Some(*at)
-        }))
-        .collect();
-    capture_diff_slices(Algorithm::Myers, &old, &new)
-        .into_iter()
-        .filter(|op| !matches!(op, DiffOp::Equal { .. }))
-        .map(move |op| {
-            let range = op.old_range();
-            Edit::replace(
-                starts[range.start]..starts[range.end],
-                new[op.new_range()].concat(),
-            )
-        })
+fn edits(before: &str, after: &str) -> Vec<Edit> {
+    let lines: Vec<&str> = before.split_inclusive('\n').collect();
+    let start_of = |line: usize| lines[..line].iter().map(|line| line.len()).sum::<usize>();
+    let patch = diffy::DiffOptions::new()
+        .set_context_len(0)
+        .create_patch(before, after);
+    let edit = |hunk: &diffy::Hunk<'_, str>| {
+        let old = hunk.old_range();
+        // Lines count from 1, and an empty range names the line before it.
+        let first = old.start() - usize::from(!old.is_empty());
+        let inserted = hunk.lines().iter().filter_map(|line| match line {
+            Line::Insert(text) => Some(*text),
+            _ => None,
+        });
+        let text: String = inserted.collect();
+        Edit::replace(start_of(first)..start_of(first + old.len()), text)
+    };
+    patch.hunks().iter().map(edit).collect()
 }
 
 /// Writes a unified diff of each file's old and new text. As in `git diff`, every hunk names its
