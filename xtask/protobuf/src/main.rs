@@ -18,11 +18,9 @@ fn main() -> ExitCode {
 fn write(exercise: &Path) -> Result<(), GenerateError> {
     let source = exercise.join("src");
     let texts = protobuf::modules(&exercise.join("proto"))?;
+    fs_err::create_dir_all(source.join("proto"))?;
     for (path, text) in texts {
-        let path = source.join(path);
-        std::fs::create_dir_all(source.join("proto"))
-            .and_then(|()| std::fs::write(&path, text))
-            .map_err(|error| GenerateError::File { path, error })?;
+        fs_err::write(source.join(path), text)?;
     }
     Ok(())
 }

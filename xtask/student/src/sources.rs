@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use formats::exported::{checksum, read_at_most};
 use formats::text::{Undecodable, decode};
 use source::{Files, ROOT_FILE, read_modules};
+use walkdir::{DirEntry, WalkDir};
 
 use crate::exit::Failure;
 use crate::input;
@@ -154,24 +155,20 @@ pub fn hashes(folder: &Path, extensions: &[&str]) -> Vec<(PathBuf, u64)> {
 /// Lists the files below `folder` in sorted order, skipping build results and hidden files. A
 /// folder that is missing or cannot be listed counts as empty.
 pub fn all_files(folder: &Path) -> Vec<PathBuf> {
-    let mut files = Vec::new();
-    let mut waiting = vec![folder.to_owned()];
-    while let Some(folder) = waiting.pop() {
-        for entry in std::fs::read_dir(&folder).into_iter().flatten().flatten() {
-            let name = entry.file_name();
-            let is_built = name == "target" && folder.join("Cargo.toml").exists();
-            if is_built || name.as_encoded_bytes().starts_with(b".") {
-                continue;
-            }
-            if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-                waiting.push(entry.path());
-            } else {
-                files.push(entry.path());
-            }
-        }
-    }
-    files.sort();
-    files
+    let is_wanted = |entry: &DirEntry| {
+        let name = entry.file_name();
+        let is_built = name == "target" && entry.path().with_file_name("Cargo.toml").exists();
+        !is_built && !name.as_encoded_bytes().starts_with(b".")
+    };
+    WalkDir::new(folder)
+        .min_depth(1)
+        .sort_by_file_name()
+        .into_iter()
+        .filter_entry(is_wanted)
+        .flatten()
+        .filter(|entry| !entry.file_type().is_dir())
+        .map(DirEntry::into_path)
+        .collect()
 }
 
 #[cfg(test)]

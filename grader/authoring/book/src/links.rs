@@ -4,8 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-use starter::markdown::plain;
-
 use super::BookError;
 
 /// A link to a file or an anchor that does not exist.
@@ -59,7 +57,7 @@ pub fn dead_links(html: &Path) -> Result<Vec<DeadLink>, BookError> {
             }
             let target = match file {
                 "" => path.clone(),
-                file => plain(&folder.join(file)),
+                file => path_clean::clean(folder.join(file)),
             };
             let anchor = anchor.replace("&amp;", "&");
             let exists = match anchors.get(target.as_path()) {

@@ -7,7 +7,7 @@ use formats::outline::Chapter;
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use starter::chapter::DRAWINGS;
 use starter::handout::SECTIONS;
-use starter::markdown::{label, plain, replaced};
+use starter::markdown::{label, replaced};
 use texts::lesson;
 
 use super::unit::Unit;
@@ -68,7 +68,7 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
         Event::Start(Tag::Link { dest_url, .. }) if !dest_url.starts_with('#') => {
             let (file, anchor) = dest_url.split_at(dest_url.find('#').unwrap_or(dest_url.len()));
             let label = label(source)?;
-            let path = plain(&folder.join(file));
+            let path = path_clean::clean(folder.join(file));
             if let Some((_, page)) = GENERATED_PAGES.iter().find(|(link, _)| *link == &*dest_url) {
                 return Some(format!("[{label}]({page})"));
             }
@@ -78,7 +78,7 @@ pub(super) fn with_links(text: &str, folder: &Path, units: &[Unit]) -> String {
             }
         }
         Event::Start(Tag::Image { dest_url, .. }) => {
-            let page = page_of(&plain(&folder.join(&*dest_url)), units)?;
+            let page = page_of(&path_clean::clean(folder.join(&*dest_url)), units)?;
             Some(format!("![{}]({page})", label(&source[1..])?))
         }
         _ => None,
@@ -94,7 +94,7 @@ pub(super) fn page_of(path: &Path, units: &[Unit]) -> Option<String> {
     let file = path.file_name()?.to_str()?;
     let unit = units
         .iter()
-        .find(|unit| plain(&unit.exercise.folder) == folder);
+        .find(|unit| path_clean::clean(&unit.exercise.folder) == folder);
     match (unit, file) {
         (Some(unit), lesson::FILE) => Some(unit.first_page()),
         (Some(unit), "README.md") => Some(unit.handout_page()),

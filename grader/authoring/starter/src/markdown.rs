@@ -1,7 +1,6 @@
 //! Finds and rewrites links in Markdown, for the book and for workspaces.
 
 use std::ops::Range;
-use std::path::{Component, Path, PathBuf};
 
 use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
@@ -54,17 +53,4 @@ pub fn label(source: &str) -> Option<&str> {
         .or(source.rfind("]["))
         .or(source.rfind(']'))?;
     source.get(1..end)
-}
-
-/// Resolves `.` and `..` in a path, without consulting the file system.
-pub fn plain(path: &Path) -> PathBuf {
-    let mut plain = PathBuf::new();
-    for part in path.components() {
-        match part {
-            Component::ParentDir => drop(plain.pop()),
-            Component::CurDir => {}
-            part => plain.push(part),
-        }
-    }
-    plain
 }

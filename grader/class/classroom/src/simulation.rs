@@ -161,7 +161,7 @@ pub fn write(course: &Course, plan: &Plan, to: &Path) -> Result<Summary, Simulat
     };
     let path = to.join(EXPECTED);
     let text = serde_json::to_string_pretty(&expectations).expect("it is plain data");
-    std::fs::write(&path, text + "\n").map_err(|error| SimulationError::write(&path, &error))?;
+    fs_err::write(&path, text + "\n")?;
     Ok(Summary {
         folder: to.to_owned(),
         students: plan.students,
@@ -186,9 +186,8 @@ fn packages(course: &Course, names: &[String]) -> Result<Vec<String>, Simulation
 
 /// Creates `folder`, or checks that it is empty. Existing files might belong to a real class.
 fn ensure_empty(folder: &Path) -> Result<(), SimulationError> {
-    let to_error = |error| SimulationError::write(folder, &error);
-    std::fs::create_dir_all(folder).map_err(to_error)?;
-    let mut entries = std::fs::read_dir(folder).map_err(to_error)?;
+    fs_err::create_dir_all(folder)?;
+    let mut entries = fs_err::read_dir(folder)?;
     match entries.next() {
         Some(_) => Err(SimulationError::NotEmpty(folder.to_owned())),
         None => Ok(()),

@@ -53,8 +53,7 @@ pub fn of_checkout(root: &Path) -> io::Result<Vec<String>> {
     let is_part = |path: &str| parts.contains(&top_level(path));
     // The course may be an untracked folder in an unrelated repository.
     if !files.iter().any(|path| path == "Cargo.toml") {
-        files.clear();
-        walk(root, "", &is_part, &mut files)?;
+        files = walk(root, is_part)?;
     }
     files.retain(|path| is_part(path) && !path.starts_with(BENCHMARK) && root.join(path).is_file());
     files.sort();
@@ -123,36 +122,22 @@ fn tracked_files(root: &Path) -> io::Result<Vec<String>> {
     Ok(listed.split_terminator('\0').map(str::to_owned).collect())
 }
 
-/// Adds the files below the folder `inner` of `root` to `found`. `is_wanted` selects among that
-/// folder's own entries; further down, only `.git` and build results are skipped.
-fn walk(
-    root: &Path,
-    inner: &str,
-    is_wanted: &dyn Fn(&str) -> bool,
-    found: &mut Vec<String>,
-) -> io::Result<()> {
-    let folder = root.join(inner);
-    if folder.join(CACHE_TAG).exists() {
-        return Ok(());
+/// Returns the paths below `root`, except for `.git` and build results. `is_part` selects among the
+/// entries of `root` itself.
+fn walk(root: &Path, is_part: impl Fn(&str) -> bool) -> io::Result<Vec<String>> {
+    let is_wanted = |entry: &walkdir::DirEntry| {
+        let is_built = entry.path().join(CACHE_TAG).exists();
+        let name = entry.file_name().to_str();
+        !is_built && name.is_some_and(|name| name != ".git" && (entry.depth() > 1 || is_part(name)))
+    };
+    let mut paths = Vec::new();
+    let entries = walkdir::WalkDir::new(root).min_depth(1).into_iter();
+    for entry in entries.filter_entry(is_wanted) {
+        let path = entry?.into_path();
+        let inner = path.strip_prefix(root).unwrap_or(&path).to_string_lossy();
+        paths.push(inner.replace(std::path::MAIN_SEPARATOR, "/"));
     }
-    for entry in std::fs::read_dir(folder)? {
-        let entry = entry?;
-        let name = entry.file_name();
-        let Some(name) = name.to_str().filter(|name| is_wanted(name)) else {
-            continue;
-        };
-        let path = if inner.is_empty() {
-            name.to_owned()
-        } else {
-            format!("{inner}/{name}")
-        };
-        if entry.file_type()?.is_dir() {
-            walk(root, &path, &|name| name != ".git", found)?;
-        } else {
-            found.push(path);
-        }
-    }
-    Ok(())
+    Ok(paths)
 }
 
 #[cfg(test)]

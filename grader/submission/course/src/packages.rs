@@ -96,7 +96,7 @@ fn direct_dependencies(
     let mut folders = Vec::new();
     for (name, dependency) in tables.flat_map(TableLike::iter) {
         if let Some(path) = dependency.get("path").and_then(Item::as_str) {
-            folders.push(normalize(&folder.join(path)));
+            folders.push(path_clean::clean(folder.join(path)));
         } else if dependency.get("workspace").is_some()
             && let Some(path) = shared.get(name)
         {
@@ -108,19 +108,6 @@ fn direct_dependencies(
 
 fn lookup<'a>(manifest: &'a DocumentMut, table: &str, key: &str) -> Option<&'a Item> {
     manifest.get(table)?.get(key)
-}
-
-/// Resolves `.` and `..`, so that two paths to the same folder compare equal.
-fn normalize(path: &Path) -> PathBuf {
-    let mut normalized = PathBuf::new();
-    for part in path.components() {
-        match part {
-            std::path::Component::ParentDir => drop(normalized.pop()),
-            std::path::Component::CurDir => {}
-            part => normalized.push(part),
-        }
-    }
-    normalized
 }
 
 pub(super) fn read_manifest(path: &Path) -> Result<DocumentMut, CourseError> {

@@ -82,7 +82,7 @@ fn address(target: &str, course: &Course, units: &[Unit]) -> Option<String> {
         return Some(target.to_owned());
     }
     let (file, anchor) = target.split_at(target.find('#').unwrap_or(target.len()));
-    let path = markdown::plain(&course.root().join(FOLDER).join(file));
+    let path = path_clean::clean(course.root().join(FOLDER).join(file));
     let page = page_of(&path, units)?;
     // mdBook does not rewrite the links in a deck, so they must name the rendered page.
     Some(match page.strip_suffix(".md") {

@@ -10,7 +10,7 @@ use source::Files;
 use super::error::ExportError;
 use super::exercise::{LESSON, first_page, read};
 use crate::chapter::{self, DRAWINGS, GLOSSARY, QUIZZES};
-use crate::markdown::{images, plain};
+use crate::markdown::images;
 
 /// The pages of the manual that a student needs.
 const GUIDES: [&str; 8] = [
@@ -77,7 +77,7 @@ fn drawings(pages: &Files, root: &Path) -> Result<Files, ExportError> {
     let mut drawings = Files::new();
     for (page, text) in pages {
         for image in images(text) {
-            let path = plain(&Path::new(page).with_file_name(image.target));
+            let path = path_clean::clean(Path::new(page).with_file_name(image.target));
             let is_drawing =
                 path.starts_with(DRAWINGS) && path.extension().is_some_and(|end| end == "svg");
             if is_drawing && root.join(&path).is_file() {

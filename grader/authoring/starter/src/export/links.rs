@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use pulldown_cmark::{Event, Options, Parser, Tag};
 use source::Files;
 
-use crate::markdown::{label, plain, replaced};
+use crate::markdown::{label, replaced};
 
 /// Replaces a link with its text if the target exists in the course at `root`, but not in `files`.
 /// The link comes back when an update adds its target.
@@ -20,7 +20,7 @@ pub(super) fn unlink_left_out(files: &mut Files, root: &Path) {
             let Event::Start(Tag::Link { dest_url, .. }) = event else {
                 return None;
             };
-            let target = plain(&folder.join(dest_url.split('#').next()?));
+            let target = path_clean::clean(folder.join(dest_url.split('#').next()?));
             let is_left_out = !exported.contains(&target) && root.join(&target).exists();
             if !is_left_out {
                 return None;

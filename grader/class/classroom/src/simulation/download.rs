@@ -89,7 +89,7 @@ pub(super) fn write(
         Platform::Moodle => moodle::worksheet(worksheet_rows, due),
         Platform::Canvas => canvas::gradebook(students, &generator.title(), ids.assignment),
     };
-    std::fs::write(&roster, text).map_err(|error| SimulationError::write(&roster, &error))?;
+    fs_err::write(&roster, text)?;
 
     let download = Download {
         exercise: package.to_owned(),

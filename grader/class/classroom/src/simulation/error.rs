@@ -1,6 +1,6 @@
 //! The error type for generating a class.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use course::CourseError;
 use source_checks::contract::ContractError;
@@ -24,16 +24,8 @@ pub enum SimulationError {
     )]
     NotEmpty(PathBuf),
     /// A file or folder cannot be written.
-    #[error(
-        "{} cannot be written: {fault}; check its permissions and the free space",
-        path.display()
-    )]
-    Write {
-        /// The file or folder.
-        path: PathBuf,
-        /// The operating system's error message.
-        fault: String,
-    },
+    #[error("{0}; check the permissions and the free space")]
+    Write(#[from] std::io::Error),
     /// `expected.json` is missing or invalid.
     #[error("{} is not what `simulate-class` writes: {fault}", path.display())]
     Expectations {
@@ -57,12 +49,5 @@ impl SimulationError {
             self,
             Self::Students(_) | Self::Exercise(_) | Self::NotEmpty(_)
         )
-    }
-
-    pub(super) fn write(path: &Path, error: &std::io::Error) -> Self {
-        Self::Write {
-            path: path.to_owned(),
-            fault: error.to_string(),
-        }
     }
 }

@@ -1,14 +1,13 @@
 //! Writes a download's files to a folder, and optionally to a zip.
 
-use std::fs::File;
-use std::io::{BufWriter, Write};
+use std::io::{self, BufWriter, Write};
 use std::path::{Path, PathBuf};
 
+use fs_err::File;
 use jiff::civil::DateTime;
 use zip::{CompressionMethod, ZipWriter};
 
 use super::archive;
-use super::error::SimulationError;
 use super::submission::RawFiles;
 
 /// A download that is being written.
@@ -19,13 +18,12 @@ pub(super) struct DownloadWriter {
 
 impl DownloadWriter {
     /// Creates the folder `name` in `to`, and a zip of the same name if `zip` is set.
-    pub(super) fn open(to: &Path, name: &str, zip: bool) -> Result<Self, SimulationError> {
+    pub(super) fn open(to: &Path, name: &str, zip: bool) -> io::Result<Self> {
         let folder = to.join(name);
-        std::fs::create_dir(&folder).map_err(|error| SimulationError::write(&folder, &error))?;
+        fs_err::create_dir(&folder)?;
         let path = to.join(format!("{name}.zip"));
         let zip = if zip {
-            let file =
-                File::create_new(&path).map_err(|error| SimulationError::write(&path, &error))?;
+            let file = File::create_new(&path)?;
             Some((path, ZipWriter::new(BufWriter::new(file))))
         } else {
             None
@@ -34,28 +32,24 @@ impl DownloadWriter {
     }
 
     /// Adds files that were submitted at `time`.
-    pub(super) fn put(&mut self, files: &RawFiles, time: DateTime) -> Result<(), SimulationError> {
+    pub(super) fn put(&mut self, files: &RawFiles, time: DateTime) -> io::Result<()> {
         for (name, bytes) in files {
             let path = self.folder.join(name);
-            let to_error = |error| SimulationError::write(&path, &error);
-            std::fs::create_dir_all(path.parent().unwrap_or(&self.folder)).map_err(to_error)?;
-            std::fs::write(&path, bytes).map_err(to_error)?;
-            if let Some((path, writer)) = &mut self.zip {
-                archive::add(writer, name, bytes, time, CompressionMethod::Stored)
-                    .map_err(|error| SimulationError::write(path, &error))?;
+            fs_err::create_dir_all(path.parent().unwrap_or(&self.folder))?;
+            fs_err::write(&path, bytes)?;
+            if let Some((_, writer)) = &mut self.zip {
+                archive::add(writer, name, bytes, time, CompressionMethod::Stored)?;
             }
         }
         Ok(())
     }
 
     /// Finishes the zip, if there is one, and returns its path.
-    pub(super) fn close(self) -> Result<Option<PathBuf>, SimulationError> {
+    pub(super) fn close(self) -> io::Result<Option<PathBuf>> {
         let Some((path, writer)) = self.zip else {
             return Ok(None);
         };
-        let done = writer.finish().map_err(std::io::Error::from);
-        done.and_then(|mut file| file.flush())
-            .map_err(|error| SimulationError::write(&path, &error))?;
+        writer.finish()?.flush()?;
         Ok(Some(path))
     }
 }

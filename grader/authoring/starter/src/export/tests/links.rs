@@ -10,7 +10,6 @@ use test_support::fixtures::real_course;
 
 use crate::export::assemble;
 use crate::handout::{Handout, anchors};
-use crate::markdown::plain;
 
 fn dead_links(files: &Files) -> Vec<String> {
     let pages: BTreeMap<&Path, Handout> = files
@@ -30,7 +29,7 @@ fn dead_links(files: &Files) -> Vec<String> {
             let (file, anchor) = link.target.split_once('#').unwrap_or((&link.target, ""));
             let target = match file {
                 "" => path.to_path_buf(),
-                file => plain(&path.with_file_name(file)),
+                file => path_clean::clean(path.with_file_name(file)),
             };
             let is_there = match pages.get(target.as_path()) {
                 Some(page) => anchor.is_empty() || anchors(page).any(|(_, it)| it == anchor),
