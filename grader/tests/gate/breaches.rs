@@ -18,7 +18,7 @@ pub struct Planted {
 #[derive(Debug)]
 pub enum Expected {
     /// A failed check, with its number and the file or test that it blames.
-    Law(u8, &'static str),
+    Check(u8, &'static str),
     /// An error in the machine or the course that keeps the checks from running.
     GraderError,
 }
@@ -76,17 +76,17 @@ const PUBLIC_TEST_DECIDES: Change = (
 pub const STRICT: Change = (COURSE, r#""Quorum""#, r#""Quorum", "strict": true"#);
 
 pub const BREACHES: &[Planted] = &[
-    // Law 1: the reference scores 100.
+    // Check 1: the reference scores 100.
     planted(
         "a_reference_that_fails_a_hidden_test",
         &[(HIDDEN_DECISIONS, "is_decided(2, 3)", "is_decided(1, 3)")],
-        Expected::Law(1, "test decisions::a_majority_decides"),
+        Expected::Check(1, "test decisions::a_majority_decides"),
         &["fails: two of three decide"],
     ),
     planted(
         "a_reference_that_fails_a_public_test",
         &[(PUBLIC, "majority(3), 2", "majority(3), 3")],
-        Expected::Law(1, "public test first_steps::two_of_three_are_a_majority"),
+        Expected::Check(1, "public test first_steps::two_of_three_are_a_majority"),
         &["fails on the reference"],
     ),
     planted(
@@ -96,7 +96,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n",
             "counted.\n\npub(crate) const FEWEST: usize = \"one\";\n",
         )],
-        Expected::Law(1, "the reference"),
+        Expected::Check(1, "the reference"),
         &[
             "do not compile",
             "src/nodes.rs:3:",
@@ -106,26 +106,26 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_reference_that_breaks_its_contract",
         &[(REFERENCE_LIB, "pub use votes", "pub(crate) use votes")],
-        Expected::Law(1, "the reference"),
+        Expected::Check(1, "the reference"),
         &["items of the contract are missing", "is_decided"],
     ),
     planted(
         "hidden_tests_that_do_not_compile",
         &[(HIDDEN_DECISIONS, "is_decided(2, 3)", "is_decided(2)")],
-        Expected::Law(1, "the reference"),
+        Expected::Check(1, "the reference"),
         &["do not compile", "this function takes 2 arguments"],
     ),
     planted(
         "public_tests_that_do_not_compile",
         &[(PUBLIC, "majority(3)", "majority()")],
-        Expected::Law(1, "the public tests"),
+        Expected::Check(1, "the public tests"),
         &[
             "do not compile",
             "public/first_steps.rs:7: ",
             "`cargo test -p quorum` shows more",
         ],
     ),
-    // Law 2: doing nothing earns nothing.
+    // Check 2: doing nothing earns nothing.
     planted(
         "a_test_that_passes_on_default_values",
         &[
@@ -136,7 +136,7 @@ pub const BREACHES: &[Planted] = &[
                 "votes * majority(nodes) > 0",
             ),
         ],
-        Expected::Law(2, "test decisions::a_majority_decides"),
+        Expected::Check(2, "test decisions::a_majority_decides"),
         &[
             "passes on the default-value stub, where `is_decided` returns `false`",
             "add a case that expects `true`",
@@ -149,7 +149,7 @@ pub const BREACHES: &[Planted] = &[
             (HIDDEN_MAJORITIES, "majority(1), 1", "1, 1"),
             LISTS_ONE_MORE_TEST,
         ],
-        Expected::Law(2, "test majorities::one_decides_alone"),
+        Expected::Check(2, "test majorities::one_decides_alone"),
         &[
             "passes on the starter and on the default-value stub",
             "call a function, and assert its expected result",
@@ -163,7 +163,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// solution\n// starter: // given\n\
              // starter: pub const MOST: usize = \"many\";\n// end solution\n",
         )],
-        Expected::Law(2, "the starter and the default-value stub"),
+        Expected::Check(2, "the starter and the default-value stub"),
         &[
             "do not compile",
             "src/nodes.rs:",
@@ -178,7 +178,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// solution\n// starter: // given\n// starter: fn spare() {}\n\
              // end solution\n",
         )],
-        Expected::Law(2, "the starter"),
+        Expected::Check(2, "the starter"),
         &[
             "without a warning",
             "src/nodes.rs:",
@@ -193,14 +193,14 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n\n// given\npub fn most() -> usize {\n    most_of_all()\n}\n\n\
              fn most_of_all() -> usize {\n    7\n}\n",
         )],
-        Expected::Law(2, "the starter and the default-value stub"),
+        Expected::Check(2, "the starter and the default-value stub"),
         &["cannot be derived", "src/nodes.rs:5", "most_of_all"],
     ),
-    // Law 3: the tests reject every mutant.
+    // Check 3: the tests reject every mutant.
     planted(
         "a_mutant_that_is_right",
         &[(HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "(nodes + 2) / 2")],
-        Expected::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(3, "mutants/half-is-a-majority.patch"),
         &[
             "survives",
             "`majorities::a_majority_is_more_than_half` passes on it",
@@ -214,7 +214,7 @@ pub const BREACHES: &[Planted] = &[
             "than_half\n",
             "than_half, decisions::a_majority_decides\n",
         )],
-        Expected::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(3, "mutants/half-is-a-majority.patch"),
         &["survives", "`decisions::a_majority_decides` passes on it"],
     ),
     planted(
@@ -224,7 +224,7 @@ pub const BREACHES: &[Planted] = &[
             "-    votes >= majority",
             "-    votes > majority",
         )],
-        Expected::Law(3, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(3, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "does not apply to the reference",
             "decision-waits-for-all-nodes.patch:10: hunk 1 of src/votes.rs",
@@ -235,13 +235,13 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mutant_that_is_not_a_patch",
         &[("crates/quorum/mutants/a-half.rs", "", "fn majority() {}")],
-        Expected::Law(3, "mutants"),
+        Expected::Check(3, "mutants"),
         &["must be a patch", "--record NAME"],
     ),
     planted(
         "a_mutant_that_does_not_compile",
         &[(HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "nodes.half()")],
-        Expected::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(3, "mutants/half-is-a-majority.patch"),
         &["does not compile", "no method named `half`"],
     ),
     planted(
@@ -251,13 +251,13 @@ pub const BREACHES: &[Planted] = &[
             "nodes.div_ceil(2)",
             "nodes.div_ceil(2) / usize::from(nodes != 4)",
         )],
-        Expected::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(3, "mutants/half-is-a-majority.patch"),
         &["ends in a panic inside src/", "`Dies by: panic`"],
     ),
     planted(
         "a_mutant_whose_header_cannot_be_read",
         &[(HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:")],
-        Expected::Law(3, "mutants"),
+        Expected::Check(3, "mutants"),
         &[
             "half-is-a-majority.patch:3: `Wrong: both",
             "belongs to no field",
@@ -266,17 +266,17 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mutant_that_names_no_test",
         &[(HALF_IS_A_MAJORITY, "Killed by:", "Kills:")],
-        Expected::Law(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(3, "mutants/half-is-a-majority.patch"),
         &[
             "names no test",
             "`cargo xtask verify quorum --update` proposes",
         ],
     ),
-    // Law 4: every hidden test is needed to reject some mutant.
+    // Check 4: every hidden test is needed to reject some mutant.
     planted(
         "a_hidden_test_that_no_mutant_needs",
         &[ONE_MORE_TEST, LISTS_ONE_MORE_TEST],
-        Expected::Law(4, "test majorities::one_decides_alone"),
+        Expected::Check(4, "test majorities::one_decides_alone"),
         &[
             "no mutant names it",
             "add a mutant that only this test would catch, or remove the test",
@@ -289,14 +289,14 @@ pub const BREACHES: &[Planted] = &[
             "use crate::",
             "mod outer { mod inner { #[test] fn lost() {} } }\nuse crate::",
         )],
-        Expected::Law(4, "hidden/majorities.rs:3"),
+        Expected::Check(4, "hidden/majorities.rs:3"),
         &["never runs this test", "at the top level of its file"],
     ),
-    // Law 5: spec, contract, tests and mutants agree.
+    // Check 5: spec, contract, tests and mutants agree.
     planted(
         "points_that_do_not_sum_to_a_hundred",
         &[(SPEC, "\"points\": 60", "\"points\": 50")],
-        Expected::Law(5, "its spec"),
+        Expected::Check(5, "its spec"),
         &[
             "spec/quorum.json",
             "gives 90 points in total",
@@ -306,7 +306,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_quiz_whose_answer_is_none_of_the_choices",
         &[(SPEC, "\"answer\": 1", "\"answer\": 2")],
-        Expected::Law(5, "its spec"),
+        Expected::Check(5, "its spec"),
         &[
             "How many of four nodes",
             "with choice 2, but it has only 2 choices, which are numbered from 0",
@@ -315,7 +315,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_concept_that_no_criterion_binds",
         &[(SPEC, "[\"1.b\"]", "[]")],
-        Expected::Law(5, SPEC),
+        Expected::Check(5, SPEC),
         &[
             "no criterion of `quorum` binds `1.b`",
             "add it to the `concepts`",
@@ -324,7 +324,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "concepts_of_an_unknown_exercise",
         &[("spec/concepts.json", "]}", "], \"lease\": [\"1.c\"]}")],
-        Expected::Law(5, "spec/concepts.json"),
+        Expected::Check(5, "spec/concepts.json"),
         &[
             "gives codes to `lease`, which is not an exercise",
             "did you mean `leases`?",
@@ -333,7 +333,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_hidden_test_that_no_criterion_lists",
         &[ONE_MORE_TEST],
-        Expected::Law(5, "quorum"),
+        Expected::Check(5, "quorum"),
         &[
             "`majorities::one_decides_alone`",
             "earns no points",
@@ -343,7 +343,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_criterion_that_lists_an_unknown_test",
         &[(SPEC, "a_majority_decides", "a_majority_decide")],
-        Expected::Law(5, "quorum"),
+        Expected::Check(5, "quorum"),
         &[
             "names the test",
             "did you mean `decisions::a_majority_decides`?",
@@ -352,13 +352,13 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_file_of_tests_that_is_not_declared",
         &[("crates/quorum/hidden/mod.rs", "mod decisions;\n", "")],
-        Expected::Law(5, "quorum"),
+        Expected::Check(5, "quorum"),
         &["crates/quorum/hidden/decisions.rs", "add `mod decisions;`"],
     ),
     planted(
         "a_mutant_that_names_an_unknown_test",
         &[(WAITS_FOR_ALL, "a_majority_decides", "the_majority_decides")],
-        Expected::Law(5, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(5, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "which is not a hidden test",
             "did you mean `decisions::a_majority_decides`?",
@@ -367,7 +367,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "public_tests_that_give_the_answer_away",
         &[(PUBLIC, "majority(3), 2", "majority(4), 3")],
-        Expected::Law(5, "the public tests"),
+        Expected::Check(5, "the public tests"),
         &[
             "catch 1 of 2 mutants, but may catch at most 0",
             "at least 6 in ten must survive",
@@ -379,13 +379,13 @@ pub const BREACHES: &[Planted] = &[
             (COURSE, r#""Quorum""#, r#""Quorum", "core": true"#),
             PUBLIC_TEST_DECIDES,
         ],
-        Expected::Law(5, "mutants/half-is-a-majority.patch"),
+        Expected::Check(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),
     planted(
         "a_fatal_mutant_that_the_public_tests_of_a_strict_elective_miss",
         &[STRICT, PUBLIC_TEST_DECIDES],
-        Expected::Law(5, "mutants/half-is-a-majority.patch"),
+        Expected::Check(5, "mutants/half-is-a-majority.patch"),
         &["but passes `check`", "add a public test or a story"],
     ),
     planted(
@@ -395,7 +395,7 @@ pub const BREACHES: &[Planted] = &[
             "Enough to start with.",
             "FILL IN: what it is about.",
         )],
-        Expected::Law(5, "quorum"),
+        Expected::Check(5, "quorum"),
         &[
             "has places that you must fill in",
             "crates/quorum/public/first_steps.rs:1: ",
@@ -404,7 +404,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_generated_file_that_is_out_of_date",
         &[("README.md", "10 min", "20 min")],
-        Expected::Law(5, "README.md"),
+        Expected::Check(5, "README.md"),
         &["is out of date; run `cargo xtask generate`"],
     ),
     planted(
@@ -414,26 +414,26 @@ pub const BREACHES: &[Planted] = &[
             "",
             "syntax = \"proto3\"; message Vote { uint64 term = 1; }",
         )],
-        Expected::Law(5, "crates/quorum/proto/digest"),
+        Expected::Check(5, "crates/quorum/proto/digest"),
         &["is out of date; run `cargo xtask generate`"],
     ),
-    // Law 6: the handout and the reference are complete and readable.
+    // Check 6: the handout and the reference are complete and readable.
     planted(
         "a_handout_without_its_pitfalls",
         &[(HANDOUT, "## 6. Pitfalls", "### More")],
-        Expected::Law(6, HANDOUT),
+        Expected::Check(6, HANDOUT),
         &["there is no section 6", "add `## 6. Pitfalls`"],
     ),
     planted(
         "a_handout_without_its_task",
         &[(HANDOUT, "## 1. Context and task", "## Task")],
-        Expected::Law(6, HANDOUT),
+        Expected::Check(6, HANDOUT),
         &["there is no section 1", "add `## 1. Context and task`"],
     ),
     planted(
         "a_handout_without_its_usage_example",
         &[(HANDOUT, "## 3. Usage example", "### An example")],
-        Expected::Law(6, HANDOUT),
+        Expected::Check(6, HANDOUT),
         &["there is no section 3", "add `## 3. Usage example`"],
     ),
     planted(
@@ -443,7 +443,7 @@ pub const BREACHES: &[Planted] = &[
             "is_decided(majority(5), 5)",
             "is_decided(majority(5))",
         )],
-        Expected::Law(6, "crates/quorum/README.md:47"),
+        Expected::Check(6, "crates/quorum/README.md:47"),
         &[
             "the usage example does not compile",
             "this function takes 2 arguments",
@@ -456,7 +456,7 @@ pub const BREACHES: &[Planted] = &[
             "assert!(is_decided(majority(5), 5));",
             "let = majority(5);",
         )],
-        Expected::Law(6, "crates/quorum/README.md:47"),
+        Expected::Check(6, "crates/quorum/README.md:47"),
         &["the usage example is not Rust"],
     ),
     planted(
@@ -466,13 +466,13 @@ pub const BREACHES: &[Planted] = &[
             "is_decided(majority(5), 5)",
             "is_decided(majority(5), 9)",
         )],
-        Expected::Law(6, "crates/quorum/README.md:44"),
+        Expected::Check(6, "crates/quorum/README.md:44"),
         &["the usage example fails"],
     ),
     planted(
         "a_handout_that_names_a_missing_file",
         &[(HANDOUT, "`src/lib.rs`", "`src/quorum.rs`")],
-        Expected::Law(6, "crates/quorum/README.md:19"),
+        Expected::Check(6, "crates/quorum/README.md:19"),
         &[
             "names `src/quorum.rs`, which does not exist",
             "name a file by its path",
@@ -481,7 +481,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_prototype_that_is_not_the_contract",
         &[(HANDOUT, "majority(nodes: usize)", "majority(nodes: u64)")],
-        Expected::Law(6, "crates/quorum/README.md:23"),
+        Expected::Check(6, "crates/quorum/README.md:23"),
         &[
             "where the contract says `pub fn majority(nodes: usize) -> usize;`",
             "copy the contract",
@@ -494,18 +494,18 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n",
             "counted.\n\nuse crate::votes::is_decided as _;\n",
         )],
-        Expected::Law(6, "the reference"),
+        Expected::Check(6, "the reference"),
         &[
             "src/nodes.rs:3: `nodes` uses `votes`",
             "src/votes.rs:3: `votes` uses `nodes`",
             "move what they share into a module that uses neither",
         ],
     ),
-    // Law 7: the errata name every difference.
+    // Check 7: the errata name every difference.
     planted(
         "a_difference_that_no_erratum_names",
         &[(ERRATA, "[\"is_decided\"]", "[]")],
-        Expected::Law(7, ERRATA),
+        Expected::Check(7, ERRATA),
         &[
             "`is_decided` of the contract differs",
             "add an erratum that says why",
@@ -514,7 +514,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "an_erratum_about_what_is_no_longer_different",
         &[(ERRATA, "[\"is_decided\"]", "[\"is_decided\", \"majority\"]")],
-        Expected::Law(7, ERRATA),
+        Expected::Check(7, ERRATA),
         &[
             "erratum `quorum-1` names `majority`",
             "is the same in the contract and the syllabus",
@@ -529,13 +529,13 @@ pub const BREACHES: &[Planted] = &[
             ",\n  {\"id\": \"l-1\", \"exercise\": \"lease\", \"syllabus\": \"a\", \"why\": \"b\", \
              \"correction\": \"c\", \"items\": []}\n]",
         )],
-        Expected::Law(7, ERRATA),
+        Expected::Check(7, ERRATA),
         &[
             "erratum `l-1` is about `lease`, which is not an exercise",
             "did you mean `leases`?",
         ],
     ),
-    // Law 8: repeated runs agree.
+    // Check 8: repeated runs agree.
     Planted {
         repeat: 3,
         ..planted(
@@ -546,7 +546,7 @@ pub const BREACHES: &[Planted] = &[
                 "    let seed = std::env::var(\"SPLITBRAIN_SEED\");\n    \
                  assert_eq!(seed.as_deref(), Ok(\"tiny\"), \"luck\");\n    assert!",
             )],
-            Expected::Law(8, "test decisions::a_majority_decides"),
+            Expected::Check(8, "test decisions::a_majority_decides"),
             &[
                 "fails in 2 of 3 rounds",
                 "luck",
@@ -554,7 +554,7 @@ pub const BREACHES: &[Planted] = &[
             ],
         )
     },
-    // No law can be checked.
+    // No check can be checked.
     planted(
         "a_dependency_that_cannot_be_built",
         &[(
@@ -565,14 +565,14 @@ pub const BREACHES: &[Planted] = &[
         Expected::GraderError,
         &["quorum", "lost"],
     ),
-    // Law 9: a mistake costs what its mutant says.
+    // Check 9: a mistake costs what its mutant says.
     planted(
         "a_mistake_that_must_fail_the_exercise_and_does_not",
         &[
             (SPEC, "\"passing_score\": 70", "\"passing_score\": 50"),
             (WAITS_FOR_ALL, "decides\n", "decides\nCosts: fails\n"),
         ],
-        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(9, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "`Costs: fails`, but a submission that fails the tests it names keeps 60 points",
             "make the rule that it breaks essential in spec/quorum.json",
@@ -585,7 +585,7 @@ pub const BREACHES: &[Planted] = &[
             (SPEC, "\"points\": 40", "\"points\": 5"),
             (WAITS_FOR_ALL, "decides\n", "decides\nCosts: serious\n"),
         ],
-        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(9, "mutants/decision-waits-for-all-nodes.patch"),
         &["keeps 95 points", "give their criterion more points"],
     ),
     planted(
@@ -596,7 +596,7 @@ pub const BREACHES: &[Planted] = &[
             "  \"essential_rules\": [{ \"rule\": \"Two of three decide.\", \"tests\": \
              [\"decisions\"] }],\n  \"criteria\": [",
         )],
-        Expected::Law(9, "spec/quorum.json"),
+        Expected::Check(9, "spec/quorum.json"),
         &["breaks the essential rule \"Two of three decide.\"; add such a mutant"],
     ),
     planted(
@@ -615,10 +615,10 @@ pub const BREACHES: &[Planted] = &[
                 "decides\nBreaks: half is not\nCosts: fails\n",
             ),
         ],
-        Expected::Law(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(9, "mutants/decision-waits-for-all-nodes.patch"),
         &["\"Half is not enough.\", but names none of its tests"],
     ),
-    // Law 10: the handout stays within its word limit.
+    // Check 10: the handout stays within its word limit.
     planted(
         "a_handout_that_exceeds_its_word_limit",
         &[(
@@ -626,13 +626,13 @@ pub const BREACHES: &[Planted] = &[
             "  \"quiz\": [",
             "  \"handout_words\": 50,\n  \"quiz\": [",
         )],
-        Expected::Law(10, HANDOUT),
+        Expected::Check(10, HANDOUT),
         &[
             "words, but at most 50 are allowed",
             "drop rules that only a test needs",
         ],
     ),
-    // Law 11: no test requires something that the handout leaves open.
+    // Check 11: no test requires something that the handout leaves open.
     planted(
         "a_test_that_asks_for_what_the_handout_leaves_open",
         &[(
@@ -640,13 +640,13 @@ pub const BREACHES: &[Planted] = &[
             "",
             VARIANT,
         )],
-        Expected::Law(11, "honest/more-than-a-majority.patch"),
+        Expected::Check(11, "honest/more-than-a-majority.patch"),
         &[
             "fails test `decisions::a_majority_decides`",
             "change the test to accept this variant",
         ],
     ),
-    // Law 12: the record of generated mutants is up to date.
+    // Check 12: the record of generated mutants is up to date.
     planted(
         "a_record_of_generated_mutants_that_is_out_of_date",
         &[(
@@ -654,17 +654,17 @@ pub const BREACHES: &[Planted] = &[
             "",
             r#"{"made_from": "other tests", "viable": 9, "survivors": []}"#,
         )],
-        Expected::Law(12, "mutants/generated.json"),
+        Expected::Check(12, "mutants/generated.json"),
         &[
             "the reference or the hidden tests have changed since",
             "run `cargo xtask verify quorum --update`",
         ],
     ),
-    // Law 13: public tests tell a student enough.
+    // Check 13: public tests tell a student enough.
     planted(
         "a_public_assertion_without_a_message",
         &[(PUBLIC, "#[test]", "/// Section 1.2.\n#[test]")],
-        Expected::Law(13, "public/first_steps.rs:8"),
+        Expected::Check(13, "public/first_steps.rs:8"),
         &["the assertion has no message", "says what was expected"],
     ),
 ];

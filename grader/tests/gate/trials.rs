@@ -213,8 +213,8 @@ fn assert_reported(planted: &Planted) {
     let breaches: Vec<&Breach> = breaches.chain(&report.course).collect();
     let errors: Vec<&String> = exercises.filter_map(|it| it.fault.as_ref()).collect();
     let (message, exit_code) = match (&planted.expected, &breaches[..], &errors[..]) {
-        (Expected::Law(law, culprit), [only], [])
-            if (only.law.number(), only.culprit.as_str()) == (*law, *culprit) =>
+        (Expected::Check(check, culprit), [only], [])
+            if (only.check.number(), only.culprit.as_str()) == (*check, *culprit) =>
         {
             (&only.message, 1)
         }

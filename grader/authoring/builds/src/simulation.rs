@@ -56,7 +56,7 @@ impl SimulationError {
 
 /// A check that the simulation program runs on itself.
 #[derive(Clone, Copy)]
-pub enum Check<'a> {
+pub enum Trial<'a> {
     /// Every story passes.
     Stories,
     /// Random moves break no guarantee.
@@ -264,12 +264,12 @@ impl Version {
     }
 
     /// Runs `check`, and returns its output if it fails.
-    pub fn failure_of(&self, check: Check<'_>) -> Result<Option<String>, SimulationError> {
-        let output = match check {
-            Check::Stories => self.command("test").output()?,
-            Check::RandomMoves => self.command("random").output()?,
-            Check::CutLinks => self.command("cuts").output()?,
-            Check::Buttons { story } => self.command("buttons").arg(story).output()?,
+    pub fn failure_of(&self, trial: Trial<'_>) -> Result<Option<String>, SimulationError> {
+        let output = match trial {
+            Trial::Stories => self.command("test").output()?,
+            Trial::RandomMoves => self.command("random").output()?,
+            Trial::CutLinks => self.command("cuts").output()?,
+            Trial::Buttons { story } => self.command("buttons").arg(story).output()?,
         };
         let printed = [output.stdout, output.stderr].concat();
         let printed = String::from_utf8_lossy(&printed).trim().to_owned();

@@ -20,7 +20,7 @@ pub use build::{BuildError, build_as_submission, build_tests};
 pub use options::Options;
 pub use runnable::{Runnable, UNSWITCHED, for_each_mutant};
 
-use crate::report::{ExerciseReport, Law};
+use crate::report::{Check, ExerciseReport};
 
 /// The name of the suite of public tests.
 pub const PUBLIC: &str = "public";
@@ -143,7 +143,7 @@ impl ExerciseUnderTest {
         let exercise = match course.exercise(name) {
             Ok(exercise) => exercise,
             Err(error) => {
-                report.breach(Law::Agreement, "its spec", error.to_string());
+                report.breach(Check::Agreement, "its spec", error.to_string());
                 return None;
             }
         };
@@ -156,7 +156,7 @@ impl ExerciseUnderTest {
                 return None;
             }
             Err(error) => {
-                report.breach(Law::Agreement, name, error.to_string());
+                report.breach(Check::Agreement, name, error.to_string());
                 return None;
             }
         };
@@ -178,7 +178,7 @@ impl ExerciseUnderTest {
         let complete = match prepared.kit.exercise.reference() {
             Ok(reference) => reference,
             Err(error) => {
-                report.breach(Law::Reference, "src", error.to_string());
+                report.breach(Check::Reference, "src", error.to_string());
                 return None;
             }
         };
@@ -200,7 +200,7 @@ impl ExerciseUnderTest {
         let starter_source = match starter::export::starter_source(&prepared.kit.exercise) {
             Ok(source) => source.without_tests(),
             Err(error) => {
-                report.breach(Law::Nothing, "the starter", error.to_string());
+                report.breach(Check::Nothing, "the starter", error.to_string());
                 return None;
             }
         };
@@ -308,7 +308,7 @@ fn derive_empty_solutions(
     }
     for (error, names) in errors {
         let message = format!("cannot be derived: {error}");
-        report.breach(Law::Nothing, &names.join(" and "), message);
+        report.breach(Check::Nothing, &names.join(" and "), message);
     }
     let are_valid = each.len() == 2 && each.iter().all(|(_, admitted)| admitted.is_ok());
     let both = are_valid.then(|| derive::starter_and_stub(tree, &kept, &names.mutant_selector()));
@@ -324,7 +324,7 @@ fn load_public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option
     let files = match exercise.public_files() {
         Ok(files) => files,
         Err(error) => {
-            report.breach(Law::Agreement, PUBLIC, error.to_string());
+            report.breach(Check::Agreement, PUBLIC, error.to_string());
             return None;
         }
     };
@@ -332,7 +332,7 @@ fn load_public_suite(prepared: &Prepared, report: &mut ExerciseReport) -> Option
         Ok(suite) => Some(suite),
         Err(errors) => {
             for error in errors {
-                report.breach(Law::Agreement, PUBLIC, error.to_string());
+                report.breach(Check::Agreement, PUBLIC, error.to_string());
             }
             None
         }
@@ -351,7 +351,7 @@ fn load_mutants(
     let (mutants, errors) = mutant::load_folder(&prepared.kit.exercise.folder.join("mutants"));
     report.counts.mutants = mutants.len() + errors.len();
     for error in &errors {
-        report.breach(Law::Mutants, "mutants", error.to_string());
+        report.breach(Check::Mutants, "mutants", error.to_string());
         named.extend(tests_named_in(error, hidden));
     }
     for mutant in &mutants {
@@ -361,14 +361,14 @@ fn load_mutants(
         if let Some(test) = mutant.kills_by().iter().find(|test| !known(test)) {
             let meant = nearest(test, hidden.names());
             named.extend(meant.map(str::to_owned));
-            report.breach(Law::Agreement, &culprit, unknown_test(test, meant));
+            report.breach(Check::Agreement, &culprit, unknown_test(test, meant));
         }
         if mutant.kills_by().is_empty() {
             // The mutant could be meant for any test, so report none of them as idle.
             named.extend(hidden.names().map(str::to_owned));
         }
     }
-    fit_all(mutants, reference, Law::Mutants, report)
+    fit_all(mutants, reference, Check::Mutants, report)
 }
 
 /// Loads the mutants that a syllabus `version` lists, each with the test that it names there.
@@ -387,11 +387,11 @@ fn load_listed_mutants(
         let has_test = prepared.kit.hidden.names().any(|known| known == test);
         if !has_test || mutants.iter().all(|mutant| mutant.name != *name) {
             let message = format!("lists `{name}` with `{test}`; expected a mutant and a test");
-            report.breach(Law::Agreement, "syllabus.json", message);
+            report.breach(Check::Agreement, "syllabus.json", message);
         }
     }
 
-    let applicable = fit_all(mutants, reference, Law::Mutants, report);
+    let applicable = fit_all(mutants, reference, Check::Mutants, report);
     let mut mutants = prepare_mutants(&reference.without_tests(), applicable, numbers);
     for mutant in &mut mutants {
         mutant.killed_by = vec![version.mutants[&mutant.name].clone()];
@@ -401,11 +401,11 @@ fn load_listed_mutants(
     mutants
 }
 
-/// Returns the mutants that apply to the reference, and reports the others under `law`.
+/// Returns the mutants that apply to the reference, and reports the others under `check`.
 fn fit_all(
     mutants: Vec<Mutant>,
     reference: &SourceTree,
-    law: Law,
+    check: Check,
     report: &mut ExerciseReport,
 ) -> Vec<(Mutant, Fit)> {
     let fits = mutant::fit_all(&mutants, reference);
@@ -416,7 +416,7 @@ fn fit_all(
             Err(misfits) => {
                 for misfit in misfits {
                     report.breach(
-                        law,
+                        check,
                         &file_of(&mutant),
                         format!("does not apply to the reference: {misfit}"),
                     );
@@ -459,13 +459,13 @@ fn load_variants(
     }
     let (variants, errors) = mutant::load_folder(&folder);
     for error in errors {
-        report.breach(Law::Variants, "honest", error.to_string());
+        report.breach(Check::Variants, "honest", error.to_string());
     }
     for variant in variants.iter().filter(|it| !it.is_right()) {
         let message = "does not say `Why it is right: …` in its header";
-        report.breach(Law::Variants, &file_of(variant), message);
+        report.breach(Check::Variants, &file_of(variant), message);
     }
-    fit_all(variants, reference, Law::Variants, report)
+    fit_all(variants, reference, Check::Variants, report)
 }
 
 /// Applies each mutant, and numbers those that can share a binary.
@@ -508,7 +508,7 @@ fn load_example(prepared: &Prepared, report: &mut ExerciseReport) -> Option<Exam
         }),
         Err(error) => {
             let line = example.line + error.line - 1;
-            report.breach(Law::Handout, &format!("{handout}:{line}"), error.fault);
+            report.breach(Check::Handout, &format!("{handout}:{line}"), error.fault);
             None
         }
     }

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{
     BuildError, ExerciseUnderTest, Options, PUBLIC, PreparedMutant, Runnable,
 };
@@ -46,7 +46,7 @@ pub fn at_home(
                 Ok(found) => text += &render(&exercise, &found, &report),
                 Err(BuildError::Internal(error)) => report.fault = Some(error),
                 Err(BuildError::Rejected(why, _)) => report.breach(
-                    Law::Reference,
+                    Check::Reference,
                     "the public tests",
                     format!("do not compile: {why}"),
                 ),
@@ -54,8 +54,8 @@ pub fn at_home(
         }
         report.tell_from(course.root());
         for breach in &report.breaches {
-            let law = breach.law.number();
-            text += &format!("check {law}: {}: {}\n", breach.culprit, breach.message);
+            let number = breach.check.number();
+            text += &format!("check {number}: {}: {}\n", breach.culprit, breach.message);
         }
         results.push(AtHome { text, report });
     }
@@ -89,7 +89,7 @@ fn try_mutants(
         for failed in failures_on(variant)? {
             let failure = failed.message.unwrap_or_default();
             let message = format!("fails test `{}`: {failure}", failed.name);
-            report.breach(Law::Variants, &variant.file, message);
+            report.breach(Check::Variants, &variant.file, message);
         }
     }
 

@@ -2,7 +2,7 @@
 
 use std::io;
 
-use builds::report::{Breach, Law};
+use builds::report::{Breach, Check};
 use course::Course;
 use formats::spec::Question;
 use starter::chapter::{self, GLOSSARY, QUIZZES};
@@ -17,7 +17,7 @@ pub(super) fn breaches(course: &Course) -> Vec<Breach> {
         return Vec::new();
     }
     let mut breaches = Vec::new();
-    let mut report = |path: &str, found| breaches.extend(in_page(Law::Handout, path, found));
+    let mut report = |path: &str, found| breaches.extend(in_page(Check::Handout, path, found));
     let quizzes = chapter::quizzes(course).unwrap_or_else(|error| {
         let remedy = "give each chapter's name a list of questions, as in a spec's `quiz`";
         report(QUIZZES, unreadable(&error, remedy));

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, PreparedMutant};
 use formats::spec::{EssentialRule, Spec};
 use mutation::mutant::Cost;
@@ -32,9 +32,13 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
             .as_ref()
             .map(|it| check_claim(spec, mutant, it))
         {
-            report.breach(Law::Costs, &mutant.file, message);
+            report.breach(Check::Costs, &mutant.file, message);
         } else if !costs_enough(spec, costs, left) {
-            report.breach(Law::Costs, &mutant.file, too_cheap(&spec_file, costs, left));
+            report.breach(
+                Check::Costs,
+                &mutant.file,
+                too_cheap(&spec_file, costs, left),
+            );
         }
     }
     for rule in &spec.essential_rules {
@@ -44,7 +48,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
                  mutant, and quote the rule in its `Breaks:` line",
                 rule.rule
             );
-            report.breach(Law::Costs, &spec_file, message);
+            report.breach(Check::Costs, &spec_file, message);
         }
     }
 }

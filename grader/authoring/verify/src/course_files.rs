@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use builds::report::{Breach, Law};
+use builds::report::{Breach, Check};
 use course::Course;
 use formats::text::nearest;
 use generate::generated::{self, relative_path};
@@ -22,11 +22,11 @@ pub(super) fn check(course: &Course) -> Vec<Breach> {
     breaches.extend(check_concepts(course));
     breaches.extend(super::chapters::breaches(course));
     let problems = super::outline::problems(course.outline()).into_iter();
-    breaches.extend(problems.map(|error| Breach::new(Law::Agreement, "spec/course.json", error)));
+    breaches.extend(problems.map(|error| Breach::new(Check::Agreement, "spec/course.json", error)));
     let stale = generated::out_of_date_for_verify(course);
     breaches.extend(stale.into_iter().map(|path| {
         let message = "is out of date; run `cargo xtask generate`";
-        Breach::new(Law::Agreement, path, message)
+        Breach::new(Check::Agreement, path, message)
     }));
     // The report groups breaches by check.
     breaches.sort();
@@ -38,7 +38,7 @@ fn check_errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach
     if !path.exists() {
         return Vec::new();
     }
-    let breach = |message| Breach::new(Law::Errata, relative_path(course, path), message);
+    let breach = |message| Breach::new(Check::Errata, relative_path(course, path), message);
     let errata = match Errata::load(path) {
         Ok(errata) => errata,
         Err(error) => return vec![breach(error.fault)],
@@ -60,7 +60,7 @@ fn check_errata(course: &Course, path: &Path, owner: Option<&str>) -> Vec<Breach
 }
 
 fn check_concepts(course: &Course) -> Vec<Breach> {
-    let breach = |message| Breach::new(Law::Agreement, "spec/concepts.json", message);
+    let breach = |message| Breach::new(Check::Agreement, "spec/concepts.json", message);
     match Concepts::load(&course.concepts_path()) {
         Ok(concepts) => {
             let strangers = concepts.packages().filter_map(|name| {

@@ -3,7 +3,7 @@
 //! An exercise with a lesson must catch a mutant of each essential rule. A core exercise or a
 //! `strict` elective must catch every mutant that would not pass.
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, PreparedMutant};
 use mutation::mutant::Cost;
 use texts::lesson::FILE as LESSON;
@@ -49,7 +49,7 @@ pub(super) fn check_caught(
         if !exercise.kit.exercise.is_of_syllabus() {
             message += &format!(". {}", advice(exercise));
         }
-        report.breach(Law::Agreement, &mutant.file, message);
+        report.breach(Check::Agreement, &mutant.file, message);
     }
 }
 
@@ -81,7 +81,7 @@ pub(super) fn check(
                  {advice}",
                 rule.rule
             );
-            report.breach(Law::Agreement, "the public tests", message);
+            report.breach(Check::Agreement, "the public tests", message);
         }
     }
     check_caught(exercise, observed, report);
@@ -108,6 +108,6 @@ pub(super) fn check(
              {max_caught}: at least {in_ten} in ten must survive all public tests. Remove what \
              only the hidden tests should check; {advice}"
         );
-        report.breach(Law::Agreement, "the public tests", message);
+        report.breach(Check::Agreement, "the public tests", message);
     }
 }

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 use course::{Course, Exercise, Feature, Features};
 use mutation::mutant::{self, DiesBy, Fit};
@@ -22,7 +22,7 @@ const FILE: &str = "features.json";
 /// Checks the file, if the exercise has one.
 pub(super) fn check(exercise: &Exercise, report: &mut ExerciseReport) {
     for problem in problems(exercise) {
-        report.breach(Law::Costs, FILE, problem);
+        report.breach(Check::Costs, FILE, problem);
     }
 }
 

@@ -1,6 +1,6 @@
 //! Explains why a verdict on the course's own code is short of full points.
 
-use builds::report::{Breach, Law};
+use builds::report::{Breach, Check};
 use verdict::score::{Outcome, Status, Verdict};
 
 /// Returns a breach for each reason why the reference lost points.
@@ -15,14 +15,14 @@ pub(super) fn lost_points(verdict: &Verdict) -> Vec<Breach> {
             let hint = format!("\n`cargo test -p {}` shows the place", verdict.exercise);
             message.push_str(&hint);
         }
-        return vec![Breach::new(Law::Reference, "the reference", message)];
+        return vec![Breach::new(Check::Reference, "the reference", message)];
     }
     let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
     tests
         .filter(|test| test.status != Status::Passed)
         .map(|test| {
             let message = format!("fails: {}", test.message.as_deref().unwrap_or_default());
-            Breach::new(Law::Reference, format!("test {}", test.name), message)
+            Breach::new(Check::Reference, format!("test {}", test.name), message)
         })
         .collect()
 }

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::ExerciseUnderTest;
 use course::Exercise;
 use formats::spec::Spec;
@@ -53,7 +53,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     if record.made_from != digest(&exercise.sources, &exercise.kit.hidden) {
         let message =
             format!("has no measurements for the current reference and hidden tests; {remedy}");
-        report.breach(Law::Costs, FILE, message);
+        report.breach(Check::Costs, FILE, message);
         return;
     }
     for mutant in &exercise.mutants {
@@ -66,7 +66,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
             } else {
                 format!("should say `Costs: {word}`, as was measured; {remedy}")
             };
-            report.breach(Law::Costs, &mutant.file, message);
+            report.breach(Check::Costs, &mutant.file, message);
         }
     }
 }

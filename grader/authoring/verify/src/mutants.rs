@@ -1,7 +1,7 @@
 //! Checks 3 and 4: every mutant fails each test that it names, and every hidden test is named by a
 //! mutant. The same binary also runs the public tests and the handout's example on the reference.
 
-use builds::report::{Breach, ExerciseReport, Law};
+use builds::report::{Breach, Check, ExerciseReport};
 use builds::under_test::{
     BuildError, ExerciseUnderTest, HANDOUT, PUBLIC, PreparedMutant, Runnable, UNSWITCHED,
     build_tests,
@@ -71,7 +71,7 @@ pub(super) fn build_shared<'a>(
     for mutant in std::mem::take(&mut mutants) {
         let built = Runnable::build(exercise, &mutant.files, &[]);
         if outcome
-            .require_build(Law::Mutants, mutant, built)?
+            .require_build(Check::Mutants, mutant, built)?
             .is_some()
         {
             mutants.push(mutant);
@@ -87,7 +87,7 @@ pub(super) fn build_shared<'a>(
                 "do not compile in one binary with the contract's conformance probes, the public \
                  tests and the handout's example, though each compiles alone: {failure}"
             );
-            outcome.breach(Law::Mutants, "the mutants", message);
+            outcome.breach(Check::Mutants, "the mutants", message);
             Ok(None)
         }
         Err(BuildError::Internal(error)) => Err(error),
@@ -108,7 +108,7 @@ fn broken_suite(
                 "the usage example does not compile: {failure}; adapt it to the crate's current \
                  items"
             );
-            Breach::new(Law::Handout, example.place(line), message)
+            Breach::new(Check::Handout, example.place(line), message)
         }
         _ => {
             let place = place.map_or(String::new(), |place| {
@@ -119,7 +119,7 @@ fn broken_suite(
                  more",
                 exercise.name()
             );
-            Breach::new(Law::Reference, "the public tests", message)
+            Breach::new(Check::Reference, "the public tests", message)
         }
     }
 }
@@ -137,7 +137,7 @@ pub(super) fn check_idle_tests(
              some, for you to confirm",
             exercise.name()
         );
-        report.breach(Law::Mutants, &mutant.file, message);
+        report.breach(Check::Mutants, &mutant.file, message);
     }
     for test in exercise.kit.hidden.names() {
         // A vacuous test cannot kill a mutant, and check 2 has already reported it.
@@ -145,7 +145,7 @@ pub(super) fn check_idle_tests(
         if !exercise.named.contains(test) && !is_vacuous {
             let message = "no mutant names it in `Killed by:`; add a mutant that only this test \
                            would catch, or remove the test";
-            report.breach(Law::NoIdleTest, &format!("test {test}"), message);
+            report.breach(Check::NoIdleTest, &format!("test {test}"), message);
         }
     }
 }
@@ -165,7 +165,7 @@ pub(super) fn check_reference(
             let failure = result.message.unwrap_or_default();
             let place = reference.exercise.example.as_ref().map(|it| it.place(1));
             let message = format!("the usage example fails: {failure}");
-            Breach::new(Law::Handout, place.unwrap_or_default(), message)
+            Breach::new(Check::Handout, place.unwrap_or_default(), message)
         } else {
             outcome.observations.reference_fails_public_test = true;
             failed_public_test(&result)
@@ -180,7 +180,7 @@ pub(super) fn failed_public_test(result: &TestResult) -> Breach {
     let test = &result.name;
     let failure = result.message.as_deref().unwrap_or_default();
     let message = format!("fails on the reference: {failure}");
-    Breach::new(Law::Reference, format!("public test {test}"), message)
+    Breach::new(Check::Reference, format!("public test {test}"), message)
 }
 
 /// Runs a mutant's own tests and the public ones, in the `shared` binary if it is there.
@@ -192,7 +192,7 @@ pub(super) fn check<'a>(
 ) -> Result<(), String> {
     outcome.counts.folded += usize::from(shared.is_some());
     let built = shared.map_or_else(|| build_alone(exercise, mutant), Ok);
-    let Some(runnable) = outcome.require_build(Law::Mutants, mutant, built)? else {
+    let Some(runnable) = outcome.require_build(Check::Mutants, mutant, built)? else {
         return Ok(());
     };
     let cases = runnable.cases(|it| it.suite == HIDDEN && mutant.killed_by.contains(&it.name));
@@ -285,5 +285,5 @@ fn describe_survival(mutant: &PreparedMutant, result: &TestResult) -> Breach {
         ),
         _ => format!("test `{test}` ends without a failed assertion: {failure}"),
     };
-    Breach::new(Law::Mutants, &mutant.file, message)
+    Breach::new(Check::Mutants, &mutant.file, message)
 }

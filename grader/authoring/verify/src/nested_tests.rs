@@ -3,7 +3,7 @@
 //! The grader finds only the tests at the top level of a file. It still loads a suite that has
 //! tests deep inside other items, so that a class can be graded with it.
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use source::parse_file;
 use source::syntax::last_name;
 use syn::spanned::Spanned;
@@ -19,7 +19,7 @@ pub(super) fn check(hidden: &Suite, report: &mut ExerciseReport) {
         attributes.visit_file(&file);
         for line in attributes.lines {
             report.breach(
-                Law::NoIdleTest,
+                Check::NoIdleTest,
                 &format!("hidden/{path}:{line}"),
                 "the grader never runs this test; make it a #[test] or #[tokio::test] function at \
                  the top level of its file",

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use builds::report::{Breach, Counts, ExerciseReport, Law};
+use builds::report::{Breach, Check, Counts, ExerciseReport};
 use builds::under_test::{BuildError, PreparedMutant, Runnable};
 
 #[derive(Debug, Clone, Default)]
@@ -27,15 +27,15 @@ pub(super) struct Observations {
 }
 
 impl Outcome {
-    /// Notes a breach of `law` by `culprit`.
-    pub(super) fn breach(&mut self, law: Law, culprit: impl Into<String>, message: String) {
-        self.breaches.push(Breach::new(law, culprit, message));
+    /// Notes a breach of `check` by `culprit`.
+    pub(super) fn breach(&mut self, check: Check, culprit: impl Into<String>, message: String) {
+        self.breaches.push(Breach::new(check, culprit, message));
     }
 
-    /// Returns what was `built` of `patch`, or notes a breach of `law` if it does not compile.
+    /// Returns what was `built` of `patch`, or notes a breach of `check` if it does not compile.
     pub(super) fn require_build<'a>(
         &mut self,
-        law: Law,
+        check: Check,
         patch: &PreparedMutant,
         built: Result<Runnable<'a>, BuildError>,
     ) -> Result<Option<Runnable<'a>>, String> {
@@ -43,7 +43,7 @@ impl Outcome {
             Ok(runnable) => Ok(Some(runnable)),
             Err(BuildError::Internal(error)) => Err(error),
             Err(BuildError::Rejected(why, _)) => {
-                self.breach(law, &patch.file, format!("does not compile: {why}"));
+                self.breach(check, &patch.file, format!("does not compile: {why}"));
                 Ok(None)
             }
         }

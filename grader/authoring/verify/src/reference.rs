@@ -1,6 +1,6 @@
 //! Check 1: the reference, graded as a submission like any other, scores 100.
 
-use builds::report::Law;
+use builds::report::Check;
 use builds::under_test::{ExerciseUnderTest, Runnable};
 use verdict::grade::{HIDDEN, grade_ours};
 use verdict::score::{self, Status, Verdict};
@@ -32,7 +32,7 @@ pub(super) fn check(
     if !is_only_late {
         outcome.breaches = lost_points(&verdict);
         if outcome.breaches.is_empty() && !verdict.is_full() {
-            outcome.breach(Law::Reference, "the reference", verdict.summary);
+            outcome.breach(Check::Reference, "the reference", verdict.summary);
         }
     }
     outcome.counts.rounds = 1;

@@ -76,11 +76,11 @@ pub(super) fn render_counts(counts: &Counts) -> String {
 /// Lists sorted breaches, with a heading for each check.
 fn render_breaches(breaches: &[Breach]) -> String {
     let mut out = String::new();
-    for law in breaches.chunk_by(|one, other| one.law == other.law) {
-        let number = law[0].law.number();
-        let demand = law[0].law.demand();
+    for group in breaches.chunk_by(|one, other| one.check == other.check) {
+        let number = group[0].check.number();
+        let demand = group[0].check.demand();
         let _ = writeln!(out, "     {BAD}check {number}{BAD:#}  {demand}");
-        for breach in law {
+        for breach in group {
             let _ = writeln!(
                 out,
                 "       {}: {}",

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::Law;
+use builds::report::Check;
 use builds::under_test::Runnable;
 use verdict::grade::HIDDEN;
 
@@ -35,7 +35,7 @@ pub(super) fn check(reference: &Runnable<'_>, outcome: &mut Outcome) -> Result<(
             outcome.counts.rounds,
             exercise.name()
         );
-        outcome.breach(Law::Repeatable, format!("test {test}"), message);
+        outcome.breach(Check::Repeatable, format!("test {test}"), message);
     }
     Ok(())
 }

@@ -5,7 +5,7 @@ mod hints;
 
 use std::path::Path;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise, SIMULATION};
 use starter::public_tests;
 use texts::handout::Handout;
@@ -26,18 +26,18 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     check_campaign(course, name, report);
     hints::check(course, exercise, report);
 
-    for (law, file) in [
-        (Law::Costs, super::measured_costs::FILE),
-        (Law::Generated, super::generated::record::FILE),
+    for (check, file) in [
+        (Check::Costs, super::measured_costs::FILE),
+        (Check::Generated, super::generated::record::FILE),
     ] {
         if !exercise.folder.join(file).exists() {
             let message = format!("is missing; run `cargo xtask verify {name} --update`");
-            report.breach(law, file, message);
+            report.breach(check, file, message);
         }
     }
     for folder in ["hidden", "public", SIMULATION] {
         for cycle in cycles::in_folder(&exercise.folder.join(folder)) {
-            report.breach(Law::Handout, folder, cycle.to_string());
+            report.breach(Check::Handout, folder, cycle.to_string());
         }
     }
 
@@ -49,14 +49,14 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     {
         let message = "name no section of the handout; begin each doc comment like `/// Section \
                        1.4.`";
-        report.breach(Law::PublicTests, "the public tests", message);
+        report.breach(Check::PublicTests, "the public tests", message);
     }
 
     let is_unlimited = |line: &str| line == "#[test]" || line.starts_with("#[tokio::test");
     for (path, text) in &files {
         if text.lines().any(is_unlimited) {
             let message = "has a test without a time limit; declare it with `#[test_kit::test]`";
-            report.breach(Law::PublicTests, &format!("public/{path}"), message);
+            report.breach(Check::PublicTests, &format!("public/{path}"), message);
         }
     }
 
@@ -65,12 +65,12 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
         let message = format!(
             "plain `cargo test` must cover the core; add \"crates/{name}\" to `default-members`"
         );
-        report.breach(Law::Agreement, "Cargo.toml", message);
+        report.breach(Check::Agreement, "Cargo.toml", message);
     }
 }
 
 fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
-    let mut breach = |message: &str| report.breach(Law::Handout, lesson::FILE, message);
+    let mut breach = |message: &str| report.breach(Check::Handout, lesson::FILE, message);
     let Some(path) = lesson::path_of(exercise) else {
         return breach(
             "is missing; write it as docs/reference/lessons.md describes, or remove the exercise \
@@ -107,14 +107,14 @@ fn check_campaign(course: &Course, name: &str, report: &mut ExerciseReport) {
             let message = "is missing; write it as docs/reference/campaigns.md describes. If no \
                            fault applies to the exercise, list it under `without_campaign` in \
                            spec/course.json";
-            report.breach(Law::Agreement, "tests/campaign.rs", message);
+            report.breach(Check::Agreement, "tests/campaign.rs", message);
         }
     } else if let Ok(list) = formats::text::read(&course.root().join(CAMPAIGN_MUTANTS)) {
         let mut mutants = list.lines().filter_map(|line| line.strip_prefix(name));
         if !mutants.any(|mutant| exists(&format!("mutants/{}.patch", mutant.trim()))) {
             let message =
                 format!("needs the line `{name} MUTANT`, with a mutant that the campaign rejects");
-            report.breach(Law::Agreement, CAMPAIGN_MUTANTS, message);
+            report.breach(Check::Agreement, CAMPAIGN_MUTANTS, message);
         }
     }
 }

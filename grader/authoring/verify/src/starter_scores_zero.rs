@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::Law;
+use builds::report::Check;
 use builds::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
 use verdict::grade::{self, Built, grade_ours};
 use verdict::score::{self, Status};
@@ -23,11 +23,11 @@ pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Resu
             names.join(" and on "),
             remedy(exercise, &test, names.len())
         );
-        outcome.breach(Law::Nothing, format!("test {test}"), message);
+        outcome.breach(Check::Nothing, format!("test {test}"), message);
         outcome.observations.vacuous_tests.push(test);
     }
     for (message, names) in found.unusable {
-        outcome.breach(Law::Nothing, names.join(" and "), message);
+        outcome.breach(Check::Nothing, names.join(" and "), message);
     }
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! Part of check 2: a student's first build of the starter must have no warnings.
 
-use builds::report::Law;
+use builds::report::Check;
 use builds::under_test::ExerciseUnderTest;
 use starter::derive::UNKEPT_LINTS;
 use verdict::compile;
@@ -19,7 +19,7 @@ pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Resu
             "does not build without a warning: {warning}; put what causes it into a `// solution` \
              region"
         );
-        outcome.breach(Law::Nothing, "the starter", message);
+        outcome.breach(Check::Nothing, "the starter", message);
     }
     Ok(())
 }

@@ -1,7 +1,7 @@
 //! What can be checked without compiling: handout, lesson, contract, errata, concepts, and
 //! whether anything is still to be filled in.
 
-use builds::report::{Breach, ExerciseReport, Law};
+use builds::report::{Breach, Check, ExerciseReport};
 use course::{Course, Exercise};
 use generate::generated::relative_path;
 use generate::scaffold;
@@ -35,7 +35,7 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     // A missing package is reported when the exercise is built.
     let problems = uses::problems(course, name, exercise.spec.tier).unwrap_or_default();
     for error in problems {
-        report.breach(Law::Agreement, &culprit, error);
+        report.breach(Check::Agreement, &culprit, error);
     }
 }
 
@@ -45,7 +45,7 @@ fn check_module_cycles(exercise: &Exercise, report: &mut ExerciseReport) {
         return;
     };
     for cycle in modules::circles(&reference.without_tests(), source::ROOT_FILE) {
-        report.breach(Law::Handout, "the reference", cycle.to_string());
+        report.breach(Check::Handout, "the reference", cycle.to_string());
     }
 }
 
@@ -67,7 +67,7 @@ fn check_placeholders(course: &Course, name: &str, report: &mut ExerciseReport) 
             "has places that you must fill in, preferably in this order:\n{}",
             places.join("\n")
         );
-        report.breach(Law::Agreement, name, message);
+        report.breach(Check::Agreement, name, message);
     }
 }
 
@@ -76,16 +76,16 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
     let culprit = relative_path(course, &path);
     let handout = match Handout::read(&path) {
         Ok(handout) => handout,
-        Err(error) => return report.breach(Law::Handout, &culprit, error.to_string()),
+        Err(error) => return report.breach(Check::Handout, &culprit, error.to_string()),
     };
     // Opening the exercise reports a contract or a public test that cannot be read.
     let contract = formats::text::read(&exercise.contract_path()).unwrap_or_default();
     let too_long = handout::check_length(&handout, exercise.spec.handout_words);
     report
         .breaches
-        .extend(in_page(Law::Length, &culprit, too_long));
+        .extend(in_page(Check::Length, &culprit, too_long));
     for error in public_tests::faults(&exercise.public_files().unwrap_or_default(), &handout) {
-        report.breach(Law::PublicTests, &error.place, error.message);
+        report.breach(Check::PublicTests, &error.place, error.message);
     }
     let folder = &exercise.folder;
     let mut found = handout::check(&handout, &exercise.spec, &contract, folder, course.root());
@@ -95,7 +95,7 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
     }
     report
         .breaches
-        .extend(in_page(Law::Handout, &culprit, found));
+        .extend(in_page(Check::Handout, &culprit, found));
 }
 
 /// Checks the lesson and the quiz. An exercise without a lesson may predate the rules for quizzes,
@@ -109,24 +109,26 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         Ok(text) => text,
         Err(error) => {
             let message = format!("cannot be read ({}); write it in UTF-8", error.error);
-            return report.breach(Law::Handout, &culprit, message);
+            return report.breach(Check::Handout, &culprit, message);
         }
     };
     let found = lesson::check(&text, course, exercise);
     report
         .breaches
-        .extend(in_page(Law::Handout, &culprit, found));
+        .extend(in_page(Check::Handout, &culprit, found));
     let spec = relative_path(course, &exercise.spec_path());
     let found = lesson::quiz::check(&exercise.spec.quiz);
-    report.breaches.extend(in_page(Law::Handout, &spec, found));
+    report
+        .breaches
+        .extend(in_page(Check::Handout, &spec, found));
 }
 
-/// Turns the problems that were `found` in the file at `path` into breaches of `law`.
-pub(super) fn in_page(law: Law, path: &str, found: Vec<HandoutBreach>) -> Vec<Breach> {
+/// Turns the problems that were `found` in the file at `path` into breaches of `check`.
+pub(super) fn in_page(check: Check, path: &str, found: Vec<HandoutBreach>) -> Vec<Breach> {
     let breach = |it: HandoutBreach| {
         let line = it.line.map_or(String::new(), |line| format!(":{line}"));
         let message = format!("{}; {}", it.message, it.remedy);
-        Breach::new(law, format!("{path}{line}"), message)
+        Breach::new(check, format!("{path}{line}"), message)
     };
     found.into_iter().map(breach).collect()
 }
@@ -147,7 +149,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
         Ok(syllabus) => syllabus,
         Err(error) => {
             let culprit = relative_path(course, &exercise.syllabus_path());
-            return report.breach(Law::Errata, &culprit, error.to_string());
+            return report.breach(Check::Errata, &culprit, error.to_string());
         }
     };
     // Preparing the exercise reports a contract that cannot be read.
@@ -170,7 +172,7 @@ fn check_errata(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     let own = course.errata_path_of(&exercise.name);
     let culprit = relative_path(course, files.first().unwrap_or(&own));
     for message in errata::check(&differences, &syllabus.paths(), &of_contract, &entries) {
-        report.breach(Law::Errata, &culprit, message);
+        report.breach(Check::Errata, &culprit, message);
     }
 }
 
@@ -194,6 +196,6 @@ fn check_concepts(course: &Course, exercise: &Exercise, report: &mut ExerciseRep
         .collect();
     let culprit = relative_path(course, &exercise.spec_path());
     for message in concepts::check(&exercise.spec, concepts.of(&exercise.name), &known) {
-        report.breach(Law::Agreement, &culprit, message);
+        report.breach(Check::Agreement, &culprit, message);
     }
 }

@@ -2,9 +2,9 @@
 
 mod files;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::simulation::patches::mutant_names;
-use builds::simulation::{Check, SimulationError, Version, Workspace, write_if_changed};
+use builds::simulation::{SimulationError, Trial, Version, Workspace, write_if_changed};
 use builds::under_test::{ExerciseUnderTest, PreparedMutant};
 use course::SIMULATION;
 use mutation::mutant::STORIES_FILE;
@@ -33,7 +33,7 @@ fn report_error(error: &SimulationError, outcome: &mut Outcome) {
         }
         SimulationError::Write { .. } => outcome.fault = Some(error.to_string()),
         SimulationError::Rejected { .. } | SimulationError::Invalid(_) => {
-            outcome.breach(Law::Agreement, FOLDER, error.to_string());
+            outcome.breach(Check::Agreement, FOLDER, error.to_string());
         }
     }
 }
@@ -67,7 +67,7 @@ fn rejected_by_stories(
     let workspace = build_simulation(exercise)?;
     for mutant in mutants {
         let version = workspace.version(mutant.number, &mutant.files)?;
-        if version.failure_of(Check::Stories)?.is_some() {
+        if version.failure_of(Trial::Stories)?.is_some() {
             rejected.push(mutant.name.clone());
         }
     }
@@ -89,17 +89,17 @@ fn check_all(
 
     // The stories must pass on the reference and on the correct variants.
     let runs = workspace.reference().record()?;
-    check_correct(&workspace.reference(), Law::Reference, "src", outcome)?;
-    if let Some(leak) = workspace.reference().failure_of(Check::CutLinks)? {
+    check_correct(&workspace.reference(), Check::Reference, "src", outcome)?;
+    if let Some(leak) = workspace.reference().failure_of(Trial::CutLinks)? {
         let message = format!(
             "lets state cross a cut link; nodes that share their state must implement \
              `Playable::links`. {leak}"
         );
-        outcome.breach(Law::Agreement, SIMULATION, message);
+        outcome.breach(Check::Agreement, SIMULATION, message);
     }
     for variant in exercise.variants.iter().take(exercise.options.variants) {
         let version = workspace.version(variant.number, &variant.files)?;
-        check_correct(&version, Law::Variants, &variant.file, outcome)?;
+        check_correct(&version, Check::Variants, &variant.file, outcome)?;
     }
 
     // Each story must fail on its own mutant. Record both runs.
@@ -119,15 +119,15 @@ fn check_all(
         let file = format!("{FOLDER}/{story}.story");
         if let Some(problem) = problem_on_mutant(&recording) {
             let message = format!("on {}, {problem}", mutant.file);
-            outcome.breach(Law::Mutants, &file, message);
+            outcome.breach(Check::Mutants, &file, message);
         } else {
             outcome
                 .observations
                 .caught_publicly
                 .push(mutant.name.clone());
-            if let Some(failure) = version.failure_of(Check::Buttons { story })? {
+            if let Some(failure) = version.failure_of(Trial::Buttons { story })? {
                 let message = format!("must show how its hunt is won by clicks. {failure}");
-                outcome.breach(Law::Agreement, &file, message);
+                outcome.breach(Check::Agreement, &file, message);
             }
         }
         for selector in unused_selectors(&recording) {
@@ -135,10 +135,10 @@ fn check_all(
                 "`show: {selector}` selects nothing in either run; copy a part of an event's text \
                  from `cargo xtask play`"
             );
-            outcome.breach(Law::Agreement, &file, message);
+            outcome.breach(Check::Agreement, &file, message);
         }
         if let Some(problem) = problem_in_narration(&recording.narration, &handout) {
-            outcome.breach(Law::Handout, file, problem);
+            outcome.breach(Check::Handout, file, problem);
         }
         recordings.push(recording);
     }
@@ -154,7 +154,7 @@ fn check_all(
                 "differs from what the stories show; run `cargo xtask verify {} --update`",
                 exercise.name()
             );
-            outcome.breach(Law::Agreement, path, message);
+            outcome.breach(Check::Agreement, path, message);
         }
     }
     Ok(())
@@ -164,17 +164,17 @@ fn check_all(
 /// moves.
 fn check_correct(
     version: &Version,
-    law: Law,
+    check: Check,
     culprit: &str,
     outcome: &mut Outcome,
 ) -> Result<(), SimulationError> {
-    for (check, what) in [
-        (Check::Stories, "a story"),
-        (Check::RandomMoves, "a run of random moves"),
+    for (trial, what) in [
+        (Trial::Stories, "a story"),
+        (Trial::RandomMoves, "a run of random moves"),
     ] {
-        if let Some(failure) = version.failure_of(check)? {
+        if let Some(failure) = version.failure_of(trial)? {
             let message = format!("is correct, but fails {what}:\n{failure}");
-            outcome.breach(law, culprit, message);
+            outcome.breach(check, culprit, message);
         }
     }
     Ok(())

@@ -1,7 +1,7 @@
 //! The checks that an exercise's syllabus version has in place of those on the handout, the lesson
 //! and the mutants' costs.
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise};
 use starter::public_tests;
 use texts::errata::Errata;
@@ -19,7 +19,7 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
     };
     if version.mutants.len() < MIN_MUTANTS {
         let message = format!("must list at least {MIN_MUTANTS} mutants that break the statement");
-        report.breach(Law::Mutants, FILE, message);
+        report.breach(Check::Mutants, FILE, message);
     }
     super::syllabus_mutants::check(exercise, &version.excused, report);
 
@@ -29,17 +29,17 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
     for test in version.contradictions.keys() {
         if !rules.iter().any(|rule| rule.tests.contains(test)) {
             let message = format!("names `{test}`, which no essential rule of spec.json lists");
-            report.breach(Law::Errata, FILE, message);
+            report.breach(Check::Errata, FILE, message);
         }
     }
     for (words, id) in &version.added_rules {
         if rules.iter().filter(|it| it.rule.contains(words)).count() != 1 {
             let message = format!("quotes \"{words}\", which must occur in one essential rule");
-            report.breach(Law::Errata, FILE, message);
+            report.breach(Check::Errata, FILE, message);
         }
         if errata.iter().all(|erratum| erratum.id != *id) {
             let message = format!("names the erratum `{id}`; add it to errata.json");
-            report.breach(Law::Errata, FILE, message);
+            report.breach(Check::Errata, FILE, message);
         }
     }
 }
@@ -47,7 +47,7 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
 fn check_statement(exercise: &Exercise, report: &mut ExerciseReport) {
     let statement = match Handout::read(&exercise.handout_path()) {
         Ok(statement) => statement,
-        Err(error) => return report.breach(Law::Handout, STATEMENT, error.to_string()),
+        Err(error) => return report.breach(Check::Handout, STATEMENT, error.to_string()),
     };
     for criterion in &exercise.spec.criteria {
         if statement.headings().all(|it| it.text != criterion.passage) {
@@ -55,10 +55,10 @@ fn check_statement(exercise: &Exercise, report: &mut ExerciseReport) {
                 "lacks the heading `{}`, which the criterion `{}` cites",
                 criterion.passage, criterion.name
             );
-            report.breach(Law::Handout, STATEMENT, message);
+            report.breach(Check::Handout, STATEMENT, message);
         }
     }
     for error in public_tests::faults(&exercise.public_files().unwrap_or_default(), &statement) {
-        report.breach(Law::PublicTests, &error.place, error.message);
+        report.breach(Check::PublicTests, &error.place, error.message);
     }
 }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, Options, for_each_mutant};
 use course::{Course, Exercise};
 use mutation::mutant::{self, Cost, Mutant};
@@ -93,7 +93,7 @@ pub(super) fn check(
             "is outdated; run `cargo xtask verify {} --update`",
             exercise.name
         );
-        return report.breach(Law::Costs, FILE, message);
+        return report.breach(Check::Costs, FILE, message);
     };
     let excused: Vec<&String> = excused.values().flatten().collect();
     for name in excused
@@ -101,7 +101,7 @@ pub(super) fn check(
         .filter(|name| mutants.iter().all(|it| it.name != ***name))
     {
         let message = format!("excuses `{name}`, which is not a mutant; remove it");
-        report.breach(Law::Costs, "syllabus.json", message);
+        report.breach(Check::Costs, "syllabus.json", message);
     }
 
     for mutant in &mutants {
@@ -131,6 +131,6 @@ pub(super) fn check(
             tests => format!("It fails `{tests}`"),
         };
         let culprit = format!("mutants/{}.patch", mutant.name);
-        report.breach(Law::Costs, &culprit, format!("{problem}. {tests}"));
+        report.breach(Check::Costs, &culprit, format!("{problem}. {tests}"));
     }
 }

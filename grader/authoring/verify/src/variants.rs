@@ -1,7 +1,7 @@
 //! Check 11: tests must not require anything that the handout leaves open. Correct variants of the
 //! reference use that freedom, and must pass every test.
 
-use builds::report::Law;
+use builds::report::Check;
 use builds::under_test::{ExerciseUnderTest, HANDOUT, PreparedMutant, Runnable};
 
 use super::outcome::Outcome;
@@ -15,7 +15,7 @@ pub(super) fn check<'a>(
 ) -> Result<(), String> {
     let build = || Runnable::build(exercise, &variant.files, &exercise.suites());
     let built = shared.map_or_else(build, Ok);
-    let Some(runnable) = outcome.require_build(Law::Variants, variant, built)? else {
+    let Some(runnable) = outcome.require_build(Check::Variants, variant, built)? else {
         return Ok(());
     };
     let results = runnable.run_with_retry(&runnable.cases(|test| test.suite != HANDOUT))?;
@@ -26,7 +26,7 @@ pub(super) fn check<'a>(
             result.name,
             result.message.as_deref().unwrap_or_default()
         );
-        outcome.breach(Law::Variants, &variant.file, message);
+        outcome.breach(Check::Variants, &variant.file, message);
     }
     Ok(())
 }

@@ -32,7 +32,7 @@ pub struct VerifyArgs {
     /// How many tests run in parallel [default: one per processor]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
-    /// Used by `.ci/laws`. Write the number of rejected mutants of each exercise to this JSON file
+    /// Used by `.ci/verify`. Write the number of rejected mutants of each exercise to this JSON file
     #[arg(long, value_name = "FILE", hide = true)]
     pub counts: Option<PathBuf>,
 }

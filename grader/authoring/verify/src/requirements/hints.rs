@@ -1,7 +1,7 @@
 //! Checks that tests select only hints that exist, and that each test of a core or strict exercise
 //! has a hint.
 
-use builds::report::{ExerciseReport, Law};
+use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise};
 use formats::catalogue::{HintsByTest, section_number, selected_hints};
 use formats::spec::Spec;
@@ -25,7 +25,7 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
                 let count = known.len();
                 let message =
                     format!("`Section {comment}` must select among that section's {count} hints");
-                report.breach(Law::PublicTests, &format!("public/{file}"), message);
+                report.breach(Check::PublicTests, &format!("public/{file}"), message);
             }
         }
     }
@@ -34,7 +34,7 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
     }
 
     let path = course.hints_path_of(&exercise.name);
-    let mut breach = |message| report.breach(Law::Agreement, &path.to_string_lossy(), message);
+    let mut breach = |message| report.breach(Check::Agreement, &path.to_string_lossy(), message);
     let text = formats::text::read(&path).unwrap_or_else(|_| "{}".to_owned());
     let mut table: HintsByTest = match formats::json::from_str(&text) {
         Ok(table) => table,
