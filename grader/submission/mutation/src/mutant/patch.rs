@@ -1,5 +1,7 @@
 //! The diff of a mutant: how it is read, and how it is applied to the reference.
 
+mod comments;
+
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
@@ -99,6 +101,7 @@ pub(super) fn changes(text: &str, reference: &SourceTree) -> Result<Vec<Change>,
     let mut rejected = Vec::new();
     for file in &files {
         let made = changes_of_file(file, reference)
+            .or_else(|why| changes_ignoring_comments(file, reference).ok_or(why))
             .or_else(|why| changes_with_less_context(file, reference).ok_or(why));
         match made {
             Ok(made) => changes.extend(made),
@@ -125,11 +128,22 @@ fn changes_of_file(
     let (path, before) = target_file(file, reference)?;
     // Each hunk has a place of its own, so only an overlap can be wrong.
     let after = diffy::apply(before, &file.patch).map_err(|error| vec![(0, error.to_string())])?;
+    Ok(changes_between(path, before, &after))
+}
+
+fn changes_between(path: &str, before: &str, after: &str) -> Vec<Change> {
     let change = |edit| Change {
         path: path.to_owned(),
         edit,
     };
-    Ok(edits(before, &after).into_iter().map(change).collect())
+    edits(before, after).into_iter().map(change).collect()
+}
+
+/// Like [`changes_of_file`], but tolerates changes in the comments, even those that it replaces.
+fn changes_ignoring_comments(file: &FilePatch<'_>, reference: &SourceTree) -> Option<Vec<Change>> {
+    let before = &reference.file(&file.path)?.text;
+    let after = comments::apply_ignoring_comments(&file.patch, before)?;
+    Some(changes_between(&file.path, before, &after))
 }
 
 /// Like [`changes_of_file`], but tolerates changes in the context lines.
@@ -139,8 +153,8 @@ fn changes_with_less_context(file: &FilePatch<'_>, reference: &SourceTree) -> Op
     changes_of_file(files.first()?, reference).ok()
 }
 
-/// Trims each hunk's context to the lines that the reference still has, so that rewording a nearby
-/// comment does not break the patch.
+/// Trims each hunk's context to the lines that the reference still has, so that editing a nearby
+/// line does not break the patch.
 fn without_lost_context(file: &FilePatch<'_>, reference: &SourceTree) -> Option<String> {
     let text = &reference.file(&file.path)?.text;
     let has = |line: &Line<'_, str>| match line {
@@ -376,14 +390,33 @@ mod tests {
     }
 
     #[test]
-    fn a_reworded_comment_beside_the_change_does_no_harm() {
-        let old = OLD.replace("    one();", "    // One.\n    one();");
-        let versions = (old.clone(), old.replace("two();", "2;"));
+    fn a_changed_line_beside_the_change_does_no_harm() {
+        let changed = OLD.replace("one();", "first();");
+        let (_, text) = applied(&diff("two();", "2;"), &tree(&[("src/lib.rs", &changed)]));
+        assert_eq!(text, changed.replace("two();", "2;"));
+    }
+
+    #[test]
+    fn comments_may_be_reworded_added_and_removed() {
+        let with = |first: &str, second: &str| {
+            format!("fn a() {{\n{first}    one();\n{second}    two();\n    three();\n}}\n")
+        };
+        let without_two = |first: &str| with(first, "").replace("    two();\n", "");
+        let versions = (with("// A.\n", "// B.\n"), without_two("// A.\n"));
         let patch = between(&BTreeMap::from([("src/lib.rs".to_owned(), versions)]));
-        assert!(patch.contains("\n     // One.\n"), "{patch}");
-        let reworded = old.replace("// One.", "// The first.");
-        let (_, text) = applied(&patch, &tree(&[("src/lib.rs", &reworded)]));
-        assert_eq!(text, reworded.replace("two();", "2;"));
+        assert!(patch.contains("\n-// B.\n"), "{patch}");
+
+        for (first, second) in [
+            ("// A.\n", "// C.\n"),
+            ("// C,\n// D.\n", "// E,\n// F.\n"),
+            ("", ""),
+        ] {
+            let (_, text) = applied(&patch, &tree(&[("src/lib.rs", &with(first, second))]));
+            assert_eq!(text, without_two(first));
+        }
+        let remarked = with("", "").replace("two();", "two(); // B.");
+        let (_, text) = applied(&patch, &tree(&[("src/lib.rs", &remarked)]));
+        assert_eq!(text, without_two(""));
     }
 
     #[test]
@@ -400,7 +433,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hunk_that_moved_and_fits_two_places_is_not_guessed() {
+    fn a_hunk_that_moved_and_fits_two_nearby_places_is_not_guessed() {
         let patch = diff("two();", "2;");
         let twice = format!("\n{OLD}\n{OLD}");
         let why = changes(&patch, &tree(&[("src/lib.rs", &twice)])).unwrap_err();
@@ -408,6 +441,10 @@ mod tests {
             why[0].message.ends_with("now match at lines 2 and 12"),
             "{why:?}"
         );
+
+        let far_apart = format!("\n{OLD}{}{OLD}", "\n".repeat(30));
+        let (_, text) = applied(&patch, &tree(&[("src/lib.rs", &far_apart)]));
+        assert_eq!(text, far_apart.replacen("two();", "2;", 1));
     }
 
     #[test]
