@@ -3,6 +3,7 @@
 use std::collections::HashMap;
 
 /// Partitions 0 to `num_partitions` - 1, and the node of each.
+// given
 #[derive(Debug, Clone)]
 pub struct FixedPartitionScheme {
     num_partitions: u32,

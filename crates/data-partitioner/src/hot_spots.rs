@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 /// Counts accesses, and finds the partitions that are far above the average.
+// given
 #[derive(Debug, Clone)]
 pub struct HotSpotDetector {
     accesses: BTreeMap<u32, u64>,

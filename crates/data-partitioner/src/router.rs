@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::{DynamicPartition, PartitionKey, Partitioner};
 
 /// Finds the node of a key if the number of partitions is fixed.
+// given
 #[derive(Debug, Clone)]
 pub struct PartitionRouter {
     nodes: BTreeMap<u32, String>,

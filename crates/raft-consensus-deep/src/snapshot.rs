@@ -3,6 +3,7 @@
 use crate::{RaftLog, Snapshot};
 
 /// Keeps the last snapshot.
+// given
 #[derive(Debug, Clone)]
 pub struct SnapshotManager {
     /// The last snapshot.

@@ -32,6 +32,7 @@ use crate::record::{Lsn, WalRecord};
 /// assert!(!client.request_vote(node_id, NodeId(1), Lsn(6)).await.unwrap());
 /// # }
 /// ```
+// given
 #[derive(Debug, Default)]
 pub struct MockReplicationClient {
     /// The setters are synchronous, so they cannot use one of tokio's locks.

@@ -24,6 +24,7 @@ pub struct DiscoveryReport {
 }
 
 /// Finds a service in up to three backends.
+// given
 #[derive(Default)]
 pub struct UnifiedDiscovery {
     etcd: Option<EtcdClient>,

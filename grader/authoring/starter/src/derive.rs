@@ -7,7 +7,7 @@
 //!
 //! Authors control the result with these comments:
 //!
-//! - `// given` above an item keeps it unchanged, including its body.
+//! - `// given` above an item or a field keeps it unchanged, including its body or fields.
 //! - `// solution` and `// end solution` enclose lines that are removed.
 //! - `// starter: text` becomes `text`. If this puts code into a function, its body is kept apart
 //!   from the solution regions, and gets no `todo!()`.
@@ -23,6 +23,7 @@ mod cut;
 mod dangling;
 mod empty;
 mod error;
+mod fields;
 mod imports;
 mod kept;
 mod marker;
@@ -51,8 +52,8 @@ pub(crate) use skeleton::skeleton;
 /// It must be free of all other warnings.
 pub const UNKEPT_LINTS: [&str; 1] = ["unused_variables"];
 
-/// Derives the starter code. Function bodies become `todo!()`, and private items are removed unless
-/// the contract names them.
+/// Derives the starter code. Function bodies become `todo!()`, and private items and fields are
+/// removed unless the contract names them.
 ///
 /// Returns every problem found, such as unbalanced markers, a function that cannot compile with
 /// `todo!()`, or remaining code that refers to a removed item.

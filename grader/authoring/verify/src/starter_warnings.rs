@@ -1,4 +1,4 @@
-//! Part of check 2: a student's first build of the starter must have no warnings.
+//! Part of check 2: a student's first build of the starter must have no warnings or errors.
 
 use builds::report::Check;
 use builds::under_test::ExerciseUnderTest;
@@ -8,6 +8,9 @@ use verdict::compile;
 use super::outcome::Outcome;
 
 pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Result<(), String> {
+    if !outcome.breaches.is_empty() {
+        return Ok(());
+    }
     // If either is missing, a more serious problem has already been reported.
     let (Some(starter), Some(_)) = (&exercise.derived.starter, &exercise.derived.both) else {
         return Ok(());
@@ -16,8 +19,8 @@ pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Resu
     let warnings = compile::warnings(&kit.recipe, starter, &UNKEPT_LINTS, &kit.work_folder);
     for warning in warnings.map_err(|error| error.to_string())? {
         let message = format!(
-            "does not build without a warning: {warning}; put what causes it into a `// solution` \
-             region"
+            "does not build cleanly: {warning}; put what causes it into a `// solution` \
+             region, or mark a private field that it needs as `// given`"
         );
         outcome.breach(Check::Nothing, "the starter", message);
     }

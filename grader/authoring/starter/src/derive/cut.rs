@@ -11,6 +11,7 @@ use syn::spanned::Spanned;
 use super::bodies::{Filling, fill};
 use super::comments::{empty_sections, extend_to_lines};
 use super::error::Problem;
+use super::fields;
 use super::marks::given_comment;
 use super::owner::Owner;
 use super::parameters;
@@ -64,7 +65,12 @@ struct Cutter<'a> {
 impl Cutter<'_> {
     fn cut_items(&mut self, items: &[syn::Item], module: &[String]) {
         for item in items {
+            let had_bodies = self.cut.keeps_bodies;
             if self.handle_removed_or_given(item, attributes_of(item)) {
+                if let syn::Item::Struct(_) = item {
+                    // A given struct has no body, so it needs no trait to be imported.
+                    self.cut.keeps_bodies = had_bodies;
+                }
                 continue;
             }
             let free = Owner {
@@ -79,6 +85,12 @@ impl Cutter<'_> {
                     if let Some((_, items)) = &item.content {
                         self.cut_items(items, &child(module, &item.ident));
                     }
+                }
+                // Students never see the stub, whose empty values may need the private fields.
+                syn::Item::Struct(item) if self.filling == Filling::Todo => {
+                    let kept = &self.plan.kept;
+                    let edits = fields::cut_private(item, self.lexed, self.starter_ranges, kept);
+                    self.cut.edits.extend(edits);
                 }
                 syn::Item::Const(item) => self.check_constant(&item.expr),
                 syn::Item::Static(item) => self.check_constant(&item.expr),

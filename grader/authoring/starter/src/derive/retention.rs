@@ -36,6 +36,8 @@ pub(super) struct RetentionPlan {
     /// The decisions, keyed by each item's file and starting byte.
     decisions: BTreeMap<(String, usize), Retention>,
     files: BTreeSet<String>,
+    /// The private items and fields that the contract names.
+    pub(super) kept: Kept,
     /// The names of removed types, traits, constants, statics and macros.
     pub(super) removed_items: BTreeSet<String>,
     pub(super) removed_functions: BTreeSet<String>,
@@ -66,7 +68,6 @@ pub(super) fn decide(
 ) -> RetentionPlan {
     let exported = exported(tree);
     let mut decider = Decider {
-        kept,
         public,
         exported_names: exported.iter().map(|(_, name)| name.clone()).collect(),
         exported,
@@ -74,7 +75,10 @@ pub(super) fn decide(
         names: Names::default(),
         content: BTreeSet::new(),
         re_exporting: BTreeSet::new(),
-        plan: RetentionPlan::default(),
+        plan: RetentionPlan {
+            kept: kept.clone(),
+            ..RetentionPlan::default()
+        },
     };
     // The order matters: an impl depends on its type, and a module depends on its contents.
     for stage in [
@@ -131,8 +135,7 @@ impl NameSet {
     }
 }
 
-struct Decider<'a> {
-    kept: &'a Kept,
+struct Decider {
     public: PublicTests,
     exported: BTreeSet<ItemPath>,
     exported_names: BTreeSet<String>,
@@ -145,16 +148,16 @@ struct Decider<'a> {
     plan: RetentionPlan,
 }
 
-type Stage<'a> = fn(&mut Decider<'a>, &syn::Item, &[String], LexedFile<'_>);
+type Stage = fn(&mut Decider, &syn::Item, &[String], LexedFile<'_>);
 
-impl<'a> Decider<'a> {
+impl Decider {
     /// Runs a stage on each item, visiting the contents of an inline module before the module.
     fn run_stage(
         &mut self,
         items: &[syn::Item],
         module: &[String],
         source: LexedFile<'_>,
-        stage: Stage<'a>,
+        stage: Stage,
     ) {
         for item in items {
             if let syn::Item::Mod(inline) = item
@@ -229,7 +232,7 @@ impl<'a> Decider<'a> {
             other => {
                 let (name, _) = name_of(other)?;
                 // If an exported item has this name, the contract means that one.
-                let by_contract = self.kept.has(&name) && !self.exported_names.contains(&name);
+                let by_contract = self.plan.kept.has(&name) && !self.exported_names.contains(&name);
                 by_contract || self.exported.contains(&(module.to_vec(), name))
             }
         };
@@ -289,7 +292,7 @@ impl<'a> Decider<'a> {
         match trait_path {
             None => self.decide_members(block, &type_name, source),
             Some(path) if last_name(path).as_deref() == Some("Drop") => {
-                Retention::kept_if(self.kept.has_drop(&type_name))
+                Retention::kept_if(self.plan.kept.has_drop(&type_name))
             }
             Some(_) => Retention::Kept,
         }
@@ -316,7 +319,7 @@ impl<'a> Decider<'a> {
             } else if given_comment(member, attributes, source.lexed).is_some() {
                 Retention::Given
             } else {
-                Retention::kept_if(is_public(vis) || self.kept.has_member(type_name, &name))
+                Retention::kept_if(is_public(vis) || self.plan.kept.has_member(type_name, &name))
             };
             stays |= retention != Retention::Removed;
             if retention == Retention::Given {

@@ -41,6 +41,32 @@ fn a_signature_that_fits_into_a_line_without_its_mut_is_joined() {
     );
 }
 
+#[test]
+fn a_private_field_stays_only_if_it_is_given_or_in_the_contract() {
+    let reference = "pub struct Tree {\n    pub size: u8,\n    /// The secret.\n    levels: Vec<u8>,\n    \
+                     pub(crate) root: u8,\n    // given\n    _depth: u8,\n    _named: u8,\n}\n";
+    let expected = "pub struct Tree {\n    pub size: u8,\n    _depth: u8,\n    _named: u8,\n}\n";
+    check(reference, &["Tree::_named"], expected);
+
+    let given = "pub struct Tree {\n    _levels: u8,\n}\n";
+    check(&format!("// given\n{given}"), &[], given);
+}
+
+#[test]
+fn a_struct_without_its_private_fields_keeps_its_parameters_and_positions() {
+    check(
+        "pub struct Cell<'a, T, U> {\n    pub of: U,\n    values: &'a [T],\n    next: u8,\n}\n",
+        &[],
+        "pub struct Cell<'a, T, U> {\n    pub of: U,\n    _unwritten: \
+         (std::marker::PhantomData<&'a ()>, std::marker::PhantomData<T>),\n}\n",
+    );
+    check(
+        "#[derive(PartialEq)]\npub struct Pair(Vec<u8>, pub u8);\n",
+        &[],
+        "#[derive(PartialEq)]\npub struct Pair((), pub u8);\n",
+    );
+}
+
 fn check_stub(reference: &str, expect: &str) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = default_stub(&tree, &Kept::default(), PublicTests::Removed);
@@ -120,15 +146,10 @@ fn helper() {}
         "\
 //! Docs.
 
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// A clock.
-#[allow(dead_code)] // Until your code reads its fields.
-pub struct Clock {
-    // Why a map.
-    map: BTreeMap<u64, u64>,
-}
+pub struct Clock {}
 
 // --- inherent ---
 
@@ -194,7 +215,7 @@ fn quorum() -> u64 {
         &["Node::role", "Node::drop", "quorum"],
         "\
 #[allow(dead_code)] // Until your code reads its fields.
-struct Node(u64);
+struct Node(());
 
 impl Node {
     fn role(&self) -> u64 {
@@ -413,7 +434,7 @@ impl Unseen {
 #[test]
 fn kept_code_that_mentions_a_removed_item_is_reported_with_its_line() {
     check_refused(
-        "// solution\n// end solution\npub struct Clock {\n    inner: Inner,\n}\n\nstruct Inner;\n",
+        "// solution\n// end solution\npub struct Clock {\n    pub inner: Inner,\n}\n\nstruct Inner;\n",
         &["src/lib.rs:4: the starter still mentions `Inner` here, although that item is removed"],
     );
     check_refused(

@@ -8,11 +8,10 @@ use source::{Files, ROOT_FILE};
 use super::error::CompileError;
 use super::recipe::Recipe;
 
-/// Returns the compiler's warnings for the library made of `files`, each as one line with its
-/// location. The lints in `allowed` are turned off.
+/// Returns the compiler's warnings and errors for the library made of `files`, each as one line
+/// with its location. The lints in `allowed` are turned off.
 ///
-/// This only type-checks the library, so it is much faster than a build. If the library does not
-/// compile, the result is empty, and the real build reports the errors.
+/// This only type-checks the library, so it is much faster than a build.
 ///
 /// Fails if the machine or the toolchain does.
 pub fn warnings(
@@ -38,11 +37,8 @@ pub fn warnings(
     }
     // These are the course's own sources, so they need no sandbox.
     let output = super::run_compiler(&command, Profile::Off)?;
-    if !output.success() {
-        return Ok(Vec::new());
-    }
     let said = output.stderr.text.lines();
-    let warnings = said.filter(|line| line.contains(": warning: "));
+    let warnings = said.filter(|line| line.contains(": warning: ") || line.contains(": error"));
     Ok(warnings.map(str::to_owned).collect())
 }
 
@@ -82,8 +78,12 @@ mod tests {
     }
 
     #[test]
-    fn a_clean_library_has_none_and_neither_has_a_broken_one() {
+    fn a_clean_library_has_none_and_a_broken_one_has_its_error() {
         check("pub fn f() {}\n", &[], &[]);
-        check("pub fn f() -> u8 {\n    let a = 1;\n}\n", &[], &[]);
+        check(
+            "pub fn f() -> u8 {\n    let a = 1;\n}\n",
+            &[],
+            &["error[E0308]"],
+        );
     }
 }
