@@ -16,7 +16,7 @@ jobs:
   nightly:
     if: github.event_name != 'schedule' || github.event.repository.visibility == 'public' || vars.RUN_NIGHTLY == 'true'
     runs-on: ubuntu-24.04
-    timeout-minutes: 200
+    timeout-minutes: 360
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,7 +28,7 @@ jobs:
       - run: .ci/nightly
         env:
           # This leaves 20 minutes of the job's limit for preparing the runner and for reporting a step that hangs.
-          TIER_SECONDS: 10800
+          TIER_SECONDS: 20400
 
   # A mutant or a variant that needs a newer Rust than the oldest supported one would not compile on every user's machine.
   oldest:

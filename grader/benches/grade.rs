@@ -146,6 +146,7 @@ fn mutants(course: &Course, name: &str) {
     let options = verify::Options {
         grading,
         repeat: 1,
+        is_thorough: false,
         variants: usize::MAX,
     };
     let began = Instant::now();

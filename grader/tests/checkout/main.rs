@@ -1,7 +1,6 @@
 //! Checks the conventions that this repository's own files must follow.
 
 mod export;
-mod fatal_mutants;
 mod links;
 mod modules;
 mod oldest_compiler;
@@ -20,18 +19,6 @@ fn root() -> &'static Path {
 
 fn course() -> Course {
     Course::find(root()).unwrap()
-}
-
-/// The course's exercises that are to be tested.
-fn selected(course: &Course) -> Vec<&str> {
-    let mut names = course.written();
-    names.retain(|name| is_selected(name));
-    names
-}
-
-/// Whether the exercise is to be tested. `verify --update` selects a single one, to save time.
-fn is_selected(exercise: &str) -> bool {
-    std::env::var_os("SPLITBRAIN_EXERCISE").is_none_or(|name| name == exercise)
 }
 
 fn read(path: &Path) -> String {

@@ -6,7 +6,7 @@ use std::path::Path;
 use source_checks::contract::{Contract, differences};
 use starter::derive::contract_text;
 
-use crate::{course, is_selected, read, root, rust_files, selected};
+use crate::{course, read, root, rust_files};
 
 /// The exercises whose handout repeats the starter's doc comments. Other handouts shorten them.
 const WITH_SAME_COMMENTS: [&str; 10] = [
@@ -51,7 +51,7 @@ fn doc_lines(text: &str) -> impl Iterator<Item = &str> {
 fn the_starters_have_all_names_of_the_syllabus() {
     let course = course();
     let mut missing = BTreeSet::new();
-    for name in selected(&course) {
+    for name in course.written() {
         let exercise = course.exercise(name).unwrap();
         let Ok(syllabus) = Contract::load(&exercise.syllabus_path()) else {
             continue;
@@ -65,8 +65,7 @@ fn the_starters_have_all_names_of_the_syllabus() {
         let absent = changed.filter(|path| !names.contains(path) && !is_auto(path));
         missing.extend(absent.map(|path| format!("{name}: {path}")));
     }
-    let mut replaced = BTreeSet::from(REPLACED.map(str::to_owned));
-    replaced.retain(|item| is_selected(item.split_once(':').unwrap().0));
+    let replaced = BTreeSet::from(REPLACED.map(str::to_owned));
     assert_eq!(missing, replaced, "names of the syllabus without an item");
 }
 
@@ -75,10 +74,7 @@ fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
     let course = course();
     let places = course.outline().exercises.iter();
     let core = places.filter(|it| it.core).map(|it| it.package.clone());
-    for name in core
-        .chain(course.syllabus_exercises())
-        .filter(|it| is_selected(it))
-    {
+    for name in core.chain(course.syllabus_exercises()) {
         let steps = course.exercise(&name).unwrap().features().unwrap().steps;
         assert!(
             !steps.is_empty(),
@@ -90,11 +86,7 @@ fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
 #[test]
 fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
     let course = course();
-    for name in course
-        .syllabus_exercises()
-        .iter()
-        .filter(|it| is_selected(it))
-    {
+    for name in course.syllabus_exercises() {
         let contract = read(&root().join(format!("spec/{name}/syllabus.rs")));
         let lines = contract.lines().map(str::trim);
         let lines: Vec<&str> = lines.filter(|line| !line.contains("#[")).collect();
@@ -117,7 +109,7 @@ fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
 
 #[test]
 fn handout_and_starter_describe_each_item_alike() {
-    for exercise in WITH_SAME_COMMENTS.into_iter().filter(|it| is_selected(it)) {
+    for exercise in WITH_SAME_COMMENTS {
         let sources = root().join("crates").join(exercise).join("src");
         // The starter keeps the comments of the reference.
         let starter: String = rust_files(&sources).map(|path| read(&path)).collect();

@@ -25,8 +25,8 @@ pub enum Expected {
 
 const REFERENCE_LIB: &str = "crates/quorum/src/lib.rs";
 const REFERENCE_NODES: &str = "crates/quorum/src/nodes.rs";
-const HIDDEN_MAJORITIES: &str = "crates/quorum/hidden/majorities.rs";
-const HIDDEN_DECISIONS: &str = "crates/quorum/hidden/decisions.rs";
+pub const HIDDEN_MAJORITIES: &str = "crates/quorum/hidden/majorities.rs";
+pub const HIDDEN_DECISIONS: &str = "crates/quorum/hidden/decisions.rs";
 const PUBLIC: &str = "crates/quorum/public/first_steps.rs";
 pub const HALF_IS_A_MAJORITY: &str = "crates/quorum/mutants/half-is-a-majority.patch";
 pub const WAITS_FOR_ALL: &str = "crates/quorum/mutants/decision-waits-for-all-nodes.patch";
@@ -46,13 +46,13 @@ Why it is right: more votes are safe, too.
 +    votes > majority(nodes)
  }
 ";
-const HANDOUT: &str = "crates/quorum/README.md";
-const SPEC: &str = "spec/quorum.json";
+pub const HANDOUT: &str = "crates/quorum/README.md";
+pub const SPEC: &str = "spec/quorum.json";
 pub const COURSE: &str = "spec/course.json";
 const ERRATA: &str = "spec/errata.json";
 
 /// Appends a hidden test to `majorities.rs`.
-const ONE_MORE_TEST: Change = (
+pub const ONE_MORE_TEST: Change = (
     HIDDEN_MAJORITIES,
     "\"more than half\");\n}\n",
     "\"more than half\");\n}\n\n\
@@ -60,7 +60,7 @@ const ONE_MORE_TEST: Change = (
 );
 
 /// Lists the test of [`ONE_MORE_TEST`] under a criterion.
-const LISTS_ONE_MORE_TEST: Change = (
+pub const LISTS_ONE_MORE_TEST: Change = (
     SPEC,
     "than_half\"]",
     "than_half\", \"majorities::one_decides_alone\"]",
@@ -143,19 +143,6 @@ pub const BREACHES: &[Planted] = &[
         ],
     ),
     planted(
-        "a_test_that_calls_nothing",
-        &[
-            ONE_MORE_TEST,
-            (HIDDEN_MAJORITIES, "majority(1), 1", "1, 1"),
-            LISTS_ONE_MORE_TEST,
-        ],
-        Expected::Check(2, "test majorities::one_decides_alone"),
-        &[
-            "passes on the starter and on the default-value stub",
-            "call a function, and assert its expected result",
-        ],
-    ),
-    planted(
         "a_starter_that_does_not_compile",
         &[(
             REFERENCE_NODES,
@@ -180,10 +167,21 @@ pub const BREACHES: &[Planted] = &[
         )],
         Expected::Check(2, "the starter"),
         &[
-            "without a warning",
+            "does not build cleanly",
             "src/nodes.rs:",
             "`spare` is never used",
         ],
+    ),
+    planted(
+        "given_code_that_needs_a_private_field",
+        &[(
+            REFERENCE_LIB,
+            "pub use votes",
+            "pub struct Count {\n    nodes: usize,\n}\n\n// given\n\
+             pub fn nodes_of(count: &Count) -> usize {\n    count.nodes\n}\n\npub use votes",
+        )],
+        Expected::Check(2, "the starter"),
+        &["no field `nodes`", "as `// given`"],
     ),
     planted(
         "given_code_that_needs_what_students_do_not_get",
@@ -266,7 +264,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mutant_that_names_no_test",
         &[(HALF_IS_A_MAJORITY, "Killed by:", "Kills:")],
-        Expected::Check(3, "mutants/half-is-a-majority.patch"),
+        Expected::Check(4, "mutants/half-is-a-majority.patch"),
         &[
             "names no test",
             "`cargo xtask verify quorum --update` proposes",
@@ -279,7 +277,7 @@ pub const BREACHES: &[Planted] = &[
         Expected::Check(4, "test majorities::one_decides_alone"),
         &[
             "no mutant names it",
-            "add a mutant that only this test would catch, or remove the test",
+            "add such a mutant, or remove the test",
         ],
     ),
     planted(
@@ -358,7 +356,7 @@ pub const BREACHES: &[Planted] = &[
     planted(
         "a_mutant_that_names_an_unknown_test",
         &[(WAITS_FOR_ALL, "a_majority_decides", "the_majority_decides")],
-        Expected::Check(5, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(4, "mutants/decision-waits-for-all-nodes.patch"),
         &[
             "which is not a hidden test",
             "did you mean `decisions::a_majority_decides`?",
@@ -419,22 +417,10 @@ pub const BREACHES: &[Planted] = &[
     ),
     // Check 6: the handout and the reference are complete and readable.
     planted(
-        "a_handout_without_its_pitfalls",
-        &[(HANDOUT, "## 6. Pitfalls", "### More")],
-        Expected::Check(6, HANDOUT),
-        &["there is no section 6", "add `## 6. Pitfalls`"],
-    ),
-    planted(
         "a_handout_without_its_task",
         &[(HANDOUT, "## 1. Context and task", "## Task")],
         Expected::Check(6, HANDOUT),
         &["there is no section 1", "add `## 1. Context and task`"],
-    ),
-    planted(
-        "a_handout_without_its_usage_example",
-        &[(HANDOUT, "## 3. Usage example", "### An example")],
-        Expected::Check(6, HANDOUT),
-        &["there is no section 3", "add `## 3. Usage example`"],
     ),
     planted(
         "a_usage_example_that_does_not_compile",
@@ -494,7 +480,7 @@ pub const BREACHES: &[Planted] = &[
             "counted.\n",
             "counted.\n\nuse crate::votes::is_decided as _;\n",
         )],
-        Expected::Check(6, "the reference"),
+        Expected::Check(14, "the reference"),
         &[
             "src/nodes.rs:3: `nodes` uses `votes`",
             "src/votes.rs:3: `votes` uses `nodes`",
@@ -554,14 +540,17 @@ pub const BREACHES: &[Planted] = &[
             ],
         )
     },
-    // No check can be checked.
+    // No check can run.
     planted(
         "a_dependency_that_cannot_be_built",
-        &[(
-            "crates/quorum/Cargo.toml",
-            "edition = \"2024\"\n",
-            "edition = \"2024\"\n\n[dependencies]\nlost = { path = \"../lost\" }\n",
-        )],
+        &[
+            (
+                "crates/quorum/Cargo.toml",
+                "edition = \"2024\"\n",
+                "edition = \"2024\"\n\n[dependencies]\nlost = { path = \"../lost\" }\n",
+            ),
+            (SPEC, "\"dependencies\": []", "\"dependencies\": [\"lost\"]"),
+        ],
         Expected::GraderError,
         &["quorum", "lost"],
     ),
@@ -589,6 +578,16 @@ pub const BREACHES: &[Planted] = &[
         &["keeps 95 points", "give their criterion more points"],
     ),
     planted(
+        "a_slight_mistake_whose_tests_are_worth_more",
+        &[
+            (SPEC, "\"passing_score\": 70", "\"passing_score\": 50"),
+            (WAITS_FOR_ALL, "decides\n", "decides\nCosts: slight\n"),
+        ],
+        Expected::Check(9, "mutants/decision-waits-for-all-nodes.patch"),
+        &["should say `Costs: serious`"],
+    ),
+    // Check 15: each essential rule has its mutant.
+    planted(
         "an_essential_rule_that_no_mutant_breaks",
         &[(
             SPEC,
@@ -596,7 +595,7 @@ pub const BREACHES: &[Planted] = &[
             "  \"essential_rules\": [{ \"rule\": \"Two of three decide.\", \"tests\": \
              [\"decisions\"] }],\n  \"criteria\": [",
         )],
-        Expected::Check(9, "spec/quorum.json"),
+        Expected::Check(15, "spec/quorum.json"),
         &["breaks the essential rule \"Two of three decide.\"; add such a mutant"],
     ),
     planted(
@@ -615,7 +614,7 @@ pub const BREACHES: &[Planted] = &[
                 "decides\nBreaks: half is not\nCosts: fails\n",
             ),
         ],
-        Expected::Check(9, "mutants/decision-waits-for-all-nodes.patch"),
+        Expected::Check(15, "mutants/decision-waits-for-all-nodes.patch"),
         &["\"Half is not enough.\", but names none of its tests"],
     ),
     // Check 10: the handout stays within its word limit.
@@ -646,19 +645,16 @@ pub const BREACHES: &[Planted] = &[
             "change the test to accept this variant",
         ],
     ),
-    // Check 12: the record of generated mutants is up to date.
+    // Check 12: the survivors among the generated mutants are explained.
     planted(
-        "a_record_of_generated_mutants_that_is_out_of_date",
+        "an_explanation_that_misquotes_the_handout",
         &[(
-            "crates/quorum/mutants/generated.json",
+            "crates/quorum/mutants/survivors.txt",
             "",
-            r#"{"made_from": "other tests", "viable": 9, "survivors": []}"#,
+            "f: `1` becomes `2`: unspecified: \"any number will do\": it is 2",
         )],
-        Expected::Check(12, "mutants/generated.json"),
-        &[
-            "the reference or the hidden tests have changed since",
-            "run `cargo xtask verify quorum --update`",
-        ],
+        Expected::Check(12, "mutants/survivors.txt"),
+        &["the handout does not say \"any number will do\""],
     ),
     // Check 13: public tests tell a student enough.
     planted(

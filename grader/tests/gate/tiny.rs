@@ -62,6 +62,14 @@ impl Tiny {
         Options::once(support::options(Profile::Off, self.course().seed()))
     }
 
+    pub fn verify_thoroughly(&self) -> Report {
+        let options = Options {
+            is_thorough: true,
+            ..self.options()
+        };
+        verify::verify(&self.course(), &[], &options).expect("no name is asked for")
+    }
+
     pub fn verify(&self, repeat: u32) -> Report {
         let options = Options {
             repeat,

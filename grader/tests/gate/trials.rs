@@ -1,11 +1,13 @@
 //! Runs `verify` on the unchanged course, and on one copy for each planted mistake.
 
 use libtest_mimic::Arguments;
+use test_support::assert_contains;
 use test_support::files::Folder;
 use verify::{Breach, Report};
 
 use super::breaches::{
-    BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, Planted, STRICT, WAITS_FOR_ALL,
+    BREACHES, COURSE, Change, Expected, HALF_IS_A_MAJORITY, HANDOUT, HIDDEN_DECISIONS,
+    HIDDEN_MAJORITIES, LISTS_ONE_MORE_TEST, ONE_MORE_TEST, Planted, SPEC, STRICT, WAITS_FOR_ALL,
 };
 use super::stories::stories_are_checked_in_both_directions;
 use super::students;
@@ -20,14 +22,16 @@ pub fn run() -> ! {
     trials.extend(trials![
         stories_are_checked_in_both_directions,
         an_unknown_exercise_gets_a_suggestion,
-        the_result_of_generated_mutants_is_kept,
-        measured_costs_are_written_and_kept_exact,
+        a_weakened_test_fails_the_thorough_check,
+        an_understated_cost_fails_the_thorough_check,
+        a_test_that_calls_nothing_is_reported,
         only_an_independent_feature_is_optional,
         a_finished_step_must_earn_its_points,
         a_test_that_ends_late_still_kills_a_mutant,
         a_public_test_that_hangs_rejects_a_mutant,
         a_mutant_that_does_not_compile_keeps_no_other_from_being_tried,
-        a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried,
+        the_problems_in_the_files_are_reported_together_before_any_test,
+        only_a_complete_exercise_needs_the_house_style,
         a_complete_exercise_needs_more,
         a_valid_course_passes,
     ]);
@@ -55,8 +59,8 @@ fn a_complete_exercise_needs_more() {
     for expected in [
         "LESSON.md: is missing",
         "tests/campaign.rs: is missing",
-        "mutants/costs.json: is missing",
-        "mutants/generated.json: is missing",
+        "mutants/survivors.txt: is missing",
+        "half-is-a-majority.patch: has no line `Costs:`",
         "the public tests: name no section",
         "has a test without a time limit",
         "hints.json: `decisions::a_majority_decides` has the hints []",
@@ -65,17 +69,79 @@ fn a_complete_exercise_needs_more() {
     }
 }
 
-fn a_mutant_that_cannot_be_read_keeps_no_other_from_being_tried() {
-    keeps_no_other_from_being_tried((HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:"));
+fn only_a_complete_exercise_needs_the_house_style() {
+    let tiny = Tiny::with(&[("crates/quorum/LESSON.md", "", "# Quorums\n\nJust prose.\n")]);
+    let handout = tiny.folder.read(HANDOUT);
+    let (task, _) = handout.split_once("## 2. ").unwrap();
+    tiny.folder.write(HANDOUT, task);
+    let mut spec: serde_json::Value = serde_json::from_str(&tiny.folder.read(SPEC)).unwrap();
+    spec.as_object_mut().unwrap().remove("quiz");
+    tiny.folder.write(SPEC, &spec.to_string());
+    assert_passes(&tiny.verify(1));
+
+    tiny.change(&[(COURSE, r#""tiny","#, r#""tiny", "complete": ["quorum"],"#)]);
+    let expected = ["has no `quiz`", "there is no section 3", "has no steps"];
+    assert_contains(&verify::render(&tiny.verify(1)), &expected);
+}
+
+fn the_problems_in_the_files_are_reported_together_before_any_test() {
+    let manifest = "crates/quorum/Cargo.toml";
+    let report = Tiny::with(&[
+        (HANDOUT, "`src/lib.rs`", "`src/quorum.rs`"),
+        (
+            manifest,
+            "\"2024\"\n",
+            "\"2024\"\n[dependencies]\nlost = { path = \"lost\" }\n",
+        ),
+    ])
+    .verify(1);
+    let expected = [
+        "no test ran",
+        "`src/quorum.rs`, which does not exist",
+        "depends on `lost`; add it to `dependencies` in spec/quorum.json",
+    ];
+    assert_contains(&verify::render(&report), &expected);
+
+    let report = Tiny::with(&[
+        (HALF_IS_A_MAJORITY, "What is wrong:", "Wrong:"),
+        ("README.md", "10 min", "20 min"),
+        ONE_MORE_TEST,
+        LISTS_ONE_MORE_TEST,
+    ])
+    .verify(1);
+    let expected = [
+        "no test ran",
+        "belongs to no field",
+        "no mutant names it",
+        "README.md: is out of date",
+    ];
+    assert_contains(&verify::render(&report), &expected);
+}
+
+fn a_test_that_calls_nothing_is_reported() {
+    let tiny = Tiny::with(&[
+        ONE_MORE_TEST,
+        LISTS_ONE_MORE_TEST,
+        (HIDDEN_MAJORITIES, "majority(1), 1", "1, 1"),
+        (
+            HALF_IS_A_MAJORITY,
+            "than_half\n",
+            "than_half, majorities::one_decides_alone\n",
+        ),
+    ]);
+    let expected = [
+        "one_decides_alone: passes on the starter and on the default-value stub",
+        "call a function, and assert its expected result",
+    ];
+    assert_contains(&verify::render(&tiny.verify(1)), &expected);
 }
 
 fn a_mutant_that_does_not_compile_keeps_no_other_from_being_tried() {
-    keeps_no_other_from_being_tried((HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "nodes.half()"));
-}
-
-/// Breaks one mutant with `change`, and checks that `verify` still reports another that survives.
-fn keeps_no_other_from_being_tried(change: Change) {
-    let report = Tiny::with(&[change, (WAITS_FOR_ALL, "nodes.max(", "1.max(")]).verify(1);
+    let report = Tiny::with(&[
+        (HALF_IS_A_MAJORITY, "nodes.div_ceil(2)", "nodes.half()"),
+        (WAITS_FOR_ALL, "nodes.max(", "1.max("),
+    ])
+    .verify(1);
     let breaches = &report.exercises[0].breaches;
     let survives = |breach: &&Breach| breach.message.starts_with("survives");
     let counts = (breaches.len(), breaches.iter().filter(survives).count());
@@ -101,47 +167,50 @@ fn a_public_test_that_hangs_rejects_a_mutant() {
     assert_eq!(found, (2, 1), "{}", verify::render(&report));
 }
 
-/// Tries the generated mutants and writes the result, which `verify` then accepts.
-fn the_result_of_generated_mutants_is_kept() {
-    let tiny = Tiny::with(&[]);
-    let course = tiny.course();
-    let options = tiny.options();
-    let results = verify::try_generated(&course, &[], &options).unwrap();
-    let [generated] = results.try_into().expect("there is one exercise");
-    let text = generated.render();
-    assert!(generated.is_enough() && generated.viable > 0, "{text}");
-    let written = verify::write_record(&course, &generated).unwrap();
-    assert!(written.is_some(), "expected mutants/generated.json");
-    let again = verify::try_generated_keeping_survivors(&course, &[], &options).unwrap();
-    assert_eq!(again[0].render(), text);
+/// Says that both mutants fail the exercise, as they do.
+const FATAL_COSTS: [Change; 2] = [
+    (HALF_IS_A_MAJORITY, "\n\n--- a/", "\nCosts: fails\n\n--- a/"),
+    (WAITS_FOR_ALL, "\n\n--- a/", "\nCosts: fails\n\n--- a/"),
+];
+
+const DECIDES_WITH_A_SPARE_VOTE: Change =
+    (HIDDEN_DECISIONS, "is_decided(2, 3)", "is_decided(4, 5)");
+
+/// The weakened test still kills the mutant that names it, so only a measurement can tell.
+fn a_weakened_test_fails_the_thorough_check() {
+    let tiny = Tiny::with(&FATAL_COSTS);
+    tiny.change(&[("crates/quorum/mutants/survivors.txt", "", "# None.\n")]);
+    assert_passes(&tiny.verify_thoroughly());
+
+    tiny.change(&[DECIDES_WITH_A_SPARE_VOTE]);
     assert_passes(&tiny.verify(1));
+    let report = tiny.verify_thoroughly();
+    let text = verify::render(&report);
+    assert_eq!(report.exit_code(), 1, "{text}");
+    assert_contains(&text, &["check 12", "is_decided: `>=` becomes `>`"]);
 }
 
-/// Neither mutant of the tiny course has a `Costs:` line, although both fail the exercise.
-fn measured_costs_are_written_and_kept_exact() {
-    let tiny = Tiny::with(&[("crates/quorum/mutants/costs.json", "", "\n")]);
-    let culprits = || -> Vec<String> {
-        let report = tiny.verify(1);
-        let breaches = report.exercises[0].breaches.iter();
-        breaches.map(|breach| breach.culprit.clone()).collect()
-    };
-    assert_eq!(culprits(), ["mutants/costs.json"], "nothing is measured");
-
-    let course = tiny.course();
-    let matrices = verify::matrix_for_headers(&course, &[], &tiny.options()).unwrap();
-    verify::write_proposals(&course, &matrices[0]).unwrap();
-
-    // The author decides that one mutant deserves to fail, but not the other. An instructor adds a
-    // third that was never measured.
-    let added = tiny
-        .folder
-        .read(WAITS_FOR_ALL)
-        .replace("Costs: serious\n", "");
-    tiny.change(&[
-        (WAITS_FOR_ALL, "Costs: serious", "Costs: fails"),
-        ("crates/quorum/mutants/added.patch", "", &added),
+/// The mutant names only the test that is worth 5 points, but fails the other too.
+fn an_understated_cost_fails_the_thorough_check() {
+    let tiny = Tiny::with(&[
+        (SPEC, "\"points\": 60", "\"points\": 5"),
+        (SPEC, "\"points\": 40", "\"points\": 95"),
+        DECIDES_WITH_A_SPARE_VOTE,
+        (
+            HALF_IS_A_MAJORITY,
+            "div_ceil(2)",
+            "div_ceil(2) + nodes / 5 * 2",
+        ),
+        (
+            HALF_IS_A_MAJORITY,
+            "\n\n--- a/",
+            "\nCosts: slight\n\n--- a/",
+        ),
+        FATAL_COSTS[1],
     ]);
-    assert_eq!(culprits(), ["mutants/half-is-a-majority.patch"]);
+    assert_passes(&tiny.verify(1));
+    let expected = "half-is-a-majority.patch: was measured as `Costs: fails`";
+    assert_contains(&verify::render(&tiny.verify_thoroughly()), &[expected]);
 }
 
 fn measure_features(tiny: &Tiny) -> Vec<String> {
@@ -173,17 +242,19 @@ fn a_finished_step_must_earn_its_points() {
     assert!(text.contains(expected), "{text}");
 
     let text = problems([count, decide]);
-    assert!(!text.contains("earns"), "{text}");
+    assert!(!text.contains("points after step"), "{text}");
 }
 
 /// A decision needs a majority, but a majority needs no decision.
 fn only_an_independent_feature_is_optional() {
-    // Release 0.5.0 wrote this file. It is still up to date, and measuring again gives the same.
-    let released = include_str!("features-0.5.0.json");
-    let outdated = released.replace("\"made_from\": \"", "\"made_from\": \"0");
-    let tiny = Tiny::with(&[(FEATURES, "", &outdated)]);
+    let features = r#"{"criteria": {
+        "decisions": {"optional": true, "mutants": ["decision-waits-for-all-nodes"]},
+        "majorities": {"optional": true, "functions": ["majority"]}}}"#;
+    let tiny = Tiny::with(&[(FEATURES, "", features)]);
+    let difference = r#"has [] as `needed_by` of `majorities`, but ["decisions"] was measured"#;
+    assert_contains(&verify::render(&tiny.verify_thoroughly()), &[difference]);
+
     assert_eq!(measure_features(&tiny), [""; 0]);
-    assert_eq!(tiny.folder.read(FEATURES), released);
     let text = verify::render(&tiny.verify(1));
     let expected = "calls `majorities` optional, but a solution without it also loses points";
     assert!(text.contains(expected), "{text}");

@@ -91,7 +91,6 @@ fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Fail
     let matrices = with_options(session, arguments, |options| {
         verify::matrix_for_headers(course, &arguments.exercises, options)
     })?;
-    let mut are_features_sound = true;
     for matrix in &matrices {
         let name = &matrix.exercise;
         for trouble in &matrix.troubles {
@@ -109,51 +108,21 @@ fn update_mutants(session: &Session, arguments: &MutantsArgs) -> Result<u8, Fail
         }
         reanchor_patches(session, name)?;
         write_headers(course, matrix)?;
-        are_features_sound &= update_features(session, arguments, name)?;
     }
-    Ok(exit_code(
-        are_features_sound && matrices.iter().all(Matrix::is_sound),
-    ))
-}
-
-/// Measures which criteria need which features, and returns whether that was possible.
-fn update_features(
-    session: &Session,
-    arguments: &MutantsArgs,
-    name: &str,
-) -> Result<bool, Failure> {
-    let exercise = session.exercise(name)?;
-    let problems = with_options(session, arguments, |options| {
-        Ok(verify::update_features(
-            session.course(),
-            &exercise,
-            options,
-        ))
-    })?
-    .map_err(Failure::setup)?;
-    for problem in &problems {
-        output::print(&format!("{name}: {problem}\n"))?;
-    }
-    Ok(problems.is_empty())
+    Ok(exit_code(matrices.iter().all(Matrix::is_sound)))
 }
 
 fn try_generated(session: &Session, arguments: &MutantsArgs) -> Result<u8, Failure> {
-    let try_all = if arguments.keep_survivors {
-        verify::try_generated_keeping_survivors
+    let survivors = if arguments.keep_survivors {
+        verify::Survivors::Keep
     } else {
-        verify::try_generated
+        verify::Survivors::Retry
     };
     let results = with_options(session, arguments, |options| {
-        try_all(session.course(), &arguments.exercises, options)
+        verify::try_generated(session.course(), &arguments.exercises, options, survivors)
     })?;
     for result in &results {
         output::print(&result.render())?;
-        let written = verify::write_record(session.course(), result)
-            .map_err(|error| Failure::setup(format!("the result cannot be saved: {error}")))?;
-        if let Some(path) = written {
-            let shown = path.strip_prefix(session.course().root()).unwrap_or(&path);
-            output::print(&format!("wrote {}\n", shown.display()))?;
-        }
     }
     Ok(exit_code(results.iter().all(verify::Generated::is_enough)))
 }
@@ -213,6 +182,11 @@ fn record(session: &Session, arguments: &MutantsArgs, name: &str) -> Result<u8, 
         for trouble in &matrix.troubles {
             output::print(&format!("{trouble}\n"))?;
         }
+        output::print(&format!(
+            "the mutant could not be tested; fix that, and `cargo xtask verify {} --update` will \
+             complete its header\n",
+            exercise.name
+        ))?;
         return Ok(FINDINGS);
     };
     let failed = row.kills.iter().filter(|fails| **fails).count();

@@ -15,6 +15,7 @@ pub fn run(arguments: &VerifyArgs, session: Session) -> Result<u8, Failure> {
         grading,
         repeat: arguments.repeat,
         variants: arguments.variants.unwrap_or(usize::MAX),
+        is_thorough: arguments.thorough,
     };
     let mut names = arguments.exercises.clone();
     if arguments.syllabus && names.is_empty() {
@@ -33,7 +34,7 @@ pub fn run(arguments: &VerifyArgs, session: Session) -> Result<u8, Failure> {
             .with_progress(arguments.jobs, work)
             .map_err(Failure::usage);
     }
-    let work = |grading| verify::verify_both_versions(session.course(), &names, &options(grading));
+    let work = |grading| verify::verify(session.course(), &names, &options(grading));
     let report = session
         .with_progress(arguments.jobs, work)
         .map_err(Failure::usage)?;

@@ -13,6 +13,9 @@ use crate::workspace::Workspace;
 
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let package = &exercise.spec.package;
+    if exercise.spec.quiz.is_empty() {
+        return Err(Failure::usage(format!("`{package}` has no quiz")));
+    }
     if let Some(score) = ask_all(package, &exercise.spec.quiz)? {
         state::record(workspace.root(), package, Some(Change::Quiz(Some(score))))?;
     }

@@ -14,14 +14,20 @@ fn read(path: &str) -> String {
 }
 
 /// Returns whether `actual` consists of the lines of `quotation`, in which a line `…` replaces any
-/// number of lines.
+/// number of lines, and a `…` at the end of a line replaces the rest of it.
 fn is_quoted(quotation: &[&str], actual: &[&str]) -> bool {
     match quotation {
         [] => actual.is_empty(),
         [first, rest @ ..] if first.trim() == "…" => {
             (0..=actual.len()).any(|skipped| is_quoted(rest, &actual[skipped..]))
         }
-        [first, rest @ ..] => actual.first() == Some(first) && is_quoted(rest, &actual[1..]),
+        [first, rest @ ..] => {
+            let matches = |line: &&str| {
+                let is_cut = |start| line.starts_with(start);
+                line == first || first.strip_suffix('…').is_some_and(is_cut)
+            };
+            actual.first().is_some_and(matches) && is_quoted(rest, &actual[1..])
+        }
     }
 }
 

@@ -36,44 +36,39 @@ fn the_exit_code_says_who_has_to_do_something() {
 }
 
 #[test]
-fn an_update_repeats_only_the_steps_whose_inputs_have_changed() {
+fn an_update_runs_only_the_tests_whose_results_are_missing() {
+    const MUTANT: &str = "crates/quorum/mutants/half-is-a-majority.patch";
     let copy = Folder::tiny_course();
-    let update = |expected_code, expected_steps: &[&str]| {
-        let said = xtask(&copy, &["verify", "quorum", "--update"], expected_code);
-        let steps = said.lines().filter_map(|line| line.split_once(" ok ("));
-        let ran: Vec<&str> = steps.map(|(title, _)| title.trim()).skip(2).collect();
-        assert_eq!(ran, expected_steps, "{said}");
-        said
-    };
-    copy.write("crates/quorum/mutants/costs.json", "");
-    copy.write("crates/quorum/mutants/survivors.txt", "");
-    for mutant in [
-        "crates/quorum/mutants/decision-waits-for-all-nodes.patch",
-        "crates/quorum/mutants/half-is-a-majority.patch",
-    ] {
-        copy.change(mutant, "\n\n--- a/", "\nCosts: fails\n\n--- a/");
-    }
-    let tests = "cargo test";
-    let costs = "mutants' costs";
-    update(0, &[tests, costs, "generated mutants", "verify"]);
-    update(0, &[]);
+    let update = |expected_code| xtask(&copy, &["verify", "quorum", "--update"], expected_code);
+    let spec = "spec/quorum.json";
+    copy.change(spec, "\"passing_score\": 70", "\"passing_score\": 30");
 
+    let killer = "Killed by: majorities::a_majority_is_more_than_half\n";
+    copy.change(MUTANT, killer, "");
+    update(0);
+    assert_contains(&copy.read(MUTANT), &[killer, "Costs: serious"]);
+
+    // From here on, an update that ran a test would fail.
+    let test = "crates/quorum/hidden/majorities.rs";
     copy.change(
-        "spec/quorum.json",
-        "\"passing_score\": 70",
-        "\"passing_score\": 75",
+        test,
+        "use crate::",
+        "compile_error!(\"it ran\");\nuse crate::",
     );
-    update(0, &[tests, costs, "verify"]);
 
-    // A comment moves a patch's lines, but outdates no record.
+    // New weights raise a cost.
+    copy.change(MUTANT, "Costs: serious", "Costs: slight");
+    copy.change(spec, "\"points\": 60", "\"points\": 55");
+    copy.change(spec, "\"points\": 40", "\"points\": 45");
+    update(0);
+    assert_contains(&copy.read(MUTANT), &["Costs: serious"]);
+
     let reference = "crates/quorum/src/nodes.rs";
     copy.change(reference, "//! ", "//! A comment.\n//! ");
-    let said = update(0, &[tests, "verify"]);
-    assert_contains(&said, &["wrote crates/quorum/mutants/half-is"]);
+    assert_contains(&update(0), &[&format!("wrote {MUTANT}")]);
 
     copy.change(reference, "nodes / 2 + 1", "1 + nodes / 2");
-    let said = update(1, &[]);
-    assert_contains(&said, &["--record half-is-a-majority"]);
+    assert_contains(&update(1), &["--record half-is-a-majority"]);
 }
 
 #[test]

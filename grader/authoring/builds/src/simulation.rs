@@ -263,7 +263,7 @@ impl Version {
         }
     }
 
-    /// Runs `check`, and returns its output if it fails.
+    /// Runs `trial`, and returns its output if it fails.
     pub fn failure_of(&self, trial: Trial<'_>) -> Result<Option<String>, SimulationError> {
         let output = match trial {
             Trial::Stories => self.command("test").output()?,

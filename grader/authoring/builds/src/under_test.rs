@@ -232,11 +232,12 @@ impl ExerciseUnderTest {
         })
     }
 
-    /// Replaces the few mutants that a syllabus version lists by all of the exercise's.
-    pub fn load_all_mutants(&mut self) -> Result<(), CourseError> {
+    /// Replaces the few mutants that a syllabus version lists by those with these `names`.
+    pub fn load_mutants(&mut self, names: &[String]) -> Result<(), CourseError> {
         let exercise = &self.kit.exercise;
         let reference = exercise.reference()?;
-        let applicable = mutant::fit_folder(&exercise.folder.join("mutants"), &reference)?;
+        let mut applicable = mutant::fit_folder(&exercise.folder.join("mutants"), &reference)?;
+        applicable.retain(|(mutant, _)| names.contains(&mutant.name));
         self.mutants = prepare_mutants(&reference.without_tests(), applicable, &mut (1..));
         self.folded = self.fold(self.mutants.iter());
         Ok(())
@@ -361,7 +362,7 @@ fn load_mutants(
         if let Some(test) = mutant.kills_by().iter().find(|test| !known(test)) {
             let meant = nearest(test, hidden.names());
             named.extend(meant.map(str::to_owned));
-            report.breach(Check::Agreement, &culprit, unknown_test(test, meant));
+            report.breach(Check::Killers, &culprit, unknown_test(test, meant));
         }
         if mutant.kills_by().is_empty() {
             // The mutant could be meant for any test, so report none of them as idle.

@@ -14,7 +14,6 @@ use verdict::report;
 
 use crate::scaffold::MARKER;
 
-mod mutant_counts;
 mod overview;
 mod protobuf;
 mod syllabus;
@@ -54,7 +53,7 @@ pub fn out_of_date(course: &Course) -> Vec<String> {
 }
 
 /// Like [`out_of_date`], but ignores the tables that only summarise the course. An exercise should
-/// not fail `verify` because its newest mutant or erratum has not been counted yet.
+/// not fail `verify` because its newest erratum has not been counted yet.
 pub fn out_of_date_for_verify(course: &Course) -> Vec<String> {
     stale_paths(course, Summaries::Skip)
 }

@@ -1,6 +1,6 @@
 //! Checks an exercise's handout against the course's template, the spec and the contract.
 //!
-//! A handout is Markdown in the order of the course's template: the facts, 1 context and task with
+//! Every handout needs section 1. The template of the course's own exercises has the facts, 1 context and task with
 //! the prototype, 2 did you know, 3 a usage example, 5 what it teaches, 6 pitfalls, 7 quiz, 8
 //! recap. Section 4, the correction, stays with the instructor.
 
@@ -22,13 +22,18 @@ pub use starter::handout::{
 };
 pub use starter::handout::{anchors, section_number};
 
-/// Reports the lines of `handout` that are too long. If `max_words` is given, it also reports a
-/// handout that has more words than that.
-pub fn check_length(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
-    length::check(handout, max_words)
+pub use length::{check_line_length, check_word_count};
+
+/// Returns every way in which `handout` departs from the template of this course's own exercises.
+#[must_use]
+pub fn check_house_style(handout: &Handout, spec: &Spec) -> Vec<HandoutBreach> {
+    let mut breaches = facts::check(handout, spec);
+    breaches.extend(sections::check(handout));
+    breaches.extend(quiz::check(handout, &spec.quiz));
+    breaches
 }
 
-/// Returns every way in which `handout` departs from the template, `spec` or the contract.
+/// Returns every way in which `handout` contradicts `spec` or the contract.
 ///
 /// Paths in the handout may be relative to the exercise's `folder` or to the checkout's `root`. The
 /// usage example is checked separately, by [`Handout::usage_example`].
@@ -39,11 +44,10 @@ pub fn check(
     folder: &Path,
     root: &Path,
 ) -> Vec<HandoutBreach> {
-    let mut breaches = facts::check(handout, spec);
-    breaches.extend(sections::check(handout));
+    let mut breaches = Vec::new();
+    breaches.extend(sections::check_task(handout));
     breaches.extend(prototype::check(handout, contract_text));
     breaches.extend(sections::check_passages(handout, spec));
-    breaches.extend(quiz::check(handout, &spec.quiz));
     breaches.extend(paths::check(handout, folder, root));
     breaches.extend(secrets::check(handout, spec, contract_text, folder));
     breaches

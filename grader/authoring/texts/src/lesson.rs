@@ -42,6 +42,8 @@ struct Context<'a> {
     tests: Vec<String>,
     /// The starter's files, or `None` if it cannot be derived, which another check reports.
     starter: Option<BTreeSet<String>>,
+    /// Whether the lesson must follow the house style.
+    is_complete: bool,
 }
 
 /// Runs all checks on the `lesson` of `exercise`, and returns the problems in line order.
@@ -57,6 +59,7 @@ pub fn check(lesson: &Handout, course: &Course, exercise: &Exercise) -> Vec<Hand
             .collect(),
         tests: names_of_tests(&exercise.public_files().unwrap_or_default()),
         starter: starter_files(exercise),
+        is_complete: course.outline().is_complete(&exercise.name),
     };
     let mut breaches = check_in(lesson, &context);
 
@@ -89,6 +92,7 @@ pub fn dead_links(page: &Handout, course: &Course, folder: &str) -> Vec<HandoutB
         exercises: Vec::new(),
         tests: Vec::new(),
         starter: None,
+        is_complete: false,
     };
     let remedy = "write a link like `../book/quorums.md` or `../../crates/raft-core/LESSON.md`";
     links::dead_links(page, &context, "page", remedy)
@@ -98,7 +102,9 @@ fn check_in(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreach> {
     let mut breaches = steps::check(lesson, context);
     breaches.extend(stories::check(lesson, context));
     breaches.extend(links::check(lesson, context));
-    breaches.extend(wide_figures(lesson));
+    if context.is_complete {
+        breaches.extend(wide_figures(lesson));
+    }
     breaches
 }
 

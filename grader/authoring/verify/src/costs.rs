@@ -1,8 +1,8 @@
-//! Check 9: a mistake costs what it would cost in production.
+//! Checks 9 and 15: a mistake costs what it would cost in production.
 //!
 //! Check 3 proves that a mutant fails every test that it names. Further failures can only lower its
-//! score, so those tests give a lower bound on its cost without running anything again. The
-//! upper bound comes from `measured_costs`.
+//! score, so those tests give a lower bound on its cost without running anything again. Only
+//! `verify --thorough` measures the upper bound.
 
 use std::collections::BTreeMap;
 
@@ -20,25 +20,10 @@ const MIN_QUOTED_WORDS: usize = 3;
 pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     let spec = exercise.kit.spec();
     let spec_file = exercise.kit.exercise.spec_path().display().to_string();
-    for mutant in exercise
-        .mutants
-        .iter()
-        .filter(|mutant| !mutant.killed_by.is_empty())
-    {
-        let costs = mutant.costs.unwrap_or_default();
-        let left = points_left(spec, &mutant.killed_by);
-        if let Some(Err(message)) = mutant
-            .breaks
-            .as_ref()
-            .map(|it| check_claim(spec, mutant, it))
-        {
-            report.breach(Check::Costs, &mutant.file, message);
-        } else if !costs_enough(spec, costs, left) {
-            report.breach(
-                Check::Costs,
-                &mutant.file,
-                too_cheap(&spec_file, costs, left),
-            );
+    let mutants = exercise.mutants.iter();
+    for mutant in mutants.filter(|mutant| !mutant.killed_by.is_empty()) {
+        if let Some((check, message)) = problem_in_header(spec, &spec_file, mutant) {
+            report.breach(check, &mutant.file, message);
         }
     }
     for rule in &spec.essential_rules {
@@ -48,9 +33,35 @@ pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
                  mutant, and quote the rule in its `Breaks:` line",
                 rule.rule
             );
-            report.breach(Check::Costs, &spec_file, message);
+            report.breach(Check::EssentialRules, &spec_file, message);
         }
     }
+}
+
+/// Says why the tests that a mutant names do not fit the cost that it states, if they do not.
+pub(super) fn problem_in_header(
+    spec: &Spec,
+    spec_file: &str,
+    mutant: &PreparedMutant,
+) -> Option<(Check, String)> {
+    if let Some(quote) = &mutant.breaks
+        && let Err(message) = check_claim(spec, mutant, quote)
+    {
+        return Some((Check::EssentialRules, message));
+    }
+    let stated = mutant.costs?;
+    let message = match cost_of(spec, &mutant.killed_by) {
+        proven if proven == stated => return None,
+        proven if proven < stated => {
+            too_cheap(spec_file, stated, points_left(spec, &mutant.killed_by))
+        }
+        Cost::Fails => fails_without_a_rule(spec, &mutant.killed_by),
+        proven => format!(
+            "should say `Costs: {}`, judging by the tests that it names; `--update` corrects it",
+            proven.word()
+        ),
+    };
+    Some((Check::Costs, message))
 }
 
 /// Checks that the report on a mutant names the rule which its `Breaks:` line quotes.
@@ -73,7 +84,7 @@ fn check_claim(spec: &Spec, mutant: &PreparedMutant, quote: &str) -> Result<(), 
 }
 
 /// Returns the only essential rule that contains the words of `quote`.
-pub(super) fn quoted_rule<'a>(spec: &'a Spec, quote: &str) -> Option<&'a EssentialRule> {
+fn quoted_rule<'a>(spec: &'a Spec, quote: &str) -> Option<&'a EssentialRule> {
     let words = |text: &str| -> Vec<String> {
         let words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '_');
         words
@@ -92,7 +103,7 @@ pub(super) fn quoted_rule<'a>(spec: &'a Spec, quote: &str) -> Option<&'a Essenti
     rules.next().is_none().then_some(rule)
 }
 
-pub(super) fn names_test_of(killed_by: &[String], rule: &EssentialRule) -> bool {
+fn names_test_of(killed_by: &[String], rule: &EssentialRule) -> bool {
     killed_by.iter().any(|test| rule.tests.contains(test))
 }
 

@@ -1,71 +1,78 @@
 //! Measures and checks `features.json`, so that a criterion which is called optional can really be
-//! left out, and each step of the lesson earns its points. As with `costs.json`, the measurement is
-//! stored, and `verify` checks that it is current.
+//! left out, and each step of the lesson earns its points. Plain `verify` checks the stored results,
+//! and `--thorough` measures them again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
 use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 use course::{Course, Exercise, Feature, Features};
 use mutation::mutant::{self, DiesBy, Fit};
-use source::{Files, SourceTree};
-use verdict::grade::{HIDDEN, digest_of};
+use serde::Serialize;
+use serde_json::json;
+use source::SourceTree;
+use verdict::grade::HIDDEN;
+use verdict::score::{self, Points};
 
-use super::digest::current_digest;
-use super::opening::open;
 use super::reach::{self, PROBED, Reach};
 use super::steps;
 
-const FILE: &str = "features.json";
+pub(super) const FILE: &str = "features.json";
 
 /// Checks the file, if the exercise has one.
-pub(super) fn check(exercise: &Exercise, report: &mut ExerciseReport) {
-    for problem in problems(exercise) {
-        report.breach(Check::Costs, FILE, problem);
-    }
-}
-
-/// Describes what is wrong with the file. Each message follows its name.
-fn problems(exercise: &Exercise) -> Vec<String> {
-    let features = match exercise.features() {
+pub(super) fn check(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
+    let features = match exercise.kit.exercise.features() {
         Ok(features) => features,
-        Err(error) => return vec![error.to_string()],
+        Err(error) => return report.breach(Check::Features, FILE, error.to_string()),
     };
-    if reason_to_skip(exercise).is_none() {
-        let name = &exercise.name;
-        return vec![format!(
-            "has no measurements for the current code; run `cargo xtask verify {name} --update`"
-        )];
+    let tree = SourceTree::parse(&exercise.sources).expect("it was parsed before");
+    let solutions = described_solutions(exercise, &tree, &features);
+    if let Err(problem) = solutions.and(steps::functions_to_write(exercise, &features.steps)) {
+        report.breach(Check::Features, FILE, problem);
     }
-    let mut problems = steps::check(exercise, &features.steps);
+
+    for problem in steps::check(&exercise.kit.exercise, &features.steps) {
+        report.breach(Check::Steps, FILE, problem);
+    }
     for (name, feature) in &features.criteria {
         if feature.optional && !feature.needed_by.is_empty() {
-            problems.push(format!(
+            let message = format!(
                 "calls `{name}` optional, but a solution without it also loses points in `{}`; \
                  keep the feature out of those tests, or remove `optional`",
                 feature.needed_by.join("`, `")
-            ));
+            );
+            report.breach(Check::Features, FILE, message);
         }
     }
-    problems
 }
 
-/// Returns the file's problems as complete sentences.
-pub(super) fn describe_problems(exercise: &Exercise) -> Vec<String> {
-    let problems = problems(exercise).into_iter();
-    problems
-        .map(|problem| format!("{FILE} {problem}"))
-        .collect()
-}
-
-/// Says why the features need not be measured, or returns `None` if they do.
-pub(super) fn reason_to_skip(exercise: &Exercise) -> Option<&'static str> {
-    let features = exercise.features().ok()?;
-    if features.criteria.is_empty() && features.steps.is_empty() {
-        return Some("the exercise has no features.json");
+/// Describes each result that was `measured` to differ from the `recorded` one.
+pub(super) fn differences(recorded: &Features, measured: &Features) -> Vec<(Check, String)> {
+    fn compare<T: PartialEq + Serialize>(what: &str, recorded: T, measured: T) -> Option<String> {
+        (recorded != measured).then(|| {
+            let [recorded, measured] = [json!(recorded), json!(measured)];
+            format!("has {recorded} as {what}, but {measured} was measured")
+        })
     }
-    (features.made_from == digest(exercise, &features)).then_some("features.json is up to date")
+
+    let mut found = Vec::new();
+    for ((name, old), new) in recorded.criteria.iter().zip(measured.criteria.values()) {
+        let what = format!("`needed_by` of `{name}`");
+        let difference = compare(&what, &old.needed_by, &new.needed_by);
+        found.extend(difference.map(|it| (Check::Features, it)));
+    }
+    for ((old, new), number) in recorded.steps.iter().zip(&measured.steps).zip(1..) {
+        let names: BTreeSet<_> = old.earned.keys().chain(new.earned.keys()).collect();
+        for name in names {
+            let what = format!("the share of `{name}` after step {number}");
+            let difference = compare(&what, old.earned.get(name), new.earned.get(name));
+            found.extend(difference.map(|it| (Check::Steps, it)));
+        }
+    }
+    let [old, new] = [recorded, measured].map(|it| &it.needed_to_pass);
+    found.extend(compare("`needed_to_pass`", old, new).map(|it| (Check::Steps, it)));
+    found
 }
 
 /// What an unfinished solution lacks.
@@ -80,8 +87,10 @@ enum Lacks {
     Function(String, Option<usize>),
 }
 
-/// Runs the hidden tests on each unfinished solution that the file describes, and stores the
-/// results, unless it is up to date. Returns the problems that kept it from doing so.
+/// Measures the file again, and stores the results if they differ. Returns the problems that kept it
+/// from doing so.
+///
+/// # Errors
 ///
 /// Fails if the file is invalid, or cannot be written.
 pub fn update_features(
@@ -89,20 +98,36 @@ pub fn update_features(
     exercise: &Exercise,
     options: &Options,
 ) -> io::Result<Vec<String>> {
-    if reason_to_skip(exercise).is_some() {
-        return Ok(Vec::new());
+    let recorded = exercise.features().map_err(io::Error::other)?;
+    match measure(course, &exercise.name, &recorded, options) {
+        Ok(measured) if measured == recorded => {}
+        Ok(measured) => {
+            let text = serde_json::to_string_pretty(&measured)? + "\n";
+            std::fs::write(exercise.features_path(), text)?;
+        }
+        Err(problems) => return Ok(problems.iter().map(|it| format!("{FILE}: {it}")).collect()),
     }
-    let mut report = ExerciseReport::new(&exercise.name);
-    let Some(mut under_test) = open(course, &exercise.name, options, &mut report) else {
+    Ok(Vec::new())
+}
+
+/// Runs the hidden tests on each unfinished solution that the `recorded` file describes, and returns
+/// that file with the new results.
+pub(super) fn measure(
+    course: &Course,
+    name: &str,
+    recorded: &Features,
+    options: &Options,
+) -> Result<Features, Vec<String>> {
+    if *recorded == Features::default() {
+        return Ok(Features::default());
+    }
+    let mut report = ExerciseReport::new(name);
+    let Some(mut under_test) = ExerciseUnderTest::open(course, name, options, &mut report) else {
         let breaches = report.breaches.into_iter().map(|breach| breach.message);
-        return Ok(breaches.chain(report.fault).collect());
+        return Err(breaches.chain(report.fault).collect());
     };
-    let mut features = exercise.features().map_err(io::Error::other)?;
     let tree = SourceTree::parse(&under_test.sources).expect("it was parsed before");
-    let solutions = match unfinished_solutions(&under_test, &tree, &features) {
-        Ok(solutions) => solutions,
-        Err(problem) => return Ok(vec![format!("{FILE} {problem}")]),
-    };
+    let solutions = unfinished_solutions(&under_test, &tree, recorded).map_err(|it| vec![it])?;
 
     // The solutions take the mutants' place, so that most of them share one binary.
     under_test.mutants.clear();
@@ -133,26 +158,30 @@ pub fn update_features(
     under_test.folded = under_test.fold(under_test.mutants.iter());
     reach::add_probe(&mut under_test.folded, under_test.mutants.len());
 
-    features.needed_to_pass.clear();
-    for feature in features.criteria.values_mut() {
+    let mut measurement = Measurement {
+        features: recorded.clone(),
+        grades: BTreeMap::new(),
+        reach: None,
+        recorded,
+    };
+    measurement.features.needed_to_pass.clear();
+    for feature in measurement.features.criteria.values_mut() {
         feature.needed_by.clear();
     }
-    let mut reach = None;
     let suites = [(HIDDEN, &under_test.kit.hidden)];
-    let problems = for_each_mutant(&under_test, &suites, |runnable, solution| {
-        let lacks = &lacks_by_name[&solution.name];
-        measure(runnable, lacks, &mut reach, &mut features)
+    let mut problems = for_each_mutant(&under_test, &suites, |runnable, solution| {
+        measurement.add(runnable, &lacks_by_name[&solution.name])
     });
-
+    problems.extend(steps::check_grades(&measurement.grades));
     if problems.is_empty() {
-        features.made_from = digest(exercise, &features);
-        let text = serde_json::to_string_pretty(&features)? + "\n";
-        std::fs::write(exercise.features_path(), text)?;
+        Ok(measurement.features)
+    } else {
+        Err(problems)
     }
-    Ok(problems.iter().map(|it| format!("{FILE}: {it}")).collect())
 }
 
-fn unfinished_solutions(
+/// Returns the solutions without each feature, and those after each step.
+fn described_solutions(
     exercise: &ExerciseUnderTest,
     reference: &SourceTree,
     features: &Features,
@@ -174,6 +203,16 @@ fn unfinished_solutions(
     }
     let checkpoints = steps::checkpoint_fits(exercise, reference, &features.steps)?;
     solutions.extend((0..).map(Lacks::StepsAfter).zip(checkpoints));
+    Ok(solutions)
+}
+
+/// Returns the [`described_solutions`], and one without each function of the starter.
+fn unfinished_solutions(
+    exercise: &ExerciseUnderTest,
+    reference: &SourceTree,
+    features: &Features,
+) -> Result<Vec<(Lacks, Fit)>, String> {
+    let mut solutions = described_solutions(exercise, reference, features)?;
 
     // The probes come first, and have to be in the shared binary.
     let functions = steps::functions_to_write(exercise, &features.steps)?;
@@ -219,62 +258,55 @@ fn fits_without(
     Ok(fits)
 }
 
-/// Tests one `solution`, and adds the result to `features`.
-fn measure(
-    solution: &Runnable<'_>,
-    lacks: &Lacks,
-    reach: &mut Option<Reach>,
-    features: &mut Features,
-) -> Result<(), String> {
-    let exercise = &solution.exercise.kit.exercise;
-    match lacks {
-        Lacks::Feature(name) => {
-            let results = steps::results_of(solution)?;
-            let feature = features.criteria.get_mut(name).expect("it is a key");
-            let earlier = std::mem::take(&mut feature.needed_by);
-            for criterion in &exercise.spec.criteria {
-                let passes = criterion.tests.iter().all(|test| results[test].passed());
-                if criterion.name == *name {
-                    if passes {
-                        return Err("it passes all tests of that criterion".to_owned());
+/// The results of the unfinished solutions that have been tested so far.
+struct Measurement<'a> {
+    features: Features,
+    /// The grade after each step, by the step's index.
+    grades: BTreeMap<usize, Points>,
+    reach: Option<Reach>,
+    /// The results of the last measurement.
+    recorded: &'a Features,
+}
+
+impl Measurement<'_> {
+    /// Tests one `solution`, and adds its result.
+    fn add(&mut self, solution: &Runnable<'_>, lacks: &Lacks) -> Result<(), String> {
+        let exercise = &solution.exercise.kit.exercise;
+        match lacks {
+            Lacks::Feature(name) => {
+                let results = steps::results_of(solution)?;
+                let feature = self.features.criteria.get_mut(name).expect("it is a key");
+                let earlier = std::mem::take(&mut feature.needed_by);
+                for criterion in &exercise.spec.criteria {
+                    let passes = criterion.tests.iter().all(|test| results[test].passed());
+                    if criterion.name == *name {
+                        if passes {
+                            return Err("it passes all tests of that criterion".to_owned());
+                        }
+                    } else if !passes || earlier.contains(&criterion.name) {
+                        feature.needed_by.push(criterion.name.clone());
                     }
-                } else if !passes || earlier.contains(&criterion.name) {
-                    feature.needed_by.push(criterion.name.clone());
+                }
+            }
+            Lacks::StepsAfter(index) => {
+                let results = steps::results_of(solution)?;
+                self.features.steps[*index].earned = steps::earned(&exercise.spec, &results);
+                self.grades
+                    .insert(*index, score::points_of(&exercise.spec, &results));
+            }
+            Lacks::Nothing => self.reach = Some(Reach::measure(solution)?),
+            Lacks::Function(name, site) => {
+                let callers = self
+                    .reach
+                    .as_ref()
+                    .zip(*site)
+                    .map(|(reach, site)| reach.tests_at(site));
+                let recorded = self.recorded.needed_to_pass.get(name);
+                if let Some(test) = steps::test_that_needs(solution, callers, recorded)? {
+                    self.features.needed_to_pass.insert(name.clone(), test);
                 }
             }
         }
-        Lacks::StepsAfter(index) => {
-            let results = steps::results_of(solution)?;
-            steps::record(exercise, &results, &mut features.steps[*index]);
-        }
-        Lacks::Nothing => *reach = Some(Reach::measure(solution)?),
-        Lacks::Function(name, site) => {
-            let callers = reach
-                .as_ref()
-                .zip(*site)
-                .map(|(reach, site)| reach.tests_at(site));
-            if let Some(test) = steps::test_that_needs(solution, callers)? {
-                features.needed_to_pass.insert(name.clone(), test);
-            }
-        }
+        Ok(())
     }
-    Ok(())
-}
-
-/// Hashes the code, the tests of each criterion, and the entries, so that editing one is noticed too.
-fn digest(exercise: &Exercise, features: &Features) -> String {
-    let criteria = exercise.spec.criteria.iter();
-    let mut inputs: Files = criteria
-        .map(|criterion| (criterion.name.clone(), criterion.tests.join(" ")))
-        .collect();
-    let entries = serde_json::to_string(&features.criteria).expect("it was read from JSON");
-    inputs.insert(FILE.to_owned(), entries);
-    inputs.insert(
-        "src/".to_owned(),
-        current_digest(exercise).unwrap_or_default(),
-    );
-    if !features.steps.is_empty() {
-        inputs.extend(steps::inputs(exercise, features));
-    }
-    digest_of(&inputs)
 }

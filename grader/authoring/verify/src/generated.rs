@@ -1,24 +1,19 @@
 //! Runs the hidden tests on generated mutants. The survivors point to behaviour that is untested.
 
 mod explanations;
-pub(super) mod record;
 mod test_order;
 mod timed_tests;
 mod trial;
 
-use std::io;
-use std::path::PathBuf;
-
-use builds::report::ExerciseReport;
+use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, Options};
-use course::{Course, CourseError};
+use course::{Course, CourseError, Exercise};
 use explanations::{Explanations, Tally};
-use mutation::mutant::{self, GeneratedMutant};
-use record::Record;
+use mutation::mutant::{self, GeneratedMutant, SURVIVORS_FILE, SurvivorKind};
 use source::SourceTree;
 use trial::Fate;
 
-use super::opening::{open, resolve_names};
+use super::opening::resolve_names;
 
 /// The results for the generated mutants of one exercise.
 #[derive(Debug)]
@@ -29,22 +24,14 @@ pub struct Generated {
     pub made: usize,
     /// How many of them compile.
     pub viable: usize,
-    /// The mutants that pass every hidden test, each with the author's explanation if there is one.
-    pub survivors: Vec<(GeneratedMutant, Option<String>)>,
+    /// The mutants that pass every hidden test without an explanation, each with its name.
+    unexplained: Vec<(String, GeneratedMutant)>,
     /// The error that kept the mutants from running, if any.
     pub trouble: Option<String>,
-    /// The record for `verify`, if the run was complete.
-    record: Option<Record>,
     tally: Tally,
 }
 
 impl Generated {
-    /// The survivors without a reason.
-    pub fn unexplained(&self) -> impl Iterator<Item = &GeneratedMutant> {
-        let survivors = self.survivors.iter();
-        survivors.filter_map(|(mutant, reason)| reason.is_none().then_some(mutant))
-    }
-
     /// Whether the tests reject, or the author explains, enough of them.
     pub fn is_enough(&self) -> bool {
         self.trouble.is_none() && self.tally.problems.is_empty()
@@ -57,11 +44,8 @@ impl Generated {
             "{}: {} mutants made, {} compile, {}\n",
             self.exercise, self.made, self.viable, self.tally.numbers
         );
-        let names = self.record.iter().flat_map(|record| &record.survivors);
-        for (name, (mutant, reason)) in names.zip(&self.survivors) {
-            if reason.is_none() {
-                text.push_str(&format!("  {}:{}  {name}\n", mutant.file, mutant.line));
-            }
+        for (name, mutant) in &self.unexplained {
+            text.push_str(&format!("  {}:{}  {name}\n", mutant.file, mutant.line));
         }
         for error in &self.tally.problems {
             text.push_str(&format!("  {error}\n"));
@@ -73,39 +57,25 @@ impl Generated {
     }
 }
 
-/// Generates mutants for the exercises in `names`, and runs the hidden tests on them.
-///
-/// Fails if an exercise name is unknown.
-pub fn try_generated(
-    course: &Course,
-    names: &[String],
-    options: &Options,
-) -> Result<Vec<Generated>, CourseError> {
-    try_exercises(course, names, options, Survivors::Retry)
-}
-
-/// Works like [`try_generated`], but assumes that the recorded survivors still survive. They would
-/// take most of the time, since each runs with every test that reaches it. The result can only
+/// Which of the survivors that `survivors.txt` lists are assumed to survive still. They would take
+/// most of the time, since each runs with every test that reaches it. Keeping them can only
 /// understate what the tests reject.
-///
-/// Fails if an exercise name is unknown.
-pub fn try_generated_keeping_survivors(
-    course: &Course,
-    names: &[String],
-    options: &Options,
-) -> Result<Vec<Generated>, CourseError> {
-    try_exercises(course, names, options, Survivors::Keep)
-}
-
-#[derive(Clone, Copy)]
-pub(super) enum Survivors {
+#[derive(Debug, Clone, Copy)]
+pub enum Survivors {
+    /// Runs all of them again.
     Retry,
+    /// Runs none of them.
     Keep,
-    /// Keeps those that the author has explained, except for gaps, which a new test may close.
+    /// Runs only the gaps, which a new test may close.
     KeepHarmless,
 }
 
-fn try_exercises(
+/// Generates mutants for the exercises in `names`, and runs the hidden tests on them.
+///
+/// # Errors
+///
+/// Fails if an exercise name is unknown.
+pub fn try_generated(
     course: &Course,
     names: &[String],
     options: &Options,
@@ -118,11 +88,14 @@ fn try_exercises(
         .collect())
 }
 
-/// Stores the results in the exercise's folder for `verify`. Returns the file's path if it changed.
-pub fn write_record(course: &Course, generated: &Generated) -> io::Result<Option<PathBuf>> {
-    match (&generated.record, course.exercise(&generated.exercise)) {
-        (Some(record), Ok(exercise)) => record.write(&exercise.folder),
-        _ => Ok(None),
+/// Checks the form of `survivors.txt` and its quotations, without running a mutant.
+pub(super) fn check_explanations(exercise: &Exercise, report: &mut ExerciseReport) {
+    let problems = match Explanations::read(exercise) {
+        Ok(explanations) => explanations.faulty_lines(),
+        Err(error) => vec![error],
+    };
+    for problem in problems {
+        report.breach(Check::Generated, SURVIVORS_FILE, problem);
     }
 }
 
@@ -133,14 +106,13 @@ pub(super) fn try_exercise(
     survivors: Survivors,
 ) -> Generated {
     let mut report = ExerciseReport::new(name);
-    let exercise = open(course, name, options, &mut report);
+    let exercise = ExerciseUnderTest::open(course, name, options, &mut report);
     let mut generated = Generated {
         exercise: name.to_owned(),
         made: 0,
         viable: 0,
-        survivors: Vec::new(),
+        unexplained: Vec::new(),
         trouble: report.fault.take(),
-        record: None,
         tally: Tally::default(),
     };
     let Some(exercise) = exercise else {
@@ -161,46 +133,32 @@ fn try_mutants(
 ) -> Result<(), String> {
     let explanations = Explanations::read(&exercise.kit.exercise)?;
     let tree = SourceTree::parse(&exercise.sources).expect("it was parsed before");
-    let mut generation = mutant::generate_by(explanations.rule_set(), &tree);
+    let mut generation = mutant::generate(&tree);
     generation
         .candidates
         .retain(|it| !is_given(exercise, &it.mutant));
     generated.made = generation.candidates.len();
-    let kept = match survivors {
-        Survivors::Retry => Vec::new(),
-        Survivors::Keep => match Record::read(&exercise.kit.exercise) {
-            Ok(record) => record.survivors,
-            Err(error) => return Err(format!("there are no survivors to keep: {error}")),
-        },
-        Survivors::KeepHarmless => {
-            let record = Record::read(&exercise.kit.exercise);
-            let mut names = record.map_or(Vec::new(), |record| record.survivors);
-            names.retain(|it| {
-                explanations
-                    .reason(it)
-                    .is_some_and(|why| !why.starts_with("gap:"))
-            });
-            names
-        }
-    };
+    let kept = explanations.listed().filter(|it| match survivors {
+        Survivors::Retry => false,
+        Survivors::Keep => true,
+        Survivors::KeepHarmless => it.kind != SurvivorKind::Gap,
+    });
+    let kept: Vec<String> = kept.map(|it| it.name.to_owned()).collect();
 
     let fates = trial::try_all(exercise, &tree, &generation, &kept)?;
     generated.viable = fates.len();
     let mut names = Vec::new();
     for candidate in generation.candidates {
         if fates.get(&candidate.name) == Some(&Fate::Survives) {
-            let reason = explanations.reason(&candidate.name).map(str::to_owned);
-            generated.survivors.push((candidate.mutant, reason));
-            names.push(candidate.name);
+            names.push(candidate.name.clone());
+            if !explanations.explains(&candidate.name) {
+                generated
+                    .unexplained
+                    .push((candidate.name, candidate.mutant));
+            }
         }
     }
     generated.tally = explanations.tally(generated.viable, &names);
-    generated.record = Some(Record::new(
-        exercise,
-        explanations.rule_set(),
-        generated.viable,
-        names,
-    ));
     Ok(())
 }
 

@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use builds::report::ExerciseReport;
-use builds::under_test::{Options, PreparedMutant, Runnable, for_each_mutant};
+use builds::report::{Check, ExerciseReport};
+use builds::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 use course::{Course, CourseError};
 use mutation::mutant::{Cost, DiesBy};
 use verdict::grade::HIDDEN;
 use verdict::score::{self, Status};
 
-use super::costs::spec_for_header;
+use super::costs::{problem_in_header, spec_for_header};
 use super::mutants::dies;
-use super::opening::{open, resolve_names};
+use super::opening::resolve_names;
 use super::proposal::{is_complete, needs_more_tests};
 use super::rows::{Matrix, MatrixRow};
 
@@ -27,7 +27,7 @@ pub fn matrix(
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
     let names = resolve_names(course, names)?;
-    let of_all = |name: &String| compute(course, name, &Selection::All, options);
+    let of_all = |name: &String| compute(course, name, Selection::All, options);
     Ok(names.iter().map(of_all).collect())
 }
 
@@ -44,7 +44,7 @@ pub fn matrix_for_headers(
     options: &Options,
 ) -> Result<Vec<Matrix>, CourseError> {
     let names = resolve_names(course, names)?;
-    let of_headers = |name: &String| compute(course, name, &Selection::Headers, options);
+    let of_headers = |name: &String| compute(course, name, Selection::Headers, options);
     Ok(names.iter().map(of_headers).collect())
 }
 
@@ -59,21 +59,41 @@ pub fn matrix_of(
 ) -> Result<Matrix, CourseError> {
     let names = resolve_names(course, &[exercise.to_owned()])?;
     let selection = Selection::Mutant(mutant);
-    Ok(compute(course, &names[0], &selection, options))
+    Ok(compute(course, &names[0], selection, options))
 }
 
-enum Selection<'a> {
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Selection<'a> {
     /// Every test on every mutant.
     All,
     /// Every test on one mutant.
     Mutant(&'a str),
     /// Only the tests needed to check the headers.
     Headers,
+    /// Like `Headers`, but without the mutants that already have the highest cost.
+    NotFatal,
+    /// Like `Headers`, but only the mutants whose headers are wrong at first sight.
+    FaultyHeaders,
+    /// The hidden tests that no header names, on every mutant.
+    IdleTests,
 }
 
-fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Options) -> Matrix {
+/// Whether a mutant's header can be seen to be wrong without running a test.
+pub(super) fn has_faulty_header(exercise: &ExerciseUnderTest, mutant: &PreparedMutant) -> bool {
+    let exists = |test: &String| exercise.kit.hidden.names().any(|name| name == test);
+    mutant.killed_by.is_empty()
+        || !mutant.killed_by.iter().all(exists)
+        || problem_in_header(exercise.kit.spec(), "", mutant).is_some()
+}
+
+pub(super) fn compute(
+    course: &Course,
+    name: &str,
+    selection: Selection<'_>,
+    options: &Options,
+) -> Matrix {
     let mut report = ExerciseReport::new(name);
-    let exercise = open(course, name, options, &mut report);
+    let exercise = ExerciseUnderTest::open(course, name, options, &mut report);
     let mut matrix = Matrix {
         exercise: report.exercise.clone(),
         hidden: Vec::new(),
@@ -81,6 +101,8 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
         troubles: report
             .breaches
             .iter()
+            // The matrix is there to correct the tests that a header names.
+            .filter(|breach| breach.check != Check::Killers)
             .map(|breach| format!("{}: {}", breach.culprit, breach.message))
             .chain(report.fault.clone())
             .collect(),
@@ -89,19 +111,29 @@ fn compute(course: &Course, name: &str, selection: &Selection<'_>, options: &Opt
     let Some(mut exercise) = exercise else {
         return matrix;
     };
-    if let Selection::Mutant(only) = selection {
-        exercise.mutants.retain(|mutant| mutant.name == *only);
-    }
+    let mut mutants = std::mem::take(&mut exercise.mutants);
+    let named: Vec<String> = mutants.iter().flat_map(|it| it.killed_by.clone()).collect();
+    mutants.retain(|mutant| match selection {
+        Selection::All | Selection::Headers | Selection::IdleTests => true,
+        Selection::Mutant(only) => mutant.name == only,
+        Selection::NotFatal => mutant.costs != Some(Cost::Fails),
+        Selection::FaultyHeaders => has_faulty_header(&exercise, mutant),
+    });
+    exercise.mutants = mutants;
     // The correct variants have no row.
     exercise.folded = exercise.fold(exercise.mutants.iter());
     matrix.hidden = exercise.kit.hidden.names().map(str::to_owned).collect();
 
-    let is_for_headers = matches!(selection, Selection::Headers);
+    let is_for_headers = !matches!(selection, Selection::All | Selection::Mutant(_));
     let mut suites = exercise.suites().to_vec();
     suites.retain(|(name, _)| *name == HIDDEN || !is_for_headers);
     let troubles = for_each_mutant(&exercise, &suites, |runnable, mutant| {
-        let row = if is_for_headers {
-            row_for_header(runnable, mutant, &matrix)?
+        let is_own_or_idle =
+            |test: &String| mutant.killed_by.contains(test) || !named.contains(test);
+        let row = if selection == Selection::IdleTests {
+            row(runnable, mutant, &matrix.hidden, is_own_or_idle)?
+        } else if is_for_headers {
+            row_for_header(runnable, mutant, &matrix, is_own_or_idle)?
         } else {
             row(runnable, mutant, &matrix.hidden, |_| true)?
         };
@@ -121,16 +153,12 @@ fn row_for_header(
     runnable: &Runnable<'_>,
     mutant: &PreparedMutant,
     matrix: &Matrix,
+    is_own_or_idle: impl Fn(&String) -> bool,
 ) -> Result<MatrixRow, String> {
     let exercise = runnable.exercise;
     let spec = &spec_for_header(exercise.kit.spec(), mutant.breaks.as_deref());
     if mutant.costs == Some(Cost::Fails) {
-        let is_named = |test: &String| {
-            let mut mutants = exercise.mutants.iter();
-            mutants.any(|mutant| mutant.killed_by.contains(test))
-        };
-        let is_wanted = |test: &String| mutant.killed_by.contains(test) || !is_named(test);
-        let row = row(runnable, mutant, &matrix.hidden, is_wanted)?;
+        let row = row(runnable, mutant, &matrix.hidden, is_own_or_idle)?;
         if is_complete(matrix, &row, spec) {
             return Ok(row);
         }

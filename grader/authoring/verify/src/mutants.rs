@@ -124,28 +124,22 @@ fn broken_suite(
     }
 }
 
-/// Reports the hidden tests that no mutant's header names (check 4). Check 3 proves that the named
-/// tests do kill the mutant.
-pub(super) fn check_idle_tests(
-    exercise: &ExerciseUnderTest,
-    vacuous_tests: &[String],
-    report: &mut ExerciseReport,
-) {
+/// Reports the mutants that name no test, and the hidden tests that no mutant names (check 4).
+/// Check 3 proves that the named tests do kill the mutant.
+pub(super) fn check_killers(exercise: &ExerciseUnderTest, report: &mut ExerciseReport) {
     for mutant in exercise.mutants.iter().filter(|it| it.killed_by.is_empty()) {
         let message = format!(
             "its header names no test in `Killed by:`; `cargo xtask verify {} --update` proposes \
              some, for you to confirm",
             exercise.name()
         );
-        report.breach(Check::Mutants, &mutant.file, message);
+        report.breach(Check::Killers, &mutant.file, message);
     }
     for test in exercise.kit.hidden.names() {
-        // A vacuous test cannot kill a mutant, and check 2 has already reported it.
-        let is_vacuous = vacuous_tests.iter().any(|vacuous| vacuous == test);
-        if !exercise.named.contains(test) && !is_vacuous {
-            let message = "no mutant names it in `Killed by:`; add a mutant that only this test \
-                           would catch, or remove the test";
-            report.breach(Check::NoIdleTest, &format!("test {test}"), message);
+        if !exercise.named.contains(test) {
+            let message = "no mutant names it in `Killed by:`; `--update` looks for one that it \
+                           kills. If there is none, add such a mutant, or remove the test";
+            report.breach(Check::Killers, &format!("test {test}"), message);
         }
     }
 }

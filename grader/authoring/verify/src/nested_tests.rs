@@ -19,7 +19,7 @@ pub(super) fn check(hidden: &Suite, report: &mut ExerciseReport) {
         attributes.visit_file(&file);
         for line in attributes.lines {
             report.breach(
-                Check::NoIdleTest,
+                Check::Killers,
                 &format!("hidden/{path}:{line}"),
                 "the grader never runs this test; make it a #[test] or #[tokio::test] function at \
                  the top level of its file",

@@ -21,8 +21,6 @@ pub(super) struct Outcome {
 pub(super) struct Observations {
     /// The mutants that a public test or a story rejected.
     pub(super) caught_publicly: Vec<String>,
-    /// The hidden tests that passed on the starter or on the default-value stub.
-    pub(super) vacuous_tests: Vec<String>,
     pub(super) reference_fails_public_test: bool,
 }
 
@@ -58,7 +56,6 @@ impl Outcome {
 
         let new = self.observations;
         observations.caught_publicly.extend(new.caught_publicly);
-        observations.vacuous_tests.extend(new.vacuous_tests);
         observations.reference_fails_public_test |= new.reference_fails_public_test;
     }
 }

@@ -8,7 +8,6 @@ use mutation::mutant::{Cost, DiesBy, Mutant, load_folder, with_fields};
 use verdict::score::Status;
 
 use super::costs::{cost_of, fails_without_a_rule, spec_for_header};
-use super::measured_costs;
 use super::mutants::dies;
 use super::rows::{Matrix, MatrixRow};
 
@@ -37,19 +36,14 @@ fn proposals(matrix: &Matrix, spec: &Spec, mutants: &[Mutant]) -> Vec<Proposal> 
             wanted.insert(&row.mutant, proposal);
         }
     }
-    if matrix.rows.len() == 1 {
-        // With a single row, we cannot know which tests the other mutants name.
-        return wanted.into_values().collect();
-    }
+
     // A test that no header names goes to the mutant that the fewest tests kill.
     for (column, test) in matrix.hidden.iter().enumerate() {
-        let is_named = matrix
-            .rows
-            .iter()
-            .any(|row| match wanted.get(row.mutant.as_str()) {
-                Some(proposal) => proposal.killed_by.contains(test),
-                None => row.named[column],
-            });
+        let is_named = mutants.iter().any(|mutant| {
+            let proposal = wanted.get(mutant.name.as_str());
+            let killers = proposal.map_or(mutant.kills_by(), |it| &it.killed_by);
+            killers.contains(test)
+        });
         let killed = matrix.rows.iter().filter(|row| row.kills[column]);
         let least = killed.min_by_key(|row| row.kills.iter().filter(|kills| **kills).count());
         if !is_named && let Some(row) = least {
@@ -63,8 +57,8 @@ fn proposals(matrix: &Matrix, spec: &Spec, mutants: &[Mutant]) -> Vec<Proposal> 
     wanted.into_values().collect()
 }
 
-/// Updates the headers that are incomplete or disagree with the matrix, and `mutants/costs.json` if
-/// the exercise has one. Returns the changed paths, relative to the checkout's root.
+/// Updates the headers that are incomplete or disagree with the matrix. Returns the changed paths,
+/// relative to the checkout's root.
 pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<String>> {
     let mut written = Vec::new();
     // Without a spec there was nothing to try.
@@ -73,28 +67,15 @@ pub fn write_proposals(course: &Course, matrix: &Matrix) -> std::io::Result<Vec<
     };
     let (mutants, _) = load_folder(&exercise.folder.join("mutants"));
     for proposal in proposals(matrix, &exercise.spec, &mutants) {
-        let named = |ending| {
-            let name = &proposal.mutant;
-            format!("crates/{}/mutants/{name}.{ending}", matrix.exercise)
-        };
-        let path = if course.root().join(named("patch")).exists() {
-            named("patch")
-        } else {
-            named("rs")
-        };
+        let path = format!(
+            "crates/{}/mutants/{}.patch",
+            matrix.exercise, proposal.mutant
+        );
         let file = course.root().join(&path);
         let text = formats::text::read(&file)?;
         let text = with_fields(&text, &proposal.killed_by, proposal.dies_by, proposal.costs);
         std::fs::write(&file, text)?;
         written.push(path);
-    }
-
-    let measure = |row: &MatrixRow| {
-        let cost = measured_cost(matrix, row, &exercise.spec);
-        (row.mutant.clone(), cost)
-    };
-    if measured_costs::update(&exercise, matrix.rows.iter().map(measure).collect())? {
-        written.push(format!("crates/{}/{}", exercise.name, measured_costs::FILE));
     }
     Ok(written)
 }
@@ -115,6 +96,23 @@ pub fn undecided_failures(matrix: &Matrix, spec: &Spec) -> Vec<String> {
         )
     };
     failing.map(describe).collect()
+}
+
+/// Returns the file of each mutant that costs more than its header says, and describes the cost.
+pub(super) fn understated_costs(matrix: &Matrix, spec: &Spec) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    for row in &matrix.rows {
+        let measured = measured_cost(matrix, row, spec);
+        if measured > row.costs {
+            let message = format!(
+                "was measured as `Costs: {}`, but its header amounts to `{}`",
+                measured.word(),
+                row.costs.word()
+            );
+            found.push((format!("mutants/{}.patch", row.mutant), message));
+        }
+    }
+    found
 }
 
 /// Whether the header states the mutant's cost, and names tests that prove it.
@@ -222,12 +220,13 @@ fn proposal(matrix: &Matrix, row: &MatrixRow, spec: &Spec) -> Option<Proposal> {
 
 #[cfg(test)]
 mod tests {
+    use mutation::mutant::Mutant;
 
     use mutation::mutant::{Cost, DiesBy};
     use test_support::fixtures::quorum_spec;
     use verdict::score::{Points, Status};
 
-    use super::proposals;
+    use super::Proposal;
     use crate::{Matrix, MatrixRow};
 
     /// A row whose header names the tests in `named`.
@@ -246,18 +245,27 @@ mod tests {
         }
     }
 
-    fn matrix(rows: Vec<MatrixRow>) -> Matrix {
-        Matrix {
+    /// Returns the proposals for the `rows`, in an exercise whose further mutants have `no_row`.
+    fn proposals(rows: Vec<MatrixRow>, no_row: &[MatrixRow]) -> Vec<Proposal> {
+        let spec = quorum_spec();
+        let matrix = Matrix {
             exercise: "quorum".to_owned(),
-            hidden: quorum_spec()
-                .tests()
-                .into_iter()
-                .rev()
-                .map(str::to_owned)
-                .collect(),
+            hidden: spec.tests().into_iter().rev().map(str::to_owned).collect(),
             rows,
             troubles: Vec::new(),
-        }
+        };
+        let mutant = |row: &MatrixRow| {
+            let header = "# T\n\nWhat is wrong: w\nWhy people write it: y\n";
+            let killers = super::current_header(&matrix, row).killed_by;
+            let field = match killers.join(", ") {
+                killers if killers.is_empty() => killers,
+                killers => format!("Killed by: {killers}\n"),
+            };
+            let diff = "--- a/src/lib.rs\n+++ b/src/lib.rs\n@@ -1 +1 @@\n-a\n+b\n";
+            Mutant::parse(row.mutant.as_ref(), &format!("{header}{field}\n{diff}")).unwrap()
+        };
+        let mutants: Vec<Mutant> = matrix.rows.iter().chain(no_row).map(mutant).collect();
+        super::proposals(&matrix, &spec, &mutants)
     }
 
     #[test]
@@ -267,7 +275,7 @@ mod tests {
         silent.costs = Cost::Slight;
         silent.says_cost = false;
         let good = row("a-good", [Failed, Failed], [true, true]);
-        let found = proposals(&matrix(vec![good, silent]), &quorum_spec(), &[]);
+        let found = proposals(vec![good, silent], &[]);
         assert_eq!(found.len(), 1, "{found:?}");
         assert_eq!(found[0].mutant, "b-panics");
         assert_eq!(found[0].killed_by, ["decisions::a_majority_decides"]);
@@ -282,9 +290,10 @@ mod tests {
     fn a_test_that_nobody_names_goes_to_a_mutant_that_it_kills() {
         use Status::Failed;
         let alone = row("a-good", [Failed, Failed], [true, false]);
-        assert!(proposals(&matrix(vec![alone.clone()]), &quorum_spec(), &[]).is_empty());
+        let unmeasured = row("c-good", [Failed, Failed], [false, true]);
+        assert!(proposals(vec![alone.clone()], &[unmeasured]).is_empty());
         let other = row("b-good", [Failed, Status::Passed], [true, false]);
-        let found = proposals(&matrix(vec![alone, other]), &quorum_spec(), &[]);
+        let found = proposals(vec![alone, other], &[]);
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
@@ -292,13 +301,13 @@ mod tests {
     fn a_test_that_is_gone_leaves_the_header() {
         let mut row = row("a-good", [Status::Failed; 2], [true, false]);
         row.names_missing_test = true;
-        let found = proposals(&matrix(vec![row]), &quorum_spec(), &[]);
+        let found = proposals(vec![row], &[]);
         assert_eq!(found[0].killed_by.len(), 2, "{found:?}");
     }
 
     #[test]
     fn nothing_is_proposed_for_a_mutant_that_survives() {
         let alive = row("a-alive", [Status::Passed; 2], [false, false]);
-        assert!(proposals(&matrix(vec![alive]), &quorum_spec(), &[]).is_empty());
+        assert!(proposals(vec![alive], &[]).is_empty());
     }
 }

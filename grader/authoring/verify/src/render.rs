@@ -40,12 +40,19 @@ pub fn render(report: &Report) -> String {
     out
 }
 
+/// Lists only the exercises that have problems, and the problems of the course.
+pub(super) fn render_problems(report: &Report) -> String {
+    let unsound = report.exercises.iter().filter(|it| !it.is_sound());
+    unsound.map(render_exercise).collect::<String>() + &render_breaches(&report.course)
+}
+
 fn render_exercise(report: &ExerciseReport) -> String {
-    let sound = report.breaches.is_empty() && report.fault.is_none();
-    let mark = if sound {
-        format!("{GOOD}ok  {GOOD:#}")
-    } else {
+    let mark = if !report.is_sound() {
         format!("{BAD}FAIL{BAD:#}")
+    } else if report.counts.rounds == 0 {
+        format!("{QUIET}skip{QUIET:#}")
+    } else {
+        format!("{GOOD}ok  {GOOD:#}")
     };
     let mut out = format!(
         "{mark} {:<22} {QUIET}{}{QUIET:#}\n",
@@ -59,9 +66,9 @@ fn render_exercise(report: &ExerciseReport) -> String {
     out
 }
 
-pub(super) fn render_counts(counts: &Counts) -> String {
-    if counts.hidden_tests == 0 {
-        return "not tried".to_owned();
+fn render_counts(counts: &Counts) -> String {
+    if counts.rounds == 0 && counts.tried == 0 {
+        return "no test ran".to_owned();
     }
     let mut facts = format!(
         "{}/{} mutants killed, {} hidden tests, {} public",

@@ -1,4 +1,4 @@
-//! The further requirements for the exercises that `spec/course.json` lists as `complete`.
+//! The house style, which applies only to the exercises that `spec/course.json` lists as `complete`.
 
 mod cycles;
 mod hints;
@@ -7,9 +7,13 @@ use std::path::Path;
 
 use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise, SIMULATION};
+use generate::generated::relative_path;
+use mutation::mutant::{self, Cost, SURVIVORS_FILE};
 use starter::public_tests;
-use texts::handout::Handout;
+use texts::handout::{self, Handout};
 use texts::lesson;
+
+use super::static_checks::in_page;
 
 /// Names a mutant for each campaign, on which CI shows that the campaign can fail.
 const CAMPAIGN_MUTANTS: &str = ".ci/campaigns.txt";
@@ -22,22 +26,15 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     let Ok(exercise) = &course.exercise(name) else {
         return;
     };
+    check_handout(course, exercise, report);
+    check_mutants(exercise, report);
     check_lesson(course, exercise, report);
     check_campaign(course, name, report);
     hints::check(course, exercise, report);
 
-    for (check, file) in [
-        (Check::Costs, super::measured_costs::FILE),
-        (Check::Generated, super::generated::record::FILE),
-    ] {
-        if !exercise.folder.join(file).exists() {
-            let message = format!("is missing; run `cargo xtask verify {name} --update`");
-            report.breach(check, file, message);
-        }
-    }
     for folder in ["hidden", "public", SIMULATION] {
         for cycle in cycles::in_folder(&exercise.folder.join(folder)) {
-            report.breach(Check::Handout, folder, cycle.to_string());
+            report.breach(Check::Modules, folder, cycle.to_string());
         }
     }
 
@@ -69,18 +66,62 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     }
 }
 
-fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
-    let mut breach = |message: &str| report.breach(Check::Handout, lesson::FILE, message);
-    let Some(path) = lesson::path_of(exercise) else {
-        return breach(
-            "is missing; write it as docs/reference/lessons.md describes, or remove the exercise \
-             from `complete` in spec/course.json",
-        );
-    };
-    match book::problems_of(course, exercise) {
-        Ok(problems) => problems.iter().for_each(|problem| breach(problem)),
-        Err(error) => breach(&format!("cannot be added to the book: {error}")),
+fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
+    let spec = &exercise.spec;
+    let spec_file = relative_path(course, &exercise.spec_path());
+    if spec.quiz.is_empty() {
+        let message = "has no `quiz`; ask at least one question";
+        report.breach(Check::Handout, &spec_file, message);
     }
+    let mut found = in_page(Check::Handout, &spec_file, lesson::quiz::check(&spec.quiz));
+
+    // The static checks report a handout that cannot be read.
+    if let Ok(text) = Handout::read(&exercise.handout_path()) {
+        let file = relative_path(course, &text.path);
+        found.extend(in_page(
+            Check::Handout,
+            &file,
+            handout::check_house_style(&text, spec),
+        ));
+        found.extend(in_page(
+            Check::Length,
+            &file,
+            handout::check_line_length(&text),
+        ));
+    }
+    report.breaches.extend(found);
+}
+
+fn check_mutants(exercise: &Exercise, report: &mut ExerciseReport) {
+    if !exercise.folder.join(SURVIVORS_FILE).exists() {
+        let message = "is missing; create it, even if no generated mutant survives";
+        report.breach(Check::Generated, SURVIVORS_FILE, message);
+    }
+    for mutant in mutant::load_folder(&exercise.folder.join("mutants")).0 {
+        let file = format!("mutants/{}.patch", mutant.name);
+        if mutant.costs.is_none() {
+            let message = "has no line `Costs:`; `--thorough --update` measures it";
+            report.breach(Check::Costs, &file, message);
+        } else if mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none() {
+            let message = "fails the exercise, so it must quote an essential rule in `Breaks:`";
+            report.breach(Check::EssentialRules, &file, message);
+        }
+    }
+}
+
+fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
+    let Some(path) = lesson::path_of(exercise) else {
+        let message = "is missing; write it as docs/reference/lessons.md describes, or remove the \
+                       exercise from `complete` in spec/course.json";
+        return report.breach(Check::Handout, lesson::FILE, message);
+    };
+    let problems = book::problems_of(course, exercise)
+        .unwrap_or_else(|error| vec![format!("cannot be added to the book: {error}")]);
+    for problem in problems {
+        report.breach(Check::Book, lesson::FILE, problem);
+    }
+
+    let mut breach = |message: &str| report.breach(Check::Handout, lesson::FILE, message);
     let text = formats::text::read(&path).unwrap_or_default();
     if let Some(place) = course.outline().placement(&exercise.name)
         && let Some(hours) = place.hours

@@ -24,7 +24,6 @@ pub(super) fn check(exercise: &ExerciseUnderTest, outcome: &mut Outcome) -> Resu
             remedy(exercise, &test, names.len())
         );
         outcome.breach(Check::Nothing, format!("test {test}"), message);
-        outcome.observations.vacuous_tests.push(test);
     }
     for (message, names) in found.unusable {
         outcome.breach(Check::Nothing, names.join(" and "), message);

@@ -37,6 +37,27 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     for error in problems {
         report.breach(Check::Agreement, &culprit, error);
     }
+    for name in unlisted_dependencies(&exercise).unwrap_or_default() {
+        let message = format!(
+            "depends on `{name}`; add it to `dependencies` in {}, so that students may use it too",
+            relative_path(course, &exercise.spec_path())
+        );
+        report.breach(Check::Agreement, &culprit, message);
+    }
+}
+
+/// Returns the reference's dependencies that the spec does not allow, or `None` if its manifest has
+/// none or cannot be read.
+fn unlisted_dependencies(exercise: &Exercise) -> Option<Vec<String>> {
+    let text = formats::text::read(&exercise.folder.join("Cargo.toml")).ok()?;
+    let manifest: toml_edit::DocumentMut = text.parse().ok()?;
+    let names = manifest.get("dependencies")?.as_table_like()?.iter();
+    let is_listed = |name: &str| {
+        let mut listed = exercise.spec.dependencies.iter();
+        listed.any(|other| other.replace('_', "-") == name.replace('_', "-"))
+    };
+    let unlisted = names.filter(|(name, _)| !is_listed(name));
+    Some(unlisted.map(|(name, _)| name.to_owned()).collect())
 }
 
 fn check_module_cycles(exercise: &Exercise, report: &mut ExerciseReport) {
@@ -45,7 +66,7 @@ fn check_module_cycles(exercise: &Exercise, report: &mut ExerciseReport) {
         return;
     };
     for cycle in modules::circles(&reference.without_tests(), source::ROOT_FILE) {
-        report.breach(Check::Handout, "the reference", cycle.to_string());
+        report.breach(Check::Modules, "the reference", cycle.to_string());
     }
 }
 
@@ -80,7 +101,8 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
     };
     // Opening the exercise reports a contract or a public test that cannot be read.
     let contract = formats::text::read(&exercise.contract_path()).unwrap_or_default();
-    let too_long = handout::check_length(&handout, exercise.spec.handout_words);
+    let max_words = exercise.spec.handout_words;
+    let too_long = max_words.and_then(|max| handout::check_word_count(&handout, max));
     report
         .breaches
         .extend(in_page(Check::Length, &culprit, too_long));
@@ -89,8 +111,13 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
     }
     let folder = &exercise.folder;
     let mut found = handout::check(&handout, &exercise.spec, &contract, folder, course.root());
-    // If the example's section is missing, that has already been reported.
-    if !handout.section(3).iter().all(Passage::is_empty) {
+    // The example is optional, and only the house style reserves section 3 for it.
+    let section = handout.section(3);
+    let is_example =
+        |it: &Passage| it.has_heading(|heading| heading.text.contains("Usage example"));
+    if !section.iter().all(Passage::is_empty)
+        && (section.iter().any(is_example) || course.outline().is_complete(&exercise.name))
+    {
         found.extend(handout.usage_example().err());
     }
     report
@@ -98,8 +125,6 @@ fn check_handout(course: &Course, exercise: &Exercise, report: &mut ExerciseRepo
         .extend(in_page(Check::Handout, &culprit, found));
 }
 
-/// Checks the lesson and the quiz. An exercise without a lesson may predate the rules for quizzes,
-/// so it is exempt from both.
 fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
     let Some(path) = lesson::path_of(exercise) else {
         return;
@@ -116,15 +141,14 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
     report
         .breaches
         .extend(in_page(Check::Handout, &culprit, found));
-    let spec = relative_path(course, &exercise.spec_path());
-    let found = lesson::quiz::check(&exercise.spec.quiz);
-    report
-        .breaches
-        .extend(in_page(Check::Handout, &spec, found));
 }
 
 /// Turns the problems that were `found` in the file at `path` into breaches of `check`.
-pub(super) fn in_page(check: Check, path: &str, found: Vec<HandoutBreach>) -> Vec<Breach> {
+pub(super) fn in_page(
+    check: Check,
+    path: &str,
+    found: impl IntoIterator<Item = HandoutBreach>,
+) -> Vec<Breach> {
     let breach = |it: HandoutBreach| {
         let line = it.line.map_or(String::new(), |line| format!(":{line}"));
         let message = format!("{}; {}", it.message, it.remedy);

@@ -6,10 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use builds::under_test::{ExerciseUnderTest, Runnable};
-use course::{Exercise, Features, Step};
+use course::{Exercise, Share, Step};
+use formats::spec::{Credit, Spec};
 use mutation::mutant::{self, Fit};
-use serde_json::json;
-use source::{Files, SourceTree};
+use source::SourceTree;
 use verdict::score::{self, Points, TestResult};
 
 /// The folder of an exercise with the patches that remove a step.
@@ -31,6 +31,14 @@ pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
         ));
     }
 
+    if steps.len() > 1 && steps.iter().all(|step| step.earned.is_empty()) {
+        let name = &exercise.name;
+        problems.push(format!(
+            "has no `earned` points in its `steps`; if they have not been measured yet, run \
+             `cargo xtask verify {name} --thorough --update`"
+        ));
+    }
+
     for criterion in &exercise.spec.criteria {
         let name = &criterion.name;
         let works_on_it = |step: &Step| step.criteria.contains(name);
@@ -41,7 +49,8 @@ pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
             continue;
         };
         for (index, step) in checkpoints(steps).iter().enumerate() {
-            let earned = Points::from(step.earned.get(name).copied().unwrap_or_default());
+            let points_of = |it: &Share| Points::share(criterion.points, it.part, it.whole);
+            let earned = step.earned.get(name).map_or(Points::ZERO, points_of);
             let result = format!(
                 "says that `{name}` earns {earned} of {} points after step {}",
                 criterion.points,
@@ -60,14 +69,18 @@ pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
             }
         }
     }
+    problems
+}
 
-    for (pair, number) in checkpoints(steps).windows(2).zip(2..) {
-        if let [Some(before), Some(after)] = [pair[0].points, pair[1].points]
-            && after < before
-        {
+/// Reports the steps that lower the grade, given the `grades` of the checkpoints by their index.
+pub(super) fn check_grades(grades: &BTreeMap<usize, Points>) -> Vec<String> {
+    let mut problems = Vec::new();
+    for ((_, before), (index, after)) in grades.iter().zip(grades.iter().skip(1)) {
+        if after < before {
             problems.push(format!(
-                "says that step {number} lowers the grade from {before} to {after} points; following \
-                 the lesson must never cost points"
+                "step {} lowers the grade from {before} to {after} points; following the lesson \
+                 must never cost points",
+                index + 1
             ));
         }
     }
@@ -146,22 +159,34 @@ pub(super) fn results_of(solution: &Runnable<'_>) -> Result<BTreeMap<String, Tes
     Ok(results.map(|it| (it.name.clone(), it)).collect())
 }
 
-/// Stores the points that the `results` of a checkpoint earn.
-pub(super) fn record(exercise: &Exercise, results: &BTreeMap<String, TestResult>, step: &mut Step) {
-    let rows = score::rows(&exercise.spec, results).into_iter();
-    let rows = rows.filter(|row| row.points > Points::ZERO);
-    step.earned = rows.map(|row| (row.name, row.points.into())).collect();
-    step.points = Some(score::points_of(&exercise.spec, results).into());
+/// Returns the share of each criterion that the `results` of a checkpoint earn, if they earn any.
+pub(super) fn earned(
+    spec: &Spec,
+    results: &BTreeMap<String, TestResult>,
+) -> BTreeMap<String, Share> {
+    let mut earned = BTreeMap::new();
+    for row in score::rows(spec, results) {
+        let part = row.tests.iter().filter(|test| test.passed()).count();
+        let whole = row.tests.len();
+        if part > 0 && (part == whole || row.credit == Credit::Proportional) {
+            earned.insert(row.name, Share { part, whole });
+        }
+    }
+    earned
 }
 
 /// Returns a test of an essential rule that fails on a `solution` which lacks one function. If it
-/// is known which tests call that function, `callers` has their indices, and only those run.
+/// is known which tests call that function, `callers` has their indices, and only those run. The
+/// `recorded` test runs first, so that a new test does not change the result.
 pub(super) fn test_that_needs(
     solution: &Runnable<'_>,
     callers: Option<BTreeSet<usize>>,
+    recorded: Option<&String>,
 ) -> Result<Option<String>, String> {
     let rules = &solution.exercise.kit.spec().essential_rules;
-    for (index, test) in solution.binary.tests.iter().enumerate() {
+    let mut tests: Vec<_> = solution.binary.tests.iter().enumerate().collect();
+    tests.sort_by_key(|(_, test)| Some(&test.name) != recorded);
+    for (index, test) in tests {
         if rules.iter().any(|rule| rule.tests.contains(&test.name))
             && callers.as_ref().is_none_or(|it| it.contains(&index))
             && !solution.run_case(solution.case(test))?.passed()
@@ -170,25 +195,4 @@ pub(super) fn test_that_needs(
         }
     }
     Ok(None)
-}
-
-/// Returns what the steps' measurements depend on besides the code, along with those measurements.
-pub(super) fn inputs(exercise: &Exercise, features: &Features) -> Files {
-    let spec = &exercise.spec;
-    let weights: Vec<_> = (spec.criteria.iter().map(|it| (it.points, it.credit))).collect();
-    let essential: Vec<_> = spec.essential_rules.iter().map(|it| &it.tests).collect();
-    let measured = (&features.steps, &features.needed_to_pass);
-    let entries = json!([measured, weights, essential, spec.passing_score]);
-    let mut inputs = Files::from([(FOLDER.to_owned(), entries.to_string())]);
-
-    // A patch counts only by the lines that it changes, because its context moves with comments.
-    for name in features.steps.iter().flat_map(|step| &step.patches) {
-        for folder in [FOLDER, "mutants"] {
-            let path = format!("{folder}/{name}.patch");
-            let text = formats::text::read(&exercise.folder.join(&path)).unwrap_or_default();
-            let changed = text.lines().filter(|line| line.starts_with(['+', '-']));
-            inputs.insert(path, changed.collect());
-        }
-    }
-    inputs
 }

@@ -16,9 +16,27 @@ use super::outcome::Outcome;
 /// Checks the exercise's stories. If `write` is set, it updates outdated recordings and figures
 /// instead of reporting them.
 pub(super) fn check(exercise: &ExerciseUnderTest, write: bool) -> Outcome {
+    with_simulation(exercise, |workspace, outcome| {
+        check_correct_solutions(exercise, workspace, outcome)?;
+        check_on_mutants(exercise, workspace, write, outcome)
+    })
+}
+
+/// Updates the recordings and figures, without the longer runs on the correct solutions.
+pub(super) fn record(exercise: &ExerciseUnderTest) -> Outcome {
+    with_simulation(exercise, |workspace, outcome| {
+        check_on_mutants(exercise, workspace, true, outcome)
+    })
+}
+
+/// Builds the simulation and passes it to `work`, if the exercise has stories.
+fn with_simulation(
+    exercise: &ExerciseUnderTest,
+    work: impl FnOnce(&Workspace<'_>, &mut Outcome) -> Result<(), SimulationError>,
+) -> Outcome {
     let mut outcome = Outcome::default();
     if exercise.kit.exercise.version_folder().join(FOLDER).is_dir()
-        && let Err(error) = check_all(exercise, write, &mut outcome)
+        && let Err(error) = build_simulation(exercise).and_then(|it| work(&it, &mut outcome))
     {
         report_error(&error, &mut outcome);
     }
@@ -79,16 +97,12 @@ fn build_simulation(exercise: &ExerciseUnderTest) -> Result<Workspace<'_>, Simul
     workspace.fold(|selector| exercise.fold_with_selector(selector))
 }
 
-fn check_all(
+/// Checks that the stories pass on the reference and on the correct variants.
+fn check_correct_solutions(
     exercise: &ExerciseUnderTest,
-    write: bool,
+    workspace: &Workspace<'_>,
     outcome: &mut Outcome,
 ) -> Result<(), SimulationError> {
-    let folder = &exercise.kit.exercise.folder;
-    let workspace = build_simulation(exercise)?;
-
-    // The stories must pass on the reference and on the correct variants.
-    let runs = workspace.reference().record()?;
     check_correct(&workspace.reference(), Check::Reference, "src", outcome)?;
     if let Some(leak) = workspace.reference().failure_of(Trial::CutLinks)? {
         let message = format!(
@@ -101,8 +115,18 @@ fn check_all(
         let version = workspace.version(variant.number, &variant.files)?;
         check_correct(&version, Check::Variants, &variant.file, outcome)?;
     }
+    Ok(())
+}
 
-    // Each story must fail on its own mutant. Record both runs.
+/// Checks that each story fails on its own mutant, and that both runs are recorded.
+fn check_on_mutants(
+    exercise: &ExerciseUnderTest,
+    workspace: &Workspace<'_>,
+    write: bool,
+    outcome: &mut Outcome,
+) -> Result<(), SimulationError> {
+    let folder = &exercise.kit.exercise.folder;
+    let runs = workspace.reference().record()?;
     let handout =
         Handout::read(&exercise.kit.exercise.handout_path()).map_err(SimulationError::invalid)?;
     let mut recordings = Vec::new();

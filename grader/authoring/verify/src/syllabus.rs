@@ -7,6 +7,8 @@ use starter::public_tests;
 use texts::errata::Errata;
 use texts::handout::Handout;
 
+use super::syllabus_mutants;
+
 const FILE: &str = "syllabus.json";
 const STATEMENT: &str = "syllabus/README.md";
 const MIN_MUTANTS: usize = 8;
@@ -17,11 +19,14 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
     let Ok(Some(version)) = course.syllabus_version(&exercise.name) else {
         return;
     };
-    if version.mutants.len() < MIN_MUTANTS {
+    let is_complete = course.outline().is_complete(&exercise.name);
+    if is_complete && version.mutants.len() < MIN_MUTANTS {
         let message = format!("must list at least {MIN_MUTANTS} mutants that break the statement");
         report.breach(Check::Mutants, FILE, message);
     }
-    super::syllabus_mutants::check(exercise, &version.excused, report);
+    if is_complete || exercise.folder.join(syllabus_mutants::FILE).exists() {
+        syllabus_mutants::check(exercise, &version.excused, report);
+    }
 
     let errata = Errata::of_exercise(course, &exercise.name).unwrap_or_default();
     let full = course.full_spec_of(&exercise.name);

@@ -1,40 +1,43 @@
 //! Holds a syllabus version to the mutants of its full exercise: each must pass in both or fail in
 //! both, unless `syllabus.json` excuses it.
 //!
-//! `verify --update` records which tests each mutant fails, and `verify` grades that record with
-//! the current spec. A version without a record is not checked.
+//! A record says which tests each mutant fails, and `verify` grades it with the current spec.
 
 use std::collections::BTreeMap;
 
 use builds::report::{Check, ExerciseReport};
-use builds::under_test::{ExerciseUnderTest, Options, for_each_mutant};
+use builds::under_test::{ExerciseUnderTest, Options, Runnable, for_each_mutant};
 use course::{Course, Exercise};
 use mutation::mutant::{self, Cost, Mutant};
 use serde::{Deserialize, Serialize};
 use verdict::grade::HIDDEN;
 
 use super::costs::points_left;
-use super::digest::current_digest;
 
-const FILE: &str = "mutants/syllabus-failures.json";
+pub(super) const FILE: &str = "mutants/syllabus-failures.json";
 
-#[derive(Default, Serialize, Deserialize)]
+/// How often a test must contradict the record. A race makes some mutants fail only by chance.
+const ATTEMPTS: usize = 5;
+
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Record {
-    /// A digest of the reference and the version's tests, without their comments.
-    made_from: String,
     /// The tests that each mutant fails, by the mutant's name.
     failures: BTreeMap<String, Vec<String>>,
 }
 
 impl Record {
-    /// Returns the record if it covers today's code and all of the `mutants`.
-    fn read_current(exercise: &Exercise, mutants: &[Mutant]) -> Option<Self> {
-        let text = formats::text::read(&exercise.folder.join(FILE)).ok()?;
-        let record: Self = serde_json::from_str(&text).ok()?;
-        let is_complete = mutants
-            .iter()
-            .all(|it| record.failures.contains_key(&it.name));
-        (is_complete && record.made_from == current_digest(exercise)?).then_some(record)
+    /// A file that is missing or damaged, for example by a merge conflict, counts as empty.
+    fn read(exercise: &Exercise) -> Self {
+        let text = formats::text::read(&exercise.folder.join(FILE)).unwrap_or_default();
+        serde_json::from_str(&text).unwrap_or_default()
+    }
+
+    /// Returns the tests that a mutant fails, unless it is new or one of them no longer exists.
+    fn failures_of(&self, mutant: &str, exercise: &Exercise) -> Option<&[String]> {
+        let tests = exercise.spec.tests();
+        let failed = self.failures.get(mutant)?;
+        let exists = |test: &String| tests.contains(&test.as_str());
+        failed.iter().all(exists).then_some(failed)
     }
 }
 
@@ -43,39 +46,103 @@ fn mutants_of(exercise: &Exercise) -> Vec<Mutant> {
     mutant::load_folder(&exercise.folder.join("mutants")).0
 }
 
-pub(super) fn is_measured(exercise: &Exercise) -> bool {
-    Record::read_current(exercise, &mutants_of(exercise)).is_some()
+/// Measures the mutants that the record lacks, or all if the `options` are thorough, and writes the
+/// results. The `course` must have the syllabus version of the `exercise`.
+pub(super) fn update(
+    course: &Course,
+    exercise: &Exercise,
+    options: &Options,
+) -> Result<(), String> {
+    let recorded = Record::read(exercise);
+    let measured = measure(course, exercise, &recorded, options)?;
+    if measured == recorded {
+        return Ok(());
+    }
+    let text = serde_json::to_string_pretty(&measured).expect("it has only strings") + "\n";
+    std::fs::write(exercise.folder.join(FILE), text).map_err(|error| format!("{FILE}: {error}"))
 }
 
-/// Runs all tests of the version on every mutant, and writes the record. The `course` must have
-/// the syllabus version of `name`.
-pub(super) fn measure(course: &Course, name: &str, options: &Options) -> Result<(), String> {
+/// Measures as [`update`] does, and describes each result that differs from the record, if the
+/// exercise has one.
+pub(super) fn differences(
+    course: &Course,
+    exercise: &Exercise,
+    options: &Options,
+) -> Result<Vec<String>, String> {
+    let mut found = Vec::new();
+    if !exercise.folder.join(FILE).exists() {
+        return Ok(found);
+    }
+    let recorded = Record::read(exercise);
+    for (mutant, new) in &measure(course, exercise, &recorded, options)?.failures {
+        let old = recorded.failures_of(mutant, exercise).unwrap_or_default();
+        for test in old.iter().filter(|test| !new.contains(test)) {
+            found.push(format!("`{mutant}` no longer fails `{test}`"));
+        }
+        for test in new.iter().filter(|test| !old.contains(test)) {
+            found.push(format!("`{mutant}` now fails `{test}`"));
+        }
+    }
+    Ok(found)
+}
+
+fn measure(
+    course: &Course,
+    exercise: &Exercise,
+    recorded: &Record,
+    options: &Options,
+) -> Result<Record, String> {
+    let mut failures = BTreeMap::new();
+    let mut wanted = Vec::new();
+    for Mutant { name, .. } in mutants_of(exercise) {
+        match recorded.failures_of(&name, exercise) {
+            Some(failed) if !options.is_thorough => {
+                failures.insert(name, failed.to_vec());
+            }
+            _ => wanted.push(name),
+        }
+    }
+    if wanted.is_empty() {
+        return Ok(Record { failures });
+    }
+
+    let name = &exercise.name;
     let mut report = ExerciseReport::new(name);
-    let Some(mut exercise) = ExerciseUnderTest::open(course, name, options, &mut report) else {
+    let Some(mut under_test) = ExerciseUnderTest::open(course, name, options, &mut report) else {
         let breaches = report.breaches.into_iter().map(|it| it.message);
         return Err(breaches.chain(report.fault).collect::<Vec<_>>().join("\n"));
     };
-    exercise.load_all_mutants().map_err(|it| it.to_string())?;
-
-    let mut failures = BTreeMap::new();
-    let suites = [(HIDDEN, &exercise.kit.hidden)];
-    let errors = for_each_mutant(&exercise, &suites, |runnable, mutant| {
-        let results = runnable.run_in_parallel(&runnable.cases(|_| true))?;
-        let failed = results.into_iter().filter(|it| !it.passed());
-        failures.insert(mutant.name.clone(), failed.map(|it| it.name).collect());
+    under_test
+        .load_mutants(&wanted)
+        .map_err(|it| it.to_string())?;
+    let suites = [(HIDDEN, &under_test.kit.hidden)];
+    let errors = for_each_mutant(&under_test, &suites, |runnable, mutant| {
+        let expected = recorded.failures_of(&mutant.name, exercise);
+        failures.insert(mutant.name.clone(), failed_tests(runnable, expected)?);
         Ok(())
     });
-    if !errors.is_empty() {
-        return Err(errors.join("\n"));
+    if errors.is_empty() {
+        Ok(Record { failures })
+    } else {
+        Err(errors.join("\n"))
     }
+}
 
-    let exercise = &exercise.kit.exercise;
-    let record = Record {
-        made_from: current_digest(exercise).unwrap_or_default(),
-        failures,
-    };
-    let text = serde_json::to_string_pretty(&record).expect("it has only strings") + "\n";
-    std::fs::write(exercise.folder.join(FILE), text).map_err(|error| format!("{FILE}: {error}"))
+/// Runs all tests on a mutant, and repeats those that contradict the `expected` failures.
+fn failed_tests(mutant: &Runnable<'_>, expected: Option<&[String]>) -> Result<Vec<String>, String> {
+    let cases = mutant.cases(|_| true);
+    let mut failed = Vec::new();
+    for (case, mut result) in cases.iter().zip(mutant.run_in_parallel(&cases)?) {
+        for _ in 1..ATTEMPTS {
+            if expected.is_some_and(|it| it.contains(&result.name) == result.passed()) {
+                result = mutant.run_case(case.clone())?;
+            }
+        }
+        if !result.passed() {
+            failed.push(result.name);
+        }
+    }
+    Ok(failed)
 }
 
 /// Checks the record of `exercise`, whose spec excuses some mutants, each group under its reason.
@@ -84,28 +151,26 @@ pub(super) fn check(
     excused: &BTreeMap<String, Vec<String>>,
     report: &mut ExerciseReport,
 ) {
-    if !exercise.folder.join(FILE).exists() {
-        return;
-    }
     let mutants = mutants_of(exercise);
-    let Some(record) = Record::read_current(exercise, &mutants) else {
-        let message = format!(
-            "is outdated; run `cargo xtask verify {} --update`",
-            exercise.name
-        );
-        return report.breach(Check::Costs, FILE, message);
-    };
+    let record = Record::read(exercise);
     let excused: Vec<&String> = excused.values().flatten().collect();
     for name in excused
         .iter()
         .filter(|name| mutants.iter().all(|it| it.name != ***name))
     {
         let message = format!("excuses `{name}`, which is not a mutant; remove it");
-        report.breach(Check::Costs, "syllabus.json", message);
+        report.breach(Check::Versions, "syllabus.json", message);
     }
 
     for mutant in &mutants {
-        let failed = &record.failures[&mutant.name];
+        let Some(failed) = record.failures_of(&mutant.name, exercise) else {
+            let message = format!(
+                "has no result for `{}`; run `cargo xtask verify {} --update`",
+                mutant.name, exercise.name
+            );
+            report.breach(Check::Versions, FILE, message);
+            continue;
+        };
         let fails_here = !points_left(&exercise.spec, failed).reaches(exercise.spec.passing_score);
         let fails_there = mutant.costs == Some(Cost::Fails);
         let is_public = failed.iter().any(|test| test.starts_with("public::"));
@@ -127,10 +192,11 @@ pub(super) fn check(
             _ => continue,
         };
         let tests = match failed.join("`, `") {
-            tests if tests.is_empty() => "It fails no test".to_owned(),
-            tests => format!("It fails `{tests}`"),
+            tests if tests.is_empty() => "It failed no test".to_owned(),
+            tests => format!("It failed `{tests}`"),
         };
         let culprit = format!("mutants/{}.patch", mutant.name);
-        report.breach(Check::Costs, &culprit, format!("{problem}. {tests}"));
+        let message = format!("{problem}. {tests}, and `--thorough --update` measures it again");
+        report.breach(Check::Versions, &culprit, message);
     }
 }

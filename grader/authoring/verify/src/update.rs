@@ -1,34 +1,40 @@
-//! Implements `verify --update`, which refreshes everything that is derived from an exercise, and
-//! then runs the checks of CI on it.
+//! Implements `verify --update`, which refreshes the files that are derived from an exercise.
 //!
-//! The cheap steps come first, and the first failure ends an exercise's update, so that no mutant
-//! is measured on code that has to change again.
+//! It runs tests only for the results that are missing, unless the options are thorough.
 
-mod inputs;
+mod snapshot;
 
 use std::error::Error;
-use std::path::Path;
 use std::process::Command;
-use std::time::Instant;
 
-use builds::report::ExerciseReport;
-use builds::under_test::Options;
+use builds::report::{Check, ExerciseReport, Report};
+use builds::under_test::{ExerciseUnderTest, Options};
 use course::{Course, CourseError, Exercise, SIMULATION};
-use inputs::Snapshot;
-use mutation::mutant;
-use verdict::cache::Cache;
+use mutation::mutant::{self, Cost};
+use snapshot::Snapshot;
 
+use super::costs::cost_of;
+use super::inspection::{Inspected, inspect};
+use super::matrix::{self, Selection};
 use super::opening::resolve_names;
-use super::{
-    course_files, features, generated, matrix, measured_costs, proposal, render, static_checks,
-    steps, syllabus_mutants,
-};
+use super::outcome::Observations;
+use super::{features, proposal, render, steps, stories, syllabus_mutants};
 
-/// This repository's tests of what a released exercise must keep, such as its helpers' names.
-const CHECKOUT_TESTS: &str = "grader/tests/checkout";
+/// The checks whose problems may go away once the results are refreshed.
+const CHECKS_OF_RESULTS: [Check; 7] = [
+    Check::Killers,
+    Check::Costs,
+    Check::EssentialRules,
+    Check::Features,
+    Check::Steps,
+    Check::Versions,
+    Check::Book,
+];
 
-/// Updates and checks the exercises in `names`, or all if it is empty, and describes each step to
-/// `print`. Returns the exit code, as [`super::Report::exit_code`] does.
+/// Updates the exercises in `names`, or all if it is empty, and describes each step to `print`.
+/// Returns the exit code, as [`Report::exit_code`] does.
+///
+/// # Errors
 ///
 /// Fails if a name is unknown.
 pub fn update(
@@ -53,15 +59,28 @@ pub fn update(
             failed.push(name.clone());
         }
     }
-    print(&match failed.join(" ").as_str() {
-        "" => "everything is up to date, and all checks passed\n".to_owned(),
-        names => format!("fix the problems above, then run `{}`\n", command(names)),
+
+    let command = |names: &[String]| {
+        [&["cargo xtask verify".to_owned()], names]
+            .concat()
+            .join(" ")
+    };
+    let thorough = if options.is_thorough {
+        " --thorough"
+    } else {
+        ""
+    };
+    print(&match failed[..] {
+        [] => format!(
+            "the files are up to date; `{}` runs the tests\n",
+            command(names)
+        ),
+        _ => format!(
+            "fix the problems above, then run `{}{thorough} --update`\n",
+            command(&failed)
+        ),
     });
     Ok(exit_code)
-}
-
-fn command(names: &str) -> String {
-    format!("cargo xtask verify {names} --update")
 }
 
 struct Failure {
@@ -89,8 +108,24 @@ impl<E: Error> From<E> for Failure {
     }
 }
 
-/// What a step has to say besides its success.
-type StepResult = Result<String, Failure>;
+/// Fails with the `problems`, if there are any.
+fn require_none(problems: &[String]) -> Result<(), Failure> {
+    match problems {
+        [] => Ok(()),
+        _ => Err(Failure::finding(problems.join("\n"))),
+    }
+}
+
+/// Fails with the problems in the `report`, if there are any.
+fn require_sound(report: &Report) -> Result<(), Failure> {
+    match report.exit_code() {
+        0 => Ok(()),
+        exit_code => Err(Failure {
+            exit_code,
+            message: render::render_problems(report),
+        }),
+    }
+}
 
 struct Update<'a> {
     course: &'a Course,
@@ -101,234 +136,172 @@ struct Update<'a> {
 
 impl Update<'_> {
     fn run(&self) -> Result<(), Failure> {
-        let root = self.course.root();
-        let load = || self.course.exercise(self.name).map_err(Failure::finding);
-
         // Rewrite what follows from the sources alone.
-        self.step("generated texts", None, || {
-            // The course's own pages describe the full exercises, even with `--syllabus`.
-            generate::generated::write(&Course::find(root)?).map_err(Failure::finding)?;
-            Ok(String::new())
-        })?;
-        let no_style = !root.join("rustfmt.toml").exists();
-        let skip = no_style.then_some("the course has no rustfmt.toml");
-        self.step("formatting", skip, || self.format())?;
-        self.step("patches", None, || refresh_patches(&load()?))?;
-        if self.course.uses_syllabus(self.name) {
-            self.update_syllabus_version()?;
-            return self.step("verify", None, || self.verify());
+        self.step("generated texts", || self.generate())?;
+        if self.course.root().join("rustfmt.toml").exists() {
+            self.step("formatting", || self.format())?;
+        }
+        self.step("patches", || self.refresh_patches())?;
+
+        // Measure nothing on files that have to change again.
+        let inspected = self.inspect()?;
+        let report = &inspected.report;
+        let mut breaches = report.exercises.iter().flat_map(|it| &it.breaches);
+        if breaches.any(|breach| !CHECKS_OF_RESULTS.contains(&breach.check))
+            || inspected.exercises.len() < report.exercises.len()
+        {
+            return require_sound(report);
         }
 
-        // Run Cargo's checks, none of which reads the mutants.
-        let code = inputs::of_code(self.course, self.name);
-        if formats::text::read(&root.join("Cargo.toml"))?.contains("[workspace.lints") {
-            let mut clippy = self.cargo("clippy");
-            clippy.args(["--all-targets", "--", "--deny", "warnings"]);
-            self.check("clippy", &code, || run(&mut clippy))?;
-            let mut doc = self.cargo("doc");
-            doc.arg("--no-deps").env("RUSTDOCFLAGS", "--deny warnings");
-            self.check("rustdoc", &code, || run(&mut doc))?;
-        } else {
-            (self.print)("  clippy, rustdoc    skipped: the workspace sets no lints\n");
+        let before = Snapshot::take(self.course);
+        for (_, exercise) in &inspected.exercises {
+            if exercise.kit.exercise.is_of_syllabus() {
+                self.step("syllabus version", || {
+                    self.measure_syllabus_version(&exercise.kit.exercise)
+                })?;
+            } else {
+                self.refresh_results(exercise)?;
+            }
         }
-        self.check("cargo test", &code, || run(&mut self.cargo("test")))?;
-
-        // Measure the unfinished solutions and the mutants.
-        let exercise = load()?;
-        let skip = features::reason_to_skip(&exercise);
-        self.step("features", skip, || self.measure_features(&exercise))?;
-        let is_required = self.course.outline().is_complete(self.name);
-        let skip = measured_costs::reason_to_skip(&exercise, is_required);
-        self.step("mutants' costs", skip, || {
-            self.measure_costs(&exercise, is_required)
-        })?;
-        let skip = generated::record::reason_to_skip(&exercise, is_required);
-        self.step("generated mutants", skip, || self.try_generated())?;
-        self.update_syllabus_version()?;
-
-        // Check the result.
-        let all = inputs::of_exercise(self.course, self.name);
-        if root.join(CHECKOUT_TESTS).exists() {
-            let mut tests = cargo(root);
-            tests.args("test -p grader-tests --test checkout -- --skip modules::".split(' '));
-            tests.env("SPLITBRAIN_EXERCISE", self.name);
-            self.check("checkout tests", &all, || run(&mut tests))?;
+        if Snapshot::take(self.course) == before {
+            return require_sound(report);
         }
-        // The texts may link to any page of the course, so their checks count as an input.
-        let mut texts = ExerciseReport::new(self.name);
-        static_checks::check(self.course, self.name, &mut texts);
-        super::requirements::check(self.course, self.name, &mut texts);
-        texts.breaches.extend(course_files::check(self.course));
-        let all = format!("{all} {} {}", self.options.variants, texts.breaches.len());
-        self.check("verify", &all, || self.verify())
+
+        // The handout's table of points and the slides' previews depend on the results.
+        self.step("generated texts", || self.generate())?;
+        require_sound(&self.inspect()?.report)
     }
 
-    /// Runs `work` unless there is a reason to `skip` it, and prints the outcome with the files
-    /// that it has changed.
-    fn step(
-        &self,
-        title: &str,
-        skip: Option<&str>,
-        work: impl FnOnce() -> StepResult,
-    ) -> Result<(), Failure> {
-        (self.print)(&format!("  {title:18} "));
-        if let Some(reason) = skip {
-            (self.print)(&format!("skipped: {reason}\n"));
-            return Ok(());
-        }
-        let began = Instant::now();
-        let before = Snapshot::take(self.course);
-        let result = work();
-        let outcome = if result.is_ok() { "ok" } else { "FAILED" };
-        (self.print)(&format!("{outcome} ({} s)\n", began.elapsed().as_secs()));
-        for path in Snapshot::take(self.course).changed_since(&before) {
-            (self.print)(&format!("    wrote {path}\n"));
-        }
-        for line in result?.lines() {
-            (self.print)(&format!("    {line}\n"));
+    fn refresh_results(&self, exercise: &ExerciseUnderTest) -> Result<(), Failure> {
+        self.step("stories", || record_stories(exercise))?;
+        self.step("mutants' headers", || self.complete_headers(exercise))?;
+        if self.options.is_thorough {
+            let exercise = &exercise.kit.exercise;
+            self.step("features", || {
+                require_none(&features::update_features(
+                    self.course,
+                    exercise,
+                    self.options,
+                )?)
+            })?;
         }
         Ok(())
     }
 
-    /// Runs `work` as a step, unless it has already passed with the same digest of its `inputs`.
-    fn check(
-        &self,
-        title: &str,
-        inputs: &str,
-        work: impl FnOnce() -> StepResult,
-    ) -> Result<(), Failure> {
-        let cache = Cache::new(&self.course.work_folder(), "passed");
-        let key = format!("{}.{title}", self.name);
-        let passed = cache.get::<()>(&key, inputs);
-        let skip = passed.map(|()| "it has passed on the same files");
-        self.step(title, skip, work)?;
-        Ok(cache.put(&key, inputs, ())?)
+    /// Runs `work`, and prints the outcome with the files that it has changed.
+    fn step(&self, title: &str, work: impl FnOnce() -> Result<(), Failure>) -> Result<(), Failure> {
+        (self.print)(&format!("  {title:18} "));
+        let before = Snapshot::take(self.course);
+        let result = work();
+        (self.print)(if result.is_ok() { "ok\n" } else { "FAILED\n" });
+        for path in Snapshot::take(self.course).changed_since(&before) {
+            (self.print)(&format!("    wrote {}\n", path.display()));
+        }
+        result
     }
 
-    /// Returns a Cargo command for the exercise's package, and for its simulation if it has one.
-    fn cargo(&self, subcommand: &str) -> Command {
-        let mut cargo = cargo(self.course.root());
-        cargo.args([subcommand, "-p", self.name]);
-        let simulation = self.course.folder_of(self.name).join(SIMULATION);
-        if simulation.join("Cargo.toml").exists() {
+    fn inspect(&self) -> Result<Inspected, Failure> {
+        inspect(self.course, &[self.name.to_owned()], self.options).map_err(Failure::finding)
+    }
+
+    fn generate(&self) -> Result<(), Failure> {
+        // The course's own pages describe the full exercises, even with `--syllabus`.
+        let course = Course::find(self.course.root())?;
+        generate::generated::write(&course).map_err(Failure::finding)?;
+        Ok(())
+    }
+
+    /// Formats the exercise and its simulation. Cargo does not see a syllabus version, nor the hidden
+    /// files that a macro includes, so these are listed.
+    fn format(&self) -> Result<(), Failure> {
+        let folder = self.course.folder_of(self.name);
+        let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
+        cargo.current_dir(self.course.root());
+        cargo.args(["fmt", "-p", self.name]);
+        if folder.join(SIMULATION).join("Cargo.toml").exists() {
             cargo.args(["-p", &format!("{}-{SIMULATION}", self.name)]);
         }
-        cargo
-    }
-
-    /// Formats the exercise. Cargo does not see a syllabus version, nor the hidden files that a
-    /// macro includes, so these are listed.
-    fn format(&self) -> StepResult {
-        let folder = self.course.folder_of(self.name);
         let tests = ["hidden", "syllabus"].map(|it| walkdir::WalkDir::new(folder.join(it)));
-        let files = tests
-            .into_iter()
-            .flatten()
-            .flatten()
-            .map(|entry| entry.into_path());
+        let files = tests.into_iter().flatten().flatten();
+        let files = files.map(walkdir::DirEntry::into_path);
         let sources = files.filter(|path| path.extension().is_some_and(|end| end == "rs"));
-        run(self.cargo("fmt").arg("--").args(sources))
+
+        let output = cargo.arg("--").args(sources).output()?;
+        if !output.status.success() {
+            return Err(Failure::finding(String::from_utf8_lossy(&output.stderr)));
+        }
+        Ok(())
     }
 
-    fn measure_costs(&self, exercise: &Exercise, needs_record: bool) -> StepResult {
-        let record = self.course.folder_of(self.name).join(measured_costs::FILE);
-        if needs_record && !record.exists() {
-            std::fs::write(record, "")?;
+    /// Moves the patches to their current lines. The checks report those that do not apply.
+    fn refresh_patches(&self) -> Result<(), Failure> {
+        let exercise = self.course.exercise(self.name).map_err(Failure::finding)?;
+        let reference = exercise.reference().map_err(Failure::finding)?;
+        for folder in ["mutants", "honest", steps::FOLDER] {
+            mutant::reanchor(&exercise.folder.join(folder), &reference)?;
         }
-        let names = [self.name.to_owned()];
-        let matrix = matrix::matrix_for_headers(self.course, &names, self.options)?.remove(0);
+        Ok(())
+    }
+
+    /// Corrects the mutants' headers, with as few tests as possible unless the options are thorough.
+    fn complete_headers(&self, exercise: &ExerciseUnderTest) -> Result<(), Failure> {
+        if self.options.is_thorough {
+            return self.write_headers(Selection::Headers);
+        }
+        let spec = exercise.kit.spec();
+        let mut needs_tests = false;
+        for mutant in &exercise.mutants {
+            let proven = cost_of(spec, &mutant.killed_by);
+            if mutant.costs == Some(Cost::Slight) && proven == Cost::Serious {
+                // Points have moved to the tests that it names.
+                let path = exercise.kit.exercise.folder.join(&mutant.file);
+                let text = formats::text::read(&path)?;
+                let text = mutant::with_fields(&text, &mutant.killed_by, mutant.dies_by, proven);
+                std::fs::write(path, text)?;
+            } else {
+                needs_tests |= matrix::has_faulty_header(exercise, mutant);
+            }
+        }
+        if needs_tests {
+            self.write_headers(Selection::FaultyHeaders)?;
+        }
+
+        let (mutants, _) = mutant::load_folder(&exercise.kit.exercise.folder.join("mutants"));
+        let is_named = |test: &str| {
+            mutants
+                .iter()
+                .flat_map(|it| it.kills_by())
+                .any(|it| it == test)
+        };
+        if !exercise.kit.hidden.names().all(is_named) {
+            self.write_headers(Selection::IdleTests)?;
+        }
+        Ok(())
+    }
+
+    fn write_headers(&self, selection: Selection<'_>) -> Result<(), Failure> {
+        let matrix = matrix::compute(self.course, self.name, selection, self.options);
         proposal::write_proposals(self.course, &matrix)?;
-        let undecided = proposal::undecided_failures(&matrix, &exercise.spec);
-        if !undecided.is_empty() {
-            return Err(Failure::finding(undecided.join("\n")));
-        }
-        // `verify` reports whatever kept a mutant from running.
-        Ok(format!("measured {} mutants", matrix.rows.len()))
+        let exercise = self.course.exercise(self.name).map_err(Failure::finding)?;
+        let mut problems = proposal::undecided_failures(&matrix, &exercise.spec);
+        let alive = matrix.alive();
+        problems.extend(alive.map(|name| format!("no test that ran fails on the mutant `{name}`")));
+        problems.extend(matrix.troubles);
+        require_none(&problems)
     }
 
-    /// Measures the mutants with the tests of the syllabus version, if the exercise has one.
-    fn update_syllabus_version(&self) -> Result<(), Failure> {
-        let version = self.course.syllabus_version(self.name);
-        if version.map_err(Failure::finding)?.is_none() {
-            return Ok(());
-        }
+    fn measure_syllabus_version(&self, exercise: &Exercise) -> Result<(), Failure> {
         let course = self.course.clone().with_syllabus(&[self.name.to_owned()])?;
-        let exercise = course.exercise(self.name).map_err(Failure::finding)?;
-        let skip = syllabus_mutants::is_measured(&exercise).then_some("its record is up to date");
-        self.step("syllabus version", skip, || {
-            syllabus_mutants::measure(&course, self.name, self.options)
-                .map_err(Failure::finding)?;
-            Ok(String::new())
-        })
-    }
-
-    fn measure_features(&self, exercise: &Exercise) -> StepResult {
-        let mut problems = features::update_features(self.course, exercise, self.options)?;
-        if problems.is_empty() {
-            problems = features::describe_problems(exercise);
-        }
-        if !problems.is_empty() {
-            return Err(Failure::finding(problems.join("\n")));
-        }
-        // The handout's table of points depends on the result.
-        generate::generated::write(self.course).map_err(Failure::finding)?;
-        Ok(String::new())
-    }
-
-    fn try_generated(&self) -> StepResult {
-        let survivors = generated::Survivors::KeepHarmless;
-        let result = generated::try_exercise(self.course, self.name, self.options, survivors);
-        generated::write_record(self.course, &result)?;
-        if !result.is_enough() {
-            return Err(Failure::finding(result.render()));
-        }
-        Ok(result.render())
-    }
-
-    fn verify(&self) -> StepResult {
-        let names = [self.name.to_owned()];
-        let write = !self.course.uses_syllabus(self.name);
-        let report = super::run_both_versions(self.course, &names, self.options, write)?;
-        let message = render::render(&report);
-        match report.exit_code() {
-            0 => Ok(render::render_counts(&report.exercises[0].counts)),
-            exit_code => Err(Failure { exit_code, message }),
-        }
+        syllabus_mutants::update(&course, exercise, self.options).map_err(Failure::finding)
     }
 }
 
-/// Moves the patches to their current lines, and fails if any does not apply.
-fn refresh_patches(exercise: &Exercise) -> StepResult {
-    let reference = exercise.reference().map_err(Failure::finding)?;
-    let mut problems = Vec::new();
-    for folder in ["mutants", "honest", steps::FOLDER].map(|name| exercise.folder.join(name)) {
-        mutant::reanchor(&folder, &reference)?;
-        let (mutants, errors) = mutant::load_folder(&folder);
-        if folder.exists() {
-            problems.extend(errors.iter().map(ToString::to_string));
-        }
-        let fits = mutant::fit_all(&mutants, &reference).into_iter();
-        let misfits = fits.filter_map(Result::err).flatten();
-        problems.extend(misfits.map(|misfit| misfit.to_string()));
-    }
-    if !problems.is_empty() {
-        return Err(Failure::finding(problems.join("\n")));
-    }
-    Ok(String::new())
-}
-
-fn cargo(root: &Path) -> Command {
-    let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    cargo.current_dir(root).env("CARGO_TERM_QUIET", "true");
-    cargo
-}
-
-/// Runs a command, and keeps its output only if it fails.
-fn run(command: &mut Command) -> StepResult {
-    let output = command.output()?;
-    if !output.status.success() {
-        let text = [output.stdout, output.stderr].concat();
-        return Err(Failure::finding(String::from_utf8_lossy(&text)));
-    }
-    Ok(String::new())
+fn record_stories(exercise: &ExerciseUnderTest) -> Result<(), Failure> {
+    let mut report = ExerciseReport::new(exercise.name());
+    stories::record(exercise).add_to(&mut report, &mut Observations::default());
+    report.breaches.sort();
+    require_sound(&Report {
+        exercises: vec![report],
+        ..Report::default()
+    })
 }

@@ -10,8 +10,6 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Features {
-    /// A digest of everything on which the file was measured.
-    pub made_from: String,
     /// The feature of each criterion, by the criterion's name.
     pub criteria: BTreeMap<String, Feature>,
     /// The steps of the lesson, in order. The list may be empty.
@@ -35,12 +33,48 @@ pub struct Step {
     pub patches: Vec<String>,
     /// The criteria that this step works on.
     pub criteria: Vec<String>,
-    /// The grade that was measured after this step. The last step has none.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub points: Option<f64>,
-    /// The points that each criterion was measured to earn after this step, if it earned any.
+    /// The share of its points that each criterion was measured to earn after this step, if it
+    /// earned any. The last step has none.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub earned: BTreeMap<String, f64>,
+    pub earned: BTreeMap<String, Share>,
+}
+
+/// A fraction of a criterion's points, written like `"4/5"`. Unlike a number of points, it stays
+/// true when the weights change.
+#[derive(Debug, Clone, Copy, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
+pub struct Share {
+    /// The numerator, which is at most `whole`.
+    pub part: usize,
+    /// The denominator, which is not 0.
+    pub whole: usize,
+}
+
+impl PartialEq for Share {
+    fn eq(&self, other: &Self) -> bool {
+        self.part * other.whole == other.part * self.whole
+    }
+}
+
+impl From<Share> for String {
+    fn from(share: Share) -> Self {
+        format!("{}/{}", share.part, share.whole)
+    }
+}
+
+impl TryFrom<String> for Share {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        let number = |text: &str| text.parse::<u16>().ok().map(usize::from);
+        let numbers = text.split_once('/');
+        match numbers.and_then(|(part, whole)| number(part).zip(number(whole))) {
+            Some((part, whole)) if part <= whole && whole > 0 => Ok(Self { part, whole }),
+            _ => Err(format!(
+                "expected a share such as \"4/5\", but found {text:?}"
+            )),
+        }
+    }
 }
 
 /// What one criterion grades.

@@ -16,10 +16,14 @@ pub struct NewArgs {
 pub struct VerifyArgs {
     /// The exercises [default: all]
     pub exercises: Vec<String>,
-    /// First format the exercise and refresh its patches, records and generated texts, and also
-    /// run clippy, rustdoc and its Cargo tests. Steps whose inputs have not changed are skipped
+    /// Instead of testing, format the exercise and refresh its patches, stories and generated
+    /// texts, and measure the results that are missing
     #[arg(long, conflicts_with_all = ["repeat", "counts"])]
     pub update: bool,
+    /// Also repeat the slow measurements, and fail if a result differs from the committed one;
+    /// with --update, write the new results
+    #[arg(long)]
+    pub thorough: bool,
     /// Check only the syllabus versions, which are otherwise checked after the full exercises
     #[arg(long)]
     pub syllabus: bool,
@@ -64,7 +68,7 @@ pub struct MutantsArgs {
     /// again
     #[arg(long, conflicts_with_all = ["messages", "record", "generated"])]
     pub public: bool,
-    /// With --generated, do not try the recorded survivors again
+    /// With --generated, do not try the mutants in survivors.txt again
     #[arg(long, requires = "generated")]
     pub keep_survivors: bool,
 }

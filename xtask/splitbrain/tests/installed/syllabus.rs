@@ -240,11 +240,6 @@ fn verify_compares_the_verdicts_of_both_versions() {
     let test = "#[test]\nfn two_of_three() {\n    assert_eq!(crate::majority(3), 2);\n}\n";
     let file = "crates/quorum/syllabus/hidden/halves.rs";
     school.write(file, &(school.read(file) + test));
-    school.check(
-        "verify --syllabus",
-        1,
-        "syllabus-failures.json: is outdated",
-    );
     let says = "half-is-a-majority.patch: fails the full exercise, but passes this version";
     school.check(update, 1, says);
 }

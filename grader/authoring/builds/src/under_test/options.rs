@@ -11,6 +11,8 @@ pub struct Options {
     pub repeat: u32,
     /// The maximum number of correct variants to run for each exercise.
     pub variants: usize,
+    /// Whether `verify` also repeats the slow measurements.
+    pub is_thorough: bool,
 }
 
 impl Options {
@@ -20,6 +22,7 @@ impl Options {
             grading,
             repeat: 1,
             variants: usize::MAX,
+            is_thorough: false,
         }
     }
 

@@ -1,22 +1,21 @@
-//! Generates the tables of parts, plans and mutants in the README and the manual.
+//! Generates the tables of parts and plans in the README and the manual.
 
 use course::{Course, CourseError, Entry, Exercise};
 use formats::outline::{Hours, Outline, Placement};
 use starter::marked;
 use texts::errata;
 
-use super::{Generated, mutant_counts, syllabus};
+use super::{Generated, syllabus};
 
 /// The pages that may have generated tables. All of them are optional.
-pub(super) const PAGES: [&str; 5] = [
+pub(super) const PAGES: [&str; 4] = [
     "README.md",
     "docs/reference/plans.md",
-    "docs/reference/evidence.md",
     syllabus::TABLE_PAGE,
     errata::PAGE,
 ];
 
-/// What to do with the tables that change with every new test, mutant or erratum.
+/// What to do with the tables that change with every new erratum.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Summaries {
     Fill,
@@ -35,7 +34,6 @@ pub(super) fn page(
     };
     let mut text = marked::fill(&text, |kind| match kind {
         "exercises" => Some(exercises_table(course)),
-        "mutants" if summaries == Summaries::Fill => Some(mutant_counts::table(exercises)),
         "parts" => Some(parts_table(course.outline())),
         _ => plan_table(course.outline(), kind.strip_prefix("plan ")?),
     });

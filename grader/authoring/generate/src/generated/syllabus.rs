@@ -9,8 +9,6 @@ use serde::Deserialize;
 use starter::marked;
 use texts::errata::{self, Errata, ErrataError, Erratum};
 
-use super::mutant_counts::count_written;
-
 pub(super) const TABLE_PAGE: &str = "crates/README.md";
 
 /// An entry of `spec/syllabus.json`, which lists the exercises in the order of the syllabus.
@@ -106,17 +104,13 @@ impl Row<'_> {
 
 /// Lists the exercises that have a syllabus version, for the README in the course's root.
 fn versions_table(rows: &[Row<'_>]) -> String {
-    let mut text = String::from(
-        "| Exercise | What you build | Versions | Hidden tests | Mutants |\n|---|---|---|--:|--:|\n",
-    );
+    let mut text = String::from("| Exercise | What you build | Versions |\n|---|---|---|\n");
     for row in rows.iter().filter(|row| row.syllabus_hours.is_some()) {
-        let Exercise { name, spec, .. } = row.exercise;
+        let name = &row.exercise.name;
         text += &format!(
             "| [{name}](crates/{name}/) | {} | [full](crates/{name}/README.md), \
-             [syllabus](crates/{name}/syllabus/README.md) | {} | {} |\n",
+             [syllabus](crates/{name}/syllabus/README.md) |\n",
             row.builds(),
-            spec.tests().len(),
-            count_written(row.exercise),
         );
     }
     text
@@ -129,8 +123,8 @@ fn table(rows: &[Row<'_>]) -> String {
         false => ("", ""),
     };
     let mut text = format!(
-        "| No. | Title in the syllabus | Crate | What the student builds | Hidden tests | Mutants \
-         | Corrections |{last_title}\n|---|---|---|---|--:|--:|--:|{last_rule}\n",
+        "| No. | Title in the syllabus | Crate | What the student builds \
+         | Corrections |{last_title}\n|---|---|---|---|--:|{last_rule}\n",
     );
     for row in rows {
         let Exercise { name, spec, .. } = row.exercise;
@@ -140,8 +134,6 @@ fn table(rows: &[Row<'_>]) -> String {
                 .unwrap_or_else(|| "(not in the syllabus)".to_owned()),
             format!("[{name}]({name}/)"),
             row.builds(),
-            spec.tests().len().to_string(),
-            count_written(row.exercise).to_string(),
             match row.errata.len() {
                 0 => "none".to_owned(),
                 1 => format!("[1 correction](../{}#{name})", errata::PAGE),

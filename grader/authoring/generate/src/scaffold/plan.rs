@@ -17,16 +17,11 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
         path: path.clone(),
         fault,
     };
-    let old = formats::text::read(&path)
-        .map_err(|error| unreadable(format!("cannot be read: {error}")))?;
-    let mut text = old.clone();
-    let outline = course.outline();
-    if !outline.complete.is_empty() && !outline.is_complete(name) {
-        text = with_complete(&text, name).unwrap_or(text);
-    }
     if let Some(entry) = course.entries().iter().find(|entry| entry.package == name) {
-        return Ok((entry.clone(), (text != old).then_some(text)));
+        return Ok((entry.clone(), None));
     }
+    let text = formats::text::read(&path)
+        .map_err(|error| unreadable(format!("cannot be read: {error}")))?;
     let entry = Entry {
         id: next_id(course.entries()),
         package: name.to_owned(),
@@ -38,14 +33,6 @@ pub(super) fn entry(course: &Course, name: &str) -> Result<(Entry, Option<String
         ))
     })?;
     Ok((entry, Some(text)))
-}
-
-/// Adds `name` to the list of complete exercises, which must not be empty. It comes first, so that
-/// its line can be deleted without leaving a comma behind.
-fn with_complete(text: &str, name: &str) -> Option<String> {
-    let key = text.find("\"complete\":")?;
-    let (head, tail) = text.split_at(key + text[key..].find('[')? + 1);
-    Some(format!("{head}\n    \"{name}\",{tail}"))
 }
 
 /// Returns the ID that follows the highest `EX` number.

@@ -71,7 +71,7 @@ fn a_planned_exercise_is_scaffolded_under_its_number_and_title() {
     );
     assert_eq!(plan(&course), PLAN);
     let exercise = course.exercise("vote-count").unwrap();
-    assert_eq!((exercise.spec.id.as_str(), exercise.spec.xp), ("EX07", 150));
+    assert_eq!(exercise.spec.id, "EX07");
     assert_eq!(exercise.spec.title, "Counting \"votes\"");
     let handout = std::fs::read_to_string(exercise.handout_path()).unwrap();
     assert!(
@@ -94,7 +94,7 @@ fn a_new_name_gets_the_next_number_and_a_line_in_the_plan() {
     assert!(plan(&course).contains(line), "{}", plan(&course));
     let course = Course::find(course.root()).unwrap();
     assert_eq!(course.exercise("leader-lease").unwrap().spec.id, "EX08");
-    assert_eq!(course.outline().complete, ["leader-lease", "vote-count"]);
+    assert_eq!(course.outline().complete, ["vote-count"]);
 }
 
 #[test]
@@ -152,7 +152,10 @@ fn every_place_to_fill_in_is_named_with_file_and_line() {
     let first = &places[0].path;
     let last = &places[places.len() - 1].path;
     assert!(first.ends_with("lib.rs"), "the reference comes first");
-    assert!(last.ends_with("README.md"), "the handout comes last");
+    assert!(
+        last.ends_with("half-is-a-majority.patch"),
+        "the mutants come last"
+    );
     for place in &places {
         let text = std::fs::read_to_string(&place.path).unwrap();
         let line = text.lines().nth(place.line - 1).unwrap();

@@ -48,10 +48,10 @@ fn writing_order(path: &Path, root: &Path) -> usize {
         "/src/",
         "contract.rs",
         "/hidden/",
-        "/mutants/",
         "/public/",
         ".json",
         "README.md",
+        "/mutants/",
     ];
     // The checkout itself may be in a folder called `src`.
     let path = path.strip_prefix(root).unwrap_or(path);
@@ -82,6 +82,6 @@ mod tests {
         let root = std::path::Path::new("/usr/src/course");
         let rank = |path| super::writing_order(&root.join(path), root);
         assert_eq!(rank("crates/quorum/src/lib.rs"), 0);
-        assert_eq!(rank("crates/quorum/README.md"), 6);
+        assert_eq!(rank("crates/quorum/README.md"), 5);
     }
 }

@@ -86,7 +86,7 @@ fn facts_in_a_part(spec: &Spec, place: &Placement) -> String {
         ("Background", spec.prerequisites.join("; ")),
         ("Complexity", in_words(&spec.complexity)),
     ]);
-    table_of_facts(rows.filter(|(_, value)| !value.is_empty()))
+    table_of_facts(rows)
 }
 
 /// The syllabus writes `T2 O(n) x S1 O(1)` for `time O(n); memory O(1)`.
@@ -103,13 +103,17 @@ fn in_words(complexity: &str) -> String {
 }
 
 fn facts(spec: &Spec) -> String {
+    let xp = match spec.xp {
+        0 => String::new(),
+        xp => xp.to_string(),
+    };
     let rows = [
         ("Module", spec.module.clone()),
         ("Concept", spec.concept.clone()),
         ("Difficulty", format!("{}/10", spec.difficulty)),
         ("Tier", spec.tier.to_string()),
         ("Duration", format!("{} min", spec.duration_minutes)),
-        ("XP", spec.xp.to_string()),
+        ("XP", xp),
         ("Complexity", spec.complexity.clone()),
         ("Prerequisites", spec.prerequisites.join("; ")),
         ("Domains", spec.domains.join(", ")),
@@ -119,6 +123,7 @@ fn facts(spec: &Spec) -> String {
 
 fn table_of_facts(rows: impl Iterator<Item = (&'static str, String)>) -> String {
     let rows: Vec<_> = rows
+        .filter(|(_, value)| !value.is_empty())
         .map(|(name, value)| format!("| **{name}** | {value} |"))
         .collect();
     format!("| | |\n|---|---|\n{}", rows.join("\n"))

@@ -5,27 +5,29 @@ use starter::handout::{Handout, HandoutBreach};
 /// The longest line, in characters.
 const MAX_LINE_LEN: usize = 129;
 
-pub(super) fn check(handout: &Handout, max_words: Option<u32>) -> Vec<HandoutBreach> {
+/// Reports a handout that has more than `max_words` words.
+pub fn check_word_count(handout: &Handout, max_words: u32) -> Option<HandoutBreach> {
     let words = words(&handout.text);
-    let mut breaches = Vec::new();
-    if let Some(max_words) = max_words
-        && words > max_words as usize
-    {
-        breaches.push(HandoutBreach::missing(
+    (words > max_words as usize).then(|| {
+        HandoutBreach::missing(
             format!("the handout has {words} words, but at most {max_words} are allowed"),
             "drop rules that only a test needs, or raise `handout_words` in the spec",
-        ));
-    }
+        )
+    })
+}
+
+/// Reports the lines that are too long.
+pub fn check_line_length(handout: &Handout) -> Vec<HandoutBreach> {
     let lines = handout.text.lines().zip(1..);
     let long = lines.filter(|(line, _)| line.chars().count() > MAX_LINE_LEN);
-    breaches.extend(long.map(|(line, number)| {
+    let breach = |(line, number): (&str, usize)| {
         HandoutBreach::at(
             number,
             format!("this line has {} characters", line.chars().count()),
             format!("wrap it at {MAX_LINE_LEN} characters"),
         )
-    }));
-    breaches
+    };
+    long.map(breach).collect()
 }
 
 /// Counts words, ignoring HTML comments and punctuation that is not part of a word.
@@ -45,13 +47,14 @@ fn words(text: &str) -> usize {
 mod tests {
     use std::path::Path;
 
-    use super::{check, words};
+    use super::{check_line_length, check_word_count, words};
     use crate::handout::Handout;
 
-    fn messages(text: &str, max_words: Option<u32>) -> Vec<String> {
+    fn messages(text: &str, max_words: u32) -> Vec<String> {
         let handout = Handout::from_markdown(text.to_owned(), Path::new("README.md"));
-        check(&handout, max_words)
+        check_word_count(&handout, max_words)
             .iter()
+            .chain(&check_line_length(&handout))
             .map(ToString::to_string)
             .collect()
     }
@@ -68,14 +71,9 @@ mod tests {
     fn a_handout_that_is_too_long_or_too_wide_is_reported() {
         let text = "word ".repeat(12) + "\n" + &"w".repeat(130) + "\n" + &"w".repeat(129);
         assert_eq!(
-            messages(&text, Some(14)),
+            messages(&text, 14),
             ["line 2: this line has 130 characters; wrap it at 129 characters"]
         );
-        assert!(messages(&text, Some(13))[0].contains("has 14 words, but at most 13 are allowed"));
-    }
-
-    #[test]
-    fn there_is_no_word_limit_unless_the_spec_sets_one() {
-        assert_eq!(messages(&"word\n".repeat(10_000), None), [""; 0]);
+        assert!(messages(&text, 13)[0].contains("has 14 words, but at most 13 are allowed"));
     }
 }

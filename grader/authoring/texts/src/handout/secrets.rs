@@ -58,8 +58,7 @@ fn mutant_names(folder: &Path) -> BTreeSet<String> {
     let entries = std::fs::read_dir(folder.join("mutants")).into_iter();
     let name = |entry: std::fs::DirEntry| {
         let file = entry.file_name().into_string().ok()?;
-        let stem = file.strip_suffix(".patch").or(file.strip_suffix(".rs"))?;
-        Some(stem.to_owned())
+        file.strip_suffix(".patch").map(str::to_owned)
     };
     entries.flatten().flatten().filter_map(name).collect()
 }

@@ -8,10 +8,16 @@ use super::words::plain;
 /// The section that stays with the instructor.
 const CORRECTION: u8 = 4;
 
-/// Checks that all sections are present, in order and not empty.
+/// Checks that section 1, which states the task, is present and not empty.
+pub(super) fn check_task(handout: &Handout) -> Option<HandoutBreach> {
+    let (number, title) = SECTIONS[0];
+    check_section(handout, number, title)
+}
+
+/// Checks that the other sections are present and not empty, and that all are in order.
 pub(super) fn check(handout: &Handout) -> Vec<HandoutBreach> {
     let mut breaches = check_order(handout);
-    for (number, title) in SECTIONS {
+    for (number, title) in SECTIONS.into_iter().skip(1) {
         breaches.extend(check_section(handout, number, title));
     }
     breaches

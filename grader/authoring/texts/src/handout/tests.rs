@@ -111,10 +111,11 @@ fn messages(text: &str) -> Vec<String> {
     let root = Folder::with(&[
         ("crates/quorum/src/lib.rs", ""),
         ("crates/quorum/Cargo.toml", ""),
-        ("crates/quorum/mutants/a-half-is-enough.rs", ""),
+        ("crates/quorum/mutants/a-half-is-enough.patch", ""),
     ]);
     let folder = root.path().join("crates/quorum");
-    let breaches = check(&parse(text), &spec(), CONTRACT, &folder, root.path());
+    let mut breaches = super::check_house_style(&parse(text), &spec());
+    breaches.extend(check(&parse(text), &spec(), CONTRACT, &folder, root.path()));
     breaches.iter().map(ToString::to_string).collect()
 }
 

@@ -77,7 +77,7 @@ pub(super) fn check(lesson: &Handout, context: &Context<'_>) -> Vec<HandoutBreac
         breaches.push(HandoutBreach::at(lines.start, message, remedy));
     }
 
-    if !has_steps {
+    if !has_steps && context.is_complete {
         breaches.push(HandoutBreach::missing(
             "the lesson has no steps",
             "give each step a heading like `## 1. What does silence mean?`",

@@ -53,6 +53,7 @@ fn problems(old: &str, new: &str) -> Vec<String> {
         exercises: vec!["votes", "logs"],
         tests: tests.map(str::to_owned).into(),
         starter: Some(["src/lib.rs".to_owned()].into()),
+        is_complete: true,
     };
     assert!(LESSON.contains(old), "the lesson has no {old}");
     let lesson = Handout::from_markdown(LESSON.replace(old, new), &folder);

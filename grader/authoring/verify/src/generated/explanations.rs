@@ -4,19 +4,17 @@
 use std::collections::BTreeSet;
 
 use course::Exercise;
-use mutation::mutant::{RuleSet, SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
+use mutation::mutant::{SURVIVORS_FILE as FILE, Survivor, SurvivorKind as Kind};
+use mutation::optional_file;
 
-/// Read if there is no [`FILE`]. Its lines have no kind, and each covers all changes of one wording
-/// in a function.
-const FILE_WITHOUT_KINDS: &str = "mutants/equivalent.txt";
 /// The percentage of mutants that the tests must reject.
 const MIN_REJECTED_PERCENT: usize = 95;
 /// A shorter quotation would be found in any handout.
 const MIN_QUOTED_WORDS: usize = 3;
 
-pub(super) enum Explanations {
-    WithKinds { lines: String, handout: String },
-    WithoutKinds { lines: String },
+pub(super) struct Explanations {
+    lines: String,
+    handout: String,
 }
 
 #[derive(Debug, Default)]
@@ -27,76 +25,59 @@ pub(super) struct Tally {
 }
 
 impl Explanations {
+    /// Reads the file. A missing one explains nothing.
     pub(super) fn read(exercise: &Exercise) -> Result<Self, String> {
-        let path = exercise.folder.join(FILE);
-        if !path.exists() {
-            let lines =
-                formats::text::read(&exercise.folder.join(FILE_WITHOUT_KINDS)).unwrap_or_default();
-            return Ok(Self::WithoutKinds { lines });
-        }
-        let lines = formats::text::read(&path)
-            .map_err(|error| format!("{FILE} cannot be read: {error}"))?;
+        let lines = optional_file::read(&exercise.folder.join(FILE));
+        let lines = lines
+            .map_err(|error| error.to_string())?
+            .unwrap_or_default();
         // Another check reports a handout that cannot be read.
         let handout = plain(&formats::text::read(&exercise.handout_path()).unwrap_or_default());
-        Ok(Self::WithKinds { lines, handout })
+        Ok(Self { lines, handout })
     }
 
-    /// Explanations without kinds were written for the basic rules, and stay sufficient.
-    pub(super) fn rule_set(&self) -> RuleSet {
-        match self {
-            Self::WithKinds { .. } => RuleSet::Full,
-            Self::WithoutKinds { .. } => RuleSet::Basic,
-        }
+    /// Returns the lines that are neither blank nor comments, with their numbers.
+    fn entries(&self) -> impl Iterator<Item = (usize, &str)> {
+        let lines = (1..).zip(self.lines.lines().map(str::trim));
+        lines.filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
     }
 
-    pub(super) fn reason(&self, name: &str) -> Option<&str> {
-        let (lines, name) = match self {
-            Self::WithKinds { lines, .. } => (lines, name),
-            Self::WithoutKinds { lines } => {
-                let numbered = name.strip_suffix(')').and_then(|it| it.rsplit_once(" ("));
-                (lines, numbered.map_or(name, |(wording, _)| wording))
+    pub(super) fn listed(&self) -> impl Iterator<Item = Survivor<'_>> {
+        self.entries().filter_map(|(_, line)| Survivor::parse(line))
+    }
+
+    pub(super) fn explains(&self, name: &str) -> bool {
+        self.listed().any(|survivor| survivor.name == name)
+    }
+
+    /// Says what is wrong with the lines, assuming that the mutants which they name do survive.
+    pub(super) fn faulty_lines(&self) -> Vec<String> {
+        let (_, problems) = self.match_lines(self.listed().map(|it| it.name).collect());
+        problems
+    }
+
+    /// Returns the kinds of the valid lines, and the problems of the others. Each of the `survivors`
+    /// may have one line.
+    fn match_lines(&self, mut survivors: BTreeSet<&str>) -> (Vec<Kind>, Vec<String>) {
+        let mut kinds = Vec::new();
+        let mut problems = Vec::new();
+        for (number, line) in self.entries() {
+            match take_survivor(line, &self.handout, &mut survivors) {
+                Ok(kind) => kinds.push(kind),
+                Err(problem) => problems.push(format!("{FILE}:{number}: {problem}")),
             }
-        };
-        lines
-            .lines()
-            .find_map(|line| line.trim_start().strip_prefix(name)?.strip_prefix(": "))
+        }
+        (kinds, problems)
     }
 
     pub(super) fn tally(&self, viable: usize, survivors: &[String]) -> Tally {
         let rejected = viable.saturating_sub(survivors.len());
-        let unexplained: Vec<&String> = survivors
-            .iter()
-            .filter(|name| self.reason(name).is_none())
-            .collect();
-        let missed = unexplained.len();
-        let mut problems = Vec::new();
-
-        // In the older format, it only matters how many survivors are unexplained.
-        let Self::WithKinds { lines, handout } = self else {
-            if missed * 100 > viable * (100 - MIN_REJECTED_PERCENT) {
-                problems.push(format!(
-                    "{missed} of {viable} mutants are neither rejected nor explained; add a test \
-                     for each, or explain all survivors in {FILE}"
-                ));
-            }
-            let numbers = format!(
-                "{rejected} rejected, {} explained",
-                survivors.len() - missed
-            );
-            return Tally { numbers, problems };
-        };
-
-        // Every survivor needs exactly one valid line.
-        let mut open: BTreeSet<&str> = survivors.iter().map(String::as_str).collect();
-        let mut kinds = Vec::new();
-        for (number, line) in (1..).zip(lines.lines().map(str::trim)) {
-            if !line.is_empty() && !line.starts_with('#') {
-                match take_survivor(line, handout, &mut open) {
-                    Ok(kind) => kinds.push(kind),
-                    Err(problem) => problems.push(format!("{FILE}:{number}: {problem}")),
-                }
-            }
+        let (kinds, mut problems) = self.match_lines(survivors.iter().map(|it| &**it).collect());
+        if viable == 0 {
+            problems.push("no generated mutant compiles, so nothing was tested".to_owned());
         }
+        let unexplained: Vec<&String> = survivors.iter().filter(|it| !self.explains(it)).collect();
+        let missed = unexplained.len();
         if let Some(first) = unexplained.first() {
             problems.push(format!(
                 "survivors without a line in {FILE}: {missed}, such as {first}; add a test or a \
@@ -173,7 +154,7 @@ mod tests {
     fn tally(lines: &str, viable: usize) -> Tally {
         let lines = lines.to_owned();
         let handout = plain("It lists the `ids` in\n  **any** order.");
-        Explanations::WithKinds { lines, handout }.tally(viable, &survivors())
+        Explanations { lines, handout }.tally(viable, &survivors())
     }
 
     #[test]
@@ -211,18 +192,5 @@ mod tests {
                 "{problems:?}, expected {expected}"
             );
         }
-    }
-
-    #[test]
-    fn a_line_without_a_kind_covers_all_changes_of_its_wording() {
-        let old = Explanations::WithoutKinds {
-            lines: "f: a: the same count".to_owned(),
-        };
-        let enough = old.tally(20, &survivors());
-        assert_eq!(
-            (&*enough.numbers, enough.problems.len()),
-            ("17 rejected, 2 explained", 0)
-        );
-        assert_eq!(old.tally(19, &survivors()).problems.len(), 1);
     }
 }

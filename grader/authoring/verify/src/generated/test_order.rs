@@ -75,9 +75,9 @@ mod tests {
     fn the_fastest_test_runs_first_until_another_rejects_mutants_of_the_same_function() {
         let source = "fn a(x: u8) -> bool { x < 1 }\nfn b(x: u8) -> bool { x < 2 }\n";
 
-        let mutants = generate(&library(source));
-        let of_a = &mutants[0].fit;
-        let of_b = &mutants.last().unwrap().fit;
+        let mutants = generate(&library(source)).candidates;
+        let of_a = &mutants[0].mutant.fit;
+        let of_b = &mutants.last().unwrap().mutant.fit;
         let times = [20, 40, 60].map(Duration::from_millis);
         let mut order = TestOrder::default();
         assert_eq!(order.most_promising(of_a, 0..3, &times), Some(0));

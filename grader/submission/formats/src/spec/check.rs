@@ -130,9 +130,6 @@ fn check_quiz(spec: &Spec, problems: &mut Vec<String>) {
             ));
         }
     }
-    if spec.quiz.is_empty() {
-        problems.push("has no `quiz`; ask at least one question".to_owned());
-    }
 }
 
 fn check_settings(spec: &Spec, problems: &mut Vec<String>) {

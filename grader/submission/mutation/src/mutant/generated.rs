@@ -9,8 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use rules::Site;
 use source::{Edit, SourceTree, apply};
 
-pub use rules::RuleSet;
-
 use super::changes::{Body, Change, Fit};
 use super::outline::Kind;
 use super::outlined::Outlined;
@@ -51,14 +49,8 @@ pub struct Generation {
     pub sites: usize,
 }
 
-/// Every mutant that the basic rules make of the `reference`, in the order of files and lines. Not
-/// all of them compile.
-pub fn generate(reference: &SourceTree) -> Vec<GeneratedMutant> {
-    let candidates = generate_by(RuleSet::Basic, reference).candidates;
-    candidates.into_iter().map(|it| it.mutant).collect()
-}
-
-pub fn generate_by(set: RuleSet, reference: &SourceTree) -> Generation {
+/// Makes every mutant of the `reference`, in the order of files and lines. Not all of them compile.
+pub fn generate(reference: &SourceTree) -> Generation {
     let outlined = Outlined::of_tree(reference);
     let slots = &outlined.outline.slots;
     let constants: BTreeSet<&str> = slots
@@ -82,7 +74,7 @@ pub fn generate_by(set: RuleSet, reference: &SourceTree) -> Generation {
             text: apply(body, edits),
         };
         let mut numbers = BTreeMap::new();
-        for mutation in rules::mutations(body, set, &constants) {
+        for mutation in rules::mutations(body, &constants) {
             let next = sites + numbers.len();
             candidates.push(Candidate {
                 site: *numbers.entry(mutation.site).or_insert(next),
@@ -144,7 +136,7 @@ fn fit_of(name: &str, bodies: Vec<Body>) -> Fit {
 mod tests {
     use test_support::fixtures::library;
 
-    use super::{RuleSet, generate, generate_by};
+    use super::generate;
     use crate::mutant::splice;
 
     #[test]
@@ -152,7 +144,10 @@ mod tests {
         let text = "fn f(a: &[u8]) -> u8 {\n    let mut sum = 0;\n    for b in a {\n        if *b \
                     > 1 && sum < 9 {\n            sum += b;\n        }\n    }\n    sum\n}\n";
         let tree = library(text);
-        let mutants = generate(&tree);
+        let candidates = generate(&tree).candidates.into_iter();
+        let mut mutants: Vec<_> = candidates.map(|it| it.mutant).collect();
+        // The next test covers the constants.
+        mutants.retain(|it| !it.change.contains(char::is_numeric));
         let changes: Vec<(usize, &str)> = mutants
             .iter()
             .map(|mutant| (mutant.line, mutant.change.as_str()))
@@ -179,7 +174,7 @@ mod tests {
         let text = "const MOST: u8 = 8; fn f(a: u8) { match a { 0 => g(1, 1), b if b > MOST => {} \
                     _ => h(true) } }";
         let tree = library(text);
-        let made = generate_by(RuleSet::Full, &tree);
+        let made = generate(&tree);
         let names: Vec<_> = made
             .candidates
             .iter()

@@ -134,7 +134,7 @@ impl<'a> Progress<'a> {
         }
         let checkpoint = self.steps[..finished].last();
         let earned = checkpoint.and_then(|step| step.earned.get(&row.name));
-        earned.copied().map_or(Points::ZERO, Points::from)
+        earned.map_or(Points::ZERO, |it| Points::share(row.max, it.part, it.whole))
     }
 
     fn unwritten_in(&self, step: usize) -> impl Iterator<Item = &Unwritten> {

@@ -1,11 +1,9 @@
 use course::Course;
-use mutation::mutant;
 use pulldown_cmark::{Event, Options, Parser, TagEnd};
 use serde_json::json;
 use test_support::files::Folder;
 use test_support::fixtures::{real_course, write};
 use texts::errata;
-use verdict::stage::Suite;
 
 use super::{TABLE_PAGE, read_listings};
 use crate::generated;
@@ -50,37 +48,15 @@ fn the_table_follows_the_syllabus_and_links_to_crates_and_corrections() {
     add_pages(&course, "A lease never ends.");
     assert_eq!(generated::write(&course).unwrap(), PAGES);
 
-    let rows = "| EX01 | Day 1 | [leases](leases/) | a lease | 1 | 1 \
+    let rows = "| EX01 | Day 1 | [leases](leases/) | a lease \
                 | [1 correction](../spec/ERRATA.md#leases) |\n\
-                | EX00 | (not in the syllabus) | [votes](votes/) | Votes | 1 | 1 | none |\n";
+                | EX00 | (not in the syllabus) | [votes](votes/) | Votes | none |\n";
     let table = read(&course, TABLE_PAGE);
     assert!(table.contains(rows), "{table}");
     let corrections = read(&course, errata::PAGE);
     assert!(corrections.contains("\n## leases\n") && !corrections.contains("votes"));
     let readme = read(&course, "README.md");
     assert!(!readme.contains("leases"), "it has one version: {readme}");
-}
-
-#[test]
-fn the_readme_counts_the_tests_and_mutants_that_verify_loads() {
-    let course = real_course();
-    let names = course.syllabus_exercises();
-    let load = |name: &String| course.exercise(name).unwrap();
-    let exercises: Vec<_> = names.iter().map(load).collect();
-    let table = super::fill(&course, &exercises, read(&course, "README.md")).unwrap();
-    assert_eq!(table.matches("[syllabus](").count(), 10, "{table}");
-    for exercise in exercises {
-        let hidden = Suite::read(&exercise.hidden_files().unwrap(), &exercise.folder).unwrap();
-        let tests = hidden.tests.len();
-        let mutants = mutant::load_folder(&exercise.folder.join("mutants"))
-            .0
-            .len();
-        let end = format!(
-            "{}/syllabus/README.md) | {tests} | {mutants} |",
-            exercise.name
-        );
-        assert!(table.contains(&end), "expected {end} in {table}");
-    }
 }
 
 #[test]

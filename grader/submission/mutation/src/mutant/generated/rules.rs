@@ -7,15 +7,6 @@ use source::Edit;
 use syn::spanned::Spanned;
 use syn::visit::{self, Visit};
 
-/// Which rules make mutants.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RuleSet {
-    /// Operators, statements, conditions, loops and whole bodies.
-    Basic,
-    /// Constants and match arms too.
-    Full,
-}
-
 /// The innermost statement or match arm around a change. A run that does not get there cannot
 /// notice the change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,14 +22,13 @@ pub(super) struct Mutation {
 }
 
 /// Lists the mutations of one function body. `constants` names the reference's constants.
-pub(super) fn mutations(body: &str, set: RuleSet, constants: &BTreeSet<&str>) -> Vec<Mutation> {
+pub(super) fn mutations(body: &str, constants: &BTreeSet<&str>) -> Vec<Mutation> {
     let Ok(block) = syn::parse_str::<syn::Block>(body) else {
         return Vec::new();
     };
     let start = block.brace_token.span.open().byte_range().end;
     let mut rules = Rules {
         text: body,
-        set,
         constants,
         site: Site::Statement { start },
         changes: Vec::new(),
@@ -57,7 +47,6 @@ pub(super) fn mutations(body: &str, set: RuleSet, constants: &BTreeSet<&str>) ->
 
 struct Rules<'a> {
     text: &'a str,
-    set: RuleSet,
     constants: &'a BTreeSet<&'a str>,
     site: Site,
     changes: Vec<Mutation>,
@@ -174,9 +163,7 @@ impl<'ast> Visit<'ast> for Rules<'_> {
     }
 
     fn visit_expr(&mut self, expression: &'ast syn::Expr) {
-        if self.set == RuleSet::Full {
-            self.change_constant(expression);
-        }
+        self.change_constant(expression);
         visit::visit_expr(self, expression);
     }
 
@@ -190,9 +177,7 @@ impl<'ast> Visit<'ast> for Rules<'_> {
             self.visit_pat(&arm.pat);
             let Range { start, end } = arm.body.span().byte_range();
             let outer = std::mem::replace(&mut self.site, Site::Arm { start, end });
-            if self.set == RuleSet::Full {
-                self.change_arm(arm, wildcard > Some(index));
-            }
+            self.change_arm(arm, wildcard > Some(index));
             self.visit_expr(&arm.body);
             self.site = outer;
         }

@@ -48,9 +48,9 @@ fn plan() -> Plan {
     let features = json!({
         "steps": [
             {"functions": ["count"], "criteria": ["counting", "safety"],
-             "earned": {"counting": 60, "safety": 10}},
+             "earned": {"counting": "1/1", "safety": "1/3"}},
             {"functions": ["decide", "is_late"], "patches": ["no-deadline"], "criteria": ["safety"],
-             "earned": {"counting": 60, "safety": 30}},
+             "earned": {"counting": "1/1", "safety": "1/1"}},
             {"functions": ["report"], "criteria": ["reporting"]},
         ],
         "needed_to_pass": {"count": "decides", "decide": "decides", "is_late": "decides_late"},
