@@ -245,7 +245,11 @@ impl Doubts {
         let open = self.open.entry(item.to_owned()).or_default();
         for student in students {
             named.push(student);
-            open.entry(student).or_insert(kind);
+            let first = open.entry(student).or_insert(kind);
+            // `--overwrite` overrules that kind, but must not hide another doubt behind it.
+            if *first == Kind::OnPlatform {
+                *first = kind;
+            }
         }
     }
 

@@ -10,13 +10,15 @@ use jiff::{SignedDuration, Timestamp};
 use maud::{Markup, html};
 use verdict::report::markdown_text;
 use verdict::report::sanitize::{self, Limit};
-use verdict::score::{Outcome, Points, Verdict};
+use verdict::score::{Outcome, Points};
 
 use crate::message::{count, one_line};
 use crate::standings::{Entry, Standings};
 
 /// The CSS for [`table`].
 pub(crate) const STYLE: &str = include_str!("explanation.css");
+
+const WHY_CAPPED: &str = "because a test of an essential rule did not pass";
 
 /// A comment is cut only beyond what a spreadsheet's cell can hold.
 const COMMENT_LIMIT: Limit = Limit {
@@ -119,7 +121,7 @@ pub(crate) fn submission(standings: &Standings, standing: &Standing) -> Vec<Line
     if standing.latest.number != standing.attempt.number {
         let mut facts = describe_attempt(standings, &standing.latest, standing.attempts);
         facts.extend(describe_delay(standing.latest_lateness));
-        let tests = describe_tests(&standing.latest.verdict);
+        let tests = describe_tests(&standing.latest);
         let text = format!("{}. Tests: {tests}", facts.join(", "));
         lines.push(Line::new("Not counted", &text));
     }
@@ -147,14 +149,19 @@ fn format_time(standings: &Standings, time: Timestamp) -> String {
 }
 
 /// Says what the tests gave, for a reader who is not shown a grade.
-pub(crate) fn tests(verdict: &Verdict) -> Line {
-    Line::new("Tests", &describe_tests(verdict))
+pub(crate) fn tests(attempt: &Attempt) -> Line {
+    Line::new("Tests", &describe_tests(attempt))
 }
 
-fn describe_tests(verdict: &Verdict) -> String {
-    match (verdict.outcome, verdict.points) {
-        (Outcome::Graded, Some(points)) => format!("{points} of 100 points"),
-        _ => verdict.summary.clone(),
+fn describe_tests(attempt: &Attempt) -> String {
+    let points = attempt.verdict.points.unwrap_or_default();
+    match attempt.cap {
+        _ if attempt.verdict.outcome != Outcome::Graded => attempt.verdict.summary.clone(),
+        Some(cap) if points < cap.uncapped => format!(
+            "{} of 100 points, capped at {points} {WHY_CAPPED}",
+            cap.uncapped
+        ),
+        _ => format!("{points} of 100 points"),
     }
 }
 
@@ -177,9 +184,9 @@ pub(crate) fn steps(standing: &Standing) -> Vec<Line> {
 }
 
 fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points) -> Line {
-    let verdict = &standing.attempt.verdict;
+    let attempt = &standing.attempt;
     match step {
-        Step::Tests { .. } if verdict.outcome != Outcome::Graded => tests(verdict),
+        Step::Tests { .. } if attempt.verdict.outcome != Outcome::Graded => tests(attempt),
         Step::Tests { score, share: 100 } => Line::new("Tests", &format!("{score} of 100 points")),
         Step::Tests { score, share } => Line::new(
             "Tests",
@@ -192,10 +199,7 @@ fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points
             };
             Line::new(&mark.criterion.name, &text).with_comment(&mark.comment)
         }
-        Step::Cap => Line::new(
-            "Cap",
-            &format!("at most {after} points, because a test of an essential rule did not pass"),
-        ),
+        Step::Cap => Line::new("Cap", &format!("at most {after} points, {WHY_CAPPED}")),
         Step::Late(lateness) => {
             let delay = describe_delay(*lateness).unwrap_or_default();
             let cost = match difference(before, after) {

@@ -364,11 +364,11 @@ impl Part<'_> {
     fn calculation(&self, reader: Reader) -> Vec<Line> {
         match self {
             Self::Tested(_, entry) if reader != Reader::Student => {
-                vec![explanation::tests(&entry.standing.latest.verdict)]
+                vec![explanation::tests(&entry.standing.latest)]
             }
             Self::Tested(standings, entry) if self.doubt().is_some() => {
                 let mut lines = explanation::submission(standings, &entry.standing);
-                lines.push(explanation::tests(&entry.standing.attempt.verdict));
+                lines.push(explanation::tests(&entry.standing.attempt));
                 lines
             }
             Self::Tested(standings, entry) => explanation::of_entry(standings, entry),

@@ -52,18 +52,9 @@ impl Standings {
         self.open = open.collect();
 
         // Students who are excused or have left raise no doubts, but half a grade is still no grade.
-        for Entry {
-            student, standing, ..
-        } in &self.entries
-        {
-            let mut steps = standing.calculation.steps();
-            let missing = steps.find_map(|(step, ..)| match step {
-                Step::ByHand(mark) if mark.points.is_none() => Some(Kind::NotMarked),
-                Step::Check(check) if check.result.is_none() => Some(Kind::NotChecked),
-                _ => None,
-            });
-            if let (Some(kind), None) = (missing, &standing.correction) {
-                self.open.entry(student.key).or_insert(kind);
+        for entry in &self.entries {
+            if let Some(kind) = entry.missing_assessment() {
+                self.open.entry(entry.student.key).or_insert(kind);
             }
         }
     }
@@ -139,6 +130,21 @@ pub struct Entry {
 }
 
 impl Entry {
+    /// Returns what people still have to assess before the points are complete, if anything.
+    fn missing_assessment(&self) -> Option<Kind> {
+        if self.standing.correction.is_some() {
+            return None;
+        }
+        self.standing
+            .calculation
+            .steps()
+            .find_map(|(step, ..)| match step {
+                Step::ByHand(mark) if mark.points.is_none() => Some(Kind::NotMarked),
+                Step::Check(check) if check.result.is_none() => Some(Kind::NotChecked),
+                _ => None,
+            })
+    }
+
     /// Returns a copy with the full verdicts from the gradebook.
     pub fn with_details(
         &self,
@@ -178,9 +184,11 @@ fn record_points(
         let corrected = results
             .corrections()
             .map(|(student, correction)| (student.key, correction.points));
+        // Entering the first marks completes a grade, and does not change one.
         let points = results
             .entries
             .iter()
+            .filter(|entry| entry.missing_assessment().is_none())
             .map(|entry| (entry.student.key, entry.standing.points));
         results.changes =
             gradebook.tell_points(&results.exercise.name, &points.chain(corrected).collect())?;

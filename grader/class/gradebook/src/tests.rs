@@ -5,6 +5,8 @@ use jiff::Timestamp;
 use platforms::person::{IdKind, Person};
 use verdict::score::{Outcome, Points, Times, Verdict};
 
+use crate::calculation::HandMark;
+use crate::rules::Conditions;
 use crate::rules::Counting;
 use crate::standing::{Lateness, standing};
 use crate::{
@@ -286,6 +288,57 @@ fn being_late_costs_what_the_rules_say() {
     assert_eq!(points(Some("2026-10-12T12:00:00Z")), 50.0);
     assert_eq!(points(Some("2026-10-13T12:00:00Z")), 0.0);
     assert_eq!(points(None), 90.0);
+}
+
+#[test]
+fn the_best_attempt_is_chosen_by_the_whole_grade() {
+    let rules = parsed(
+        "time-zone = 'UTC'\ndue = 2026-10-05\nlate.per-day = 10\nexercises.quorum.by-hand.design = 40",
+    );
+    let marked = |number, tests, day: u8, design: Option<u32>| Attempt {
+        marks: vec![HandMark {
+            points: design.map(Points::whole),
+            ..HandMark::full(&rules.by_hand("quorum")[0])
+        }],
+        ..attempt(number, tests, Some(&format!("2026-10-0{day}T12:00:00Z")))
+    };
+    let counts = |attempts: &[Attempt], late_days| {
+        let conditions = Conditions {
+            late_days,
+            ..rules.conditions("quorum", &[])
+        };
+        standing(attempts, &conditions, None)
+            .unwrap()
+            .attempt
+            .number
+    };
+
+    // The later attempt gains 15 in the tests, but that is worth only 9 points and a day costs 10.
+    assert_eq!(
+        counts(&[marked(1, 80.0, 5, None), marked(2, 95.0, 6, None)], 0),
+        1
+    );
+    // Of equals, the newest counts, unless it would use up a late day or is marked lower.
+    assert_eq!(
+        counts(&[marked(1, 80.0, 4, Some(30)), marked(2, 80.0, 5, None)], 0),
+        2
+    );
+    assert_eq!(
+        counts(&[marked(1, 80.0, 5, None), marked(2, 80.0, 6, None)], 1),
+        1
+    );
+    assert_eq!(
+        counts(
+            &[marked(1, 80.0, 4, Some(30)), marked(2, 80.0, 5, Some(20))],
+            0
+        ),
+        1
+    );
+    // Low marks are no reason to read a worse attempt.
+    assert_eq!(
+        counts(&[marked(1, 70.0, 4, None), marked(2, 80.0, 5, Some(0))], 0),
+        2
+    );
 }
 
 #[test]

@@ -97,7 +97,8 @@ fn marks_belong_to_the_code_that_was_marked() {
         code[1], code[0]
     );
     school.write(TABLE, &saved);
-    school.expect(GRADE, "100 57.5 0", "");
+    assert!(!school.check(GRADE, 0, "").contains("points changed"));
+    school.expect_marks("", "100 57.5 0", "");
     assert_eq!(school.read(TABLE), saved);
 
     // The tests cannot tell these versions from the marked one. Only the newest keeps its row.
@@ -288,4 +289,46 @@ fn a_correction_neither_waives_a_check_nor_hides_a_later_failure_or_attempt() {
 
     school.write("hw/ada/lib.rs", &format!("{RIGHT}// tidy\n"));
     school.expect(GRADE, "? 75 0", "attempt 2 counts now");
+}
+
+#[test]
+fn the_overview_has_the_totals_and_the_lists_of_the_terminal() {
+    let school = class(ORAL);
+    school.write("hw/dee/lib.rs", "pub fn majority(");
+    school.write("list.csv", "username\nada\nbob\ncy\ndee\n");
+    school.write("oral.csv", "username,oral\nada,passed\ndee,passed\n");
+    school.check(GRADE, 1, "does not compile (1)\n    dee");
+    school.succeed("correct cy quorum 80 --reason lab");
+
+    // Ada has 100, Cy 80 without a submission, and Dee 0. Bob's grade is open.
+    let totals = "3 students     2 passed  median 80 of 100  1 more open";
+    school.check(&format!("{GRADE} --html class.html"), 1, totals);
+    school.has(
+        "class.html",
+        &[
+            "2 of 3 hand-ins passed",
+            "Median 80,",
+            "1 grade is open",
+            "Needs your attention: a required check has no result",
+            "For your information: does not compile",
+        ],
+    );
+}
+
+#[test]
+fn a_group_with_one_grade_sees_it_although_a_member_is_excused() {
+    let school = class(ORAL);
+    fs::remove_dir_all(school.path("hw")).unwrap();
+    school.write("hw/red_1_901_lib.rs", RIGHT);
+    school.write(
+        "list.csv",
+        "canvas id,username,group\n1,ada,red\n2,bob,red\n",
+    );
+    school.write("oral.csv", "username,oral\nada,passed\nbob,excused\n");
+    school.succeed(&format!("{GRADE} --feedback fb"));
+    let feedback = school.read("fb/red_1_901_feedback.md");
+    assert!(
+        feedback.starts_with("**Your grade: 100 of 100") && !feedback.contains("excused"),
+        "{feedback}"
+    );
 }

@@ -17,8 +17,9 @@ pub(super) fn section(overview: &Overview, roster: &StudentIndex<'_>) -> Markup 
             @if overview.to_review.is_empty() { p { "There is nothing to review." } }
             @for group in &overview.to_review {
                 details.group open[group.items.len() <= MAX_SHOWN] {
-                    summary { h3 { (group.heading) } " " span.quiet { (prose(&group.advice)) } }
+                    summary { h3 { (group.heading) } }
                     ul { @for item in &group.items { li { (describe(item, overview, roster)) } } }
+                    @if !group.advice.is_empty() { p.quiet { (prose(&group.advice)) } }
                 }
             }
         }

@@ -28,7 +28,7 @@ pub struct Mistakes {
     most_frequent: Vec<Mistake>,
 }
 
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 struct Mistake {
     title: String,
     message: String,
@@ -59,23 +59,28 @@ impl Mistakes {
             }
         }
 
-        let mut ranked: Vec<_> = by_title.into_iter().collect();
-        ranked.sort_by_key(|(_, (_, students))| Reverse(students.len()));
-        let last_shown = ranked.get(MAX_SHOWN - 1);
-        let min_students = last_shown.map_or(0, |(_, (_, students))| students.len());
-        for (title, (finding, students)) in ranked {
-            if students.len() >= min_students {
-                mistakes.most_frequent.push(Mistake {
-                    title: title.to_owned(),
-                    message: finding.message.clone(),
-                    students,
-                    story_command: finding.command.clone(),
-                    story_figure: story_figure(finding, &standings.exercise.folder),
-                });
-            }
-        }
+        let all = by_title
+            .into_iter()
+            .map(|(title, (finding, students))| Mistake {
+                title: title.to_owned(),
+                message: finding.message.clone(),
+                students,
+                story_command: finding.command.clone(),
+                story_figure: story_figure(finding, &standings.exercise.folder),
+            });
+        mistakes.most_frequent = most_frequent(all.collect());
         mistakes
     }
+}
+
+/// Sorts the `mistakes` by their number of students, and keeps those to show.
+fn most_frequent(mut mistakes: Vec<Mistake>) -> Vec<Mistake> {
+    mistakes.sort_by_key(|mistake| Reverse(mistake.students.len()));
+    let min_students = mistakes
+        .get(MAX_SHOWN - 1)
+        .map_or(0, |it| it.students.len());
+    mistakes.retain(|mistake| mistake.students.len() >= min_students);
+    mistakes
 }
 
 /// Renders the mistakes in the `exercise` at this index. Without a `roster`, no student is named.
@@ -120,5 +125,21 @@ fn story(mistake: &Mistake) -> Markup {
                 p { "Stories about the same section: " code { (text(command)) } }
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Mistake, most_frequent};
+
+    #[test]
+    fn a_mistake_that_ties_with_the_third_is_shown_too() {
+        let mistakes = [2, 1, 5, 2, 2, 2].map(|count| Mistake {
+            students: vec![String::new(); count],
+            ..Mistake::default()
+        });
+        let shown = most_frequent(mistakes.into());
+        let counts: Vec<usize> = shown.iter().map(|it| it.students.len()).collect();
+        assert_eq!(counts, [5, 2, 2, 2, 2]);
     }
 }

@@ -83,14 +83,14 @@ fn add_verdict(blocks: &mut Vec<String>, verdict: &Verdict) {
         summary(verdict)
     );
     blocks.push(line.trim_end().to_owned());
-    add_details(blocks, verdict);
+    add_details(blocks, verdict, words::cap_explanation(verdict));
 }
 
-/// Renders a report without its title and its result, for a text that states a grade of its own.
+/// Renders a report without its title, result and cap, for a text that explains a grade of its own.
 pub fn markdown_details(verdict: &Verdict) -> String {
     let mut blocks = vec![origin(verdict), summary(verdict)];
     blocks.retain(|block| !block.is_empty());
-    add_details(&mut blocks, verdict);
+    add_details(&mut blocks, verdict, None);
     blocks.join("\n\n")
 }
 
@@ -108,7 +108,8 @@ fn summary(verdict: &Verdict) -> String {
     escaped(&sanitize::long_line(&words::summary(verdict)))
 }
 
-fn add_details(blocks: &mut Vec<String>, verdict: &Verdict) {
+/// Adds everything that follows the result. `cap` explains a cap.
+fn add_details(blocks: &mut Vec<String>, verdict: &Verdict, cap: Option<String>) {
     if let Some(entries) = unfinished::entries(verdict) {
         let mut text = format!("{}\n", unfinished::HEADING);
         for entry in entries {
@@ -124,7 +125,7 @@ fn add_details(blocks: &mut Vec<String>, verdict: &Verdict) {
         }
         blocks.push(text);
     }
-    blocks.extend(words::cap_explanation(verdict));
+    blocks.extend(cap);
     if !verdict.shown_findings().is_empty() {
         blocks.push(fenced(&terminal::listing(&verdict.shown_findings()), ""));
     }

@@ -18,16 +18,22 @@ use crate::score::{Outcome, Row, TestResult, Verdict};
 pub fn fragment(verdict: &Verdict, heading: u8) -> String {
     let mut html = String::from("<div class=\"verdict\">\n");
     add_result(&mut html, verdict);
-    finish(html, verdict, heading)
+    finish(html, verdict, heading, words::cap_explanation(verdict))
 }
 
-/// Works like [`fragment`], but leaves out the result, for a page that states a grade of its own.
+/// Works like [`fragment`], but leaves out the result and the cap, for a page that explains a grade
+/// of its own.
 pub fn details(verdict: &Verdict, heading: u8) -> String {
-    finish(String::from("<div class=\"verdict\">\n"), verdict, heading)
+    finish(
+        String::from("<div class=\"verdict\">\n"),
+        verdict,
+        heading,
+        None,
+    )
 }
 
-/// Adds everything that follows the result to a fragment's `html`.
-fn finish(mut html: String, verdict: &Verdict, heading: u8) -> String {
+/// Adds everything that follows the result to a fragment's `html`. `cap` explains a cap.
+fn finish(mut html: String, verdict: &Verdict, heading: u8, cap: Option<String>) -> String {
     let provenance = words::provenance(verdict).map_or(String::new(), |said| format!(", {said}"));
     add!(
         html,
@@ -53,10 +59,7 @@ fn finish(mut html: String, verdict: &Verdict, heading: u8) -> String {
         }
         html.push_str("</ul></div>\n");
     }
-    for remark in [
-        Some(words::summary(verdict)),
-        words::cap_explanation(verdict),
-    ] {
+    for remark in [Some(words::summary(verdict)), cap] {
         add_paragraph(&mut html, &remark.unwrap_or_default());
     }
     let illustrated = findings::add_findings(&mut html, verdict);
