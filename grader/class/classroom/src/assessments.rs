@@ -31,8 +31,8 @@ pub struct Assessments {
 }
 
 impl Assessments {
-    /// Reads the tables of the `rules`, whose file is at `path`. A table that does not exist yet has
-    /// no results.
+    /// Reads the tables of the `rules`, whose file is at `path`. A table that does not exist yet
+    /// has no results.
     pub fn read(rules: &Rules, path: &Path) -> Result<Self, ScoresError> {
         let mut assessments = Self::default();
         for (exercise, file) in rules.marks_files(path) {

@@ -81,7 +81,8 @@ pub(crate) fn of_entry(standings: &Standings, entry: &Entry) -> Vec<Line> {
         standing.points.to_string(),
     ));
     let scale = standings.scale;
-    if scale.maximum != COURSE_MAXIMUM || Points::from(entry.grade) != standing.points {
+    let is_scaled = scale.maximum != COURSE_MAXIMUM || Points::from(entry.grade) != standing.points;
+    if is_scaled && !is_open {
         let text = format!(
             "out of {}, rounded down to a multiple of {}",
             scale.maximum, scale.step

@@ -421,7 +421,7 @@ fn page(parts: &[Part<'_>], reader: Reader) -> Markup {
                     content="default-src 'none'; img-src data:; style-src 'unsafe-inline'";
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
-                style { (PreEscaped(html::STYLE)) (PreEscaped(html::PAGE)) (PreEscaped(explanation::STYLE)) }
+                style { (PreEscaped([html::STYLE, html::PAGE, explanation::STYLE].concat())) }
             }
             body {
                 main {

@@ -21,7 +21,6 @@ pub use overview::{
 };
 
 use maud::{DOCTYPE, Markup, PreEscaped, html};
-
 use overview::StudentIndex;
 use verdict::report::sanitize;
 
@@ -109,7 +108,6 @@ mod tests {
     fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {
         let submission = |student: &str| HandIn {
             points: Some(f64::NAN),
-
             report: "<p>a report</p>".into(),
             ..HandIn::without_verdict(student.into())
         };

@@ -18,8 +18,8 @@ pub struct Cap {
 }
 
 impl Cap {
-    /// Returns the cap on a `verdict` that still has its criteria. Unlike the verdict's points, this
-    /// also shows a cap that the tests alone do not reach.
+    /// Returns the cap on a `verdict` that still has its criteria. Unlike the verdict's points,
+    /// this also shows a cap that the tests alone do not reach.
     pub fn of(spec: &Spec, verdict: &Verdict) -> Option<Self> {
         let points = verdict.points?;
         let uncapped = match verdict.outcome {

@@ -101,8 +101,8 @@ pub fn standing(
 
 /// Returns the attempt that is worth the most after its late penalty.
 ///
-/// Markers should not have to read every attempt. One that they have not marked is therefore expected
-/// to get the same marks as the last that they have, or full marks if there is none.
+/// Markers should not have to read every attempt. One that they have not marked is therefore
+/// expected to get the same marks as the last that they have, or full marks if there is none.
 fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Attempt> {
     let expected = match attempts.iter().rfind(|attempt| attempt.is_marked()) {
         Some(marked) => marked.marks.clone(),

@@ -293,7 +293,8 @@ fn being_late_costs_what_the_rules_say() {
 #[test]
 fn the_best_attempt_is_chosen_by_the_whole_grade() {
     let rules = parsed(
-        "time-zone = 'UTC'\ndue = 2026-10-05\nlate.per-day = 10\nexercises.quorum.by-hand.design = 40",
+        "time-zone = 'UTC'\ndue = 2026-10-05\nlate.per-day = 10\n\
+         exercises.quorum.by-hand.design = 40",
     );
     let marked = |number, tests, day: u8, design: Option<u32>| Attempt {
         marks: vec![HandMark {

@@ -11,7 +11,8 @@ use super::{Course, CourseError, overlay};
 pub struct BesidesTests {
     /// The name and the points of each criterion that is marked by hand.
     pub by_hand: Vec<(String, u32)>,
-    /// The name of each required check, and the most points that a student can get after failing it.
+    /// The name of each required check, and the most points that a student can get after failing
+    /// it.
     pub checks: Vec<(String, u32)>,
 }
 
@@ -68,7 +69,8 @@ impl Course {
         Ok(self)
     }
 
-    /// Records what the class assesses besides the tests, by exercise, so that handouts can show it.
+    /// Records what the class assesses besides the tests, by exercise, so that handouts can show
+    /// it.
     pub fn with_besides_tests(mut self, besides_tests: BTreeMap<String, BesidesTests>) -> Self {
         self.besides_tests = besides_tests;
         self

@@ -1,7 +1,7 @@
 //! Reads the markers' table, and finds the marks of each attempt in it.
 //!
-//! A row names the code that it marks, so that its marks never pass to other code. It belongs to the
-//! student whose ids it has. A row without ids belongs to all authors of the submission that it
+//! A row names the code that it marks, so that its marks never pass to other code. It belongs to
+//! the student whose ids it has. A row without ids belongs to all authors of the submission that it
 //! names, which suits a group, and also a class without a roster.
 
 mod writing;

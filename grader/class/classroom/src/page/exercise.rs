@@ -4,9 +4,8 @@ use maud::{Markup, html};
 
 use super::format::{count, duration, number, percent};
 use super::overview::{Criterion, Exercise, Overview, StudentIndex, Test, report_anchor};
-use super::{chart, mistakes};
-
 use super::text;
+use super::{chart, mistakes};
 
 /// How many criteria are shown before the rest are collapsed.
 const MAX_SHOWN: usize = 5;
@@ -99,7 +98,8 @@ fn section(exercise: &Exercise, index: usize, roster: Option<&StudentIndex<'_>>)
             p {
                 @if totals.graded > 0 {
                     strong {
-                        (totals.passed) " of " (count(totals.graded, "hand-in", "hand-ins")) " passed"
+                        (totals.passed) " of "
+                        (count(totals.graded, "hand-in", "hand-ins")) " passed"
                     }
                     " (" (percent(totals.passed as f64, totals.graded as f64)) "). Median "
                     (or_dash(totals.median)) ", average " (or_dash(totals.mean)) " of "

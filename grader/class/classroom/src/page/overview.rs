@@ -210,10 +210,11 @@ impl<'a> StudentIndex<'a> {
     /// report in the `exercise`.
     pub(super) fn links(&self, keys: &[String], exercise: Option<usize>) -> Markup {
         let students = keys.iter().filter_map(|key| self.by_key.get(key.as_str()));
+        let has_report = |student, exercise| self.submission(student, exercise).is_some();
         html! {
             @for (nth, &student) in students.enumerate() {
                 @let target = match exercise {
-                    Some(at) if self.submission(student, at).is_some() => report_anchor(student, at),
+                    Some(at) if has_report(student, at) => report_anchor(student, at),
                     _ => anchor(student),
                 };
                 @if nth > 0 { ", " }

@@ -7,7 +7,6 @@ use gradebook::scheme::{Column, Exact, Score};
 use gradebook::{Student, StudentKey};
 use platforms::note::excerpt;
 use platforms::number::Number;
-
 use platforms::roster::{ScoreRow, ScoreTable};
 
 use super::{Cell, Notes, TermError, Topic};

@@ -208,8 +208,8 @@ impl ScoreTable {
             .collect()
     }
 
-    /// Returns the file with the new `rows`, any of their `columns` that it lacks, and without the rows
-    /// at the `obsolete` lines. Everything else stays as it is.
+    /// Returns the file with the new `rows`, any of their `columns` that it lacks, and without the
+    /// rows at the `obsolete` lines. Everything else stays as it is.
     pub fn extended(
         &self,
         columns: &[String],
