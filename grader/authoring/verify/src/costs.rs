@@ -138,6 +138,11 @@ pub(super) fn fails_without_a_rule(spec: &Spec, killed_by: &[String]) -> String 
              test so that it needs only essential rules",
             rule.rule
         ),
+        None if spec.essential_rules.is_empty() => {
+            "loses so many points that it fails the exercise. If that is fair, write `Costs: \
+             fails`. If not, keep it from failing so many tests"
+                .to_owned()
+        }
         None => "loses so many points that it fails the exercise. If the mistake breaks an \
                  essential rule, quote a few of its words in a line `Breaks: …`. If not, keep it \
                  from failing the tests of other criteria"

@@ -67,8 +67,10 @@ impl Cutter<'_> {
         for item in items {
             let had_bodies = self.cut.keeps_bodies;
             if self.handle_removed_or_given(item, attributes_of(item)) {
-                if let syn::Item::Struct(_) = item {
-                    // A given struct has no body, so it needs no trait to be imported.
+                // These have no function body here, so they need no trait to be imported.
+                if let syn::Item::Struct(_) | syn::Item::Mod(syn::ItemMod { content: None, .. }) =
+                    item
+                {
                     self.cut.keeps_bodies = had_bodies;
                 }
                 continue;

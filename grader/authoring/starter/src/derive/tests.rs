@@ -67,6 +67,19 @@ fn a_struct_without_its_private_fields_keeps_its_parameters_and_positions() {
     );
 }
 
+#[test]
+fn neither_a_given_struct_nor_the_public_tests_keep_the_import_of_a_trait() {
+    let reference = "use std::fmt::Write;\n\n#[cfg(test)]\n#[path = \"../public/mod.rs\"]\nmod public;\n\n\
+                     // given\npub struct Page;\n";
+    let tree = tree(&[("src/lib.rs", reference)]);
+    let files = starter(&tree, &Kept::default(), PublicTests::Mounted).unwrap();
+    let text = &files["src/lib.rs"];
+    assert!(
+        text.contains("mod public;") && !text.contains("Write"),
+        "{text}"
+    );
+}
+
 fn check_stub(reference: &str, expect: &str) {
     let tree = tree(&[("src/lib.rs", reference)]);
     let files = default_stub(&tree, &Kept::default(), PublicTests::Removed);
