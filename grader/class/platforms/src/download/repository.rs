@@ -150,9 +150,15 @@ fn check_size(label: &str, mut git: Command, commit: &str) -> Result<(), Downloa
 /// Prepares a git that ignores this computer's settings, and that may not fetch anything.
 fn git(git_dir: &Path) -> Command {
     let mut command = Command::new("git");
+    // Clearing the whole environment would make Rust fork, which gets slower as the class grows.
+    for (name, _) in std::env::vars_os() {
+        if name.to_string_lossy().starts_with("GIT_") {
+            command.env_remove(name);
+        }
+    }
     command
-        .env_clear()
-        .envs(std::env::var_os("PATH").map(|path| ("PATH", path)))
+        .env_remove("HOME")
+        .env_remove("XDG_CONFIG_HOME")
         .env("GIT_DIR", git_dir)
         .env("GIT_CONFIG_NOSYSTEM", "1")
         .env("GIT_ALLOW_PROTOCOL", "")
