@@ -352,10 +352,11 @@ fn read_named(
 }
 
 fn read(folder: &Path, exercise: &str) -> Result<Overlay, CourseError> {
-    let mut overlay = Overlay::default();
-    overlay.files = course::overlay_files(folder, exercise)?;
-    overlay.folder = Some(folder.canonicalize().unwrap_or_else(|_| folder.to_owned()));
-    Ok(overlay)
+    Ok(Overlay {
+        files: course::overlay_files(folder, exercise)?,
+        folder: Some(folder.canonicalize().unwrap_or_else(|_| folder.to_owned())),
+        is_used: false,
+    })
 }
 
 /// Whether the spec of `overlay` is valid for the course's version of the `exercise`.

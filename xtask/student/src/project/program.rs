@@ -24,10 +24,12 @@ pub fn run(workspace: &Workspace, name: &str, arguments: &[String]) -> Result<u8
 
 /// Builds the program of a student's own project.
 pub fn build(workspace: &Workspace, name: &str, profile: Profile) -> Result<Program, Failure> {
-    let mut program = Program::default();
-    program.crates = workspace.root().join(PROJECTS);
-    program.folder = folder(workspace, name);
-    program.memory_mib = MEMORY_MIB;
+    let mut program = Program {
+        crates: workspace.root().join(PROJECTS),
+        folder: folder(workspace, name),
+        memory_mib: MEMORY_MIB,
+        ..Program::default()
+    };
     let package = package(workspace, name);
     let built = cargo::build_project(workspace.root(), &program.folder, &package, profile)?;
     program.path = built.binary_or_report(DOES_NOT_COMPILE)?.path;

@@ -19,9 +19,10 @@ fn program(workspace: &Workspace, name: &str) -> PathBuf {
 fn start_as_released(computer: &Computer<'_>, name: &str) {
     let path = computer.root().join(Record::PATH);
     let mut record: Record = serde_json::from_str(&fs::read_to_string(&path).unwrap()).unwrap();
-    let mut link = CourseLink::default();
-    link.program = Some(format!("../{name}-program"));
-    record.course = Some(link);
+    record.course = Some(CourseLink {
+        checkout: None,
+        program: Some(format!("../{name}-program")),
+    });
     fs::write(path, serde_json::to_string_pretty(&record).unwrap() + "\n").unwrap();
     computer.commit();
 }

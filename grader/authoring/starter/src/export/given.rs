@@ -41,16 +41,18 @@ pub(super) fn text(
 fn collect_package(name: &str, files: &Files) -> Package {
     let folder = format!("crates/{name}/");
     let simulation = format!("{SIMULATION}/");
-    let mut package = Package::default();
-    package.uses = local_dependencies(name, files);
-    package.files = files
+    let own_files = files
         .iter()
         .filter_map(|(path, text)| Some((path.strip_prefix(&folder)?, text)))
         .filter(|(path, _)| !path.ends_with(".md") && !path.starts_with(&simulation))
         .filter(|(path, _)| !path.starts_with("stories/"))
         .map(|(path, text)| (path.to_owned(), text.clone()))
         .collect();
-    package
+    Package {
+        uses: local_dependencies(name, files),
+        linked: Vec::new(),
+        files: own_files,
+    }
 }
 
 /// Returns the workspace's packages that `name` depends on, directly or indirectly.

@@ -50,9 +50,10 @@ fn pool(runs: usize, steps: usize) -> Pool {
         pool.topics.push(topic);
     }
     for text in ["Why vote?", "Why append?", "And in Paxos?"] {
-        let mut open = OpenQuestion::default();
-        open.question = text.to_owned();
-        pool.open_questions.push(open);
+        pool.open_questions.push(OpenQuestion {
+            question: text.to_owned(),
+            ..OpenQuestion::default()
+        });
     }
     pool
 }
