@@ -25,6 +25,8 @@ use crate::options::Options;
 use crate::text;
 
 const PATIENCE: Duration = Duration::from_secs(1);
+/// What a node says when it is ready for its first boot. The supervisor of a test waits for this.
+pub const FIRST_BOOT: &str = "has met all other nodes, and boots from a new file";
 /// Begins the line with which a node asks for a peer's card.
 const QUESTION: &str = "who ";
 /// Begins the first line on a link, which names the sender of its messages.
@@ -199,7 +201,7 @@ impl Identity {
             let missing: Vec<_> = peers.keys().copied().filter(is_missing).collect();
             if missing.is_empty() {
                 self.card.lock().unwrap().stage = Stage::Booted;
-                say("has met all other nodes, and boots from a new file".to_owned());
+                say(FIRST_BOOT.to_owned());
                 return Ok(());
             }
             if missing != reported && began.elapsed() > PATIENCE {
