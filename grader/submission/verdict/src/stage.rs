@@ -21,7 +21,7 @@ pub(crate) use harness::{PANIC_IN_DROP, with_selector};
 pub use mount::Insertion;
 pub(crate) use mount::first_item;
 pub use names::Names;
-pub use plan::{Plan, StagedTest};
+pub use plan::{BuildRequest, StagedTest};
 pub use suite::{Suite, SuiteError, TestFn};
 
 /// A submission that has been written to disk for the compiler. Dropping it deletes the folder.
@@ -101,7 +101,7 @@ impl Staged {
 const STUDENT: &str = "student";
 
 /// Writes the files of `plan` into a new folder below `parent`.
-pub fn stage(parent: &Path, plan: &Plan<'_>) -> Result<Staged, StageError> {
+pub fn stage(parent: &Path, plan: &BuildRequest<'_>) -> Result<Staged, StageError> {
     let folder = fresh_folder(parent)?;
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);
     let (root_text, insertion) = mount::mounted(plan);

@@ -12,7 +12,7 @@ use super::options::Options;
 use super::pipeline::admit;
 use super::prepared::Prepared;
 use crate::compile;
-use crate::stage::{self, Names, Plan, StagedTest};
+use crate::stage::{self, BuildRequest, Names, StagedTest};
 use crate::submission::Submission;
 
 /// The reason why a hidden test cannot be replayed.
@@ -66,7 +66,7 @@ impl DebugBuild {
         let mut names = Names::fresh();
         names.folder = HIDDEN.to_owned();
         let suites = [(HIDDEN, &context.hidden)];
-        let plan = Plan::new(&files, &suites, &names);
+        let plan = BuildRequest::new(&files, &suites, &names);
         let path = std::path::absolute(path).map_err(internal_error)?;
         let folder = match path.parent() {
             Some(parent) if path.ends_with("src") => parent,

@@ -21,7 +21,7 @@ use super::judge::{BuildError, BuildRequest, Built, HIDDEN, build_hidden, build_
 use super::options::Options;
 use crate::compile::{self, digest::Digest};
 use crate::report::sanitize;
-use crate::stage::{Names, Plan, stage};
+use crate::stage::{Names, stage};
 
 /// The library is built once a process has started to compile this many submissions of an exercise.
 /// It takes about eight submissions to pay off, but a process that compiles two is probably grading
@@ -160,7 +160,7 @@ fn build_library(
         .or_default()
         .push_str(&entry);
     let suites = [(HIDDEN, &context.hidden)];
-    let plan = Plan::new(&files, &suites, &names);
+    let plan = BuildRequest::new(&files, &suites, &names);
     let staged = stage(&context.workplace.folder().join("stage"), &plan)?;
     let built = staged.folder().join("libinstances.rlib");
     compile::library(&context.recipe, &staged, &built)?;

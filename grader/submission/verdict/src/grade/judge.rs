@@ -23,7 +23,7 @@ const SHRINK_VARIABLE: &str = "SPLITBRAIN_SHRINK";
 pub const HIDDEN: &str = "hidden";
 
 /// The sources and test suites to build.
-pub use crate::stage::Plan as BuildRequest;
+pub use crate::stage::BuildRequest;
 
 /// The result of a build.
 #[derive(Debug)]

@@ -3,7 +3,7 @@
 use source::ROOT_FILE;
 use syn::spanned::Spanned;
 
-use super::plan::Plan;
+use super::plan::BuildRequest;
 
 /// Leads from the root file's folder to the staged folder. The path is relative, because the
 /// compiler may be given a copy of that folder.
@@ -35,7 +35,7 @@ impl Insertion {
 }
 
 /// Returns the root file with the hidden side declared just before its first item.
-pub(super) fn mounted(plan: &Plan<'_>) -> (String, Insertion) {
+pub(super) fn mounted(plan: &BuildRequest<'_>) -> (String, Insertion) {
     let text = plan.files.get(ROOT_FILE).map_or("", String::as_str);
     let position = first_item(text);
     let inserted = declaration(plan);
@@ -61,7 +61,7 @@ pub(crate) fn first_item(text: &str) -> usize {
     }
 }
 
-fn declaration(plan: &Plan<'_>) -> String {
+fn declaration(plan: &BuildRequest<'_>) -> String {
     let names = plan.names;
     let path = format!("{TOP_FROM_ROOT_FILE}/{}/mod.rs", names.folder);
     let own_name = plan.own_name.map_or(String::new(), |name| {

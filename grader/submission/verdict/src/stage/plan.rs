@@ -7,7 +7,7 @@ use super::suite::Suite;
 
 /// The sources and test suites to stage.
 #[derive(Debug)]
-pub struct Plan<'a> {
+pub struct BuildRequest<'a> {
     /// The crate's name in Rust code. If it is set, code inside the crate can use that name too, as
     /// the handout's example does.
     pub own_name: Option<&'a str>,
@@ -21,7 +21,7 @@ pub struct Plan<'a> {
     pub names: &'a Names,
 }
 
-impl<'a> Plan<'a> {
+impl<'a> BuildRequest<'a> {
     /// Returns the plan for `files` with these `suites`, and nothing else.
     pub(crate) fn new(
         files: &'a Files,

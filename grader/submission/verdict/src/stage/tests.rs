@@ -3,7 +3,7 @@ use std::path::Path;
 use source::Files;
 
 use super::suite::Runtime;
-use super::{Insertion, Names, Plan, Staged, Suite, stage};
+use super::{BuildRequest, Insertion, Names, Staged, Suite, stage};
 
 fn files(entries: &[(&str, &str)]) -> Files {
     entries
@@ -27,7 +27,11 @@ fn staged(root: &str) -> Staged {
     let suite = suite("#[test]\nfn a_test() {}\n");
     let files = files(&[("src/lib.rs", root)]);
     let suites = [("hidden", &suite)];
-    stage(&parent, &Plan::new(&files, &suites, &Names::fresh())).unwrap()
+    stage(
+        &parent,
+        &BuildRequest::new(&files, &suites, &Names::fresh()),
+    )
+    .unwrap()
 }
 
 #[test]

@@ -4,14 +4,14 @@ use serde_json::{Value, json};
 use source::{Files, ROOT_FILE};
 
 use super::{Diagnostic, Side, read};
-use crate::stage::{Names, Plan, Staged, stage};
+use crate::stage::{BuildRequest, Names, Staged, stage};
 
 const OPTION: &str = "expected enum `Option<u64>`\n   found type `u64`";
 
 fn staged() -> Staged {
     let files = Files::from([(ROOT_FILE.to_owned(), "pub fn f() {}\n".to_owned())]);
     let parent = std::env::temp_dir().join("splitbrain-diagnostics-tests");
-    stage(&parent, &Plan::new(&files, &[], &Names::fresh())).unwrap()
+    stage(&parent, &BuildRequest::new(&files, &[], &Names::fresh())).unwrap()
 }
 
 /// The error "mismatched types" in `file`, with its notes and helps, as it is reported.

@@ -8,13 +8,16 @@ use source::{Files, ROOT_FILE};
 
 use super::Recipe;
 use crate::compile::{CompileError, Compiled, Diagnostic, compile};
-use crate::stage::{Names, Plan, stage};
+use crate::stage::{BuildRequest, Names, stage};
 
 /// Compiles and links an otherwise empty crate that uses every dependency.
 pub(super) fn check(recipe: &Recipe, work_folder: &Path) -> Result<(), CompileError> {
     let files = Files::from([(ROOT_FILE.to_owned(), recipe.every_extern())]);
     let names = Names::fresh();
-    let staged = stage(&work_folder.join("stage"), &Plan::new(&files, &[], &names))?;
+    let staged = stage(
+        &work_folder.join("stage"),
+        &BuildRequest::new(&files, &[], &names),
+    )?;
     // This is only the course's code and its dependencies, so it needs no sandbox.
     match compile(recipe, &staged, Profile::Off, work_folder)? {
         Compiled::Binary(_) => Ok(()),
