@@ -284,9 +284,9 @@ mod tests {
             trace.steps.push(step);
         }
         trace.finding = is_broken.then(|| Finding::Broken {
-guarantee: String::new(),
-details: String::new(),
-});
+            guarantee: String::new(),
+            details: String::new(),
+        });
         trace
     }
 
