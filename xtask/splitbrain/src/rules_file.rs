@@ -9,7 +9,7 @@ pub const NAME: &str = "class.toml";
 
 /// Checks that no other file beside `expected` was plainly meant to be that file.
 ///
-/// There is such a file. The message says how to rename it.
+/// If there is such a file, the error says how to rename it.
 pub fn refuse_misnamed(expected: &Path) -> Result<(), Failure> {
     let folder = Path::new(".").join(expected.with_file_name(""));
     let entries = std::fs::read_dir(folder).into_iter().flatten().flatten();

@@ -179,8 +179,6 @@ impl<'a> Records<'a> {
 impl Review {
     /// Fails if it is unknown in which time zone the gradebook's points were computed, and this
     /// computer's zone does not reproduce them.
-    ///
-    /// Fails if that is the case, or the gradebook or a spec cannot be read.
     pub fn check_first_zone(
         gradebook: &Gradebook,
         course: &Course,

@@ -135,8 +135,6 @@ fn lacking(feature: &str, needed_by: &[Profile], trouble: &Trouble) -> Missing {
 }
 
 /// Reports that this system can run only trusted code.
-///
-/// Never fails on this system.
 #[cfg(not(target_os = "linux"))]
 pub fn probe() -> Result<Capabilities, SandboxError> {
     let linux = Missing {
