@@ -32,7 +32,9 @@ const rows = [...table.tBodies[0].rows];
 const heads = [...table.rows[0].cells];
 
 // These letters have no accent that could be removed, but people type them in this way.
-const SPELLINGS = new Map(Object.entries({ ı: "i", ł: "l", đ: "d", ð: "d", ħ: "h", ø: "o", ß: "ss", æ: "ae", œ: "oe", þ: "th" }));
+const SPELLINGS = new Map(
+  Object.entries({ ı: "i", ł: "l", đ: "d", ð: "d", ħ: "h", ø: "o", ß: "ss", æ: "ae", œ: "oe", þ: "th" }),
+);
 
 // Every word must appear in the name or in an id, whatever its accents and apostrophes.
 const plain = (/** @type {string} */ text) =>
