@@ -10,7 +10,7 @@ mod marks;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use gradebook::calculation::Check;
+use gradebook::check::Check;
 use gradebook::rules::Conditions;
 use gradebook::{Attempt, Rules, Student, StudentKey};
 use platforms::roster::ScoresError;

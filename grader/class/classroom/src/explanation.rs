@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use gradebook::calculation::{CheckResult, Step, difference};
+use gradebook::calculation::{Lateness, Step, difference};
+use gradebook::check::CheckResult;
 use gradebook::rules::{COURSE_MAXIMUM, end_of_minute};
-use gradebook::standing::Lateness;
 use gradebook::{Attempt, Correction, Standing};
 use jiff::{SignedDuration, Timestamp};
 use maud::{Markup, html};

@@ -7,6 +7,7 @@ use jiff::{Timestamp, Zoned};
 use verdict::score::{Outcome, Row, Status, Verdict};
 
 use crate::doubt::Kind;
+use crate::frequent_mistakes::Mistakes;
 use crate::page::{self, Overview};
 use crate::people::key;
 use crate::review::Review;
@@ -183,7 +184,7 @@ pub(crate) fn exercise(
         graded_at: last.map(|time| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()),
         hand_ins: submissions,
         totals: standings.totals(),
-        mistakes: page::Mistakes::count(standings),
+        mistakes: Mistakes::count(standings),
         criteria: tally.criteria(),
         tests: tally.tests,
     })
@@ -216,7 +217,7 @@ fn graded_submission(standings: &Standings, entry: &Entry, report: String) -> pa
         points: Some(entry.grade),
         passed: standing.passed,
         is_open: doubt.is_some(),
-        is_late: explanation::lateness(standing).is_some(),
+        is_late: entry.is_late(),
         is_corrected: standing.correction.is_some(),
         remark: doubt.map(open_remark),
         calculation: explanation::of_entry(standings, entry),

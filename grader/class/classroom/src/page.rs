@@ -12,10 +12,8 @@ mod overview;
 mod reports;
 mod security;
 mod similar;
-pub(crate) mod stats;
 mod students;
 
-pub use mistakes::Mistakes;
 pub use overview::{
     Criterion, Exercise, HandIn, Overview, ReviewGroup, ReviewItem, Scale, Student, Test,
 };
@@ -101,7 +99,8 @@ fn text(raw: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::{Exercise, HandIn, Mistakes, Overview, Scale, Student, render};
+    use super::{Exercise, HandIn, Overview, Scale, Student, render};
+    use crate::frequent_mistakes::Mistakes;
     use crate::standings::Totals;
 
     #[test]

@@ -90,7 +90,7 @@ impl<'a> Records<'a> {
         graded.sort_by_key(|exercise| deadlines.order(exercise.name));
 
         Ok(Self {
-            excused: crate::standings::excused(rules, course, &students),
+            excused: crate::scoring::excused(rules, course, &students),
             settings,
             rules,
             students,

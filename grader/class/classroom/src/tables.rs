@@ -2,9 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use gradebook::calculation::Step;
+use gradebook::calculation::{Lateness, Step};
 use gradebook::rules::Scale;
-use gradebook::standing::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey, Ungraded};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;

@@ -4,7 +4,7 @@ use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use gradebook::standing::Lateness;
+use gradebook::calculation::Lateness;
 use gradebook::{Gradebook, GradebookError, Rules, Standing, StudentKey};
 use jiff::Timestamp;
 use platforms::grades::{self, Filled, Grade, Records, Timing};

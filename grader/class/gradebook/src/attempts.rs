@@ -13,11 +13,11 @@ use rusqlite::{Row, params};
 use verdict::score::Verdict;
 
 pub(crate) use self::writing::record;
-use crate::calculation::{Cap, HandMark};
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::{Gradebook, time_in};
 use crate::versions::COUNTS;
+use crate::worth::{Cap, HandMark};
 
 /// A graded submission for one exercise, ready to be recorded as an [`Attempt`].
 #[derive(Debug, Clone)]

@@ -1,100 +1,30 @@
 //! Calculates a grade step by step. Every output takes its points, and its explanation, from here.
 
-use formats::spec::Spec;
-use verdict::score::{self, Outcome, Points, Verdict};
+use jiff::SignedDuration;
+use verdict::score::Points;
 
 use crate::attempts::Attempt;
+use crate::check::Check;
 use crate::corrections::Correction;
-use crate::rules::HandCriterion;
-use crate::standing::Lateness;
+use crate::worth::HandMark;
 
-/// The limit on the points of an attempt that fails a test of an essential rule.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Cap {
-    /// The most points that the attempt can get.
-    pub at_most: Points,
-    /// What the tests would give without the cap, out of 100.
-    pub uncapped: Points,
-}
-
-impl Cap {
-    /// Returns the cap on a `verdict` that still has its criteria. Unlike the verdict's points,
-    /// this also shows a cap that the tests alone do not reach.
-    pub fn of(spec: &Spec, verdict: &Verdict) -> Option<Self> {
-        let points = verdict.points?;
-        let uncapped = match verdict.outcome {
-            Outcome::Graded => score::total_with(&verdict.criteria, verdict.student_tests),
-            _ => points,
-        };
-        if points < uncapped {
-            return Some(Self {
-                at_most: points,
-                uncapped,
-            });
-        }
-
-        let essential = || spec.essential_rules.iter().flat_map(|rule| &rule.tests);
-        let mut tests = verdict.graded_criteria().flat_map(|row| &row.tests);
-        let is_capped = tests.any(|test| !test.passed() && essential().any(|it| *it == test.name));
-        is_capped.then(|| Self {
-            // A verdict from earlier tests may be above the cap, and keeps its points.
-            at_most: Points::whole(spec.max_points_with_broken_rule()).max(points),
-            uncapped: points,
-        })
-    }
-}
-
-/// What the markers have entered for one criterion.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HandMark {
-    /// The criterion.
-    pub criterion: HandCriterion,
-    /// The points, or `None` until they have been entered.
-    pub points: Option<Points>,
-    /// The comment for the student, which may be empty.
-    pub comment: String,
-}
-
-impl HandMark {
-    /// Returns a mark with all of the `criterion`'s points.
-    pub fn full(criterion: &HandCriterion) -> Self {
-        Self {
-            criterion: criterion.clone(),
-            points: Some(Points::whole(criterion.points)),
-            comment: String::new(),
-        }
-    }
-}
-
-/// A student's result in a check that an exercise requires.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Check {
-    /// The check's name in the rules.
-    pub name: String,
-    /// The most points that the exercise gives after a failure.
-    pub cap: u32,
-    /// The result, or `None` until there is one.
-    pub result: Option<CheckResult>,
-}
-
-/// How a check has ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CheckResult {
-    /// The student has passed.
-    Passed,
-    /// The student has failed.
-    Failed,
-    /// The student did not come, which counts as a failure.
-    Absent,
-    /// The student need not take the check.
-    Excused,
-}
-
-impl Check {
-    /// Returns whether the result limits the points to the [`cap`](Self::cap).
-    pub fn is_failed(&self) -> bool {
-        matches!(self.result, Some(CheckResult::Failed | CheckResult::Absent))
-    }
+/// Whether an attempt met its deadline.
+#[derive(Debug, Clone, Copy, PartialEq)]
+pub enum Lateness {
+    /// There is no deadline.
+    NoDeadline,
+    /// The attempt was on time, or within the grace period.
+    InTime,
+    /// There is a deadline, but the submission time is unknown.
+    TimeUnknown,
+    /// The platform marks the attempt as late, but the class has no late policy.
+    LateWithoutRules,
+    /// The platform marks the attempt as late without saying by how much, so there is no penalty.
+    LateByUnknown,
+    /// The attempt was late by this duration, and has this penalty.
+    Late(SignedDuration, Points),
+    /// The attempt was late by this duration, and submissions had closed.
+    Closed(SignedDuration),
 }
 
 /// One step of a [`Calculation`].

@@ -16,13 +16,13 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
 
+pub use by_hand::CheckColumn;
 use by_hand::RequiredCheck;
-pub use by_hand::{CheckColumn, HandCriterion};
 pub use error::RulesError;
 pub use file::{Counting, Git, Late, OnPush};
 use file::{Extension, File, Terms, check};
 
-use crate::calculation::Check;
+use crate::check::Check;
 use crate::scheme::Scheme;
 use crate::zone::TimeKinds;
 

@@ -6,9 +6,10 @@ use jiff::{SignedDuration, Span, Timestamp, Zoned};
 use verdict::score::Points;
 
 use crate::attempts::Attempt;
-use crate::calculation::{Calculation, HandMark};
+use crate::calculation::{Calculation, Lateness};
 use crate::corrections::Correction;
 use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late, end_of_minute};
+use crate::worth::HandMark;
 
 /// A student's result in one exercise, after the rules of the class have been applied.
 #[derive(Debug, Clone)]
@@ -35,25 +36,6 @@ pub struct Standing {
     pub late_days: u32,
     /// The instructor's correction, if there is one.
     pub correction: Option<Correction>,
-}
-
-/// Whether an attempt met its deadline.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Lateness {
-    /// There is no deadline.
-    NoDeadline,
-    /// The attempt was on time, or within the grace period.
-    InTime,
-    /// There is a deadline, but the submission time is unknown.
-    TimeUnknown,
-    /// The platform marks the attempt as late, but the class has no late policy.
-    LateWithoutRules,
-    /// The platform marks the attempt as late without saying by how much, so there is no penalty.
-    LateByUnknown,
-    /// The attempt was late by this duration, and has this penalty.
-    Late(SignedDuration, Points),
-    /// The attempt was late by this duration, and submissions had closed.
-    Closed(SignedDuration),
 }
 
 /// Chooses the attempt that counts and computes its points. The verdicts must already use the

@@ -5,10 +5,11 @@ use jiff::Timestamp;
 use platforms::person::{IdKind, Person};
 use verdict::score::{Outcome, Points, Times, Verdict};
 
-use crate::calculation::HandMark;
+use crate::calculation::Lateness;
 use crate::rules::Conditions;
 use crate::rules::Counting;
-use crate::standing::{Lateness, standing};
+use crate::standing::standing;
+use crate::worth::HandMark;
 use crate::{
     Attempt, Contradiction, Correction, Delivery, Gradebook, GradebookError, GradedAs, HandedIn,
     Rules, Standing, StudentKey,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use gradebook::StudentKey;
-use gradebook::calculation::{Check, CheckResult};
+use gradebook::check::{Check, CheckResult};
 use gradebook::rules::CheckColumn;
 use platforms::note::excerpt;
 use platforms::roster::{ScoreRow, ScoreTable, ScoresError};

@@ -9,8 +9,7 @@ mod writing;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 
-use gradebook::calculation::HandMark;
-use gradebook::rules::HandCriterion;
+use gradebook::worth::{HandCriterion, HandMark};
 use gradebook::{Attempt, StudentKey};
 use platforms::note::excerpt;
 use platforms::number::Number;

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 
 use maud::{Markup, html};
 
-use super::mistakes::Mistakes;
 use super::text;
 use crate::explanation::Line;
+use crate::frequent_mistakes::Mistakes;
 use crate::standings::Totals;
 
 /// A class and its submissions.

@@ -1,8 +1,8 @@
 //! Finds the doubts about one student's points in one exercise.
 
-use gradebook::calculation::Calculation;
+use gradebook::calculation::{Calculation, Lateness};
 use gradebook::rules::{COURSE_MAXIMUM, Counting};
-use gradebook::standing::{Lateness, is_open, standing};
+use gradebook::standing::{is_open, standing};
 use gradebook::{
     Attempt, Basis, Correction, Pending, PlatformGrade, Rules, Standing, Student, Ungraded,
 };

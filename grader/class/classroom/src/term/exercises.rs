@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use gradebook::calculation::{HandMark, Step, difference};
+use gradebook::calculation::{Lateness, Step, difference};
 use gradebook::rules::COURSE_MAXIMUM;
 use gradebook::scheme::{Mark, Score, Weighting};
-use gradebook::standing::Lateness;
+use gradebook::worth::HandMark;
 use gradebook::{Download, PlatformGrade, Standing, Student, Ungraded};
 use verdict::score::{Outcome, Points};
 

@@ -1,7 +1,8 @@
 //! Decides whether a new submission can still change a student's points for an exercise.
 
+use gradebook::calculation::Lateness;
 use gradebook::rules::Conditions;
-use gradebook::standing::{Lateness, open_until};
+use gradebook::standing::open_until;
 use gradebook::{Directory, Download, Rules, Student};
 use jiff::Timestamp;
 use platforms::person::IdKind;

@@ -9,16 +9,8 @@ use serde::{Deserialize, Deserializer};
 use toml::Spanned;
 
 use super::Rules;
-use crate::calculation::Check;
-
-/// A criterion that is marked by hand.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct HandCriterion {
-    /// The name that markers and students see.
-    pub name: String,
-    /// How many of the exercise's 100 points it is worth.
-    pub points: u32,
-}
+use crate::check::Check;
+use crate::worth::HandCriterion;
 
 /// A table under `[checks]`.
 #[derive(Debug, Clone, Deserialize)]

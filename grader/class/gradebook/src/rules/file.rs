@@ -9,9 +9,10 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
 
 use super::COURSE_MAXIMUM;
-use super::by_hand::{self, HandCriterion, RequiredCheck};
+use super::by_hand::{self, RequiredCheck};
 use crate::scheme::Scheme;
 use crate::whole_number;
+use crate::worth::HandCriterion;
 
 /// The top level of the file, which includes the default [`Terms`].
 #[derive(Deserialize)]

@@ -4,7 +4,7 @@ use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
 use gradebook::Student;
-use gradebook::rules::HandCriterion;
+use gradebook::worth::HandCriterion;
 use platforms::grades::{self, Flavour, Value};
 use platforms::roster::{ScoreTable, ScoresError};
 

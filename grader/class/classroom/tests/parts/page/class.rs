@@ -1,8 +1,9 @@
 //! A deterministic class for the page's tests, with a wide range of outcomes.
 
 use classroom::explanation::Line;
+use classroom::frequent_mistakes::Mistakes;
 use classroom::page::{
-    Criterion, Exercise, HandIn, Mistakes, Overview, REPORT_HEADING, Scale, Student, Test,
+    Criterion, Exercise, HandIn, Overview, REPORT_HEADING, Scale, Student, Test,
 };
 use classroom::standings::Totals;
 use formats::spec::Credit;
