@@ -26,7 +26,7 @@ use crate::text;
 
 const PATIENCE: Duration = Duration::from_secs(1);
 /// What a node says when it is ready for its first boot. The supervisor of a test waits for this.
-pub const FIRST_BOOT: &str = "has met all other nodes, and boots from a new file";
+pub(crate) const FIRST_BOOT: &str = "has met all other nodes, and boots from a new file";
 /// Begins the line with which a node asks for a peer's card.
 const QUESTION: &str = "who ";
 /// Begins the first line on a link, which names the sender of its messages.

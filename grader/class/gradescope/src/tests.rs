@@ -208,11 +208,16 @@ fn no_zip_is_written_that_could_not_be_built() {
         error.to_string()
     };
     let spec = fs::read_to_string(root.join("spec/quorum.json")).unwrap();
-    let spec = spec.replacen('{', "{\"student_tests_percent\": 20,", 1);
-    write(&root, "spec/quorum.json", &spec);
+    let with_tests = spec.replacen('{', "{\"student_tests_percent\": 20,", 1);
+    write(&root, "spec/quorum.json", &with_tests);
     write(&root, "crates/quorum/src/nodes.rs", "");
-    assert!(refusal().contains("half-is-a-majority.patch is invalid or does not apply"));
+    // Students' tests need the program `splitbrain`.
+    write_package(&root, "crates/splitbrain", "");
+    let message = refusal();
+    let expected = "half-is-a-majority.patch is invalid or does not apply";
+    assert!(message.contains(expected), "{message}");
 
+    write(&root, "spec/quorum.json", &spec);
     write_package(place.path(), "beside", "[workspace]");
     write_package(
         &root,

@@ -16,7 +16,7 @@ pub(crate) const CORE: &str = "core";
 pub struct Outline {
     /// The parts, in course order.
     pub parts: Vec<Part>,
-    /// The week-by-week plans. [`CORE`] is not listed here.
+    /// The week-by-week plans. The plan `core` is not listed here.
     pub plans: Vec<Plan>,
     /// The exercises, in course order.
     pub exercises: Vec<Placement>,

@@ -116,12 +116,14 @@ mod tests {
     #[test]
     #[cfg(unix)]
     fn a_process_that_ends_without_a_panic_is_reported_with_its_status() {
-        let mut program = super::Program::default();
-        program.path = "/bin/sh".into();
-        program.folder = ".".into();
-        program.arguments = vec!["-c".to_owned(), "echo term 3; exit 7".to_owned()];
-        program.limit = std::time::Duration::from_secs(60);
-        program.memory_mib = 512;
+        let program = super::Program {
+            path: "/bin/sh".into(),
+            folder: ".".into(),
+            arguments: vec!["-c".to_owned(), "echo term 3; exit 7".to_owned()],
+            limit: std::time::Duration::from_secs(60),
+            memory_mib: 512,
+            ..super::Program::default()
+        };
         let rerun = program.run_whole().unwrap();
         let cause = super::Cause::diagnose(&rerun.finished, &rerun.transcript, &program);
         assert_eq!(cause.message, "the test ended with exit status: 7");

@@ -103,12 +103,14 @@ fn a_learner_gets_from_the_starter_to_the_next_exercise() {
 
 /// Scripts a hidden test that fails with the solution's comment, until that comment is gone.
 fn set_hidden_test(workspace: &Workspace) {
-    let mut program = processes::rerun::Program::default();
-    program.path = "/bin/sh".into();
-    program.arguments = vec!["hidden.sh".to_owned()];
-    program.folder = workspace.root();
-    program.limit = std::time::Duration::from_secs(200);
-    program.memory_mib = 512;
+    let program = processes::rerun::Program {
+        path: "/bin/sh".into(),
+        arguments: vec!["hidden.sh".to_owned()],
+        folder: workspace.root(),
+        limit: std::time::Duration::from_secs(200),
+        memory_mib: 512,
+        ..Default::default()
+    };
     workspace.write(
         "hidden.sh",
         format!("echo \"thread 'main' panicked at hidden/s0/a.rs:1:1:\"; ! grep -o '//.*' {NODES}"),
