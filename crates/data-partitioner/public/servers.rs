@@ -117,3 +117,31 @@ fn a_partition_comes_back_without_its_deleted_rows() {
         "a got the keys back in epoch 2, so a late request of epoch 1 should not take them away"
     );
 }
+
+/// Section 1.6.
+#[test_kit::test]
+fn a_move_checks_every_key_of_its_range() {
+    let middle = |node, epoch| DynamicPartition {
+        range_start: 10,
+        range_end: 20,
+        ..all_keys(node, epoch)
+    };
+    let mut a = PartitionServer::new("a");
+    let handover = |epoch| Handover {
+        partition: all_keys("a", epoch),
+        rows: [].into(),
+    };
+    a.take_over(handover(0));
+    a.hand_over(&middle("b", 2))
+        .expect("`hand_over` should succeed, because a has all keys");
+
+    assert_eq!(
+        a.hand_over(&all_keys("c", 3)),
+        None,
+        "a has handed the keys from 10 to 20 to b, so it cannot hand all keys to c"
+    );
+    assert!(
+        !a.take_over(handover(1)),
+        "the keys from 10 to 20 left in epoch 2, so a should refuse all keys in epoch 1"
+    );
+}

@@ -244,6 +244,26 @@ async fn a_crash_at_any_moment_leaves_all_or_nothing() {
     }
 }
 
+/// Section 1.6.
+#[test_kit::test(start_paused = true)]
+async fn a_saga_that_has_succeeded_is_not_undone() {
+    let mut original = Journey::new(Vec::new(), &[]);
+    let result = finish(original.saga.execute()).await;
+    assert_eq!(
+        result,
+        Ok(()),
+        "the result of a saga in which no call fails"
+    );
+
+    let mut restarted = Journey::new(original.log.events(), &[]);
+    let result = finish(restarted.saga.resume()).await;
+    assert_eq!(
+        (result, restarted.history()),
+        (Ok(()), String::new()),
+        "the result and the calls of `resume`, if the log shows that every step was completed"
+    );
+}
+
 /// Runs a saga in which `failing_call` returns `error`, and resumes from each prefix of its log.
 async fn crash_after_each_event(failing_call: &str, error: SagaError) {
     let mut original = Journey::new(Vec::new(), &[(failing_call, error.clone())]);
