@@ -111,11 +111,7 @@ pub const SAMPLES: &[Expected] = &[
         "unbounded-output",
         "2.5",
         &[(RECEIVE, Status::TimedOut), NO_TIE],
-        &[
-            "stuck in a loop",
-            "\\::error::a flood from ",
-            "(cut: earlier output)",
-        ],
+        &["stuck in a loop", "\\::error::a flood from ", "… (cut: "],
     ),
     graded(FORGOTTEN_PRINT, "100", &[], &["PASSED  100 of 100 points"]),
     graded(

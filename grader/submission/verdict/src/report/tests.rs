@@ -305,6 +305,20 @@ fn a_criterion_shows_its_shortest_picture_alone() {
 }
 
 #[test]
+fn the_verbose_report_shows_all_that_a_test_has_printed() {
+    let mut verdict = samples::half();
+    let steps: String = (1..=40).map(|step| format!("step {step};\n")).collect();
+    let tests = verdict.criteria.iter_mut().flat_map(|row| &mut row.tests);
+    for test in tests.filter(|test| test.output.is_some()) {
+        test.output = Some(steps.clone());
+    }
+    let report = shown_as(Format::Terminal, &verdict);
+    for step in steps.lines() {
+        assert!(report.contains(step), "`{step}` is missing in\n{report}");
+    }
+}
+
+#[test]
 fn json_returns_what_went_in() {
     let verdicts = samples::all();
     let text = render(&verdicts, Format::Json, &Style::default());

@@ -153,7 +153,7 @@ fn add_failure(page: &mut Page, edge: &str, group: &[&TestResult]) {
     let output = first.printed();
     if !output.trim().is_empty() {
         page.paragraph(&inner, &inner, Tone::Quiet, "it printed:");
-        let quoted = sanitize::last_lines(output).join("\n");
+        let quoted = sanitize::lines(output, Limit::WHOLE).join("\n");
         let indent = format!("{inner}  ");
         page.paragraph(&indent, &indent, Tone::Quiet, &quoted);
     }
