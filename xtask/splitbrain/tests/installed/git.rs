@@ -237,7 +237,7 @@ impl Guide {
     fn new() -> Self {
         let text = fs::read_to_string(checkout().join("docs/git.md")).unwrap();
         let text = text.replace("vector-clock", "quorum");
-        let text = text.replace("due = 2026-10-18", "");
+        let text = text.replace("2026-10-18", "2099-10-18");
         let school = School::with_exercises(&[]);
         write_program(&school, "bin/gh", GH);
         Self { school, text }

@@ -53,10 +53,14 @@ pub(super) fn text(
         "**Get your grade** for the exercise with `cargo xtask grade`, as often as you like"
             .to_owned()
     } else if has_commands {
-        "**Submit** the zip file that `cargo xtask submit` writes, or the exercise's folder"
+        "**Submit** it as your class asks: push it to your repository, or upload the zip file that \
+         `cargo xtask submit` writes"
             .to_owned()
     } else {
-        format!("**Submit** the exercise's folder, such as `crates/{example}`, or a zip of it")
+        format!(
+            "**Submit** it as your class asks: push it to your repository, or upload its folder, \
+             such as `crates/{example}`"
+        )
     };
     let with_tests: String = specs
         .iter()
@@ -121,7 +125,7 @@ const FOR_LEARNERS: &str = "\
 | `solution` | After a pass, puts the reference solution beside your code. |
 | `book --open` | Opens the lessons and handouts in your browser. It needs mdBook. |";
 const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own \
-                           tests, and checks it. You upload the file yourself. |";
+                           tests, and checks it. It uploads nothing. |";
 
 fn commands_section(example: &str, is_learners: bool) -> String {
     let finishing = if is_learners {
