@@ -41,7 +41,11 @@ pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
                     )));
                 }
             };
-            let corrected = gradebook.correct(student.key, exercise, points, reason.trim());
+            let reason = reason.trim();
+            let corrected = match new {
+                NewPoints::Exactly(_) => gradebook.correct(student.key, exercise, points, reason),
+                NewPoints::ChangedBy(_) => gradebook.adjust(student.key, exercise, points, reason),
+            };
             corrected.map_err(Failure::setup)?;
             let before = before.map_or(String::new(), |before| format!(" instead of {before}"));
             format!("{name} now has {points} of 100 points for `{exercise}`{before}")

@@ -63,7 +63,8 @@ pub enum Kind {
     LateDays,
     /// The platform shows another grade.
     OnPlatform,
-    /// The student has now earned more than a correction gives.
+    /// The student has now earned more than a correction gives, or the points that it was added to
+    /// have changed.
     Overtaken,
     /// The exercise or column has no results for the student's section.
     NotGraded,
@@ -110,7 +111,7 @@ impl Kind {
             Self::FailedSinceCorrection => "a required check was failed after a correction",
             Self::LateDays => "the late days depend on an earlier exercise that is open",
             Self::OnPlatform => "the platform shows another grade",
-            Self::Overtaken => "the student has now earned more than a correction",
+            Self::Overtaken => "the student's own points have changed since a correction",
             Self::NotGraded => "there are no results yet",
             Self::NoResult => "a result is missing or unclear",
             Self::UnknownResult => "a result matches no student",

@@ -239,7 +239,7 @@ fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points
 fn describe_delay(lateness: Lateness) -> Option<String> {
     Some(match lateness {
         Lateness::Late(by, _) => format!("{} late", span(by)),
-        Lateness::Closed(by) => format!("{} late, after hand-ins had closed", span(by)),
+        Lateness::Closed(by) => format!("{} late, after submissions had closed", span(by)),
         Lateness::LateByUnknown => "late by an unknown time".to_owned(),
         Lateness::LateWithoutRules => "late according to the platform".to_owned(),
         Lateness::NoDeadline | Lateness::InTime | Lateness::TimeUnknown => return None,

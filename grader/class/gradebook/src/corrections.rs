@@ -19,6 +19,8 @@ pub struct Correction {
     pub points: Points,
     /// The reason, which the student sees in their feedback.
     pub reason: String,
+    /// Whether the instructor meant to add to the student's own points, or to deduct from them.
+    pub is_relative: bool,
     /// What the correction has overruled, once a command has recorded that.
     pub basis: Option<Basis>,
     /// Without a `basis`, the points that the correction replaced, if they are known. Otherwise they
@@ -72,6 +74,35 @@ impl Gradebook {
         points: Points,
         reason: &str,
     ) -> Result<(), GradebookError> {
+        self.store_correction(student, exercise, points, reason, false)
+    }
+
+    /// Works like [`correct`](Self::correct), for `points` that result from a change such as `+2`.
+    /// It builds on an earlier correction, whose reason therefore stays.
+    pub fn adjust(
+        &mut self,
+        student: StudentKey,
+        exercise: &str,
+        points: Points,
+        reason: &str,
+    ) -> Result<(), GradebookError> {
+        match self.corrections(exercise)?.remove(&student) {
+            None => self.store_correction(student, exercise, points, reason, true),
+            Some(earlier) => {
+                let reasons = format!("{}; {reason}", earlier.reason);
+                self.store_correction(student, exercise, points, &reasons, earlier.is_relative)
+            }
+        }
+    }
+
+    fn store_correction(
+        &mut self,
+        student: StudentKey,
+        exercise: &str,
+        points: Points,
+        reason: &str,
+        is_relative: bool,
+    ) -> Result<(), GradebookError> {
         let points = f64::from(points);
         self.transaction(|tx| {
             tx.execute(
@@ -81,12 +112,18 @@ impl Gradebook {
             )?;
             tx.execute(
                 "INSERT OR REPLACE INTO correction (student, exercise, points, reason, made_at, \
-                 basis, last_attempt) \
-                 SELECT student, exercise, points, ?3, ?4, basis, ( \
+                 is_relative, basis, last_attempt) \
+                 SELECT student, exercise, points, ?3, ?4, ?5, basis, ( \
                      SELECT coalesce(max(number), 0) FROM attempt \
                      WHERE student = ?1 AND exercise = ?2) \
                  FROM reported WHERE student = ?1 AND exercise = ?2",
-                params![student, exercise, reason, Timestamp::now().to_string()],
+                params![
+                    student,
+                    exercise,
+                    reason,
+                    Timestamp::now().to_string(),
+                    is_relative
+                ],
             )?;
             Ok(())
         })
@@ -123,6 +160,7 @@ impl Gradebook {
             let correction = Correction {
                 points: Points::from(row.get::<_, f64>("points")?),
                 reason: row.get("reason")?,
+                is_relative: row.get("is_relative")?,
                 replaced: row.get::<_, Option<f64>>("replaced")?.map(Points::from),
                 last_attempt: row.get("last_attempt")?,
                 basis: row.get("basis")?,

@@ -242,8 +242,8 @@ fn transfer_corrections(
     for owner in owners {
         tx.execute(
             "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at, \
-             basis, replaced, last_attempt) SELECT ?, exercise, points, reason, made_at, \
-             basis, replaced, last_attempt FROM correction WHERE student = ?",
+             basis, replaced, last_attempt, is_relative) SELECT ?, exercise, points, reason, \
+             made_at, basis, replaced, last_attempt, is_relative FROM correction WHERE student = ?",
             params![owner, nameless],
         )?;
     }

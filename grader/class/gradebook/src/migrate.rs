@@ -328,6 +328,7 @@ REPLACE INTO reported (student, exercise, points) SELECT student, exercise, poin
 ALTER TABLE correction ADD COLUMN basis TEXT;
 ALTER TABLE correction ADD COLUMN last_attempt INTEGER NOT NULL DEFAULT 0;
 ALTER TABLE correction ADD COLUMN replaced REAL;
+ALTER TABLE correction ADD COLUMN is_relative INTEGER NOT NULL DEFAULT 0;
 UPDATE correction SET last_attempt = (
     SELECT coalesce(max(number), 0) FROM attempt
     WHERE attempt.student = correction.student AND attempt.exercise = correction.exercise

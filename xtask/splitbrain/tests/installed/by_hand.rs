@@ -172,6 +172,26 @@ fn a_group_has_one_row_and_so_has_a_student_without_ids() {
 }
 
 #[test]
+fn an_appeal_is_a_doubt_once_the_marks_below_it_change() {
+    let school = class(BY_HAND);
+    school.check(GRADE, 1, "");
+    school.mark("ada", "20", "10");
+    school.mark("bob", "7", "3");
+    school.succeed(GRADE);
+    school.succeed("correct bob quorum +2 --reason first");
+    school.check("correct bob quorum +1 --reason second", 0, "55 of 100");
+    school.succeed(&format!("{GRADE} --feedback feedback"));
+    school.has("feedback/bob/feedback.md", &["first; second"]);
+
+    school.write(TABLE, &school.read(TABLE).replace(",7,", ",2,"));
+    school.check(GRADE, 1, "corrected from 52 to 55, but has now earned 47");
+    school.succeed("correct bob quorum --withdraw");
+    school.succeed(GRADE);
+    school.check("correct bob quorum +3 --reason both", 0, "50 of 100");
+    school.succeed(GRADE);
+}
+
+#[test]
 fn bad_marks_are_refused_or_keep_the_grade_open() {
     let school = class(BY_HAND);
     school.check(GRADE, 1, "");
@@ -186,6 +206,11 @@ fn bad_marks_are_refused_or_keep_the_grade_open() {
             "line 3: `21` is not a valid mark for `design`",
         ),
         (good.replace(",7,", ",-1,"), "it is negative"),
+        (
+            good.replace(",7,,", ",7,Err:510,"),
+            "line 3: the comment `Err:510` is a spreadsheet's error",
+        ),
+        (good.replace(",7,,", ",7,#NAME?,"), "write it again"),
         (
             good.replace(",7,", ",good,"),
             "write the points from 0 to 20",
@@ -306,7 +331,7 @@ fn the_overview_has_the_totals_and_the_lists_of_the_terminal() {
     school.has(
         "class.html",
         &[
-            "2 of 3 hand-ins passed",
+            "2 of 3 submissions passed",
             "Median 80,",
             "1 grade is open",
             "Needs your attention: a required check has no result",

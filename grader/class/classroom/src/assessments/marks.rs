@@ -24,6 +24,8 @@ use crate::people::{IdLookup, display_name};
 
 const CODE: &str = "code";
 const SUBMISSION: &str = "submission";
+/// LibreOffice also has numbered ones, such as `Err:510`.
+const FORMULA_ERRORS: [&str; 5] = ["#NAME?", "#ERROR!", "#VALUE!", "#REF!", "#DIV/0!"];
 
 /// The markers' table of one exercise.
 #[derive(Debug)]
@@ -78,6 +80,8 @@ impl MarksTable {
                         .map_err(|problem| invalid_cell(path, row.line, &problem))?,
                     None => None,
                 };
+                check_comment(&comment)
+                    .map_err(|problem| invalid_cell(path, row.line, &problem))?;
                 row.marks.push(HandMark {
                     criterion: criterion.clone(),
                     points,
@@ -123,6 +127,19 @@ fn parse_points(cell: &ScoreRow, criterion: &HandCriterion) -> Result<Option<Poi
         excerpt(&cell.text),
         criterion.name
     ))
+}
+
+/// Refuses what a spreadsheet leaves of a comment that it took for a formula.
+fn check_comment(comment: &str) -> Result<(), String> {
+    let comment = comment.trim();
+    let code = comment.strip_prefix("Err:");
+    if FORMULA_ERRORS.contains(&comment) || code.is_some_and(|it| it.parse::<u16>().is_ok()) {
+        return Err(format!(
+            "the comment `{comment}` is a spreadsheet's error, which arises if a comment begins \
+             with `=`, `+` or `-`; write it again with a word at its start"
+        ));
+    }
+    Ok(())
 }
 
 fn is_entered(mark: &HandMark) -> bool {

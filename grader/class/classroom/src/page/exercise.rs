@@ -99,7 +99,7 @@ fn section(exercise: &Exercise, index: usize, roster: Option<&StudentIndex<'_>>)
                 @if totals.graded > 0 {
                     strong {
                         (totals.passed) " of "
-                        (count(totals.graded, "hand-in", "hand-ins")) " passed"
+                        (count(totals.graded, "submission", "submissions")) " passed"
                     }
                     " (" (percent(totals.passed as f64, totals.graded as f64)) "). Median "
                     (or_dash(totals.median)) ", average " (or_dash(totals.mean)) " of "

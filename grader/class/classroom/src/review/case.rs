@@ -192,7 +192,7 @@ impl<'a> Case<'a> {
 
     fn overtaken(&self, correction: &Correction, before: Points) -> Option<(Kind, String)> {
         let now = self.earned_with(|_| true);
-        (now != before && now > correction.points).then(|| {
+        (now != before && (correction.is_relative || now > correction.points)).then(|| {
             let points = correction.points;
             let detail = format!("corrected from {before} to {points}, but has now earned {now}");
             (Kind::Overtaken, detail)
