@@ -1,8 +1,9 @@
 //! Tests what random histories draw, and how a failing one is shrunk.
 
 use std::cell::RefCell;
+use std::sync::Mutex;
 
-use test_kit::{Run, for_histories};
+use test_kit::{Run, for_histories, for_histories_in_real_time};
 
 fn digits(run: &Run) -> (u64, Vec<u64>) {
     (run.setting(100), run.history(40, || run.draw(0..=9)))
@@ -41,4 +42,27 @@ fn a_failure_in_a_long_history_is_shrunk_to_the_steps_that_matter() {
     let cause = std::panic::catch_unwind(|| for_histories(1, draw, play)).unwrap_err();
     let expected = "a rule broke\nin the run with seed 0\n  \"settings\"\n  step 7\n  step 2900";
     assert_eq!(cause.downcast_ref::<String>().unwrap(), expected);
+}
+
+#[test]
+fn threads_play_each_history_once_and_report_the_one_that_fails() {
+    let seeds = Mutex::new(Vec::new());
+    for_histories_in_real_time(100, digits, |_, _, run| {
+        seeds.lock().unwrap().push(run.seed());
+        Ok(())
+    });
+    let mut seeds = seeds.into_inner().unwrap();
+    seeds.sort_unstable();
+    assert_eq!(seeds, (0..100).collect::<Vec<_>>());
+
+    let play = |_: &u64, _: &[u64], run: &Run| match run.seed() {
+        60 => Err("a rule broke".to_owned()),
+        _ => Ok(()),
+    };
+    let cause = std::panic::catch_unwind(|| for_histories_in_real_time(100, digits, play));
+    let expected = "a rule broke\nin the run with seed 60\n  100";
+    assert_eq!(
+        cause.unwrap_err().downcast_ref::<String>().unwrap(),
+        expected
+    );
 }
