@@ -1,5 +1,6 @@
 use testbed::check_eq;
 
+use super::public::driver::{Subject, check};
 use super::public::ticked;
 use crate::CausalOrder::{After, Before, Concurrent, Equal};
 
@@ -24,4 +25,9 @@ fn the_three_comparisons_agree() {
             "Equal clocks are neither before each other nor concurrent. (1.3)",
         );
     }
+}
+
+#[test]
+fn more_histories_show_the_true_causal_order() {
+    check(Subject::Clocks, 59);
 }

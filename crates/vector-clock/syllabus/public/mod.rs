@@ -2,10 +2,11 @@
 
 use crate::{NodeId, VectorClock};
 
+pub(super) mod driver;
 pub(super) mod histories;
-pub(super) mod messages;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod wire;
 
 pub(super) fn id(name: &str) -> NodeId {
     name.to_owned()
