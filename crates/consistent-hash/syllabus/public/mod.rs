@@ -2,6 +2,7 @@
 
 use crate::{ConsistentHashConfig, ConsistentHashRing, LookupResult, PhysicalNode};
 
+pub(super) mod driver;
 pub(super) mod essential;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
@@ -33,11 +34,4 @@ pub(super) fn keys(count: usize) -> Vec<String> {
 pub(super) fn find(ring: &ConsistentHashRing, key: &str) -> LookupResult {
     let found = ring.lookup(key);
     found.unwrap_or_else(|| panic!("lookup({key:?}) returned None, but the ring has nodes"))
-}
-
-/// Returns the ids of the key's primary and of its replicas.
-pub(super) fn holders(ring: &ConsistentHashRing, key: &str) -> Vec<String> {
-    let found = find(ring, key);
-    let nodes = [found.primary].into_iter().chain(found.replicas);
-    nodes.map(|node| node.id).collect()
 }
