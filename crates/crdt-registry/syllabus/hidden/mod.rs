@@ -1,4 +1,5 @@
-//! The graded tests of the syllabus version: its public tests, and those in `types`.
+//! The graded tests of the syllabus version: its public tests, more random `histories` for the
+//! essential rules, and `types` for the ordinary ones.
 
 #[allow(
     clippy::duplicate_mod,
@@ -7,4 +8,5 @@
 #[path = "../public/mod.rs"]
 mod public;
 
+mod histories;
 mod types;

@@ -2,11 +2,11 @@
 
 use crate::{CRDT, ReplicaId};
 
-pub(super) mod convergence;
-pub(super) mod removals;
+mod adapters;
+pub(super) mod driver;
+pub(super) mod histories;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
-pub(super) mod updates;
 
 pub(super) fn id(name: &str) -> ReplicaId {
     name.to_owned()
