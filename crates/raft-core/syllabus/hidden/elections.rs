@@ -1,7 +1,8 @@
 use testbed::{check, check_eq};
 
-use super::public::{append, ask, node, scenarios::status, success, vote};
+use super::public::{append, ask, node, scenarios::status, vote};
 use super::timers::timeout;
+use crate::AppendEntriesResponse;
 use crate::RaftOutput::SendAppendEntries;
 use crate::RaftState::{Candidate, Follower, Leader};
 
@@ -65,8 +66,12 @@ fn only_a_newer_term_deposes_a_leader() {
         let rule = "A leader that gets an election timeout stays the leader of its term. (1.2)";
         check_eq(&action, status(&node), (Leader, 1, Some(1)), rule);
 
-        let mut refusal = success(5, None);
-        refusal.success = false;
+        let refusal = AppendEntriesResponse {
+            term: 5,
+            success: false,
+            conflict_index: None,
+            conflict_term: None,
+        };
         outputs.extend(match message {
             "a RequestVote" => node.handle_request_vote(ask(5, 2, &[])).1,
             "a refused vote" => node.handle_request_vote_response(3, vote(5, false)),

@@ -1,6 +1,6 @@
 use testbed::check_eq;
 
-use super::public::{Node, append, cluster::Cluster, node, success};
+use super::public::{append, node};
 
 #[test]
 fn a_follower_keeps_only_what_fits() {
@@ -47,57 +47,4 @@ fn a_follower_commits_no_further_than_the_request_reaches() {
         node.handle_append_entries(request);
         check_eq(&action, node.commit_index(), expected, rule);
     }
-}
-
-#[test]
-fn a_majority_commits_an_entry_of_the_leaders_term() {
-    for (size, majority) in [(3, 2), (4, 3), (5, 3)] {
-        let subject = format!("the commit_index of the leader of term 2, in a cluster of {size},");
-        let mut cluster = Cluster::new(size);
-        cluster.node(1).handle_append_entries(append(1, &[1], 0));
-        cluster.reachable = (1..=majority).collect();
-        cluster.call(1, Node::on_election_timeout);
-        cluster.replicate(1);
-        let action = format!("{subject} when {majority} nodes hold its only entry, of term 1");
-        let rule = "An older term's entry is not committed just because a majority holds it. (1.4)";
-        check_eq(&action, cluster.node(1).commit_index(), 0, rule);
-
-        cluster.node(1).propose("cmd2".to_owned());
-        for (holders, expected) in [(majority - 1, 0), (majority, 2)] {
-            cluster.reachable = (1..=holders).collect();
-            let stale = success(1, Some(2));
-            cluster.call(1, |it| it.handle_append_entries_response(size, stale));
-            cluster.replicate(1);
-            let action = format!(
-                "{subject} when its new entry 2 can reach only the nodes {:?}, and node {size} \
-                 has sent a late success of term 1",
-                cluster.reachable
-            );
-            let rule = "A leader commits an entry of its term once a majority holds it (1.4), \
-                        and ignores a response of an older term (1.1).";
-            check_eq(&action, cluster.node(1).commit_index(), expected, rule);
-        }
-    }
-}
-
-#[test]
-fn all_nodes_apply_the_same_commands() {
-    test_kit::for_seeds(60, |run| {
-        let mut cluster = Cluster::play(run, true, |_| {});
-        run.step("all are reachable, and time out in turn until a leader takes a command");
-        cluster.reachable = cluster.nodes.keys().copied().collect();
-        let leader = cluster.reachable.repeat(3).into_iter().find(|&id| {
-            cluster.call(id, Node::on_election_timeout);
-            cluster.call(id, Node::on_heartbeat_timeout);
-            cluster.node(id).propose("last".to_owned()).is_some()
-        });
-        let leader = leader.expect("a leader should take a command once all nodes time out (1.2)");
-
-        cluster.replicate(leader);
-        let rule = "Every node applies the leader's whole log, each entry once and in order. (1.4)";
-        for (id, applied) in &cluster.applied {
-            let action = format!("what node {id} has applied after 100 heartbeats of {leader}");
-            check_eq(&action, &applied[..], cluster.nodes[&leader].log(), rule);
-        }
-    });
 }

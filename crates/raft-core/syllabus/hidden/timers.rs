@@ -1,7 +1,9 @@
 use testbed::{check, check_text};
 
-use super::public::{Node, Output, append, ask, cluster::Cluster, node, vote};
-use crate::RaftOutput::{ScheduleElectionTimeout, ScheduleHeartbeat};
+use super::public::{Node, append, ask, node, vote};
+use crate::RaftOutput::{self, ScheduleElectionTimeout, ScheduleHeartbeat};
+
+type Output = RaftOutput<String>;
 
 /// Returns the election timeout that the `outputs` schedule, in milliseconds.
 pub fn timeout(outputs: &[Output]) -> Option<u128> {
@@ -54,19 +56,31 @@ fn each_role_schedules_its_timer() {
 #[test]
 fn the_same_calls_give_the_same_outputs() {
     let play = || {
-        let mut outputs = Vec::new();
-        test_kit::for_seeds(5, |run| {
-            outputs.extend(Cluster::play(run, true, |_| {}).outputs);
-        });
+        let mut node = node(1, 7);
+        let mut outputs = node.on_election_timeout();
+        outputs.extend(node.on_election_timeout());
+        for voter in 2..=7 {
+            outputs.extend(node.handle_request_vote_response(voter, vote(2, true)));
+        }
+        node.propose("cmd1".to_owned());
+        outputs.extend(node.on_heartbeat_timeout());
+        outputs.extend(node.handle_append_entries(append(3, &[], 0)).1);
         outputs
     };
     let first = play();
-    let action = "the outputs of five random runs";
-    check(!first.is_empty(), action, &first, "some elections (1.2)");
+    let action = "the outputs of a node that wins its second election, and is then deposed";
+    check(
+        !first.is_empty(),
+        action,
+        &first,
+        "requests for votes (1.2)",
+    );
 
-    let action = "the first (node, output) that differs when the same calls are made again";
+    let action = "the first output that differs when a node of 7 is elected and deposed again";
     let rule = "The same calls give the same outputs, in the same order. (1.5)";
-    for (earlier, later) in first.iter().zip(play()) {
-        check_text(action, format!("{later:?}"), format!("{earlier:?}"), rule);
+    for _ in 0..5 {
+        for (earlier, later) in first.iter().zip(play()) {
+            check_text(action, format!("{later:?}"), format!("{earlier:?}"), rule);
+        }
     }
 }

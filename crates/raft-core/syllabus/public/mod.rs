@@ -1,26 +1,30 @@
 //! The syllabus's scenarios, the tests of the essential rules, and their helpers.
 
-use crate::{AppendEntriesRequest, LogEntry, NodeId, RaftConfig, RaftCore, RaftOutput, Term};
-use crate::{AppendEntriesResponse, RequestVoteRequest, RequestVoteResponse};
+use crate::{AppendEntriesRequest, LogEntry, NodeId, RaftConfig, RaftCore, Term};
+use crate::{RequestVoteRequest, RequestVoteResponse};
 
-pub(super) mod cluster;
-pub(super) mod progress;
-pub(super) mod safety;
+mod cluster;
+pub(super) mod driver;
+pub(super) mod guarantees;
+pub(super) mod rules;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
 pub(super) type Node = RaftCore<String>;
-pub(super) type Output = RaftOutput<String>;
 
-/// Returns a new node of a cluster with the ids 1 to `size`.
-pub(super) fn node(node_id: NodeId, size: u64) -> Node {
-    RaftCore::new(RaftConfig {
+/// Returns the syllabus's settings for a cluster with the ids 1 to `size`.
+fn config(node_id: NodeId, size: u64) -> RaftConfig {
+    RaftConfig {
         node_id,
         cluster: (1..=size).collect(),
         election_timeout_min: 150,
         election_timeout_max: 300,
         heartbeat_interval: 50,
-    })
+    }
+}
+
+pub(super) fn node(node_id: NodeId, size: u64) -> Node {
+    RaftCore::new(config(node_id, size))
 }
 
 /// Returns a new node of the cluster in the syllabus's scenarios.
@@ -58,13 +62,4 @@ pub(super) fn ask(term: Term, candidate_id: NodeId, log: &[Term]) -> RequestVote
 
 pub(super) fn vote(term: Term, vote_granted: bool) -> RequestVoteResponse {
     RequestVoteResponse { term, vote_granted }
-}
-
-pub(super) fn success(term: Term, conflict_index: Option<u64>) -> AppendEntriesResponse {
-    AppendEntriesResponse {
-        term,
-        success: true,
-        conflict_index,
-        conflict_term: None,
-    }
 }
