@@ -1,6 +1,8 @@
-//! The graded tests of the syllabus version: its public tests, and one test for each other rule.
+//! The graded tests of the syllabus version: its public tests, more random histories, and one test
+//! for each other rule.
 
 #[path = "../public/mod.rs"]
 mod public;
 
+mod histories;
 mod rules;

@@ -39,22 +39,18 @@ fn each_change_is_reported_once() {
     let mut cluster = Cluster::new(2, config(REAL_TIME));
     cluster.nodes.remove(&2);
     cluster.reported_changes.clear();
-    for claim in [(Suspect, 0), (Suspect, 0), (Alive, 1)] {
+    for claim in [(Suspect, 0), (Suspect, 0), (Alive, 1), (Alive, 2)] {
         cluster.call(1, |node| node.handle_message(address(3), gossip(2, claim)));
     }
     cluster.run_until(300, Cluster::has_death);
     let states = [Alive, Suspect, Alive, Suspect, Dead];
     check_eq(
-        "node1's MembershipChanges when it hears Suspect@0 twice and Alive@1, and node2 is silent",
+        "node1's MembershipChanges when it hears Suspect@0 twice, Alive@1 and Alive@2, and node2 is \
+         silent",
         cluster.reported_changes,
         states.windows(2).map(|it| (id(2), it[0], it[1])).collect(),
         "Each change is reported once, with the old and the new state. (1.2)",
     );
-}
-
-#[test]
-fn helpers_bridge_a_broken_link() {
-    guarantees::check_broken_link();
 }
 
 #[test]
@@ -78,17 +74,6 @@ fn a_helper_passes_the_answer_back() {
     let holds = sent(&actions).any(|sent| matches!(sent, (2, Ack { .. } | Gossip { .. })));
     let action = "what a helper does with node3's Ack, after a PingReq from node2 about node3";
     check(holds, action, &actions, "an Ack for node2 (1.3)");
-}
-
-#[test]
-fn a_member_that_answers_is_not_suspected() {
-    let mut cluster = Cluster::new(3, config(1000));
-    cluster.reported_changes.clear();
-    cluster.run_until(20, |_| false);
-    let changes = &cluster.reported_changes;
-    let holds = changes.iter().all(|(_, _, new)| *new != Suspect);
-    let action = "the MembershipChanges of three members, in 20 rounds without a lost message";
-    check(holds, action, changes, "no change to Suspect (1.3)");
 }
 
 #[test]
@@ -221,11 +206,6 @@ fn the_latest_metadata_and_a_departure_reach_the_others() {
     let views = cluster.views_of(1);
     let holds = views.iter().all(|view| matches!(view, Some(Left) | None));
     check(holds, action, &views, "as Left, or not at all (1.6)");
-}
-
-#[test]
-fn news_spreads_in_logarithmic_time() {
-    guarantees::check_spread();
 }
 
 #[test]

@@ -5,7 +5,6 @@ use std::collections::BTreeSet;
 
 use super::cluster::Cluster;
 use super::{address, config, gossip, id, listed, node1, role, sent, updates};
-use crate::GossipProtocol;
 use crate::MemberState::{Alive, Dead, Left, Suspect};
 
 /// Section 1.2.
@@ -16,9 +15,7 @@ fn a_newcomer_joins() {
 
 pub(crate) fn check_join(rounds: u32) {
     let mut cluster = Cluster::new(3, config(1000));
-    let newcomer = GossipProtocol::new(id(4), address(4), config(1000));
-    cluster.nodes.insert(4, newcomer);
-    cluster.call(4, |node| node.bootstrap(vec![address(1)]));
+    cluster.start(4, &[1]);
     let views = |it: &Cluster| [1, 2, 3, 4].map(|n| it.views_of(n));
     let expected = [[Some(Alive); 3]; 4];
     cluster.run_until(rounds, |it| views(it) == expected);
@@ -33,15 +30,10 @@ pub(crate) fn check_join(rounds: u32) {
 /// Section 1.3.
 #[test_kit::test]
 fn a_broken_link_kills_no_member() {
-    check_broken_link();
-}
-
-/// The syllabus does not say whether a timer cancels an earlier one of the same name, so it is
-/// enough to pass with one of the two drivers.
-pub(crate) fn check_broken_link() {
     let mut config = config(1000);
     // A refutation may take several rounds to travel through the helper.
     config.suspicion_multiplier = 25;
+    // It is enough to pass with one of the two kinds of timers (1.1).
     let has_death = [false, true].into_iter().all(|replaces_timers| {
         let mut cluster = Cluster::new(3, config.clone());
         cluster.replaces_timers = replaces_timers;
@@ -50,18 +42,6 @@ pub(crate) fn check_broken_link() {
     });
     let case = "only the link between node1 and node2 is broken, and node3 can reach both";
     assert!(!has_death, "a member is Dead, though {case} (1.3)");
-}
-
-/// Section 1.4.
-#[test_kit::test]
-fn a_suspect_has_time_to_refute() {
-    let mut config = config(1000);
-    config.suspicion_multiplier = 1000;
-    let mut cluster = Cluster::new(2, config);
-    cluster.nodes.remove(&2);
-    cluster.run_until(50, |it| it.views_of(2) != [Some(Alive)]);
-    let case = "node2 once node1 has noticed its silence, with a suspicion_multiplier of 1000";
-    assert_eq!(cluster.views_of(2)[0], Some(Suspect), "{case}");
 }
 
 /// Section 1.5.
@@ -119,10 +99,6 @@ fn bad_news_is_passed_on() {
 /// Section 1.7.
 #[test_kit::test]
 fn news_spreads_through_a_large_cluster() {
-    check_spread();
-}
-
-pub(crate) fn check_spread() {
     // The news must not have to wait behind updates about the 63 members that have just joined.
     let mut config = config(1000);
     config.max_piggyback = 100;

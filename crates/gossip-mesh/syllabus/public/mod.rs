@@ -7,15 +7,80 @@ use crate::{GossipAction, GossipConfig, GossipMessage, GossipProtocol};
 use crate::{Member, MemberId, MemberState, MemberUpdate};
 
 pub(super) mod cluster;
+pub(super) mod driver;
 pub(super) mod guarantees;
+pub(super) mod histories;
+mod monitor;
+mod recovery;
 pub(super) mod scenarios;
 
+/// The text before each member's number in its id.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Names(&'static str);
+
+impl Default for Names {
+    fn default() -> Self {
+        Self("node")
+    }
+}
+
+impl Names {
+    /// An id can be any text, even one that looks like a timer's name.
+    pub const ALL: [Self; 8] = [
+        Self("node"),
+        Self("node"),
+        Self(""),
+        Self("web_eu_"),
+        Self("10.0.0.1:"),
+        Self("Zürich/db-a #"),
+        Self("suspicion_"),
+        Self("probe_timeout_"),
+    ];
+
+    pub fn id(self, n: u16) -> MemberId {
+        MemberId(format!("{}{n}", self.0))
+    }
+
+    pub fn number(self, id: &MemberId) -> Option<u16> {
+        id.0.strip_prefix(self.0)?.parse().ok()
+    }
+
+    /// Returns a `Sync` that lists all the `members` as `Alive` at this `incarnation`.
+    pub fn sync(self, members: impl IntoIterator<Item = u16>, incarnation: u64) -> GossipMessage {
+        let member = |n| Member {
+            id: self.id(n),
+            address: address(n),
+            state: MemberState::Alive,
+            incarnation,
+            metadata: Default::default(),
+            last_update: Instant::now(),
+        };
+        let members = members.into_iter().map(member).collect();
+        GossipMessage::Sync { members }
+    }
+
+    pub fn gossip(self, about: u16, (state, incarnation): (MemberState, u64)) -> GossipMessage {
+        let updates = vec![MemberUpdate {
+            id: self.id(about),
+            state,
+            incarnation,
+            address: (state == MemberState::Alive).then(|| address(about)),
+            metadata: None,
+        }];
+        GossipMessage::Gossip { updates }
+    }
+}
+
 pub(super) fn id(n: u16) -> MemberId {
-    MemberId(format!("node{n}"))
+    Names::default().id(n)
 }
 
 pub(super) fn address(n: u16) -> SocketAddr {
     ([127, 0, 0, 1], 8000 + n).into()
+}
+
+pub(super) fn number_at(address: SocketAddr) -> u16 {
+    address.port().wrapping_sub(8000)
 }
 
 /// Returns the default settings, with this `probe_interval` and a fifth of it as `probe_timeout`.
@@ -27,29 +92,12 @@ pub(super) fn config(probe_interval: u64) -> GossipConfig {
     }
 }
 
-/// Returns a `Sync` that lists all the `members` as `Alive` at this `incarnation`.
 pub(super) fn sync(members: impl IntoIterator<Item = u16>, incarnation: u64) -> GossipMessage {
-    let member = |n| Member {
-        id: id(n),
-        address: address(n),
-        state: MemberState::Alive,
-        incarnation,
-        metadata: Default::default(),
-        last_update: Instant::now(),
-    };
-    let members = members.into_iter().map(member).collect();
-    GossipMessage::Sync { members }
+    Names::default().sync(members, incarnation)
 }
 
-pub(super) fn gossip(about: u16, (state, incarnation): (MemberState, u64)) -> GossipMessage {
-    let updates = vec![MemberUpdate {
-        id: id(about),
-        state,
-        incarnation,
-        address: (state == MemberState::Alive).then(|| address(about)),
-        metadata: None,
-    }];
-    GossipMessage::Gossip { updates }
+pub(super) fn gossip(about: u16, claim: (MemberState, u64)) -> GossipMessage {
+    Names::default().gossip(about, claim)
 }
 
 /// Returns node1, after a `Sync` has introduced the rest of a cluster of this `size`.
@@ -71,7 +119,7 @@ pub(super) fn role(node: &GossipProtocol, n: u16) -> Option<&str> {
 /// Returns the messages among the `actions`, each with the number of its receiver.
 pub(super) fn sent(actions: &[GossipAction]) -> impl Iterator<Item = (u16, &GossipMessage)> {
     actions.iter().filter_map(|action| match action {
-        GossipAction::Send { to, message } => Some((to.port().wrapping_sub(8000), message)),
+        GossipAction::Send { to, message } => Some((number_at(*to), message)),
         _ => None,
     })
 }
