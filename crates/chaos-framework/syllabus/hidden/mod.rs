@@ -9,5 +9,6 @@
 mod public;
 
 mod failpoints;
+mod histories;
 mod runs;
 mod simulators;

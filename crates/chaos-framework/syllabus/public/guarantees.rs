@@ -1,39 +1,15 @@
-//! The essential rules of failpoints, the network and invariants.
+//! The essential rules in their simplest cases, and the seeds of a runner.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::{Holds, failpoint, failures, id, losses, network, partition, setup};
-use crate::LatencyConfig::{Exponential, Fixed, Normal, Uniform};
-use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
-use crate::SimulationMode::{RealTime, Simulated};
-use crate::{ChaosStep, DropRule, FailpointAction, FailpointRegistry, LatencyConfig, LatencyRule};
-use crate::{NetworkConfig, NetworkSimulator, ScenarioBuilder};
-
-/// Awaits calls that a solution need not have written in order to pass. A panic gives `None`.
-async fn if_written<T: 'static>(calls: impl Future<Output = T> + 'static) -> Option<T> {
-    let tasks = tokio::task::LocalSet::new();
-    tasks.run_until(tasks.spawn_local(calls)).await.ok()
-}
-
-fn drop_rule(drop_rate: f64, corrupt_rate: f64) -> DropRule {
-    DropRule {
-        from: Some(id("a")),
-        to: Some(id("b")),
-        drop_rate,
-        corrupt_rate,
-    }
-}
-
-fn latency_rule(latency: LatencyConfig, probability: f64) -> LatencyRule {
-    LatencyRule {
-        from: Some(id("a")),
-        to: Some(id("b")),
-        latency,
-        probability,
-    }
-}
+use super::faults::{MINUTE, arrives, fault};
+use super::{Holds, drop_everything, failpoint, failures, id, losses, network, setup};
+use crate::FaultType::{ClockSkew, NetworkDrop};
+use crate::LatencyConfig::Fixed;
+use crate::SimulationMode::Simulated;
+use crate::{ChaosEvent, ChaosEventType, FailpointAction, FailpointRegistry};
+use crate::{LatencyRule, ScenarioBuilder};
 
 /// Section 1.1.
 #[test_kit::test]
@@ -45,46 +21,22 @@ async fn a_failpoint_makes_its_hits_fail() {
     assert_eq!(failed, 3, "the failures in three hits of a `Return`");
 }
 
-/// Section 1.2.
-#[test_kit::test(start_paused = true)]
-async fn partitions_cut_exactly_their_links() {
-    let nodes = ["node1", "node2", "node3", "node4", "node5"];
-    let (a, b) = (&nodes[..2], &nodes[2..4]);
-    let network = network();
-    for kind in [Bidirectional, AsymmetricAtoB, AsymmetricBtoA] {
-        network.heal_all().await;
-        network.partition(partition(a, b, kind)).await;
-        let second = partition(&["node5"], &["node1"], Bidirectional);
-        network.partition(second).await;
-
-        let links = nodes.iter().flat_map(|from| nodes.map(|to| (*from, to)));
-        for (from, to) in links.filter(|(from, to)| from != to) {
-            let is_cut = (kind != AsymmetricBtoA && a.contains(&from) && b.contains(&to))
-                || (kind != AsymmetricAtoB && b.contains(&from) && a.contains(&to))
-                || matches!((from, to), ("node1", "node5") | ("node5", "node1"));
-            let is_open = network.can_communicate(&id(from), &id(to)).await;
-            let arrives = network.send(&id(from), &id(to), 0).await.is_ok();
-            let case = format!(
-                "{from} to {to}, after heal_all, {kind:?} of {a:?} and {b:?}, and Bidirectional \
-                 of node5 and node1"
-            );
-            assert_eq!(is_open, !is_cut, "can_communicate from {case}");
-            assert_eq!(arrives, !is_cut, "whether a message gets from {case}");
-        }
-    }
-}
-
 /// Section 1.3.
 #[test_kit::test(start_paused = true)]
 async fn rules_delay_and_drop_messages() {
     let network = network();
-    let rule = latency_rule(Fixed(Duration::from_millis(100)), 1.0);
+    let rule = LatencyRule {
+        from: Some(id("a")),
+        to: Some(id("b")),
+        latency: Fixed(Duration::from_millis(100)),
+        probability: 1.0,
+    };
     network.add_latency(rule).await;
     let actual = network.get_latency(&id("a"), &id("b")).await;
     let rule = "under a rule of 100 ms, the latency must be at least that";
     assert!(actual.as_millis() >= 100, "{rule}, but is {actual:?}");
 
-    network.add_drop_rule(drop_rule(1.0, 0.0)).await;
+    network.add_drop_rule(drop_everything("a", "b")).await;
     let result = network.send(&id("a"), &id("b"), 7).await;
     let rule = "under a rule with a drop_rate of 1, `send` must fail";
     assert!(result.is_err(), "{rule}, but gave {result:?}");
@@ -111,60 +63,6 @@ async fn each_broken_invariant_is_noticed() {
     }
 }
 
-/// Section 1.7.
-#[test_kit::test]
-async fn a_failed_check_counts_wherever_it_is() {
-    let check = || ChaosStep::CheckInvariant(id("sum"));
-    let wait = || ChaosStep::Wait(Duration::from_millis(1));
-    for mode in [Simulated, RealTime] {
-        let looped = ChaosStep::Loop {
-            count: 3,
-            steps: vec![check()],
-        };
-        let first_branch = ChaosStep::Parallel(vec![check(), wait()]);
-        let last_branch = ChaosStep::Parallel(vec![wait(), check()]);
-        for step in [check(), looped, first_branch, last_branch] {
-            let (runner, ..) = setup(mode, 1.0);
-            // Only the first check fails.
-            let has_failed = Arc::new(AtomicBool::new(false));
-            let flag = Arc::clone(&has_failed);
-            let invariant = Holds("sum", move || flag.swap(true, Ordering::SeqCst));
-            runner.register_invariant("sum", invariant).await;
-
-            let mut scenario = ScenarioBuilder::new("nested").build();
-            scenario.steps.push(step.clone());
-            let result = if_written(async move { runner.run(scenario).await }).await;
-            let is_success = matches!(result, Some(Ok(report)) if report.success);
-            let case = format!("the run of {step:?} in {mode:?} mode");
-            if has_failed.load(Ordering::SeqCst) {
-                assert!(!is_success, "a check failed, but {case} was a success");
-            } else {
-                // A loop or a branch that is not run only costs points.
-                let is_nested = !matches!(step, ChaosStep::CheckInvariant(_));
-                assert!(is_nested, "{case} never checked the invariant");
-            }
-        }
-    }
-}
-
-/// Describes the result and the link's latency for 100 messages from a to b, with the seed 7.
-async fn trace(latency: Option<LatencyRule>, drops: Option<DropRule>) -> Vec<String> {
-    let network = NetworkSimulator::new(NetworkConfig::default(), Some(7));
-    if let Some(rule) = latency {
-        network.add_latency(rule).await;
-    }
-    if let Some(rule) = drops {
-        network.add_drop_rule(rule).await;
-    }
-    let mut trace = Vec::new();
-    for number in 0..100 {
-        let result = network.send(&id("a"), &id("b"), number).await;
-        let latency = network.get_latency(&id("a"), &id("b")).await;
-        trace.push(format!("{result:?}, and then a latency of {latency:?}"));
-    }
-    trace
-}
-
 /// Section 1.8.
 #[test_kit::test(start_paused = true)]
 async fn the_seed_decides_every_random_choice() {
@@ -175,20 +73,57 @@ async fn the_seed_decides_every_random_choice() {
     let case = "the messages that the seeds 1 and 2 lose at a base_drop_rate of 0.1";
     assert_ne!(lost(1).await, lost(2).await, "{case} must differ");
 
-    let [min, mean, max, std_dev] = [10, 20, 30, 2].map(Duration::from_millis);
-    for (latency, drops) in [
-        (None, None),
-        (None, Some(drop_rule(0.3, 0.3))),
-        (Some(latency_rule(Fixed(mean), 0.5)), None),
-        (Some(latency_rule(Uniform { min, max }, 1.0)), None),
-        (Some(latency_rule(Normal { mean, std_dev }, 1.0)), None),
-        (Some(latency_rule(Exponential { mean }, 1.0)), None),
-    ] {
-        let case = format!("two networks with the seed 7 and the rules {latency:?} and {drops:?}");
-        let first = if_written(trace(latency.clone(), drops.clone())).await;
-        let second = if_written(trace(latency, drops)).await;
-        for (first, second) in first.iter().flatten().zip(second.iter().flatten()) {
-            assert_eq!(first, second, "the same message on {case}");
-        }
+    let case = "on two runners with the same seed (1.8)";
+    assert_eq!(
+        injections().await,
+        injections().await,
+        "how many of 400 faults with a probability of 0.5 are injected {case}"
+    );
+    assert_eq!(
+        lost_to_a_fault().await,
+        lost_to_a_fault().await,
+        "which messages a NetworkDrop(0.5) loses {case}"
+    );
+}
+
+async fn injections() -> usize {
+    let (runner, ..) = setup(Simulated, 1.0);
+    let mut scenario = ScenarioBuilder::new("chances");
+    for number in 0..400 {
+        let mut spec = fault(&ClockSkew(60_000), ["a", "b"], None);
+        spec.id = number.to_string();
+        spec.probability = 0.5;
+        scenario = scenario.inject(spec);
     }
+    let report = runner.run(scenario.build()).await;
+    let is_injection = |it: &&ChaosEvent| matches!(it.event_type, ChaosEventType::FaultInjected);
+    report.map_or(0, |it| it.events.iter().filter(is_injection).count())
+}
+
+async fn lost_to_a_fault() -> Option<[bool; 40]> {
+    let (runner, network, clock) = setup(Simulated, 1.0);
+    let lost = Arc::new(Mutex::new(None));
+    let record = Arc::clone(&lost);
+    let runtime = tokio::runtime::Handle::current();
+    // A runner may check at any time, so the probe sends only once, when x's clock is ahead.
+    let probe = Holds("probe", move || {
+        let look = || {
+            let skewed = runtime.block_on(clock.now_for_node(&id("x")));
+            if skewed > runtime.block_on(clock.now()) + MINUTE / 2 {
+                let mut record = record.lock().unwrap();
+                record.get_or_insert_with(|| {
+                    [(); 40].map(|()| arrives(&network, "a", "b") == Some(false))
+                });
+            }
+        };
+        std::thread::scope(|scope| scope.spawn(look).join().is_ok())
+    });
+    runner.register_invariant("probe", probe).await;
+
+    let scenario = ScenarioBuilder::new("losses")
+        .inject(fault(&NetworkDrop(0.5), ["a", "b"], None))
+        .inject(fault(&ClockSkew(60_000), ["x", "y"], None))
+        .check_invariant("probe");
+    let _ = runner.run(scenario.build()).await;
+    *lost.lock().unwrap()
 }

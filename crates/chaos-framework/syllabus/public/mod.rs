@@ -2,10 +2,12 @@
 
 use std::time::Duration;
 
-use crate::{NetworkConfig, NetworkSimulator, NodeId};
+use crate::{DropRule, NetworkConfig, NetworkSimulator, NodeId};
 
+pub(super) mod driver;
 pub(super) mod faults;
 pub(super) mod guarantees;
+pub(super) mod histories;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
@@ -13,6 +15,21 @@ pub(super) use scenarios::{Holds, failpoint, failures, network, partition, setup
 
 pub(super) fn id(name: &str) -> NodeId {
     name.to_owned()
+}
+
+fn drop_everything(from: &str, to: &str) -> DropRule {
+    DropRule {
+        from: Some(id(from)),
+        to: Some(id(to)),
+        drop_rate: 1.0,
+        corrupt_rate: 0.0,
+    }
+}
+
+fn paused_runtime() -> tokio::runtime::Runtime {
+    let mut builder = tokio::runtime::Builder::new_current_thread();
+    let runtime = builder.enable_time().start_paused(true).build();
+    runtime.expect("a runtime without sockets can always be built")
 }
 
 /// Sends `count` messages at a base drop rate of 0.1. Returns the number of each lost one, and the
