@@ -5,6 +5,7 @@ mod public;
 
 mod contexts;
 mod export;
+mod histories;
 mod propagation;
 mod sampling;
 mod spans;

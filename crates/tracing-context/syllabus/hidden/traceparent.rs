@@ -5,20 +5,6 @@ use crate::TraceContext;
 const HEADER: &str = "00-00000000000000000000000000000abc-0000000000000def-01";
 
 #[test]
-fn the_w3c_format_is_read() {
-    for (flags, is_sampled) in [("-00", false), ("-01", true), ("-08", false), ("-09", true)] {
-        let header = HEADER.replace("-01", flags);
-        let read = TraceContext::from_traceparent(&header);
-        check_eq(
-            &format!("the ids and the sampled flag that from_traceparent reads in {header}"),
-            read.map(|it| (it.trace_id.0, it.span_id.0, it.flags.is_sampled())),
-            Some((0xabc, 0xdef, is_sampled)),
-            "The ids are hexadecimal, and the lowest bit of the flags means sampled. (1.2)",
-        );
-    }
-}
-
-#[test]
 fn a_malformed_header_is_rejected() {
     let bad_ids = ["000", "ab", "abcd", "xyz", "aé"];
     let bad_flags = ["", "-1", "-zz", "-0é", "-01-00"];

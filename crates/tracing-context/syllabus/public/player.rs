@@ -1,0 +1,389 @@
+//! Plays the steps of a random history, and checks each child and each flush.
+
+use std::collections::{HashMap, HashSet};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::SeqCst;
+use std::thread;
+use std::time::Duration;
+
+use test_kit::Run;
+
+use super::driver::{ByName, Ending, Rule, Settings, Step, UNSAMPLED};
+use super::headers::request;
+use super::service::{MAX_WAITING, Service};
+use crate::SpanKind::{Client, Consumer, Internal, Producer, Server};
+use crate::{ActiveSpan, AlwaysOnSampler, Propagator, Sampler, SpanBuilder, SpanId, TraceContext};
+use crate::{TraceFlags, TraceId, W3CTraceContextPropagator as W3c};
+
+/// Starts a span with this many events. If there are any, it gets all other details too.
+pub fn start(builder: SpanBuilder, details: usize) -> ActiveSpan {
+    if details == 0 {
+        return builder.start();
+    }
+    let kind = [Internal, Server, Client, Producer, Consumer][details % 5];
+    let builder = builder.with_kind(kind).with_attribute("user", "ann");
+    let mut span = builder.with_link(TraceContext::new_root()).start();
+    span.set_attribute("query", "é".repeat(details * 40).as_str());
+    (0..details).for_each(|_| span.add_event("retry"));
+    if details % 2 == 1 {
+        span.set_error("late");
+    }
+    span
+}
+
+/// What a child takes from its parent.
+#[derive(Debug, Clone, PartialEq)]
+struct Heritage {
+    trace: TraceId,
+    parent: Option<SpanId>,
+    is_sampled: bool,
+    state: String,
+}
+
+impl Heritage {
+    fn from_parent(it: &TraceContext) -> Self {
+        Self {
+            parent: Some(it.span_id),
+            ..Self::of_child(it)
+        }
+    }
+
+    fn of_child(it: &TraceContext) -> Self {
+        Self {
+            trace: it.trace_id,
+            parent: it.parent_span_id,
+            is_sampled: it.flags.is_sampled(),
+            state: it.trace_state.clone(),
+        }
+    }
+}
+
+struct OpenSpan {
+    span: ActiveSpan,
+    service: usize,
+    is_sampled: bool,
+}
+
+pub struct History<'a> {
+    rule: Rule,
+    settings: &'a Settings,
+    /// Whether the solution has the calls that set a span's details, which a pass does not need.
+    has_details: bool,
+    /// Whether a failed export has made the tracer panic, after which this history proves nothing.
+    is_spoiled: bool,
+    run: &'a Run,
+    open: Vec<OpenSpan>,
+    services: [Service; 2],
+    /// Each context that can become a parent, and what its children must inherit.
+    contexts: Vec<(TraceContext, Heritage)>,
+    /// The trace and the parent with which each span has started.
+    places: HashMap<SpanId, (TraceId, Option<SpanId>)>,
+    ids: HashSet<(TraceId, SpanId)>,
+}
+
+impl<'a> History<'a> {
+    pub fn new(rule: Rule, settings: &'a Settings, has_details: bool, run: &'a Run) -> Self {
+        let sampler: Arc<dyn Sampler> = if settings.samples_all {
+            Arc::new(AlwaysOnSampler)
+        } else {
+            Arc::new(ByName)
+        };
+        Self {
+            rule,
+            settings,
+            has_details,
+            is_spoiled: false,
+            run,
+            open: Vec::new(),
+            services: [sampler.clone(), sampler].map(Service::new),
+            contexts: Vec::new(),
+            places: HashMap::new(),
+            ids: HashSet::new(),
+        }
+    }
+
+    fn context(&self, recent: usize) -> Option<(TraceContext, Heritage)> {
+        let index = self.contexts.len().checked_sub(1)?.saturating_sub(recent);
+        Some(self.contexts[index].clone())
+    }
+
+    pub fn play(&mut self, service: usize, step: &Step) -> Result<(), String> {
+        if self.is_spoiled {
+            return Ok(());
+        }
+        if !matches!(
+            step,
+            Step::Start { .. } | Step::End(..) | Step::Receive(_) | Step::Send { .. }
+        ) {
+            self.run.step(format!("service {service}: {step:?}"));
+        }
+        match *step {
+            Step::Start {
+                name,
+                parent,
+                details,
+            } => self.start(service, name, parent, details)?,
+            Step::End(recent, ending) if !self.open.is_empty() => {
+                self.end((self.open.len() - 1).saturating_sub(recent), ending)?;
+            }
+            Step::End(..) => {}
+            Step::Burst(count) => self.burst(service, count)?,
+            Step::Receive(ref sent) => {
+                let headers = request(&sent.traceparent(), &sent.state);
+                self.run.step(format!("another library sends {headers:?}"));
+                let heritage = Heritage {
+                    trace: TraceId(sent.trace_id),
+                    parent: Some(SpanId(sent.span_id)),
+                    is_sampled: sent.is_sampled(),
+                    state: sent.state.clone(),
+                };
+                self.receive(W3c.extract(&headers), heritage)?;
+            }
+            Step::Send {
+                context,
+                reuses_headers,
+                has_bad_state,
+            } => {
+                self.send(context, reuses_headers, has_bad_state)?;
+            }
+            Step::ChildOnThread(recent) => {
+                if let Some((parent, heritage)) = self.context(recent) {
+                    let child = thread::scope(|scope| scope.spawn(|| parent.child()).join());
+                    self.check_child(&child.expect("`child` panicked"), &heritage)?;
+                }
+            }
+            Step::Flush { on_new_thread } => self.flush(service, on_new_thread)?,
+            Step::SlowExport {
+                spans,
+                has_other_flusher,
+            } => {
+                self.flush(service, false)?;
+                self.services[service].backend.delay_ms.store(40, SeqCst);
+                self.burst(service, spans)?;
+                let tracer = Arc::clone(&self.services[service].tracer);
+                thread::scope(|scope| {
+                    if has_other_flusher {
+                        scope.spawn(|| tracer.flush());
+                    }
+                    thread::sleep(Duration::from_millis(5));
+                    self.flush(service, false)
+                })?;
+            }
+            Step::Outage { spans } => {
+                self.flush(service, false)?;
+                self.fail_once(service);
+                if !self.is_spoiled {
+                    self.burst(service, spans)?;
+                    self.flush(service, false)?;
+                }
+            }
+            Step::Race { flushers } => {
+                self.flush(service, false)?;
+                self.services[service].race(flushers);
+                self.flush(service, false)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn check_child(&mut self, child: &TraceContext, expected: &Heritage) -> Result<(), String> {
+        if self.rule != Rule::Tree {
+            return Ok(());
+        }
+        let actual = Heritage::of_child(child);
+        if actual != *expected {
+            return Err(format!(
+                "a child has {actual:x?}, expected {expected:x?} (1.3)"
+            ));
+        }
+        self.ids
+            .extend(child.parent_span_id.map(|it| (child.trace_id, it)));
+        if !self.ids.insert((child.trace_id, child.span_id)) {
+            return Err(format!(
+                "a child got the id {:016x}, which another span of its trace has (1.3)",
+                child.span_id.0
+            ));
+        }
+        Ok(())
+    }
+
+    fn start(
+        &mut self,
+        service: usize,
+        name: &str,
+        parent: Option<usize>,
+        details: usize,
+    ) -> Result<(), String> {
+        let tracer = &self.services[service].tracer;
+        let parent = parent.and_then(|recent| self.context(recent));
+        let builder = match &parent {
+            None => tracer.span(name),
+            Some((it, _)) if self.has_details && details == 2 => tracer.span(name).with_parent(it),
+            Some((it, _)) => tracer.span_with_parent(name, it),
+        };
+        let details = if self.has_details { details } else { 0 };
+        let span = start(builder, details);
+        let context = span.context().clone();
+        let below = parent.as_ref().map(|(it, _)| it.span_id.0);
+        self.run.step(format!(
+            "service {service} starts {name:?} as {:016x}, with the parent {below:016x?} and \
+             {details} events",
+            context.span_id.0
+        ));
+
+        let mut is_sampled = self.settings.samples_all || name != UNSAMPLED;
+        if let Some((parent, mut expected)) = parent {
+            self.check_child(&parent.child(), &expected)?;
+            // The tracer may follow the parent's flag, or ask the sampler again.
+            let flag = context.flags.is_sampled();
+            is_sampled &= expected.is_sampled || flag;
+            expected.is_sampled = flag;
+            self.check_child(&context, &expected)?;
+        }
+        self.places
+            .insert(context.span_id, (context.trace_id, context.parent_span_id));
+        self.contexts
+            .push((context.clone(), Heritage::from_parent(&context)));
+        self.open.push(OpenSpan {
+            span,
+            service,
+            is_sampled,
+        });
+        Ok(())
+    }
+
+    fn end(&mut self, index: usize, ending: Ending) -> Result<(), String> {
+        let OpenSpan {
+            span,
+            service,
+            is_sampled,
+        } = self.open.remove(index);
+        self.make_room(service, 1)?;
+        let id = span.context().span_id;
+        self.run
+            .step(format!("span {:016x} ends by {ending:?}", id.0));
+        self.services[service].note_end(id, is_sampled);
+        match ending {
+            Ending::End => drop(span.end()),
+            Ending::Drop => drop(span),
+            Ending::Panic => drop(catch_unwind(AssertUnwindSafe(move || {
+                let _span = span;
+                resume_unwind(Box::new(()));
+            }))),
+        }
+        Ok(())
+    }
+
+    fn make_room(&mut self, service: usize, count: usize) -> Result<(), String> {
+        // The tracer may still hold the span of a failed export.
+        if self.services[service].waiting + count < MAX_WAITING {
+            return Ok(());
+        }
+        self.run.step(format!("service {service} flushes"));
+        self.flush(service, false)
+    }
+
+    fn burst(&mut self, service: usize, count: usize) -> Result<(), String> {
+        self.make_room(service, count)?;
+        let service = &mut self.services[service];
+        for _ in 0..count {
+            let id = service.tracer.span("order").start().context().span_id;
+            service.note_end(id, true);
+        }
+        Ok(())
+    }
+
+    fn fail_once(&mut self, service: usize) {
+        let Service {
+            tracer, backend, ..
+        } = &mut self.services[service];
+        backend.fails_next.store(true, SeqCst);
+        let result = catch_unwind(AssertUnwindSafe(|| {
+            drop(tracer.span("order").start());
+            tracer.flush();
+        }));
+        self.is_spoiled = result.is_err() || backend.fails_next.swap(false, SeqCst);
+    }
+
+    fn send(&mut self, recent: usize, reuses: bool, has_bad_state: bool) -> Result<(), String> {
+        let Some((mut context, mut heritage)) = self.context(recent) else {
+            return Ok(());
+        };
+        if has_bad_state {
+            context.trace_state = "no pair".to_owned();
+        }
+        let mut headers = super::Headers::default();
+        if reuses && !context.trace_state.is_empty() {
+            let mut earlier = context.child();
+            earlier.flags = TraceFlags::with_sampled(!heritage.is_sampled);
+            earlier.trace_state = "earlier=1".to_owned();
+            W3c.inject(&earlier, &mut headers);
+        }
+        W3c.inject(&context, &mut headers);
+        self.run
+            .step(format!("{context:x?} travels as {headers:?}"));
+        let mut received = W3c.extract(&headers);
+        // It is open what becomes of a malformed state.
+        if let (Some(received), true) = (&mut received, has_bad_state) {
+            received.trace_state.clear();
+            heritage.state.clear();
+        }
+        self.receive(received, heritage)
+    }
+
+    fn receive(&mut self, found: Option<TraceContext>, heritage: Heritage) -> Result<(), String> {
+        match (found, self.rule) {
+            (None, Rule::Tree) => return Err("`extract` found no context (1.3)".to_owned()),
+            (None, Rule::Export) => {}
+            (Some(context), Rule::Tree) => {
+                self.check_child(&context.child(), &heritage)?;
+                self.contexts.push((context, heritage));
+            }
+            (Some(context), Rule::Export) => {
+                self.contexts
+                    .push((context.clone(), Heritage::from_parent(&context)));
+            }
+        }
+        Ok(())
+    }
+
+    fn flush(&mut self, service: usize, on_new_thread: bool) -> Result<(), String> {
+        let service = &mut self.services[service];
+        if on_new_thread {
+            thread::scope(|scope| drop(scope.spawn(|| service.tracer.flush())));
+        } else {
+            service.tracer.flush();
+        }
+        let (arrived, verdict) = service.take_arrived();
+        if self.rule == Rule::Export {
+            return verdict;
+        }
+        for span in arrived {
+            let actual = (span.trace_id, span.parent_span_id);
+            if let Some(expected) = self.places.get(&span.span_id).filter(|it| **it != actual) {
+                return Err(format!(
+                    "span {:016x} was exported with the trace and parent {actual:x?}, expected \
+                     {expected:x?} (1.3)",
+                    span.span_id.0
+                ));
+            }
+        }
+        Ok(())
+    }
+
+    pub fn finish(&mut self) -> Result<(), String> {
+        if self.is_spoiled {
+            // A drop could panic again.
+            std::mem::forget(std::mem::take(&mut self.open));
+            return Ok(());
+        }
+        while !self.open.is_empty() {
+            self.end(0, Ending::Drop)?;
+        }
+        self.run.step("both services flush twice");
+        [0, 1, 0, 1]
+            .into_iter()
+            .try_for_each(|it| self.flush(it, false))
+    }
+}
