@@ -3,4 +3,5 @@
 #[path = "../public/mod.rs"]
 mod public;
 
+mod histories;
 mod rules;

@@ -1,8 +1,8 @@
-//! The essential rule of guards.
+//! The essential rules of guards.
 
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::time::Instant;
 
+use super::driver::{Rule, check};
 use super::{FREE_LOCK, LEASES, Service, guard, tick_for};
 
 /// Ticks for up to 2 s, and returns whether Eve then gets the lock.
@@ -16,27 +16,13 @@ fn becomes_free(service: &mut Service, lock: &str) -> bool {
 /// Section 1.8.
 #[test_kit::test]
 fn a_dropped_guard_frees_its_own_lock_and_no_other() {
-    let mut service = Service::with(30_000, 5);
-    let other = service.grant("other", "alice", Some(30_000));
-    for is_panicking in [false, true] {
-        let lock = format!("lock-{is_panicking}");
-        let guard = guard(&mut service, &lock, 100).expect(FREE_LOCK);
-        tick_for(&mut service, 120);
-        let _ = catch_unwind(AssertUnwindSafe(move || {
-            let _guard = guard;
-            if is_panicking {
-                resume_unwind(Box::new(()));
-            }
-        }));
-        assert!(
-            becomes_free(&mut service, &lock),
-            "a lock was still held 2 s after its guard was dropped (in a panic: {is_panicking}) (1.8)"
-        );
-    }
-    assert!(
-        service.is_valid(&other),
-        "dropping a guard has ended Alice's lease of another lock (1.8)"
-    );
+    check(Rule::Guards, 40);
+}
+
+/// Section 1.8.
+#[test_kit::test]
+fn a_live_guard_keeps_its_lock() {
+    check(Rule::LiveGuard, 21);
 }
 
 /// Section 1.8.

@@ -8,8 +8,10 @@ use crate::{
     LockServiceEvent,
 };
 
+pub(super) mod driver;
 pub(super) mod guarantees;
 pub(super) mod guards;
+mod model;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
