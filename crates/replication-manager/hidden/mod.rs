@@ -138,11 +138,29 @@ pub(crate) fn own_address(port: u16) -> String {
     format!("{ip}:{port}")
 }
 
+/// Like [`config`], but the nodes listen on `first_port` and the following ports.
+fn tcp_config(
+    id: u64,
+    priorities: &[u32],
+    mode: ReplicationMode,
+    first_port: u16,
+) -> ReplicationConfig {
+    let mut config = config(id, priorities, mode);
+    for (node, port) in config.nodes.iter_mut().zip(first_port..) {
+        node.address = own_address(port);
+    }
+    config
+}
+
+async fn started_tcp_node(config: ReplicationConfig) -> ReplicationManager {
+    let node = ReplicationManager::new(config).await.must("new()");
+    node.start().await.must("start()");
+    node
+}
+
 /// Creates node `id` of two synchronous voters, which use TCP on `first_port` and the next port.
 async fn tcp_node(id: u64, first_port: u16) -> ReplicationManager {
-    let mut config = config(id, &[100, 90], ReplicationMode::Synchronous);
-    config.nodes[0].address = own_address(first_port);
-    config.nodes[1].address = own_address(first_port + 1);
+    let mut config = tcp_config(id, &[100, 90], ReplicationMode::Synchronous, first_port);
     // These tests run in real time, and a busy machine must not look like a failure.
     config.election_timeout = Duration::from_secs(60);
     config.sync_timeout = Duration::from_secs(8);
@@ -152,10 +170,7 @@ async fn tcp_node(id: u64, first_port: u16) -> ReplicationManager {
 
 /// Connects two of three voters through a relay. They use `first_port` and the next two ports.
 async fn relayed_nodes(first_port: u16) -> Relayed {
-    let mut config = config(2, &THREE_VOTERS, ReplicationMode::SemiSync);
-    for (node, port) in config.nodes.iter_mut().zip(first_port..) {
-        node.address = own_address(port);
-    }
+    let config = tcp_config(2, &THREE_VOTERS, ReplicationMode::SemiSync, first_port);
     Relayed::new(config).await
 }
 
@@ -175,6 +190,16 @@ async fn wait_briefly_for(condition: impl AsyncFn() -> bool) {
         }
         tokio::time::sleep(LATENCY).await;
     }
+}
+
+/// Waits up to `time` for `condition`, on a paused clock with real sockets. That clock jumps to the
+/// next timer even while bytes are on their way, so the short sleeps keep each jump short.
+async fn wait_over_tcp(time: Duration, condition: impl AsyncFn() -> bool) -> bool {
+    let deadline = tokio::time::Instant::now() + time;
+    while !condition().await && tokio::time::Instant::now() < deadline {
+        tokio::time::sleep(LATENCY).await;
+    }
+    condition().await
 }
 
 /// Awaits a call that must return, and names it if it does not.

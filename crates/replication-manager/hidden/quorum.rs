@@ -8,8 +8,13 @@ use tokio::time::Duration;
 use super::fake_voters::FakeVoters;
 use super::leading::{self, Scope};
 use super::nodes::ASYNCHRONOUS;
-use super::{Cluster, FIVE_VOTERS, Link, lone_node};
+use super::{
+    Cluster, FIVE_VOTERS, Link, PATIENCE, THREE_VOTERS, lone_node, own_address, started_tcp_node,
+    tcp_config, wait_over_tcp,
+};
 use crate::ReplicationMode;
+
+const FIRST_PORT: u16 = 5501;
 
 #[tokio::test(start_paused = true)]
 async fn a_quorum_is_more_than_half_of_the_voters() {
@@ -33,6 +38,11 @@ async fn a_quorum_is_more_than_half_of_the_voters() {
 
 #[tokio::test(start_paused = true)]
 async fn a_majority_is_enough_though_the_others_never_answer() {
+    three_of_five_elect_a_primary().await;
+    a_frozen_node_blocks_no_election_over_tcp().await;
+}
+
+async fn three_of_five_elect_a_primary() {
     let cluster = Cluster::running(&FIVE_VOTERS, ReplicationMode::SemiSync).await;
     cluster.board.part(&[1, 5], &[2, 3, 4], Link::Silent);
     cluster.crash(1).await;
@@ -44,6 +54,26 @@ async fn a_majority_is_enough_though_the_others_never_answer() {
     tokio::time::sleep(Duration::from_secs(25)).await;
     cluster.board.heal();
     cluster.confirmed(&[2, 3, 4, 5]).await;
+}
+
+async fn a_frozen_node_blocks_no_election_over_tcp() {
+    // The kernel still accepts connections for a frozen process, which never answers them.
+    let frozen = tokio::net::TcpListener::bind(own_address(FIRST_PORT)).await;
+    let _frozen = frozen.expect("a free port");
+    let config = |id| tcp_config(id, &THREE_VOTERS, ReplicationMode::SemiSync, FIRST_PORT);
+    let second = started_tcp_node(config(2)).await;
+    let third = started_tcp_node(config(3)).await;
+
+    let has_primary = async || second.is_confirmed().await || third.is_confirmed().await;
+    let message = format!(
+        "nodes 2 and 3 have elected no primary over TCP in {PATIENCE:?}, while node 1 accepts \
+         connections and never answers. A call to one node must not hold up calls to others (1.9)"
+    );
+    assert!(
+        wait_over_tcp(PATIENCE, has_primary).await,
+        "{}",
+        testbed::no_progress(message)
+    );
 }
 
 #[test]

@@ -9,13 +9,15 @@ use super::messages::agree;
 use super::nodes::ASYNCHRONOUS;
 use super::{
     Cluster, EMPTY_LOG, HEARTBEAT, Link, Must, PATIENCE, Run as _, THREE_VOTERS, append, check,
-    heartbeat_from, log_entry, record, tcp_node, texts,
+    heartbeat_from, log_entry, record, started_tcp_node, tcp_config, tcp_node, texts,
+    wait_over_tcp,
 };
 use crate::{Epoch, Lsn, NodeRole, ReplicationManager, ReplicationMode, WalRecord};
 
 /// More records than a batch or a bounded channel is likely to hold.
 const LONG_LOG: u64 = 4200;
 const MAX_FRAME_BYTES: usize = 16 << 20;
+const MAX_RECORD_BYTES: usize = 2 << 20;
 const FIRST_PORT: u16 = 5201;
 
 #[tokio::test(start_paused = true)]
@@ -185,13 +187,54 @@ async fn a_log_larger_than_a_frame_is_split() {
         largest < MAX_FRAME_BYTES,
         "the bytes of data in the largest append, after node 3 has missed 19 MB",
         &largest,
-        "less than 16 MiB, the largest frame. The primary must split a long log into several \
-         appends. (1.6, 1.12)",
+        "few enough to fit into a frame of 16 MiB once they are encoded. The primary must split a \
+         long log into several appends. (1.6, 1.12)",
     );
+}
+
+async fn the_largest_record_and_a_backlog_cross_tcp() {
+    let config = |id| {
+        let mut config = tcp_config(
+            id,
+            &[100, 90],
+            ReplicationMode::Asynchronous,
+            FIRST_PORT + 2,
+        );
+        // A large frame needs many turns of the paused clock.
+        config.election_timeout = Duration::from_secs(60);
+        config
+    };
+    let primary = started_tcp_node(config(1)).await;
+    // In hexadecimal or as a JSON array, this backlog exceeds a frame.
+    let lengths = [vec![MAX_RECORD_BYTES], vec![200_000; 33]].concat();
+    for (lsn, &length) in (1..).zip(&lengths) {
+        let data = vec![u8::MAX; length];
+        let outcome = primary
+            .replicate(WalRecord {
+                data,
+                ..record(lsn, "")
+            })
+            .await;
+        outcome.must(&format!("replicate() of {length} bytes"));
+    }
+
+    let replica = started_tcp_node(config(2)).await;
+    let last = Lsn(lengths.len() as u64);
+    wait_over_tcp(PATIENCE, async || replica.current_lsn().await == last).await;
+    let action = "current_lsn() of a node that had missed 8.7 MB over TCP, with a record of 2 MiB";
+    let rule = "Records of up to 2 MiB must arrive, and each append must fit into a frame once it \
+                is encoded. (1.6, 1.12)";
+    testbed::check_eq(action, replica.current_lsn().await, last, rule);
 }
 
 #[tokio::test]
 async fn a_replica_that_restarts_is_reached_over_tcp_again() {
+    records_arrive_after_a_restart().await;
+    tokio::time::pause();
+    the_largest_record_and_a_backlog_cross_tcp().await;
+}
+
+async fn records_arrive_after_a_restart() {
     let primary = tcp_node(1, FIRST_PORT).await;
     let replica = tcp_node(2, FIRST_PORT).await;
     replica.start().await.must("start() on node 2");

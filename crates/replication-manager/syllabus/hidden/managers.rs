@@ -3,12 +3,10 @@ use std::{fmt::Debug, time::Instant};
 use testbed::check;
 use tokio::time::timeout;
 
-use super::public::network::uses_tcp;
-use super::public::{HEARTBEAT, after_crash, alone, apply_up_to, create, elect, fail_over};
-use super::public::{has_mock_voters, is_acknowledged, living, record, retry, set_states};
-use super::public::{shows, silent, start, uses_a_mock};
+use super::public::{HEARTBEAT, after_crash, alone, apply_up_to, configure, create, create_in};
+use super::public::{idle, living, record, retry, set_states, shows, silent, start};
 use crate::NodeHealth::{Failed, Healthy};
-use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
+use crate::ReplicationMode::{Asynchronous, SemiSync};
 use crate::{Lsn, NodeId, ReplicationError::NoQuorum, ReplicationError::NotPrimary};
 
 /// Checks that `probe`, which returns a verdict and what it saw, succeeds in the end.
@@ -17,10 +15,28 @@ async fn eventually<T: Debug>(action: &str, expected: &str, probe: impl AsyncFn(
     check(holds, action, &actual, expected);
 }
 
-/// Worth no points, unless an instructor's spec requires real replication.
+/// Runs the node `id` of three, and listens in the place of its `peer`.
+async fn connects(id: u64, peer: u64) -> bool {
+    let (config, mut sockets) = configure(3, Asynchronous);
+    let listener = sockets.remove(&peer).expect("the peer's socket").listen(8);
+    let listener = listener.expect("a listener");
+    let nodes = start(create_in(config, sockets, &[id]).await).await;
+
+    let activity = async {
+        let _ = timeout(HEARTBEAT, nodes[0].replicate(record(1))).await;
+        let _ = timeout(HEARTBEAT, nodes[0].replicate_sync(record(2))).await;
+        idle(5).await;
+    };
+    tokio::select! {
+        biased;
+        _ = listener.accept() => true,
+        () = activity => false,
+    }
+}
+
 #[tokio::test]
 async fn the_manager_uses_tcp() {
-    let has_tcp = uses_tcp().await;
+    let has_tcp = connects(1, 2).await || connects(2, 1).await;
     let action = "listening at a peer's address, while a started primary writes or a replica runs";
     check(
         has_tcp,
@@ -38,43 +54,7 @@ async fn a_replica_refuses_writes() {
 }
 
 #[tokio::test]
-async fn a_write_succeeds_with_enough_replicas() {
-    for (mode, alive, third_lsn) in [(SemiSync, &[1, 2][..], 0), (Synchronous, &[1, 2, 3], 1)] {
-        let nodes = start(create(3, alive, mode).await).await;
-        set_states(&nodes[0], [living(2, 1), living(3, third_lsn)]).await;
-        let result = match mode {
-            Synchronous => nodes[0].replicate_sync(record(1)).await,
-            _ => nodes[0].replicate(record(1)).await,
-        };
-        let action = format!("a {mode:?} write in a cluster of three, where {alive:?} hold it");
-        check(result.is_ok(), &action, &result, "Ok (1.3)");
-    }
-}
-
-#[tokio::test]
-async fn one_replica_is_not_all() {
-    let nodes = start(create(3, &[1, 2], Synchronous).await).await;
-    set_states(&nodes[0], [living(2, 1), living(3, 0)]).await;
-    let write = timeout(2 * HEARTBEAT, nodes[0].replicate_sync(record(1))).await;
-    let wait = timeout(HEARTBEAT, nodes[0].wait_for_sync(Lsn(1))).await;
-    for (call, result) in [("replicate_sync", write), ("wait_for_sync", wait)] {
-        let holds = !matches!(result, Ok(Ok(()))) || is_acknowledged(&nodes[0], 2).await;
-        let action = format!("{call} in Synchronous mode, while node 3 lacks the record");
-        let expected = "no success until all replicas have acknowledged it (1.3)";
-        check(holds, &action, &result.ok(), expected);
-    }
-}
-
-#[tokio::test]
-async fn wait_for_sync_needs_all_replicas() {
-    let nodes = start(create(3, &[1, 2], SemiSync).await).await;
-    set_states(&nodes[0], [living(2, 1), living(3, 0)]).await;
-    let _ = nodes[0].replicate(record(1)).await;
-    let wait = timeout(HEARTBEAT, nodes[0].wait_for_sync(Lsn(1))).await;
-    let holds = !matches!(wait, Ok(Ok(()))) || is_acknowledged(&nodes[0], 2).await;
-    let action = "wait_for_sync in SemiSync mode, while node 3 lacks the record";
-    check(holds, action, &wait.ok(), "no success (1.3)");
-
+async fn wait_for_sync_succeeds_once_all_replicas_have_the_record() {
     let nodes = start(create(3, &[1, 2, 3], Asynchronous).await).await;
     set_states(&nodes[0], [living(2, 1), living(3, 1)]).await;
     let _ = nodes[0].replicate(record(1)).await;
@@ -90,9 +70,9 @@ async fn the_lag_grows_with_each_record() {
     for lsn in 1..=4 {
         let _ = nodes[0].replicate(record(lsn)).await;
     }
-    let probe = async || match nodes[0].max_lag().await {
-        0 => (is_acknowledged(&nodes[0], 2).await, 0),
-        lag => (lag == 4 || lag >= 12, lag),
+    let probe = async || {
+        let lag = nodes[0].max_lag().await;
+        (lag == 4 || lag >= 12, lag)
     };
     let action = "max_lag after 4 records of 3 bytes, which no replica has acknowledged";
     eventually(action, "12 or more in bytes, or 4 in LSNs (1.4)", probe).await;
@@ -133,7 +113,7 @@ async fn only_a_silent_node_is_marked_as_failed() {
     set_states(node, [silent(2, 0, Healthy)]).await;
     let probe = async || {
         node.failure_detection().await;
-        let holds = shows(node, 2, |it| it.health == Failed).await || uses_a_mock(node, 3).await;
+        let holds = shows(node, 2, |it| it.health == Failed).await;
         let table = node.replicas.read().await;
         (holds, table.get(&NodeId(2)).map(|it| it.health))
     };
@@ -157,30 +137,12 @@ async fn a_voter_refuses_only_a_candidate_that_is_behind() {
 }
 
 #[tokio::test]
-async fn an_election_replaces_a_dead_primary() {
-    let (holds, result) = elect(0).await;
-    let action = "start_election on node 2, while node 1 is dead and node 3 is alive";
-    check(holds, action, &result, "node 2 or 3 as the winner (1.6)");
-}
-
-#[tokio::test]
-async fn a_failover_replaces_a_dead_primary() {
-    let (holds, result) = fail_over(0).await;
-    let action = "auto_failover on node 2, while node 1 is dead and node 3 is alive";
-    let expected = "Ok(NodeId(3)), or that node 2 is the primary afterwards (1.7)";
-    check(holds, action, &result, expected);
-}
-
-#[tokio::test]
 async fn half_of_the_nodes_are_no_quorum() {
     let node = &after_crash(4, &[2, 3], None).await[0];
     set_states(node, [silent(1, 0, Failed), silent(4, 0, Failed)]).await;
     let election = node.start_election().await;
     let failover = node.auto_failover().await;
     let is_refused = matches!(election, Err(NoQuorum));
-    if (!is_refused || failover.is_ok()) && has_mock_voters(node).await {
-        return;
-    }
     let action = "start_election while two of four nodes are dead";
     check(is_refused, action, &election, "NoQuorum (1.6)");
     let action = "auto_failover while two of four nodes are dead";

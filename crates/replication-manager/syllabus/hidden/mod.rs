@@ -1,7 +1,8 @@
-//! The graded tests of the syllabus version. The printed API cannot pass a client to a manager, so
-//! each test accepts real peers, a mock, and a manager that only reads its table of replicas.
+//! The graded tests of the syllabus version: the public ones, more of their random `histories`, and
+//! single tests of the ordinary rules in `managers`.
 
 #[path = "../public/mod.rs"]
 mod public;
 
+mod histories;
 mod managers;

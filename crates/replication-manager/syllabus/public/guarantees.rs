@@ -1,10 +1,58 @@
-//! The essential rules for which the syllabus prints no mistake.
+//! Each essential rule on random histories, followed by situations that those rarely or never reach.
 
-use super::{after_crash, alone, apply_up_to, create, elect, fail_over, has_mock_voters};
-use super::{living, record, set_states, silent, start};
+use super::driver::{Rule, check};
+use super::{after_crash, alone, apply_up_to, living, record, set_states, silent};
 use crate::NodeHealth::Failed;
 use crate::ReplicationMode::{Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeId, NodeRole};
+
+/// Section 1.3.
+#[test_kit::test]
+fn replicas_refuse_writes() {
+    check(Rule::OnlyThePrimaryWrites, 0..3);
+}
+
+/// Section 1.3.
+#[test_kit::test]
+fn writes_wait_for_their_replicas() {
+    check(Rule::WritesWait, 0..5);
+}
+
+/// Section 1.3.
+#[test_kit::test]
+fn an_acknowledged_write_succeeds() {
+    check(Rule::WritesSucceed, 0..5);
+}
+
+/// Section 1.3.
+#[test_kit::test]
+fn records_reach_the_replicas() {
+    check(Rule::RecordsArrive, 0..9);
+}
+
+/// Section 1.6.
+#[test_kit::test]
+fn a_winner_has_enough_votes() {
+    check(Rule::WinnersHaveVotes, 0..3);
+}
+
+/// Section 1.6.
+#[test_kit::test]
+fn the_survivors_find_a_successor() {
+    check(Rule::SuccessorIsFound, 0..5);
+}
+
+/// Section 1.7.
+#[test_kit::test]
+fn a_failover_chooses_well() {
+    check(Rule::FailoversAreSafe, 0..3);
+}
+
+/// Section 1.8.
+#[test_kit::test]
+fn promote_makes_no_second_primary() {
+    check(Rule::PromoteIsSafe, 0..3);
+}
 
 /// Section 1.3. The table acknowledges the record, so that only the node's role can stop the write.
 #[test_kit::test]
@@ -29,27 +77,6 @@ async fn only_the_primary_accepts_writes() {
             assert!(result.is_err(), "`replicate_sync` {case}");
         }
     }
-}
-
-/// Section 1.3.
-#[test_kit::test]
-async fn an_acknowledged_write_succeeds() {
-    for mode in [Synchronous, SemiSync, Asynchronous] {
-        let nodes = start(create(3, &[1, 2, 3], mode).await).await;
-        set_states(&nodes[0], [living(2, 1), living(3, 1)]).await;
-        let result = nodes[0].replicate_sync(record(1)).await;
-        let case = format!("in {mode:?} mode, both replicas run and have acknowledged the record");
-        assert!(
-            result.is_ok(),
-            "{case}, but `replicate_sync` gave {result:?}"
-        );
-    }
-
-    let nodes = start(create(3, &[1, 3], SemiSync).await).await;
-    set_states(&nodes[0], [silent(2, 0, Failed), living(3, 1)]).await;
-    let result = nodes[0].replicate(record(1)).await;
-    let case = "in SemiSync mode, node 2 is dead and node 3 has acknowledged the record";
-    assert!(result.is_ok(), "{case}, but `replicate` gave {result:?}");
 }
 
 /// Section 1.6. Each voter is asked once, because it may refuse a second vote anyway.
@@ -77,26 +104,6 @@ async fn dead_nodes_count_towards_the_cluster() {
     assert!(!node.has_quorum(1), "{rule}");
 }
 
-/// Section 1.6.
-#[test_kit::test]
-async fn the_survivors_elect_a_primary() {
-    let (has_winner, result) = elect(3).await;
-    let rule = "node 1 is dead, and nodes 2 and 3 hold the same 3 records, so one of them must win";
-    assert!(
-        has_winner,
-        "{rule}, but start_election on node 2 gave {result:?}"
-    );
-}
-
-/// Section 1.7.
-#[test_kit::test]
-async fn a_survivor_takes_over() {
-    let (has_successor, result) = fail_over(3).await;
-    let case = "node 1 is dead, and nodes 2 and 3 hold the same 3 records";
-    let rule = "auto_failover on node 2 must make it the primary or return node 3";
-    assert!(has_successor, "{case}, so {rule}, but it gave {result:?}");
-}
-
 /// Section 1.7.
 #[test_kit::test]
 async fn a_failover_needs_a_majority() {
@@ -106,11 +113,10 @@ async fn a_failover_needs_a_majority() {
         set_states(node, [silent(1, 0, Failed), silent(size, 0, Failed)]).await;
         let result = node.auto_failover().await;
         let has_failed = result.is_err() && !node.is_primary().await;
-        let is_fair = has_failed || has_mock_voters(node).await;
         let rule = format!("nodes 1 and {size} of {size} are dead, so no node may take over");
         let role = node.role().await;
         assert!(
-            is_fair,
+            has_failed,
             "{rule}, but auto_failover gave {result:?} and the role {role:?}"
         );
     }
@@ -122,7 +128,7 @@ async fn a_failover_chooses_no_dead_node() {
     let nodes = after_crash(5, &[2, 3, 4], None).await;
     set_states(&nodes[0], [silent(1, 1, Failed), silent(5, 1, Failed)]).await;
     let result = nodes[0].auto_failover().await;
-    let is_fair = !matches!(result, Ok(NodeId(1 | 5))) || has_mock_voters(&nodes[0]).await;
+    let is_fair = !matches!(result, Ok(NodeId(1 | 5)));
     let rule = "nodes 1 and 5 hold the most records, but are dead and cannot take over";
     assert!(is_fair, "{rule}; auto_failover gave {result:?}");
 }

@@ -1,24 +1,21 @@
-//! A solution may learn about its peers from the network or from `replicas`. So the tests run the
-//! living peers on loopback ports, and also describe them in that table.
+//! The tests run the living nodes on loopback ports, and also describe them in `replicas`, as the
+//! syllabus's tests do. `guarantees` checks each essential rule on the random histories of `driver`.
 
 use std::time::{Duration, Instant};
 use std::{cell::RefCell, collections::BTreeMap, sync::Arc};
 
 use tokio::net::TcpSocket;
-use tokio::task::LocalSet;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use crate::NodeRole::{Primary, Replica};
 use crate::{Lsn, NodeConfig, NodeHealth, NodeId, ReplicaState, WalRecord};
-use crate::{ReplicationConfig, ReplicationError, ReplicationManager, ReplicationMode};
+use crate::{ReplicationConfig, ReplicationManager, ReplicationMode};
 
+pub(super) mod driver;
 pub(super) mod guarantees;
-pub(super) mod network;
 pub(super) mod scenarios;
 
 pub type Node = Arc<ReplicationManager>;
-/// Whether a call found a new primary, and what it returned.
-pub type Attempt = (bool, Result<NodeId, ReplicationError>);
 type Sockets = BTreeMap<u64, TcpSocket>;
 
 pub const HEARTBEAT: Duration = Duration::from_millis(100);
@@ -38,32 +35,39 @@ pub async fn create(size: u64, alive: &[u64], mode: ReplicationMode) -> Vec<Node
 }
 
 /// Configures the nodes 1 to `size`, and returns the sockets that reserve their ports.
-fn configure(size: u64, mode: ReplicationMode) -> (ReplicationConfig, Sockets) {
-    let mut config = ReplicationConfig {
+pub fn configure(size: u64, mode: ReplicationMode) -> (ReplicationConfig, Sockets) {
+    let (nodes, sockets) = reserve_ports((1..=size).map(|id| (id, 110 - 10 * id as u32)));
+    let config = ReplicationConfig {
         node_id: NodeId(1),
-        nodes: Vec::new(),
+        nodes,
         mode,
         heartbeat_interval: HEARTBEAT,
         election_timeout: Duration::from_secs(2),
         max_lag_bytes: 100,
         sync_timeout: 50 * HEARTBEAT,
     };
-    let mut sockets = Sockets::new();
-    for id in 1..=size {
-        let socket = TcpSocket::new_v4().expect("a socket");
-        socket.set_reuseaddr(true).expect("a socket option");
-        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
-        config.nodes.push(NodeConfig {
-            id: NodeId(id),
-            address: socket.local_addr().expect("an address").to_string(),
-            priority: 110 - 10 * id as u32,
-        });
-        sockets.insert(id, socket);
-    }
     (config, sockets)
 }
 
-async fn create_in(
+/// Finds a free address for each node, which is given as its id and its priority.
+fn reserve_ports(nodes: impl Iterator<Item = (u64, u32)>) -> (Vec<NodeConfig>, Sockets) {
+    let mut configs = Vec::new();
+    let mut sockets = Sockets::new();
+    for (id, priority) in nodes {
+        let socket = TcpSocket::new_v4().expect("a socket");
+        socket.set_reuseaddr(true).expect("a socket option");
+        socket.bind(([127, 0, 0, 1], 0).into()).expect("a port");
+        configs.push(NodeConfig {
+            id: NodeId(id),
+            address: socket.local_addr().expect("an address").to_string(),
+            priority,
+        });
+        sockets.insert(id, socket);
+    }
+    (configs, sockets)
+}
+
+pub async fn create_in(
     mut config: ReplicationConfig,
     mut sockets: Sockets,
     alive: &[u64],
@@ -96,16 +100,6 @@ pub async fn start(nodes: Vec<Node>) -> Vec<Node> {
     nodes
 }
 
-/// Silences a node. `shutdown` is not graded, so it may fail, panic or hang.
-pub async fn stop(node: Node) {
-    let tasks = LocalSet::new();
-    tasks.spawn_local(async move {
-        let _ = node.demote().await;
-        let _ = node.shutdown().await;
-    });
-    let _ = timeout(10 * HEARTBEAT, tasks).await;
-}
-
 /// Starts the survivors of node 1, and describes them to node 2, which comes first. The node that
 /// is `ahead` holds 200 records, and the others hold none.
 pub async fn after_crash(size: u64, alive: &[u64], ahead: Option<u64>) -> Vec<Node> {
@@ -122,46 +116,6 @@ pub async fn after_crash(size: u64, alive: &[u64], ahead: Option<u64>) -> Vec<No
     *nodes[0].role.write().await = Replica;
     set_states(&nodes[0], states).await;
     nodes
-}
-
-/// Gives the nodes 2 and 3 of three the same `records`, and repeats `attempt` on node 2 until it
-/// finds a successor for node 1.
-async fn replace_primary(records: u64, attempt: impl AsyncFn(&Node) -> Attempt) -> Attempt {
-    let try_with = async |survivors: Vec<Node>| {
-        for node in &survivors {
-            apply_up_to(node, records).await;
-        }
-        let dead = silent(1, records, NodeHealth::Unreachable);
-        set_states(&survivors[0], [dead, living(3, records)]).await;
-        retry(async || attempt(&survivors[0]).await).await
-    };
-    if let (true, result) = try_with(after_crash(3, &[2, 3], None).await).await {
-        return (true, result);
-    }
-
-    // A cautious voter supports a candidate with records only after it has followed a primary.
-    let mut nodes = start(create(3, &[1, 2, 3], ReplicationMode::Asynchronous).await).await;
-    idle(5).await;
-    stop(nodes.remove(0)).await;
-    try_with(nodes).await
-}
-
-/// Calls `start_election` on node 2, after node 1 has died and left `records` on both replicas.
-pub async fn elect(records: u64) -> Attempt {
-    replace_primary(records, async |node| match node.start_election().await {
-        Ok(winner) => (matches!(winner, NodeId(2 | 3)), Ok(winner)),
-        error => (node.is_primary().await, error),
-    })
-    .await
-}
-
-/// Like [`elect`], but calls `auto_failover`, after which node 2 must lead unless it names node 3.
-pub async fn fail_over(records: u64) -> Attempt {
-    replace_primary(records, async |node| match node.auto_failover().await {
-        Ok(NodeId(3)) => (true, Ok(NodeId(3))),
-        result => (node.is_primary().await, result),
-    })
-    .await
 }
 
 /// Repeats `probe` until its verdict is true, for up to three election timeouts. Returns the last
@@ -227,35 +181,4 @@ pub async fn set_states(node: &Node, states: impl IntoIterator<Item = ReplicaSta
 pub async fn shows(node: &Node, id: u64, condition: impl Fn(&ReplicaState) -> bool) -> bool {
     let table = node.replicas.read().await;
     table.get(&NodeId(id)).is_some_and(condition)
-}
-
-/// Whether the table of `node` shows that the replica `id` has acknowledged the record at `lsn`.
-pub async fn holds(node: &Node, id: u64, lsn: u64) -> bool {
-    shows(node, id, |it| {
-        it.applied_lsn.max(it.received_lsn) >= Lsn(lsn)
-    })
-    .await
-}
-
-/// Whether the table or the statistics of `node` show `needed` acknowledgements.
-pub async fn is_acknowledged(node: &Node, needed: u64) -> bool {
-    let holders = u64::from(holds(node, 2, 1).await) + u64::from(holds(node, 3, 1).await);
-    holders >= needed || node.stats().await.records_acknowledged >= needed
-}
-
-/// Whether `node` hears from the node `id`, which does not exist, so that a mock must be answering.
-pub async fn uses_a_mock(node: &Node, id: u64) -> bool {
-    set_states(node, [silent(id, 0, NodeHealth::Failed)]).await;
-    let _ = node.send_heartbeat().await;
-    idle(3).await;
-    shows(node, id, |it| it.last_heartbeat.elapsed().as_secs() < 30).await
-}
-
-/// Whether a mock may have cast votes for `node`. One that answers no heartbeats still gives itself
-/// away if nodes that do not exist acknowledge a record.
-pub async fn has_mock_voters(node: &Node) -> bool {
-    let lone = &start(create(3, &[1], ReplicationMode::Synchronous).await).await[0];
-    set_states(lone, [2, 3].map(|id| silent(id, 0, NodeHealth::Failed))).await;
-    let _ = timeout(10 * HEARTBEAT, lone.replicate_sync(record(1))).await;
-    uses_a_mock(node, 1).await || is_acknowledged(lone, 2).await
 }

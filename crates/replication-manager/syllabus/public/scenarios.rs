@@ -2,9 +2,8 @@
 
 use tokio::time::timeout;
 
-use super::network::uses_tcp;
-use super::{HEARTBEAT, after_crash, alone, create, holds, idle, living, record, retry};
-use super::{has_mock_voters, set_states, shows, silent, start, uses_a_mock};
+use super::{HEARTBEAT, after_crash, alone, create, idle, living, record, retry};
+use super::{set_states, shows, silent, start};
 use crate::NodeHealth::{Failed, Healthy};
 use crate::ReplicationMode::{self, Asynchronous, SemiSync, Synchronous};
 use crate::{Lsn, NodeId, NodeRole, ReplicaState, ReplicationError::SplitBrain};
@@ -34,8 +33,14 @@ async fn lag_tracking() {
     let mut state = living(2, 100);
     state.received_lsn = Lsn(150);
     state.lag_bytes = 5000;
-    set_states(&node, [state, living(3, 150)]).await;
-    assert_eq!(node.max_lag().await, 5000, "max_lag for lags of 5000 and 0");
+    let mut other = living(3, 149);
+    other.lag_bytes = 70;
+    set_states(&node, [state, other]).await;
+    assert_eq!(
+        node.max_lag().await,
+        5000,
+        "max_lag for lags of 5000 and 70"
+    );
 }
 
 /// Section 1.5.
@@ -69,7 +74,7 @@ async fn promote_demote() {
     assert_eq!(node.role().await, NodeRole::Replica, "role after `demote`");
 }
 
-/// Section 1.4. Without TCP or a mock that acknowledges records, the test updates the table.
+/// Section 1.4.
 #[test_kit::test]
 async fn replica_catchup() {
     let nodes = start(create(3, &[1, 2, 3], Asynchronous).await).await;
@@ -81,23 +86,9 @@ async fn replica_catchup() {
         result.expect("the primary should accept the next record");
     }
 
-    if uses_tcp().await {
-        retry(async || (primary.max_lag().await == 0, ())).await;
-        let case = "max_lag after both replicas have had time to receive the 2 records";
-        assert_eq!(primary.max_lag().await, 0, "{case}");
-    } else if !holds(primary, 2, 1).await {
-        let before = primary.max_lag().await;
-        set_states(primary, [living(2, 2), living(3, 2)]).await;
-        let _ = primary.replicate(record(3)).await;
-        idle(1).await;
-        let after = primary.max_lag().await;
-        let is_right = after < before || uses_a_mock(primary, 3).await;
-        let case = format!("max_lag was {before} when the replicas lacked 2 records");
-        assert!(
-            is_right,
-            "{case}, so it must be less when they lack 1, but is {after}"
-        );
-    }
+    retry(async || (primary.max_lag().await == 0, ())).await;
+    let case = "max_lag after both replicas have had time to receive the 2 records";
+    assert_eq!(primary.max_lag().await, 0, "{case}");
 }
 
 /// Section 1.6.
@@ -107,7 +98,7 @@ async fn stats() {
     assert_eq!(elections, 0, "stats().elections of a new replica");
 }
 
-/// Section 1.3. No replica is running, so only a mock can acknowledge the record.
+/// Section 1.3. No replica is running, so none can acknowledge the record.
 #[test_kit::test]
 async fn replicate_sync_needs_an_acknowledgement() {
     tokio::join!(
@@ -142,17 +133,10 @@ async fn write_without_replicas(mode: ReplicationMode) {
         }
 
         let case = format!("in {mode:?} mode, `replicas` {table}, and no entry reaches LSN {last}");
-        let is_held = async || holds(&node, 2, last).await || holds(&node, 3, last).await;
-        assert!(
-            !is_written || is_held().await,
-            "{case}, but `replicate_sync` returned Ok"
-        );
+        assert!(!is_written, "{case}, but `replicate_sync` returned Ok");
         let wait = timeout(HEARTBEAT / 5, node.wait_for_sync(Lsn(last))).await;
         let is_synced = matches!(wait, Ok(Ok(())));
-        assert!(
-            !is_synced || is_held().await,
-            "{case}, but `wait_for_sync` returned Ok"
-        );
+        assert!(!is_synced, "{case}, but `wait_for_sync` returned Ok");
     }
 }
 
@@ -164,14 +148,11 @@ async fn an_election_needs_a_majority() {
         set_states(node, [silent(1, 0, Failed), silent(size, 0, Failed)]).await;
         let result = node.start_election().await;
         let has_won = matches!(result, Ok(NodeId(2))) || node.is_primary().await;
-        let has_held_election =
-            node.role().await != NodeRole::Replica || node.stats().await.elections > 0;
-        let is_fair = !has_won || (has_held_election && has_mock_voters(node).await);
         let case = match ahead {
             Some(_) => "node 1 of 3 is dead, and node 3 is ahead of node 2",
             None => "nodes 1 and 4 of 4 are dead",
         };
-        assert!(is_fair, "{case}, so node 2 must not win: {result:?}");
+        assert!(!has_won, "{case}, so node 2 must not win: {result:?}");
     }
 }
 
@@ -190,7 +171,7 @@ async fn a_failover_promotes_no_stale_replica() {
     }
 }
 
-/// Section 1.8. Node 2 may lead only if node 1 has stepped down, or a mock says that it has.
+/// Section 1.8. Node 2 may lead only if node 1 has stepped down.
 #[test_kit::test]
 async fn promote_detects_a_living_primary() {
     let nodes = start(create(3, &[1, 2], SemiSync).await).await;
@@ -205,8 +186,7 @@ async fn promote_detects_a_living_primary() {
     let has_refused = matches!(result, Err(SplitBrain)) && !node.is_primary().await;
     let is_safe = has_refused
         || !nodes[0].is_primary().await
-        || shows(node, 1, |it| it.health != Healthy).await
-        || (shows(node, 1, |it| it.role != NodeRole::Primary).await && uses_a_mock(node, 3).await);
+        || shows(node, 1, |it| it.health != Healthy).await;
     let rule = "while node 1 leads, `promote` must return SplitBrain and leave node 2 a replica";
     let role = node.role().await;
     assert!(is_safe, "{rule}, but gave {result:?} and the role {role:?}");

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use formats::spec::{Criterion, Spec};
+use formats::spec::Spec;
 use formats::version::Version;
 use source::{Files, SourceTree, names_of_tests};
 
@@ -154,14 +154,6 @@ impl Exercise {
         path(self.overlay.as_ref()) != path(None)
     }
 
-    /// Returns the criteria that have no points unless an instructor gives them some.
-    fn optional_criteria(&self) -> Vec<Criterion> {
-        let version = self.syllabus.as_ref();
-        version
-            .map(SyllabusVersion::optional_criteria)
-            .unwrap_or_default()
-    }
-
     /// Returns the titles of the lesson's steps, which have headings like `## 3. Counting votes`.
     pub fn step_titles(&self) -> Vec<String> {
         let lesson = read(&self.version_folder().join("LESSON.md")).unwrap_or_default();
@@ -188,9 +180,7 @@ impl Exercise {
     pub fn notes_on_spec(&self) -> Vec<String> {
         let mut notes = Vec::new();
         let features = self.features().unwrap_or_default();
-        let optional = self.optional_criteria();
         let criteria = self.spec.criteria.iter();
-        let criteria = criteria.filter(|it| optional.iter().all(|other| other.name != it.name));
         for dropped in criteria.filter(|it| it.points == 0 && self.overlay.is_some()) {
             let effect = match features.graded_users(&self.spec, dropped) {
                 Some(users) if users.is_empty() => continue,

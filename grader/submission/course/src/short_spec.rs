@@ -55,7 +55,7 @@ pub(super) fn load(path: &Path, course: &Spec) -> Result<Spec, CourseError> {
     };
     let refuse = |problem: Problem| invalid(vec![problem.to_string()]);
     let mut fields = parse(&read(path)?).map_err(refuse)?;
-    migrate::spec(&mut fields);
+    migrate::spec(&mut fields, course);
 
     let mut base = course.clone();
     base.essential_rules.clear();

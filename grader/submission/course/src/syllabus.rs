@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use formats::outline::Hours;
-use formats::spec::{Criterion, Spec};
+use formats::spec::Spec;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -25,9 +25,6 @@ pub struct SyllabusVersion {
     pub hours: Hours,
     /// Tells a student who passes what the tests could not show.
     pub not_shown: Option<String>,
-    /// Sentences that precede `not_shown` if a test fails, by the test's name.
-    #[serde(default)]
-    pub remarks: BTreeMap<String, String>,
     /// The fields that replace those of the full exercise's spec.
     spec: Map<String, Value>,
     /// The mutants that break the syllabus's statement, each with a test that rejects it.
@@ -51,14 +48,6 @@ pub struct SyllabusVersion {
 }
 
 impl SyllabusVersion {
-    /// Returns the criteria that are worth 0 points. Loading the spec reports invalid ones.
-    pub(super) fn optional_criteria(&self) -> Vec<Criterion> {
-        let criteria = self.spec.get("criteria").map(Vec::<Criterion>::deserialize);
-        let mut criteria = criteria.and_then(Result::ok).unwrap_or_default();
-        criteria.retain(|criterion| criterion.points == 0);
-        criteria
-    }
-
     /// Returns this version's spec, given that of the `full` exercise.
     pub(super) fn spec(self, full: &Spec, path: &Path) -> Result<Spec, CourseError> {
         let mut spec = json!(full);

@@ -161,3 +161,32 @@ fn no_mistake_is_ignored() {
         );
     }
 }
+
+#[test]
+fn a_stored_spec_keeps_its_points_for_tcp_and_cannot_waive_it_by_default() {
+    let name = ["replication-manager".to_owned()];
+    let test = "managers::the_manager_uses_tcp";
+    let load = |stored: serde_json::Value| {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("ours.json");
+        std::fs::write(&file, stored.to_string()).unwrap();
+        let course = course().with_syllabus(&name).unwrap();
+        let course = course.with_spec(&file, &name).unwrap();
+        course.spec_of(&name[0]).unwrap()
+    };
+    let owner = |spec: &Spec| {
+        let criterion = spec.criterion_of(test).unwrap();
+        (criterion.name.clone(), criterion.points)
+    };
+
+    // The manual of 0.6.0 recommended this spec.
+    let spec = load(json!({"criteria": {"tcp": 5, "replicate_sync": 10}}));
+    assert_eq!(owner(&spec), ("tcp".to_owned(), 5));
+
+    // A complete copy of that release's spec has the criterion without points.
+    let mut copy = json!(spec);
+    let criteria = copy["criteria"].as_array_mut().unwrap();
+    criteria[2]["points"] = json!(15);
+    criteria.last_mut().unwrap()["points"] = json!(0);
+    assert_eq!(owner(&load(copy)), ("replicate_sync".to_owned(), 15));
+}

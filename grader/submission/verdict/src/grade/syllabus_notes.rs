@@ -26,15 +26,8 @@ pub(super) fn add(
         return;
     };
     if exercise.is_of_syllabus() {
-        let tests = verdict.criteria.iter().flat_map(|row| &row.tests);
-        let failed = tests.filter(|test| !test.passed());
-        let remarks = failed.filter_map(|test| version.remarks.get(&test.name));
-        let sentences: Vec<&str> = remarks
-            .chain(&version.not_shown)
-            .map(String::as_str)
-            .collect();
-        if verdict.outcome == Outcome::Graded && !sentences.is_empty() {
-            let note = finding(VersionNote::NotShown, sentences.join(" "));
+        if let (Outcome::Graded, Some(text)) = (verdict.outcome, version.not_shown) {
+            let note = finding(VersionNote::NotShown, text);
             verdict.findings.push(note);
         }
         return;
