@@ -1,6 +1,8 @@
-//! The graded tests of the syllabus version: its public tests, and those of the ordinary rules.
+//! The graded tests of the syllabus version: its public tests, more random histories, and the
+//! tests of the ordinary rules.
 
 #[path = "../public/mod.rs"]
 mod public;
 
+mod histories;
 mod rules;

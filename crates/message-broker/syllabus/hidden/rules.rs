@@ -2,9 +2,8 @@ use std::fmt::Debug;
 
 use testbed::{check, check_eq};
 
-use super::public::guarantees::{MESSAGES, history};
-use super::public::{Bench, POLL_TIMEOUT, id, last_offsets, message, number, sleep_ms, topic};
-use crate::{BrokerConfig, BrokerError, DeliverySemantics::ExactlyOnce, Message};
+use super::public::{Bench, POLL_TIMEOUT, id, last_offsets, message, sleep_ms, topic};
+use crate::{BrokerConfig, BrokerError, Message};
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -157,17 +156,6 @@ fn only_unacknowledged_messages_time_out() {
     let action = "a poll after ack_timeout_ms, if 0 to 5 were polled and offset 1 was acknowledged";
     let rule = "An acknowledgement covers all offsets up to its own. The others time out. (1.5)";
     check_eq(action, bench.numbers("ann", 9), vec![2, 3, 4, 5], rule);
-}
-
-#[test]
-fn exactly_once_delivers_each_message_once() {
-    test_kit::for_seeds(6, |run| {
-        let mut numbers: Vec<_> = history(run, ExactlyOnce).iter().map(number).collect();
-        numbers.sort_unstable();
-        let action = "all deliveries, sorted, while members join, leave and acknowledge each poll";
-        let rule = "With `ExactlyOnce`, such a group gets each message once. (1.5)";
-        check_eq(action, numbers, (0..MESSAGES).collect(), rule);
-    });
 }
 
 #[test]

@@ -6,8 +6,12 @@ use std::time::Duration;
 use crate::{BrokerConfig, ConsumedMessage, DeliverySemantics};
 use crate::{MessageBroker, Offset, PartitionId, PublishResult, TopicConfig, TopicId};
 
+mod clients;
+pub(super) mod driver;
 pub(super) mod guarantees;
-pub(super) mod losses;
+pub(super) mod histories;
+pub(super) mod ledger;
+mod recovery;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
 
@@ -97,11 +101,9 @@ impl Bench {
         self.poll(consumer, max).iter().map(number).collect()
     }
 
-    /// Acknowledges the `messages`, and returns whether the broker accepted that.
-    pub fn acknowledge(&mut self, consumer: &str, messages: &[ConsumedMessage]) -> bool {
+    pub fn acknowledge(&mut self, consumer: &str, messages: &[ConsumedMessage]) {
         let offsets = last_offsets(messages);
-        let result = self.broker.acknowledge(&self.group, &id(consumer), offsets);
-        result.is_ok()
+        let _ = self.broker.acknowledge(&self.group, &id(consumer), offsets);
     }
 }
 
