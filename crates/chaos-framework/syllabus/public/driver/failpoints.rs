@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use test_kit::{Run, for_histories};
 
 use super::super::failpoint;
-use super::play;
+use super::{play, require};
 use crate::{FailpointAction, FailpointRegistry};
 
 const NAMES: [&str; 4] = ["db::write", "db::write::sync", "DB::write", "réseau"];
@@ -23,6 +23,11 @@ enum Call {
 /// Section 1.1: a failpoint with the action `Return` makes its hits fail.
 #[track_caller]
 pub(crate) fn check(runs: u64) {
+    let simplest = [
+        ("p", Call::Register { fails: true }),
+        ("p", Call::MaybeFail),
+    ];
+    require(async |run| history(&simplest, run).await);
     for_histories(runs, draw, |_, steps, run| play(history(steps, run)));
 }
 

@@ -6,7 +6,7 @@ use std::time::Duration;
 use test_kit::{Run, for_histories};
 
 use super::super::{id, partition};
-use super::{play, unless_it_panics};
+use super::{play, require, unless_it_panics};
 use crate::LatencyConfig::{Exponential, Fixed, Normal, Uniform};
 use crate::PartitionType::{self, AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
 use crate::{DropRule, LatencyRule, NetworkConfig, NetworkSimulator};
@@ -61,6 +61,22 @@ enum Lifetime {
 /// Checks one `rule` on this many random histories.
 #[track_caller]
 pub(crate) fn check(rule: Rule, runs: u64) {
+    let [from, to, ..] = NODES;
+    let (basic_rule, step) = match rule {
+        Rule::Effects => {
+            let delay = LatencyRule {
+                from: Some(id(from)),
+                to: Some(id(to)),
+                latency: Fixed(DELAY),
+                probability: 1.0,
+            };
+            (rule, Step::AddLatency(delay))
+        }
+        Rule::Partitions | Rule::Seeds => (Rule::Partitions, Step::Send((from, to))),
+    };
+    let simplest = [step];
+    require(async |run| history(basic_rule, &draw_settings(run, basic_rule), &simplest, run).await);
+
     let draw = |run: &Run| {
         let settings = draw_settings(run, rule);
         let steps = run.history(12, || draw_step(run, rule, settings.nodes));

@@ -2,9 +2,21 @@
 
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
+use test_kit::Run;
+
 pub(crate) mod failpoints;
 pub(crate) mod links;
 pub(crate) mod runs;
+
+/// Plays the simplest `history` of a rule, all of whose calls must be written.
+#[track_caller]
+fn require(history: impl AsyncFn(&Run) -> Result<(), String>) {
+    test_kit::for_seeds(1, |run| {
+        if let Err(problem) = super::paused_runtime().block_on(history(run)) {
+            panic!("{problem}{run}");
+        }
+    });
+}
 
 /// Plays a `history` on a paused clock. It ends without a failure if it reaches a `todo!()`,
 /// because a solution need not have written every call in order to pass.

@@ -9,7 +9,7 @@ use test_kit::{Run, for_histories};
 
 use super::super::faults::{MINUTE, PAIRS, can_see_losses, fault, watch};
 use super::super::{Holds, id, setup};
-use super::{play, unless_it_panics};
+use super::{play, require, unless_it_panics};
 use crate::FaultType::{self, ClockSkew, NetworkDrop, NetworkLatency, NetworkPartition};
 use crate::LatencyConfig::Fixed;
 use crate::PartitionType::{AsymmetricAtoB, AsymmetricBtoA, Bidirectional};
@@ -35,6 +35,7 @@ struct Episode {
 /// Section 1.6: a fault affects its targets, and no other node, until it ends.
 #[track_caller]
 pub(crate) fn check_faults(runs: u64) {
+    require(async |run| play_episodes(Simulated, &[], run).await);
     for_histories(runs, draw_episodes, |&mode, episodes, run| {
         play(play_episodes(mode, episodes, run))
     });
@@ -137,6 +138,12 @@ enum Health {
 /// Section 1.7: a broken invariant is noticed, and a run with a failed check is no success.
 #[track_caller]
 pub(crate) fn check_invariants(runs: u64) {
+    let simplest = [
+        Call::Register("sum"),
+        Call::SetHealth("sum", Health::Broken),
+        Call::CheckAll,
+    ];
+    require(async |run| play_calls(Simulated, &simplest, run).await);
     for_histories(runs, draw_calls, |&mode, calls, run| {
         play(play_calls(mode, calls, run))
     });
