@@ -72,7 +72,7 @@ impl Monitor {
 
     /// Checks the `call`. A running member that it declares `Dead` is stopped, because a suspicion
     /// can time out by bad luck, and the statement leaves open whether the dead can come back.
-    pub fn check(&mut self, call: &Call, nodes: &mut BTreeMap<u16, GossipProtocol>) {
+    pub fn check(&mut self, call: &Call<'_>, nodes: &mut BTreeMap<u16, GossipProtocol>) {
         if self.rule == Rule::Load {
             return self.check_load(call);
         }
@@ -120,7 +120,7 @@ impl Monitor {
         self.lists.insert(call.member, after);
     }
 
-    fn report(&mut self, rule: Rule, call: &Call, breach: String) {
+    fn report(&mut self, rule: Rule, call: &Call<'_>, breach: String) {
         if rule == self.rule && self.breach.is_none() {
             let member = self.names.id(call.member).0;
             let time = call.now.as_millis();
@@ -129,7 +129,7 @@ impl Monitor {
     }
 
     /// A member need not answer one that it does not know, or that it considers gone.
-    fn note_ignored_ping(&mut self, call: &Call, list: &BTreeMap<u16, Entry>) {
+    fn note_ignored_ping(&mut self, call: &Call<'_>, list: &BTreeMap<u16, Entry>) {
         if let Some((from, Ping { .. })) = call.received
             && !list.get(&from).is_some_and(|it| is_live(it.claim.0))
             && !sent(call.actions).any(|(_, message)| matches!(message, Ack { .. }))
@@ -138,7 +138,7 @@ impl Monitor {
         }
     }
 
-    fn note_refutations(&mut self, call: &Call) {
+    fn note_refutations(&mut self, call: &Call<'_>) {
         let own_id = self.names.id(call.member);
         let reached = self.incarnations.entry(call.member).or_default();
         for update in call.received.map_or(&[][..], |(_, it)| updates(it)) {
@@ -156,7 +156,14 @@ impl Monitor {
     }
 
     /// Section 1.5.
-    fn check_precedence(&mut self, call: &Call, n: u16, old: Entry, heard: Claim, actual: Claim) {
+    fn check_precedence(
+        &mut self,
+        call: &Call<'_>,
+        n: u16,
+        old: Entry,
+        heard: Claim,
+        actual: Claim,
+    ) {
         let is_gossip = matches!(call.received, Some((_, Gossip { .. })));
         let incarnation = old.died_at.unwrap_or(old.claim.1);
         let expected = match (old.claim.0, heard.0) {
@@ -183,7 +190,7 @@ impl Monitor {
     /// Checks a verdict about the running member `n` that the caller has not merely `heard`.
     fn check_accusation(
         &mut self,
-        call: &Call,
+        call: &Call<'_>,
         n: u16,
         old: Entry,
         heard: &[Claim],
@@ -219,7 +226,7 @@ impl Monitor {
     }
 
     /// Section 1.4.
-    fn check_removal(&mut self, call: &Call, n: u16, state: MemberState) {
+    fn check_removal(&mut self, call: &Call<'_>, n: u16, state: MemberState) {
         let id = self.names.id(n);
         let is_declared = call.actions.iter().any(|action| {
             matches!(action, MembershipChange { member, new_state: Dead | Left, .. } if *member == id)
@@ -234,7 +241,7 @@ impl Monitor {
     }
 
     /// Section 1.7. It is not essential how widely a member sends news about itself.
-    fn check_load(&mut self, call: &Call) {
+    fn check_load(&mut self, call: &Call<'_>) {
         let own_id = self.names.id(call.member);
         let mut receivers: HashMap<Option<&MemberId>, BTreeSet<u16>> = HashMap::new();
         for action in call.actions {

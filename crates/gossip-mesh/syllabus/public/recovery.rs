@@ -18,7 +18,7 @@ const PATIENCE: u32 = 1000;
 /// Section 1.4. A crashed member must reach the `verdict`, which is as much as simulated time can
 /// show. The scenario `a_crashed_member_is_declared_dead` checks the rest in real time.
 pub(super) fn crashes_are_noticed(
-    history: &mut History,
+    history: &mut History<'_>,
     verdict: MemberState,
 ) -> Result<(), String> {
     // The history's own crashes may have been noticed long ago, so one more follows it.
@@ -58,7 +58,7 @@ pub(super) fn crashes_are_noticed(
 }
 
 /// Section 1.5.
-pub(super) fn suspicions_are_refuted(history: &mut History) -> Result<(), String> {
+pub(super) fn suspicions_are_refuted(history: &mut History<'_>) -> Result<(), String> {
     let unrefuted = |cluster: &Cluster| {
         let mut suspects = cluster.monitor.iter().flat_map(|it| &it.unrefuted);
         let suspect = suspects.find(|(n, _)| cluster.nodes.contains_key(n));
@@ -79,7 +79,7 @@ pub(super) fn suspicions_are_refuted(history: &mut History) -> Result<(), String
 }
 
 /// Sections 1.2 and 1.7.
-pub(super) fn news_spreads(history: &mut History) -> Result<(), String> {
+pub(super) fn news_spreads(history: &mut History<'_>) -> Result<(), String> {
     // Gossip should not be wasted on members whose crash has not been noticed yet.
     let running = history.cluster.running();
     history.note("each member hears that those that have stopped are Dead".to_owned());
@@ -118,10 +118,10 @@ fn know_each_other(cluster: &Cluster, one: u16, other: u16) -> bool {
 /// Repeats an `attempt` of the `origin` until it `has_reached` each other member of the `group`.
 /// Returns the name of one that it never did.
 fn find_unreached(
-    history: &mut History,
+    history: &mut History<'_>,
     origin: u16,
     group: &[u16],
-    attempt: impl Fn(&mut History),
+    attempt: impl Fn(&mut History<'_>),
     has_reached: impl Fn(&Cluster, u16) -> bool,
 ) -> Option<String> {
     let mut unreached: BTreeSet<u16> = group.iter().copied().filter(|n| *n != origin).collect();
@@ -139,7 +139,7 @@ fn find_unreached(
     unreached.first().map(|n| history.name(*n))
 }
 
-fn metadata_spreads(history: &mut History, origin: u16, group: &[u16]) -> Result<(), String> {
+fn metadata_spreads(history: &mut History<'_>, origin: u16, group: &[u16]) -> Result<(), String> {
     let id = history.settings.names.id(origin);
     let last_old_role = history.roles_set;
     let has_new_role = |cluster: &Cluster, n| {
@@ -162,7 +162,7 @@ fn metadata_spreads(history: &mut History, origin: u16, group: &[u16]) -> Result
     }
 }
 
-fn newcomers_join(history: &mut History, seed: u16, group: &[u16]) -> Result<(), String> {
+fn newcomers_join(history: &mut History<'_>, seed: u16, group: &[u16]) -> Result<(), String> {
     let first = history.newest + 1;
     let knows_a_newcomer = |cluster: &Cluster, n| {
         let mut newcomers = cluster.nodes.range(first..);
@@ -179,7 +179,7 @@ fn newcomers_join(history: &mut History, seed: u16, group: &[u16]) -> Result<(),
 
 /// Takes the `member` out of the cluster, and answers its probes in the name of the others. It
 /// must pass on a suspicion and then its refutation, even if it must refute one itself as well.
-fn news_is_passed_on(history: &mut History, member: u16) -> Result<(), String> {
+fn news_is_passed_on(history: &mut History<'_>, member: u16) -> Result<(), String> {
     let names = history.settings.names;
     let peers = history
         .cluster

@@ -241,7 +241,7 @@ fn draw_action(run: &Run) -> Action {
     }
 }
 
-fn play(clients: &mut Clients, step: &Step) -> Result<(), String> {
+fn play(clients: &mut Clients<'_>, step: &Step) -> Result<(), String> {
     let settings = clients.settings;
     let topic = &settings.topics[step.topic % settings.topics.len()];
     let group = step.group % clients.groups.len();

@@ -83,10 +83,10 @@ fn a_success_from_an_older_term_commits_nothing() {
     };
     leader.handle_append_entries_response(2, late);
     assert_eq!(
-        leader.commit_index(),
-        0,
-        "the commit_index of the leader of term 2, whose entry no follower has confirmed, after a \
-         success from term 1 (1.4)"
+        (leader.state(), leader.commit_index()),
+        (Leader, 0),
+        "the state and the commit_index of the leader of term 2, whose one entry no \
+         follower has confirmed, after a success from term 1 (1.4)"
     );
 }
 
