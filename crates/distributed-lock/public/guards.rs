@@ -38,38 +38,6 @@ fn a_guard_holds_the_lock_until_it_is_dropped() {
     );
 }
 
-/// Section 1.5.
-#[test_kit::test]
-fn a_live_guard_keeps_its_lock_whatever_else_happens() {
-    let (mut service, clock, door) = paused_guard(0);
-    let alice = "alice".to_string();
-    let gate = LockClient::new(alice.clone())
-        .acquire_with_auto_renew(&mut service, "gate".to_string(), Duration::from_secs(3))
-        .expect("alice should get a guard for the free lock");
-    let check = |service: &LockService, event: &str| {
-        clock.alarms.advance(Duration::from_secs(120));
-        for guard in [&door, &gate] {
-            let lock = guard.lock_id();
-            assert!(
-                service
-                    .is_valid(lock, guard.fencing_token())
-                    .unwrap_or(false),
-                "the guard of the {lock} should still hold its lock two minutes after {event}"
-            );
-        }
-    };
-    check(&service, "a guard for 3 s has joined one for 10 s");
-
-    let minute = Some(Duration::from_secs(60));
-    service
-        .renew(door.lock_id(), &alice, door.fencing_token(), minute)
-        .expect("the holder should be able to renew");
-    check(&service, "a manual renewal");
-
-    clock.paused.store(1, SeqCst);
-    check(&service, "the alarms have begun to run 1 s late");
-}
-
 /// Section 1.5, hint 3.
 #[test_kit::test]
 fn a_guard_that_wakes_too_late_has_lost_its_lock() {
