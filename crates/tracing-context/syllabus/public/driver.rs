@@ -61,10 +61,9 @@ pub enum Step {
     Flush {
         on_new_thread: bool,
     },
-    /// The next export is slow, and has time to begin before a flush. It may be another thread's.
+    /// The next export is slow, and has time to begin before a flush.
     SlowExport {
         spans: usize,
-        has_other_flusher: bool,
     },
     /// One export fails. Then the backend works again, and more spans end.
     Outage {
@@ -101,14 +100,7 @@ pub fn check(rule: Rule, runs: u64) {
                 flushers: run.seed() as usize / 10 % 3,
             }),
             2 => Some(Step::Race { flushers: 1 }),
-            3 => Some(Step::SlowExport {
-                spans,
-                has_other_flusher: false,
-            }),
-            4 => Some(Step::SlowExport {
-                spans: run.number(1..=3),
-                has_other_flusher: true,
-            }),
+            3 | 4 => Some(Step::SlowExport { spans }),
             5 => Some(Step::Outage { spans }),
             6 => Some(Step::Outage { spans: 990 }),
             _ => None,

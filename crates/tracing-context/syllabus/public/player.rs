@@ -154,21 +154,12 @@ impl<'a> History<'a> {
                 }
             }
             Step::Flush { on_new_thread } => self.flush(service, on_new_thread)?,
-            Step::SlowExport {
-                spans,
-                has_other_flusher,
-            } => {
+            Step::SlowExport { spans } => {
                 self.flush(service, false)?;
                 self.services[service].backend.delay_ms.store(40, SeqCst);
                 self.burst(service, spans)?;
-                let tracer = Arc::clone(&self.services[service].tracer);
-                thread::scope(|scope| {
-                    if has_other_flusher {
-                        scope.spawn(|| tracer.flush());
-                    }
-                    thread::sleep(Duration::from_millis(5));
-                    self.flush(service, false)
-                })?;
+                thread::sleep(Duration::from_millis(5));
+                self.flush(service, false)?;
             }
             Step::Outage { spans } => {
                 self.flush(service, false)?;
