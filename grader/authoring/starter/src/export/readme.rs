@@ -53,14 +53,11 @@ pub(super) fn text(
         "**Get your grade** for the exercise with `cargo xtask grade`, as often as you like"
             .to_owned()
     } else if has_commands {
-        "**Submit** it as your class asks: push it to your repository, or upload the zip file that \
-         `cargo xtask submit` writes"
+        "**Submit** as your class asks: push, or upload the zip that `cargo xtask submit` writes"
             .to_owned()
     } else {
-        format!(
-            "**Submit** it as your class asks: push it to your repository, or upload its folder, \
-             such as `crates/{example}`"
-        )
+        "**Submit** as your class asks: push, or upload the exercise's folder or a zip of it"
+            .to_owned()
     };
     let with_tests: String = specs
         .iter()
