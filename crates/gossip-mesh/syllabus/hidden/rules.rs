@@ -122,7 +122,7 @@ fn the_settings_decide_when_a_member_dies_and_is_removed() {
     }
 }
 
-/// The test passes with either driver, and for a solution that reads the clock instead of a timer.
+/// This passes with either kind of timers (1.1), and if a solution reads the clock instead.
 #[test]
 fn an_earlier_suspicion_does_not_shorten_the_next() {
     let mut config = config(1000);

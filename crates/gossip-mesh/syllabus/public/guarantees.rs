@@ -1,5 +1,5 @@
-//! More tests of the essential rules. The hidden tests call the `check_` functions too, and allow
-//! fewer rounds where a function takes that number.
+//! Single scenarios for the essential rules. The hidden tests call the `check_` functions too, and
+//! allow fewer rounds.
 
 use std::collections::BTreeSet;
 

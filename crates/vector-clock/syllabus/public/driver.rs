@@ -104,8 +104,8 @@ fn draw(run: &Run) -> (Settings, Vec<Step>) {
     (settings, steps)
 }
 
-/// Returns a clock with `count` events of `node`. So many ticks would take too long, so this edits
-/// a serialized clock. If that has no such effect, it returns a clock with fewer events.
+/// Returns a clock with `count` events of `node`. Ticking that often would take too long, so this
+/// edits a serialized clock. If that does not work, it returns a clock with fewer events.
 fn clock_at(node: &NodeId, count: u64) -> VectorClock {
     const MARKER: u64 = 123;
     let mut clock = VectorClock::new();
