@@ -9,7 +9,7 @@ use testbed::{Difference, MANY, check_eq, lock};
 
 use super::world::submission_side::World;
 use super::{bytes, reference, run, run_if_finished};
-use crate::{KBucket, KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
+use crate::{KBucket, KademliaMessage, KademliaNode, NodeAddr, NodeId};
 
 #[derive(Clone)]
 enum Call {
@@ -117,7 +117,6 @@ enum Event {
     CheckOldest {
         failed: Vec<u8>,
     },
-    PutWhileOffline,
 }
 
 /// Node `n` belongs to the bucket `BUCKETS[n % 3]`.
@@ -129,7 +128,6 @@ fn events() -> BoxedStrategy<Vec<Event>> {
         3 => (0..15_u8).prop_map(Event::PongFrom),
         3 => subsequence(Vec::from_iter(0..15_u8), 0..15)
             .prop_map(|failed| Event::CheckOldest { failed }),
-        1 => Just(Event::PutWhileOffline),
     ];
     vec(event, 1..45)
 }
@@ -205,11 +203,6 @@ fn check_places(events: &[Event], demand: Demand) -> Result<(), Difference> {
             Event::CheckOldest { failed } => {
                 table.check_oldest(failed);
                 must_stay.retain(|number| !failed.contains(number));
-            }
-            Event::PutWhileOffline => {
-                _ = run(table.local.put(Key([7; 32]), vec![7]));
-                // No node has answered, so the essential rule protects none.
-                must_stay.clear();
             }
         }
 

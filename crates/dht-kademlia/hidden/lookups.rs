@@ -1,4 +1,5 @@
-//! Criterion "lookups": the search for the nodes nearest to an id.
+//! Criterion "lookups": the search for the nodes nearest to an id. These tests call only
+//! `find_node`, and `values` holds the lookup of `get` to the same rules.
 
 use std::sync::Arc;
 
@@ -10,16 +11,12 @@ use super::peers::{contact, first_byte, id, id_with_prefix, introduce, peer, pre
 use super::random_lookups::{LOCAL, Method, Setting, Trace, check_random_lookups};
 use super::run;
 use super::world::submission_side::{ROUND_TRIP, World};
-use crate::{KademliaMessage, KademliaNode, Key, NodeAddr, NodeId};
+use crate::{KademliaMessage, KademliaNode, NodeAddr, NodeId};
 
 fn ordinary_settings() -> Vec<Setting> {
-    let setting = |method, k, alpha| Setting { method, k, alpha };
-    vec![
-        setting(Method::FindNode, 3, 3),
-        setting(Method::FindNode, 1, 2),
-        setting(Method::FindNode, 4, 1),
-        setting(Method::Get, 3, 2),
-    ]
+    let method = Method::FindNode;
+    let setting = |k, alpha| Setting { method, k, alpha };
+    vec![setting(3, 3), setting(1, 2), setting(4, 1)]
 }
 
 #[test]
@@ -212,7 +209,7 @@ fn a_thousand_nodes_are_searched_in_few_steps() {
 }
 
 /// Creates a node with k = 3 and α = 3 that has heard from `known`.
-fn node_that_knows(world: &World, known: &[u8]) -> KademliaNode {
+pub(super) fn node_that_knows(world: &World, known: &[u8]) -> KademliaNode {
     let mut node = KademliaNode::with_transport(id(LOCAL), Arc::new(world.clone()), 3, 3);
     introduce(&mut node, known.iter().copied());
     node
@@ -224,11 +221,12 @@ fn found_from(world: &World, known: &[u8]) -> Vec<u8> {
     found.map(|node| first_byte(node.id)).collect()
 }
 
-#[test]
-fn a_node_that_names_thousands_does_not_stop_a_lookup() {
-    const INVENTED: u64 = 2_000;
+/// The number of nodes that node 1 invents in [`world_with_a_liar`].
+const INVENTED: u64 = 2_000;
 
-    let world = World::new(|to, request| {
+/// Creates a network of the nodes 1 to 3, in which node 1 names thousands that do not exist.
+pub(super) fn world_with_a_liar() -> World {
+    World::new(|to, request| {
         let nodes = match first_byte(to) {
             // The later an invented node is listed, the nearer it is to the target.
             1 => {
@@ -240,7 +238,31 @@ fn a_node_that_names_thousands_does_not_stop_a_lookup() {
             _ => return None,
         };
         Some(answer_with(request, nodes))
-    });
+    })
+}
+
+/// Checks that a lookup with k = 3 has asked none of the nodes that the liar lists too late.
+pub(super) fn check_long_answer_is_cut(world: &World, method: &str) {
+    let asked = world
+        .requests()
+        .into_iter()
+        .map(|request| prefix_of(&request.to));
+    // Only two invented nodes are among the first k of the answer.
+    let last_allowed = INVENTED - 2;
+    check_eq(
+        &format!(
+            "the number of requests that `{method}` with k = 3 sends to nodes that an answer lists \
+             after its first three"
+        ),
+        asked.filter(|&prefix| prefix < last_allowed).count(),
+        0,
+        "A lookup must use only the first k nodes of an answer, and ignore the rest. (1.6)",
+    );
+}
+
+#[test]
+fn a_node_that_names_thousands_does_not_stop_a_lookup() {
+    let world = world_with_a_liar();
     let found = found_from(&world, &[1, 2]);
     check_eq(
         "`find_node` with k = 3, while one of three nodes names 2,000 that do not exist",
@@ -249,26 +271,14 @@ fn a_node_that_names_thousands_does_not_stop_a_lookup() {
         "A lookup must leave out the nodes that do not answer, and return the k nearest that did. \
          (1.6)",
     );
-
-    _ = run(node_that_knows(&world, &[1, 2]).get(&Key([0; 32])));
-    let asked = world
-        .requests()
-        .into_iter()
-        .map(|request| prefix_of(&request.to));
-    // Only two invented nodes are among the first k of the answer.
-    let last_allowed = INVENTED - 2;
-    check_eq(
-        "the number of requests that `find_node` and `get` with k = 3 send to nodes that an answer \
-         lists after its first three",
-        asked.filter(|&prefix| prefix < last_allowed).count(),
-        0,
-        "A lookup must use only the first k nodes of an answer, and ignore the rest. (1.6)",
-    );
+    check_long_answer_is_cut(&world, "find_node");
 }
+
+pub(super) const WRONG_KIND: &str =
+    "An answer of the wrong kind for its request must be treated as no answer. (1.5)";
 
 #[test]
 fn only_the_right_kind_of_answer_counts() {
-    let rule = "An answer of the wrong kind for its request must be treated as no answer. (1.5)";
     let world = World::new(|to, _| match first_byte(to) {
         0 => Some(KademliaMessage::ValueFound { value: vec![7] }),
         1 => Some(KademliaMessage::Pong),
@@ -284,20 +294,12 @@ fn only_the_right_kind_of_answer_counts() {
          with `NodesFound`",
         found,
         vec![3],
-        rule,
+        WRONG_KIND,
     );
     check_eq(
         "`find_node`, while node 0 answers with `ValueFound`, and node 3 with `NodesFound`",
         found_from(&world, &[0, 3]),
         vec![3],
-        rule,
-    );
-
-    let value = run(node_that_knows(&world, &[1, 3]).get(&Key([0; 32])));
-    check(
-        value.is_err(),
-        "`get`, while the only nodes answer with `Pong` and `NodesFound`",
-        &value,
-        &format!("a `Network` error. {rule}"),
+        WRONG_KIND,
     );
 }

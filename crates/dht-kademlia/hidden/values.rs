@@ -8,14 +8,16 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, subse
 use testbed::{Difference, check, check_eq, lock};
 use tokio::time::Instant;
 
+use super::lookups::{WRONG_KIND, check_long_answer_is_cut, node_that_knows, world_with_a_liar};
 use super::peers::{answer_with, first_byte, id, introduce};
+use super::random_lookups::{Method, Setting, Trace, check_random_lookups};
 use super::storage::{
     K, KEYS, LOCAL, LONE_NODE_STORES, MEMBERS, Network, entry, key_of, node_among, store_many,
     store_receivers, value_of,
 };
 use super::world::submission_side::World;
 use super::{run, survival};
-use crate::{DhtError, KademliaMessage, KademliaNode};
+use crate::{DhtError, KademliaMessage, KademliaNode, Key};
 
 const PUT: &str = "`put` must store the value at the k nodes nearest to the key. Only nodes that \
     answer count, and the local node may be one of the k. (1.8)";
@@ -241,6 +243,38 @@ fn put_reaches_nodes_that_the_table_lacks() {
     }
 }
 
+const GET: Setting = Setting {
+    method: Method::Get,
+    k: 3,
+    alpha: 2,
+};
+
+#[test]
+fn get_gives_up_only_when_the_nearest_nodes_have_answered() {
+    check_random_lookups("complete", vec![GET], Trace::check_complete);
+}
+
+#[test]
+fn get_follows_the_rules_of_a_lookup() {
+    check_random_lookups("rules", vec![GET], Trace::check_all_rules);
+
+    let world = world_with_a_liar();
+    _ = run(node_that_knows(&world, &[1, 2]).get(&Key([0; 32])));
+    check_long_answer_is_cut(&world, "get");
+
+    let world = World::new(|to, _| match first_byte(to) {
+        1 => Some(KademliaMessage::Pong),
+        _ => Some(KademliaMessage::NodesFound { nodes: Vec::new() }),
+    });
+    let value = run(node_that_knows(&world, &[1, 3]).get(&Key([0; 32])));
+    check(
+        value.is_err(),
+        "`get`, while the only nodes answer with `Pong` and `NodesFound`",
+        &value,
+        &format!("a `Network` error. {WRONG_KIND}"),
+    );
+}
+
 #[test]
 fn get_ends_with_the_first_value() {
     const SILENT: u8 = 1;
@@ -312,6 +346,7 @@ fn a_value_survives_the_failure_of_all_its_nodes_but_one() {
 #[test]
 fn a_node_without_a_connection_reports_it() {
     a_node_that_is_cut_off_reports_errors();
+    a_node_that_is_cut_off_keeps_its_table();
     a_node_that_knows_no_other_works_alone();
 }
 
@@ -347,6 +382,22 @@ fn a_node_that_is_cut_off_reports_errors() {
         Ok(Some(value)),
         "If the node has the value itself, `get` must return it without needing any other node. \
          (1.8)",
+    );
+}
+
+fn a_node_that_is_cut_off_keeps_its_table() {
+    let world = World::new(|_, _| None);
+    // The first bucket is full, and a newcomer waits. The second bucket has room.
+    let mut node = KademliaNode::with_transport(id(0), Arc::new(world), 2, 1);
+    introduce(&mut node, [0x80, 0x81, 0x82, 0x40]);
+    _ = run(node.put(key_of(7), vec![1]));
+
+    let table = node.routing_table().all_nodes();
+    check_eq(
+        "the nodes in the table after a `put` that no node answered, by the first byte of their ids",
+        table.iter().map(|node| first_byte(node.id)).collect(),
+        BTreeSet::from([0x40, 0x80, 0x81]),
+        "Only an unanswered ping of `check_oldest` costs a node its place. (1.4)",
     );
 }
 
