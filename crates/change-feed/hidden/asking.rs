@@ -13,6 +13,7 @@ use testbed::lock;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant, sleep};
 
+use super::Run as _;
 use super::check;
 use super::following::{Answer, Call, compare_followers};
 use super::nodes::{
@@ -34,6 +35,19 @@ fn stopped_nodes() -> Nodes {
     let mut nodes = Nodes::new(2);
     nodes.kill(LEADER);
     nodes.kill(FOLLOWER);
+    nodes
+}
+
+fn stopped_nodes_with_own_timing() -> Nodes {
+    let nodes = stopped_nodes();
+    nodes.plan(|plan| {
+        plan.timing = ReplicationTiming {
+            follower_poll_interval: Duration::from_millis(300),
+            backoff_base: Duration::from_millis(700),
+            backoff_max: Duration::from_millis(9_500),
+            request_timeout: Duration::from_millis(1_500),
+        }
+    });
     nodes
 }
 
@@ -170,6 +184,11 @@ async fn a_silent_leader_costs_five_seconds_a_try() {
 
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_may_take_longer_than_a_request() {
+    a_slow_snapshot_is_applied().await;
+    a_snapshot_times_out_after_the_longest_backoff().await;
+}
+
+async fn a_slow_snapshot_is_applied() {
     const POSITION: &str = "feed1-00000000000000000007";
 
     let mut nodes = stopped_nodes();
@@ -199,6 +218,25 @@ async fn a_snapshot_may_take_longer_than_a_request() {
         &nodes.state(FOLLOWER).await,
         "a follower that has applied the snapshot and asked for the changes after it, because a \
          snapshot times out only after `backoff_max` (1.5)",
+    );
+}
+
+async fn a_snapshot_times_out_after_the_longest_backoff() {
+    let mut nodes = stopped_nodes_with_own_timing();
+    let (router, asked) = fake_leader(vec![GONE]);
+    let router = router.route("/replication/copy", get(std::future::pending::<()>));
+    let _leader = pretend_to_lead(&nodes, router);
+    nodes.machines.start(FOLLOWER);
+    sleep(Duration::from_secs(55)).await;
+
+    let errors = nodes.state(FOLLOWER).await.error_count;
+    let waits = waits(&asked);
+    check(
+        errors > 0 && waits.iter().all(|wait| *wait > 10.0),
+        "(error_count, seconds between requests) after 55 s with snapshots that never come",
+        &(errors, waits),
+        "some errors, and waits of over 10 s, because a request for a snapshot times out after \
+         `backoff_max`, which is 9.5 s here (1.5)",
     );
 }
 
@@ -247,7 +285,7 @@ async fn the_id_of_a_follower_can_be_any_text() {
 
 /// Generates no change that the follower cannot apply, because the handout leaves open whether it
 /// keeps polling after one.
-fn calls() -> BoxedStrategy<Vec<Call>> {
+pub(super) fn calls_with_snapshots() -> BoxedStrategy<Vec<Call>> {
     let answers = prop_oneof![
         6 => Just(Answer::Right),
         2 => select(vec![500, 503, 404, 204]).prop_map(Answer::Status),
@@ -265,6 +303,14 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
     vec(call, 1..20)
 }
 
+fn calls() -> BoxedStrategy<Vec<Call>> {
+    let without_gaps = |mut calls: Vec<Call>| {
+        calls.retain(|call| !matches!(call, Call::Forget { .. }));
+        calls
+    };
+    calls_with_snapshots().prop_map(without_gaps)
+}
+
 #[test]
 fn a_follower_asks_when_that_of_the_reference_does() {
     testbed::compare("asking", 15, calls, compare_followers);
@@ -274,18 +320,9 @@ fn a_follower_asks_when_that_of_the_reference_does() {
 async fn the_configured_times_hold_through_a_long_outage() {
     const ERRORS: usize = 300;
 
-    let mut nodes = stopped_nodes();
-    nodes.plan(|plan| {
-        plan.timing = ReplicationTiming {
-            follower_poll_interval: Duration::from_millis(300),
-            backoff_base: Duration::from_millis(700),
-            backoff_max: Duration::from_millis(9_500),
-            request_timeout: Duration::from_millis(1_500),
-        }
-    });
-    let replies = [vec![OK, SILENCE], vec![UNAVAILABLE; ERRORS], vec![OK, GONE]].concat();
+    let mut nodes = stopped_nodes_with_own_timing();
+    let replies = [vec![OK, SILENCE], vec![UNAVAILABLE; ERRORS], vec![OK]].concat();
     let (router, asked) = fake_leader(replies);
-    let router = router.route("/replication/copy", get(std::future::pending::<()>));
     let _leader = pretend_to_lead(&nodes, router);
     nodes.machines.start(FOLLOWER);
     // This is about a minute longer than the errors last.
@@ -300,7 +337,7 @@ async fn the_configured_times_hold_through_a_long_outage() {
         vec![0.3],
     ]
     .concat();
-    let later = waits.split_off(expected.len().min(waits.len()));
+    waits.truncate(expected.len());
     let action = "seconds between requests: a success, no answer, 300 errors, a success";
     testbed::check_items(
         action,
@@ -311,24 +348,22 @@ async fn the_configured_times_hold_through_a_long_outage() {
          (1.5)",
     );
 
-    let errors = nodes.state(FOLLOWER).await.error_count;
-    let earlier_failures = 1 + ERRORS as u64;
-    let is_right = errors > earlier_failures && later.iter().all(|wait| *wait > 10.0);
-    let action =
-        "(error_count, seconds between requests) a minute later, with snapshots that never come";
-    check(
-        is_right,
-        action,
-        &(errors, later),
-        "more errors, and waits of over 10 s, because a request for a snapshot times out after \
-         `backoff_max` (1.5)",
+    testbed::check_eq(
+        "error_count after one request without an answer and 300 errors",
+        nodes.state(FOLLOWER).await.error_count,
+        1 + ERRORS as u64,
+        "`error_count` must be the number of requests that have failed since the node started. \
+         (1.2)",
     );
 }
 
-#[tokio::test(start_paused = true)]
-async fn a_follower_backs_off_while_snapshots_or_its_disk_fail() {
-    a_full_disk_and_a_refused_snapshot_cause_a_backoff().await;
-    an_unregistered_collection_is_reported_as_apply_failed().await;
+#[test]
+fn a_follower_backs_off_while_snapshots_or_its_disk_fail() {
+    testbed::paused_runtime!().run(async {
+        a_full_disk_and_a_refused_snapshot_cause_a_backoff().await;
+        an_unregistered_collection_is_reported_as_apply_failed().await;
+    });
+    testbed::compare("asking", 15, calls_with_snapshots, compare_followers);
 }
 
 async fn an_unregistered_collection_is_reported_as_apply_failed() {

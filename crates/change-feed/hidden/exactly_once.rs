@@ -67,7 +67,7 @@ async fn what_the_disk_refuses_is_not_confirmed() {
         (Method::DELETE, "/collections/orders/1", ""),
     ] {
         let action = format!("{method} {path} while the disk is full");
-        let (status, answer) = nodes.ask(LEADER, method, path, body).await;
+        let (status, answer) = nodes.ask_if_finished(LEADER, method, path, body).await;
         check(
             !(200..300).contains(&status),
             &action,

@@ -127,19 +127,18 @@ pub(super) fn report_progress(progress: &Progress, view: &mut View) {
         counts as an answer. (1.2)";
     view.equal("connected", progress.connected, rule);
 
-    let rule = "A follower is healthy only if it has received and applied the answer to its last \
-        request. (1.2, 1.6)";
-    view.equal("healthy", progress.is_healthy, rule);
-
     view.equal(
         "error_count",
         progress.error_count,
         "`error_count` must be the number of requests that have failed since the node started. \
          (1.2)",
     );
-    if !progress.is_healthy {
-        report_error_kind(progress.last_error.as_deref().unwrap_or("None"), view);
-    }
+}
+
+pub(super) fn report_health(progress: &Progress, view: &mut View) {
+    let rule = "A follower is healthy only if it has received and applied the answer to its last \
+        request. (1.2, 1.6)";
+    view.equal("healthy", progress.is_healthy, rule);
 
     let rule = "After a failure, the `error` field of `ReplicationHealth` must hold the last \
         error. After a success, it must be `None`. (1.2)";
@@ -154,7 +153,8 @@ pub(super) fn report_progress(progress: &Progress, view: &mut View) {
     view.equal("whether last_sync is 0", progress.last_sync == 0, rule);
 }
 
-fn report_error_kind(error: &str, view: &mut View) {
+pub(super) fn report_error_kind(progress: &Progress, view: &mut View) {
+    let error = progress.last_error.as_deref().unwrap_or("None");
     let mut words = error.split(|letter: char| !letter.is_alphabetic() && letter != '_');
     let kind = words.next().unwrap_or_default().to_owned();
     let rule = match kind.as_str() {

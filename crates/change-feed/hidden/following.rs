@@ -12,7 +12,8 @@ use tokio::time::{Duration, Instant, sleep, timeout_at};
 
 use super::Run as _;
 use super::follower_reports::{
-    report_lag, report_metrics, report_orders, report_progress, report_requests,
+    report_error_kind, report_health, report_lag, report_metrics, report_orders, report_progress,
+    report_requests,
 };
 use super::nodes::{CRASH_SEED, DEFAULT_LIMIT, FOLLOWER, LEADER, address};
 use super::script::{self, Request, customer_name};
@@ -101,6 +102,8 @@ pub(crate) struct Following<N> {
     /// Whether every request was answered either correctly and at once, or not at all. After other
     /// answers, the handout leaves open from when the lag counts.
     has_plain_lag: bool,
+    /// Whether a comparison also calls `get_health`.
+    compares_health: bool,
 }
 
 impl<N: Replica> Following<N> {
@@ -137,6 +140,7 @@ impl<N: Replica> Following<N> {
             compared: 0,
             previous: None,
             has_plain_lag: true,
+            compares_health: false,
         }
     }
 
@@ -284,9 +288,25 @@ impl<N: Replica> Following<N> {
         // Reading all orders would take too long, so read the oldest, the newest and a sample.
         let last = lock(&self.script).orders;
         let records = self.read_some(|id| id < 12 || id + 3 > last || id % 50 == 0);
-        let progress = self.runtime.run(self.node.progress());
         report_orders(records, view);
-        report_progress(&progress, view);
+
+        let state = self.runtime.run(self.node.state());
+        report_progress(&state, view);
+        let was_refused = self
+            .previous
+            .as_ref()
+            .is_some_and(|request| matches!(request.answer, Answer::Status(_) | Answer::Text(_)));
+        if was_refused || !state.connected {
+            report_error_kind(&state, view);
+        }
+        if self.compares_health {
+            self.report_health_and_lag(view);
+        }
+    }
+
+    fn report_health_and_lag(&self, view: &mut View) {
+        let progress = self.runtime.run(self.node.progress());
+        report_health(&progress, view);
 
         // While a request is open, the handout leaves open whether the leader counts as silent.
         let is_lag_defined = if progress.is_healthy {
@@ -324,9 +344,19 @@ impl<N: Replica> Side<Call> for Following<N> {
     }
 }
 
-/// Makes the calls on a follower of the reference and on one of the submission.
+/// Makes the calls on a follower of the reference and on one of the submission, and compares their
+/// requests, records and states.
 pub(crate) fn compare_followers(calls: &[Call]) -> Result<(), Difference> {
     let mut reference = Following::<ReferenceNode>::with_all_collections();
     let mut submission = Following::<SubmittedNode>::with_all_collections();
+    testbed::lockstep(calls, &mut reference, &mut submission)
+}
+
+/// Like [`compare_followers`], but compares their health too.
+pub(super) fn compare_health(calls: &[Call]) -> Result<(), Difference> {
+    let mut reference = Following::<ReferenceNode>::with_all_collections();
+    let mut submission = Following::<SubmittedNode>::with_all_collections();
+    reference.compares_health = true;
+    submission.compares_health = true;
     testbed::lockstep(calls, &mut reference, &mut submission)
 }

@@ -7,12 +7,15 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use http::Method;
 use testbed::strategy::edge;
 use tokio::time::{Duration, sleep};
 
 use super::Run as _;
 use super::gaps_follower::{self, NO_GAP};
-use super::nodes::{CRASH_SEED, Customer, FOLLOWER, LEADER, Nodes, PATIENCE, pretend_to_lead};
+use super::nodes::{
+    CRASH_SEED, Customer, FOLLOWER, LEADER, Nodes, Order, PATIENCE, pretend_to_lead,
+};
 use super::{check, fake_leaders, gaps_leader};
 
 /// Restarts the follower with the collection of customers registered.
@@ -99,6 +102,17 @@ async fn an_unknown_collection_stops_a_follower() {
     );
 }
 
+/// Whether the follower has nothing under this id. If it has stored a record that `get` cannot
+/// read, only the route for clients may show that.
+async fn follower_lacks_order(nodes: &Nodes, id: &str) -> bool {
+    let orders = nodes.node(FOLLOWER).db.collection::<Order>();
+    let path = format!("/collections/orders/{id}");
+    let (status, _) = nodes
+        .ask_if_finished(FOLLOWER, Method::GET, &path, "")
+        .await;
+    matches!(status, 0 | 404) && matches!(orders.get(id).await, Ok(None))
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_record_that_cannot_be_read_is_not_skipped() {
     let mut nodes = Nodes::new(2);
@@ -112,20 +126,16 @@ async fn a_record_that_cannot_be_read_is_not_skipped() {
         nodes.machines.start(FOLLOWER);
         sleep(Duration::from_secs(200)).await;
 
-        let (unreadable, _) = nodes.get(FOLLOWER, "/collections/orders/1").await;
-        let (next, _) = nodes.get(FOLLOWER, "/collections/orders/2").await;
-        let action = format!(
-            "the statuses of GET of orders 1 and 2 at a follower that cannot read order 1 in \
-             {source}"
-        );
+        let lacks_unreadable = follower_lacks_order(&nodes, "1").await;
+        let lacks_next = follower_lacks_order(&nodes, "2").await;
         // A follower may stop before order 1, or store it without reading it.
-        let has_skipped = unreadable == 404 && next != 404;
+        let has_skipped = lacks_unreadable && !lacks_next;
         check(
             !has_skipped,
-            &action,
-            &(unreadable, next),
-            "404 for order 2 as long as order 1 is missing, because a follower must not skip a \
-             record that it cannot read (1.4)",
+            &format!("the orders of a follower that cannot read order 1 in {source}"),
+            &"order 2 without order 1",
+            "no order 2 as long as order 1 is missing, because a follower must not skip a record \
+             that it cannot read (1.4)",
         );
     }
 }

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, prop_oneof, select, vec};
 use tokio::time::{Duration, Instant, sleep};
 
-use super::check;
-use super::following::{Answer, Call, compare_followers};
+use super::following::{Answer, Call, compare_health};
 use super::leading::{self, After, compare_leaders};
 use super::nodes::{DEFAULT_LIMIT, FOLLOWER, LEADER, Nodes, Order, address, config};
+use super::{asking, check};
 use crate::{PrkDb, ReplicaNode, ReplicationManager};
 
 async fn lag(nodes: &Nodes) -> f64 {
@@ -230,7 +230,9 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
 
 #[test]
 fn a_follower_is_as_far_behind_as_that_of_the_reference() {
-    testbed::compare("lag", 9, calls, compare_followers);
+    testbed::compare("lag", 9, calls, compare_health);
+    // Here the leader also answers late, with errors, and with snapshots.
+    testbed::compare("health", 15, asking::calls_with_snapshots, compare_health);
 }
 
 fn requests() -> BoxedStrategy<Vec<leading::Call>> {

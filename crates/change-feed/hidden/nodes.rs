@@ -1,7 +1,11 @@
 //! A leader and followers on machines in memory, on paused time.
 
 use std::collections::BTreeMap;
+use std::future::poll_fn;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::pin::pin;
 use std::sync::{Arc, Mutex};
+use std::task::Poll;
 
 use axum::Router;
 use axum::extract::Query;
@@ -413,6 +417,23 @@ impl Nodes {
             let text = String::from_utf8_lossy(answer.body()).into_owned();
             (answer.status().as_u16(), text)
         })
+    }
+
+    /// Like [`ask`](Self::ask), for a route that no essential rule needs. Its handler may be
+    /// unfinished, so a panic counts as no answer.
+    pub(super) async fn ask_if_finished(
+        &self,
+        node: usize,
+        method: Method,
+        path: &str,
+        body: &str,
+    ) -> (u16, String) {
+        let mut answer = pin!(self.ask(node, method, path, body));
+        poll_fn(|context| {
+            let poll = AssertUnwindSafe(|| answer.as_mut().poll(context));
+            catch_unwind(poll).unwrap_or(Poll::Ready((0, String::new())))
+        })
+        .await
     }
 
     pub(crate) async fn get(&self, node: usize, path: &str) -> (u16, Value) {

@@ -42,10 +42,10 @@ async fn a_follower_keeps_no_record_that_its_leader_lacks() {
     nodes.put(FOLLOWER, 2, "coffee").await;
     let other = r#"{"id": 3, "item": "cocoa"}"#;
     nodes
-        .ask(FOLLOWER, Method::POST, "/collections/orders", other)
+        .ask_if_finished(FOLLOWER, Method::POST, "/collections/orders", other)
         .await;
     nodes
-        .ask(FOLLOWER, Method::DELETE, "/collections/orders/1", "")
+        .ask_if_finished(FOLLOWER, Method::DELETE, "/collections/orders/1", "")
         .await;
     sleep(Duration::from_secs(10)).await;
 
