@@ -159,6 +159,55 @@ fn a_silent_node_loses_its_shards(mut now: Instant, heartbeats: u32) {
     }
 }
 
+#[test]
+fn a_node_that_returns_stays_healthy() {
+    for earlier_heartbeats in [0, 200] {
+        for silence in [Duration::from_secs(5), testbed::LONG] {
+            check_return_after(earlier_heartbeats, silence);
+        }
+    }
+}
+
+/// Node 1 sends a heartbeat every second, but falls silent three times.
+fn check_return_after(earlier_heartbeats: u32, silence: Duration) {
+    // How soon a suspect is trusted again is not essential.
+    const HEARTBEATS_TO_RECOVER: u32 = 100;
+    let manager = manager_with_shards(2);
+    let mut now = Instant::now();
+    manager.join(NodeId(1), "", now);
+    let pass_a_second = |now: &mut Instant| {
+        *now += Duration::from_secs(1);
+        _ = manager.on_heartbeat(NodeId(1), *now);
+        manager.check_members(*now + Duration::from_millis(100));
+    };
+    for _ in 0..earlier_heartbeats {
+        pass_a_second(&mut now);
+    }
+
+    for outage in 1..=3 {
+        now += silence;
+        manager.check_members(now);
+        for _ in 0..HEARTBEATS_TO_RECOVER {
+            pass_a_second(&mut now);
+        }
+
+        for heartbeats in HEARTBEATS_TO_RECOVER + 1..=2 * HEARTBEATS_TO_RECOVER {
+            pass_a_second(&mut now);
+            check_eq(
+                &format!(
+                    "`serving` after silence number {outage} of node 1, which lasted {silence:?}. \
+                     Since then, it has sent {heartbeats} heartbeats, one a second, and \
+                     `check_members` was called 100 ms after each"
+                ),
+                manager.serving(),
+                ids([1]),
+                "A suspect whose heartbeats arrive again must become healthy, and stay so while \
+                 they keep arriving. (1.6)",
+            );
+        }
+    }
+}
+
 /// Something that can change whether a member serves requests.
 #[derive(Clone, Copy, PartialEq)]
 enum MemberEvent {

@@ -59,6 +59,12 @@ fn a_silent_node_loses_its_share_and_gets_it_back() {
             [16; 4],
             "a heartbeat should end the suspicion, and give node 4 its share again"
         );
+        manager.check_members(now + Duration::from_millis(100));
+        assert_eq!(
+            shares(manager),
+            [16; 4],
+            "node 4 sent a heartbeat 100 ms ago, so it should not be suspected again"
+        );
     });
 }
 
