@@ -365,5 +365,16 @@ fn all_requests_are_executed_after_a_storm() {
         if let Err(failure) = explored {
             panic!("{}", failure.message);
         }
+
+        let explored = cluster(faulty).try_explore(&format!("lost {faulty}"), 1, |world| {
+            Simulation::lose_in_every_view(world, faulty)?.check_liveness()
+        });
+        if let Err(failure) = explored {
+            panic!(
+                "In each of the views 0 to 3, the primary orders the same request, and its \
+                 PrePrepare is lost. {}",
+                failure.message
+            );
+        }
     }
 }

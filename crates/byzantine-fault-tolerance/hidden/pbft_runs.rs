@@ -37,8 +37,8 @@ pub(super) struct Simulation<'a> {
 }
 
 impl<'a> Simulation<'a> {
-    pub(super) fn run(world: &'a mut World<Node>, faulty: u64) -> Check<Self> {
-        let mut run = Self {
+    fn new(world: &'a mut World<Node>, faulty: u64) -> Self {
+        Self {
             random: Random::from_seed(world.seed()),
             world,
             faulty,
@@ -52,12 +52,31 @@ impl<'a> Simulation<'a> {
                 .collect(),
             last_view: 0,
             received: [0; KINDS.len()],
-        };
+        }
+    }
+
+    pub(super) fn run(world: &'a mut World<Node>, faulty: u64) -> Check<Self> {
+        let mut run = Self::new(world, faulty);
         for _ in 0..20 + run.random.below(300) {
             if run.disagreement.is_none() {
                 run.step()?;
             }
         }
+        Ok(run)
+    }
+
+    /// Lets each correct replica order the same request while it is the primary, and loses all of
+    /// these pre-prepares. The view changes in between succeed.
+    pub(super) fn lose_in_every_view(world: &'a mut World<Node>, faulty: u64) -> Check<Self> {
+        let mut run = Self::new(world, faulty);
+        run.requests = 1;
+        for next_view in 1..=4 {
+            run.input_at_correct_nodes(&Input::Request(1))?;
+            run.messages.clear();
+            run.input_at_correct_nodes(&Input::Timeout(next_view))?;
+            run.deliver_all()?;
+        }
+        run.received = [0; KINDS.len()];
         Ok(run)
     }
 
