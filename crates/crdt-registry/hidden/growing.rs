@@ -4,7 +4,7 @@ use std::panic::resume_unwind;
 use std::thread;
 
 use super::replicas::{agree, reference_side, submission_side};
-use super::sharing::check_no_update_is_lost_if_written;
+use super::sharing::check_essential_rules_if_written;
 use super::world::Kind;
 use super::{check_both_ways, id, many_names};
 use crate::GCounter;
@@ -48,5 +48,5 @@ fn threads_lose_no_update() {
         "500",
         Kind::GCounter.rule(),
     );
-    check_no_update_is_lost_if_written();
+    check_essential_rules_if_written();
 }

@@ -29,8 +29,9 @@ fn values(numbers: &Numbers) -> String {
     braces(&numbers.0)
 }
 
-/// Runs the tests for lost updates, but skips those that would end in an unwritten method.
-pub(super) fn check_no_update_is_lost_if_written() {
+/// Runs the tests for lost updates and deadlocks, but skips those that would end in an unwritten
+/// method.
+pub(super) fn check_essential_rules_if_written() {
     let use_handle = || {
         let handle = handle_to(1);
         handle.update(|_| ());
@@ -42,7 +43,27 @@ pub(super) fn check_no_update_is_lost_if_written() {
     threads_work_on_the_one_state_behind_their_handles();
     if catch_unwind(|| handle_to(1).merge(&handle_to(2))).is_ok() {
         an_update_during_a_merge_is_not_lost();
+        merges_end();
     }
+}
+
+/// Fails only if a merge really hangs, whichever locks it takes.
+fn merges_end() {
+    let rule = "A merge must never deadlock. (1.14)";
+    let action = "merging a handle into its own clone";
+    testbed::race(action, 1, rule, |_, _| {
+        // Only an ordinary test rejects a panic here.
+        let _ = catch_unwind(|| {
+            let handle = handle_to(1);
+            handle.clone().merge(&handle);
+        });
+    });
+
+    let handles = [1, 2].map(handle_to);
+    let action = "merging two handles into each other";
+    testbed::race(action, 2_000, rule, move |thread, _| {
+        handles[thread].clone().merge(&handles[1 - thread]);
+    });
 }
 
 #[test]
