@@ -1,5 +1,6 @@
 //! The OTLP exporter and a collector on loopback (1.9).
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
@@ -300,4 +301,25 @@ fn an_export_fails_in_time_if_the_collector_is_missing_or_silent_or_the_endpoint
         &result,
         "the error of `Connection::new`, which names the endpoint (1.9)",
     );
+}
+
+/// Checks the essential part of the timeout. An `export` that is not written yet passes.
+pub(super) fn check_silent_collector_is_given_up() {
+    let collector = Collector::started();
+    collector.script([Answer::Never]);
+    let exporter = exporter(&collector.endpoint, Duration::from_millis(200));
+    let mut span = Span::new("order", TraceId::generate(), None);
+    span.end();
+    let export = Background::start(move || {
+        let _ = catch_unwind(AssertUnwindSafe(|| exporter.export(vec![span])));
+    });
+
+    // An exporter that keeps to the default policy instead of this one is only slow.
+    export
+        .with_limit(2 * RetryPolicy::default().timeout)
+        .must_return(
+            "`OtlpExporter::export` with a timeout of 200 ms, whose first request gets no answer",
+            "An export must not wait forever for an answer, or no later span reaches the \
+             collector. (1.7, 1.9)",
+        );
 }

@@ -8,6 +8,7 @@ use testbed::MANY;
 use super::fixture::{
     Fixture, NEVER_WAITS, Outcome, Probe, end_spans, export_stats, limits, names,
 };
+use super::otlp::check_silent_collector_is_given_up;
 use super::waiting::{HOUR, eventually, eventually_lists, let_threads_run, wait_briefly};
 use super::{check, check_eq};
 use crate::{
@@ -136,6 +137,7 @@ fn exports_go_on_without_a_flush_after_a_slow_and_a_failed_one() {
         5,
         "if the first is slow, the second fails and the third panics",
     );
+    check_silent_collector_is_given_up();
 }
 
 #[test]
