@@ -96,6 +96,24 @@ impl Call {
             _ => &[],
         }
     }
+
+    /// Returns the call with no lease in its writes, or `None` if it is about a lease.
+    pub(crate) fn without_leases(mut self) -> Option<Self> {
+        let operations = match &mut self {
+            Self::Op(op) => vec![op],
+            Self::Txn {
+                success, failure, ..
+            } => success.iter_mut().chain(failure).collect(),
+            Self::Compact(_) | Self::Watch { .. } | Self::Pass(_) => Vec::new(),
+            _ => return None,
+        };
+        for operation in operations {
+            if let Op::Put { lease, .. } = operation {
+                *lease = None;
+            }
+        }
+        Some(self)
+    }
 }
 
 fn flag(is_set: bool, name: &str) -> Option<String> {

@@ -41,6 +41,8 @@ use std::task::Poll;
 use std::time::Duration;
 
 use ::service_registry as reference;
+use calls::Call;
+use testbed::strategy::{BoxedStrategy, Strategy};
 pub(crate) use testbed::{check, check_eq};
 
 use crate::{
@@ -77,6 +79,22 @@ async fn try_call(call: impl Future) {
         poll.map_or(Poll::Ready(()), |poll| poll.map(drop))
     })
     .await
+}
+
+/// Leaves the leases out of the `calls` if the submission has not written them yet, because the
+/// lesson comes to them only after transactions and watches.
+fn with_leases_if_finished(calls: BoxedStrategy<Vec<Call>>) -> BoxedStrategy<Vec<Call>> {
+    let grant_and_revoke = || {
+        testbed::paused_runtime!().block_on(async {
+            let registry = registry();
+            let lease = registry.lease_grant(seconds(60)).await?;
+            registry.lease_revoke(lease).await
+        })
+    };
+    if catch_unwind(grant_and_revoke).is_ok() {
+        return calls;
+    }
+    calls.prop_map(|calls| calls.into_iter().filter_map(Call::without_leases).collect())
 }
 
 /// Grants a lease of `ttl` seconds, and returns its id.

@@ -8,7 +8,10 @@ use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, se
 use super::calls::{Call, Comparison, Op, Relation, Target, deletes, gets, keys, puts, values};
 use super::invariants::check_invariant;
 use super::sides::{Topic, compare};
-use super::{OVER_A_THOUSAND, UNKNOWN_LEASE, all_of, check, check_eq, put, put_op, race, registry};
+use super::{
+    OVER_A_THOUSAND, UNKNOWN_LEASE, all_of, check, check_eq, put, put_op, race, registry,
+    with_leases_if_finished,
+};
 use crate::{
     Compare, CompareResult, CompareTarget, GetOptions, RegistryError, ServiceRegistry, Transaction,
     TxnOp,
@@ -65,7 +68,8 @@ fn calls() -> BoxedStrategy<Vec<Call>> {
         1 => Just(Call::Revoke(1)),
     ];
     // Grant 0 stays alive, grant 1 may be revoked, and grant 2 never happens.
-    vec(call, 1..14).prop_map(|calls| [vec![Call::Grant(1_000); 2], calls].concat())
+    let calls = vec(call, 1..14).prop_map(|calls| [vec![Call::Grant(1_000); 2], calls].concat());
+    with_leases_if_finished(calls)
 }
 
 #[test]

@@ -10,7 +10,7 @@ use super::invariants::check_invariant;
 use super::sides::{Topic, compare};
 use super::{
     check, check_eq, events, from, many, next, prepared, put, race, registry, seconds, try_call,
-    watch_prefix,
+    watch_prefix, with_leases_if_finished,
 };
 use crate::{RegistryConfig, RegistryError, ServiceRegistry, WatchEvent, WatchHandle};
 
@@ -429,7 +429,8 @@ fn a_watcher_gets_every_change() {
             1 => Just(Call::Register { has_new_name: true }),
             1 => Just(Call::Deregister),
         ];
-        lists(call, 20).prop_map(|calls| [vec![Call::Grant(60)], calls].concat())
+        let calls = lists(call, 20).prop_map(|calls| [vec![Call::Grant(60)], calls].concat());
+        with_leases_if_finished(calls)
     });
 }
 
