@@ -4,6 +4,7 @@ use testbed::{check, check_eq};
 
 use super::changes::led_by_1;
 use super::election_calls::election_calls;
+use super::finished::has_snapshots;
 use super::labels::label;
 use super::reference;
 use super::rules::expect_ok;
@@ -61,6 +62,15 @@ pub(super) fn from_leader(term: u64) -> [Message; 3] {
             members,
         }),
     ]
+}
+
+/// Returns the messages [`from_leader`], without the snapshot if the submission has none yet.
+fn understood_from_leader(term: u64) -> Vec<Message> {
+    let mut messages = Vec::from(from_leader(term));
+    if !has_snapshots() {
+        messages.retain(|message| !matches!(message, Message::InstallSnapshot(_)));
+    }
+    messages
 }
 
 /// Builds the request of a candidate whose log is ahead of every voter's.
@@ -292,7 +302,10 @@ fn timeouts_differ_between_members_and_terms() {
 
 fn only_a_current_leader_or_a_vote_restarts_the_timeout() {
     for term in 5..12 {
-        for message in from_leader(term).into_iter().chain([vote_request(term, 2)]) {
+        for message in understood_from_leader(term)
+            .into_iter()
+            .chain([vote_request(term, 2)])
+        {
             let mut member = follower_of_term_5(1);
             // The message arrives one tick before the shortest timeout.
             for _ in 0..14 {
@@ -327,12 +340,12 @@ fn a_member_follows_a_newer_term_and_refuses_an_older_one() {
             match_index: None,
         }),
     ];
-    let newer = [&answers[..], &from_leader(term)].concat();
+    let newer = [&answers[..], &understood_from_leader(term)].concat();
 
     each_makes_a_follower(&leader, &newer, term);
     each_makes_a_follower(&candidate, &newer, term);
     // The candidate is in term 6 itself.
-    each_makes_a_follower(&candidate, &from_leader(6), 6);
+    each_makes_a_follower(&candidate, &understood_from_leader(6), 6);
     an_old_leader_is_refused();
 }
 
@@ -363,7 +376,7 @@ fn each_makes_a_follower(member: &RaftMember, messages: &[Message], term: u64) {
 }
 
 fn an_old_leader_is_refused() {
-    for message in from_leader(4) {
+    for message in understood_from_leader(4) {
         let action = format!("the effects of {} at a member of term 5", label(&message));
         let effects = follower_of_term_5(1).receive(2, message);
         let is_harmless = |effect: &Effect| match effect {

@@ -30,20 +30,27 @@ const INSTALL: &str = "`install` accepts a snapshot, and returns true, only if i
 /// A log with its snapshots, and the newest term that was seen.
 pub(super) struct Storage {
     log: RaftLog,
-    snapshots: SnapshotManager,
+    threshold: usize,
+    /// It is created when it is first used, so that the tests of the log alone do not need it.
+    snapshots: Option<SnapshotManager>,
     /// A second manager, for `install_snapshot`, which leaves the log alone.
-    standalone: SnapshotManager,
+    standalone: Option<SnapshotManager>,
     term: u64,
     /// Whether a refusal has removed the conflicting entry at `prev_log_index`, as 1.5 allows.
     pub(super) has_removed_conflict: bool,
+}
+
+fn manager(place: &mut Option<SnapshotManager>, threshold: usize) -> &mut SnapshotManager {
+    place.get_or_insert_with(|| SnapshotManager::new(threshold))
 }
 
 impl Storage {
     pub(super) fn new(threshold: usize) -> Self {
         Self {
             log: RaftLog::new(),
-            snapshots: SnapshotManager::new(threshold),
-            standalone: SnapshotManager::new(threshold),
+            threshold,
+            snapshots: None,
+            standalone: None,
             term: 0,
             has_removed_conflict: false,
         }
@@ -98,17 +105,19 @@ impl Storage {
         };
         // The message with the snapshot is of this term, and ends the older ones.
         self.term = self.term.max(leader.term());
-        let installed = self.snapshots.install(snapshot, &mut self.log);
+        let installed =
+            manager(&mut self.snapshots, self.threshold).install(snapshot, &mut self.log);
         view.equal("install()", installed, INSTALL);
     }
 
     fn install_standalone(&mut self, index: u64, view: &mut View) {
-        self.standalone.install_snapshot(Snapshot {
+        let standalone = manager(&mut self.standalone, self.threshold);
+        standalone.install_snapshot(Snapshot {
             last_included_index: index,
             last_included_term: 1,
             data: Vec::new(),
         });
-        let kept = self.standalone.snapshot.as_ref();
+        let kept = standalone.snapshot.as_ref();
         let end = kept.map(|snapshot| snapshot.last_included_index);
         let name = "the end of the snapshot that install_snapshot() has kept";
         view.equal(name, end, KEEPS_NEWER);
@@ -179,7 +188,8 @@ impl Storage {
             rule,
         );
 
-        let snapshot = self.snapshots.snapshot.as_ref().map(|snapshot| {
+        let snapshot = self.snapshots.as_ref().and_then(|it| it.snapshot.as_ref());
+        let snapshot = snapshot.map(|snapshot| {
             let data = String::from_utf8_lossy(&snapshot.data).into_owned();
             (
                 snapshot.last_included_index,
@@ -218,7 +228,8 @@ impl Side<LogCall> for Storage {
             }
             LogCall::Create => {
                 let data = format!("state after {}", self.log.last_applied);
-                self.snapshots.create_snapshot(&mut self.log, data.into());
+                manager(&mut self.snapshots, self.threshold)
+                    .create_snapshot(&mut self.log, data.into());
             }
             LogCall::Keep(index) => self.install_standalone(index, view),
             LogCall::Install { leader, index } => self.install(&LEADERS[leader], index, view),

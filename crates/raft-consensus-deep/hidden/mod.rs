@@ -9,6 +9,7 @@
 //!   and `labels` describes the effects in reports.
 //! - `steering` lets a script control a cluster of such servers.
 //! - `crashes`, `random_runs` and `spread` search for histories that break a rule.
+//! - `finished` tells whether the submission has snapshots and changes of members yet.
 
 // generated: modules
 mod changes;
@@ -16,6 +17,7 @@ mod crashes;
 mod disk;
 mod election_calls;
 mod elections;
+mod finished;
 mod labels;
 mod log_calls;
 mod membership_calls;

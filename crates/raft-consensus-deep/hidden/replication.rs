@@ -5,6 +5,7 @@ use std::collections::{HashMap, VecDeque};
 use testbed::{MANY, check, check_eq, check_items};
 
 use super::changes::led_by_1;
+use super::finished::{has_changes, has_snapshots};
 use super::log_calls::{log_calls, logs_differ};
 use super::rules::{Broken, Rule, expect_ok};
 use super::steering::{Cluster, receiver};
@@ -315,10 +316,22 @@ fn a_leader_sends_to_every_member_every_50_ms() {
     }
 }
 
+/// Builds a cluster of five. If the submission can change its members, 4 and 5 are just joining.
+fn five_led_by_1() -> Result<Cluster, Broken> {
+    let all = [1, 2, 3, 4, 5];
+    if has_changes() {
+        let mut cluster = led_by_1()?;
+        cluster.change_members(1, &all)?;
+        return Ok(cluster);
+    }
+    let mut cluster = Cluster::new(&all, &[]);
+    cluster.elect(1, &all)?;
+    Ok(cluster)
+}
+
 /// Runs a leader of five for 3 s. A busy one begins with a command in every tick.
 fn heartbeats_keep_coming(is_busy: bool) -> Result<(), Broken> {
-    let mut cluster = led_by_1()?;
-    cluster.change_members(1, &[1, 2, 3, 4, 5])?;
+    let mut cluster = five_led_by_1()?;
     let mut last_sent = HashMap::new();
     for tick in 0..300 {
         for to in deliver_except_to(&mut cluster, &[3, 5])? {
@@ -337,7 +350,7 @@ fn heartbeats_keep_coming(is_busy: bool) -> Result<(), Broken> {
 
         if is_busy && tick < 40 {
             cluster.propose(1)?;
-            if tick == 20 {
+            if tick == 20 && has_snapshots() {
                 cluster.take_snapshot(1)?;
             }
         }

@@ -2,6 +2,7 @@
 
 use super::changes::deposed_leader_catches_up;
 use super::crashes::at_every_effect;
+use super::finished::{has_changes, has_snapshots};
 use super::random_runs::{ALL, COMMANDS, all_keep};
 use super::rules::{Broken, Rule, expect_ok};
 use super::steering::Cluster;
@@ -26,8 +27,12 @@ fn script(cluster: &mut Cluster) -> Result<(), Broken> {
 
 #[test]
 fn what_a_member_says_is_on_its_disk() {
-    deposed_leader_catches_up(Rule::Disks);
-    all_keep("what_a_member_says", Rule::Disks, ALL, 80);
+    if has_snapshots() && has_changes() {
+        deposed_leader_catches_up(Rule::Disks);
+        all_keep("what_a_member_says", Rule::Disks, ALL, 80);
+    } else {
+        all_keep("what_a_member_says", Rule::Disks, COMMANDS, 80);
+    }
 }
 
 #[test]
