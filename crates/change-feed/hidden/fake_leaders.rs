@@ -1,4 +1,4 @@
-//! Leaders with fixed answers that a follower cannot apply.
+//! Leaders with fixed answers that are unreadable, torn or slow.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -9,6 +9,10 @@ use http::{StatusCode, Uri};
 use tokio::time::{Duration, sleep};
 
 use super::nodes::{NO_CHANGES, position_in};
+
+// The two lines of a snapshot with only order 7.
+const RECORD: &str = r#"{"collection": "orders", "key": "7", "value": {"id": 7, "item": "tea"}}"#;
+const END: &str = r#"{"position": "abc-00000000000000000007"}"#;
 
 /// A leader of a newer version, at which the item of order 1 is no longer a string. Order 2 is
 /// readable.
@@ -47,23 +51,34 @@ async fn unreadable_snapshot() -> &'static str {
 /// A leader that demands a snapshot with only order 7, and damages it in various ways until
 /// `is_whole` is set.
 pub(super) fn with_torn_snapshots(is_whole: Arc<AtomicBool>) -> Router {
-    let record = r#"{"collection": "orders", "key": "7", "value": {"id": 7, "item": "tea"}}"#;
-    let end = r#"{"position": "abc-00000000000000000007"}"#;
     let damaged = [
-        format!("{record}\n"),
-        format!("{record}\n{}\n{end}\n", &record[..30]),
+        format!("{RECORD}\n"),
+        format!("{RECORD}\n{}\n{END}\n", &RECORD[..30]),
         String::new(),
-        format!("{record}\n{}", &end[..30]),
+        format!("{RECORD}\n{}", &END[..30]),
     ];
     let attempts = Arc::new(AtomicUsize::new(0));
     let copy = async move || {
         if is_whole.load(Ordering::Relaxed) {
-            return format!("{record}\n{end}\n");
+            return format!("{RECORD}\n{END}\n");
         }
         let attempt = attempts.fetch_add(1, Ordering::Relaxed);
         damaged[attempt % damaged.len()].clone()
     };
+    demanding_a_snapshot().route("/replication/copy", get(copy))
+}
 
+/// A leader that demands a snapshot with only order 7, and needs this long to send it.
+pub(super) fn with_slow_snapshot(duration: Duration) -> Router {
+    let copy = async move || {
+        sleep(duration).await;
+        format!("{RECORD}\n{END}\n")
+    };
+    demanding_a_snapshot().route("/replication/copy", get(copy))
+}
+
+/// Answers 410 until a follower has the position of [`END`].
+fn demanding_a_snapshot() -> Router {
     let changes = async |uri: Uri| {
         let has_copy = position_in(&uri).is_some_and(|after| after == "abc-00000000000000000007");
         if has_copy {
@@ -72,7 +87,5 @@ pub(super) fn with_torn_snapshots(is_whole: Arc<AtomicBool>) -> Router {
             (StatusCode::GONE, "")
         }
     };
-    Router::new()
-        .route("/replication/changes", get(changes))
-        .route("/replication/copy", get(copy))
+    Router::new().route("/replication/changes", get(changes))
 }

@@ -61,6 +61,20 @@ async fn who_was_away_for_too_long_gets_a_copy() {
         }
         nodes.until_equal(FOLLOWER, 0..600).await;
     }
+    a_slow_snapshot_arrives().await;
+}
+
+/// The snapshot needs a third of its timeout, since the exact limit is not essential.
+async fn a_slow_snapshot_arrives() {
+    let mut nodes = Nodes::new(2);
+    nodes.kill(LEADER);
+    let slow_leader = fake_leaders::with_slow_snapshot(Duration::from_secs(20));
+    let _leader = pretend_to_lead(&nodes, slow_leader);
+
+    let snapshot = [(7, "tea".to_owned())].into();
+    let rule = "A follower must get a snapshot that takes 20 s. If it gives up sooner, it never \
+                catches up, so the timeout for a snapshot is `backoff_max`. (1.4, 1.5)";
+    nodes.until_has(FOLLOWER, 0..10, &snapshot, rule).await;
 }
 
 #[tokio::test(start_paused = true)]
