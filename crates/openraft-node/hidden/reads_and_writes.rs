@@ -297,6 +297,32 @@ async fn without_a_majority_each_call_ends_in_time() {
     a_read_times_out(&leader).await;
 }
 
+#[tokio::test(start_paused = true)]
+async fn no_client_waits_forever_for_a_majority() {
+    // Keeping to `REQUEST_TIMEOUT` is not essential.
+    const PATIENCE: Duration = Duration::from_secs(120);
+    let (cluster, leader) = isolate_leader(ms(1_000)).await;
+    let expected = "the call to return. Without a majority, it must end with an error instead of \
+                    waiting forever. (1.6)";
+
+    let written = timeout(PATIENCE, leader.client_write(set("key", "value"))).await;
+    let action = format!("`client_write` at a leader that has been cut off for {PATIENCE:?}");
+    check(written.is_ok(), &action, &written, expected);
+
+    let read = timeout(PATIENCE, leader.client_read("key")).await;
+    let action = format!("`client_read` at a leader that has been cut off for {PATIENCE:?}");
+    check(read.is_ok(), &action, &read, expected);
+
+    cluster.links.heal();
+    cluster.write("key", "later").await;
+    check_eq(
+        &testbed::in_setup("a read after the leader was reconnected, and a write has succeeded"),
+        cluster.read("key").await.as_deref(),
+        Some("later"),
+        READS_LAST_WRITE,
+    );
+}
+
 /// Starts three nodes and cuts off their leader. No election takes place for a minute.
 async fn isolate_leader(heartbeat_interval: Duration) -> (Cluster, RaftNode) {
     let config = Config {
