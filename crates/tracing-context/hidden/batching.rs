@@ -10,6 +10,7 @@ use super::if_implemented;
 use super::numbered_spans::{describe_range, end_all, end_varied, tracer};
 use super::overlaps::Trigger;
 use super::scheduling::{PATIENCE, begin_call, drop_in_a_panic, join, let_other_threads_run, poll};
+use super::silence;
 use crate::Tracer;
 
 const NEVER_WAITS: &str = "Ending a span must never call the exporter or wait for it, because a \
@@ -157,6 +158,7 @@ fn the_tracer_keeps_exporting_by_itself() {
         tracer.flush();
         check_exports(&format!("of the flush that follows outage {outage}"));
     }
+    silence::check_every_export_returns();
 }
 
 #[test]

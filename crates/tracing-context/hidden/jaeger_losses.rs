@@ -144,7 +144,7 @@ fn a_late_answer_confirms_no_other_batch() {
         return;
     };
     listener.set_nonblocking(true).unwrap();
-    // Ignoring the timeout loses no span, so the listener closes in the end.
+    // Ignoring the timeout breaks another rule, so the listener closes in the end.
     let listener = Arc::new(listener);
     let while_open = Arc::downgrade(&listener);
     thread::spawn(move || {

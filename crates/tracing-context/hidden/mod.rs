@@ -43,6 +43,7 @@ mod propagation;
 mod receiver;
 mod sampling;
 mod scheduling;
+mod silence;
 mod spans;
 mod trace_state;
 mod traceparent;

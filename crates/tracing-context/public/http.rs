@@ -188,3 +188,18 @@ fn a_late_answer_confirms_no_other_batch() {
         check_failure();
     });
 }
+
+/// Section 1.14, hint 3.
+#[test_kit::test]
+fn the_timeout_covers_the_sending_of_a_request() {
+    run_once(|run| {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let endpoint = format!("http://{}", listener.local_addr().unwrap());
+        let exporter = JaegerExporter::new(endpoint).with_timeout(Duration::from_millis(50));
+        let span = SpanBuilder::new("upload").with_attribute("body", "x".repeat(8 << 20));
+
+        run.step("the receiver reads nothing of a request of 8 MiB, so the export should time out");
+        let result = exporter.export(vec![span.start().end()]);
+        result.expect_err("`export` should fail if its request is never read (1.14)");
+    });
+}
