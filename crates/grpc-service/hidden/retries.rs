@@ -6,12 +6,16 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use testbed::{check, check_eq, ms};
+use tokio::net::TcpSocket;
 use tokio::time::{Instant, sleep, timeout};
+use tonic::transport::Server;
+use tonic::transport::server::TcpIncoming;
 use tonic::{Code, Response, Status};
 
 use super::fleet::{Fleet, settings};
 use super::service::{TestService, get_request};
 use crate::proto::taskservice::task_service_client::TaskServiceClient;
+use crate::proto::taskservice::task_service_server::TaskServiceServer;
 use crate::{ClientError, GrpcClient, GrpcClientConfig, RetryPolicy};
 
 const ONLY_RETRYABLE: &str =
@@ -507,5 +511,50 @@ async fn a_deadline_that_tonic_calls_cancelled_is_retried() {
         (true, 2),
         "tonic's client reports an expired deadline as `Cancelled`. The client must treat that as \
          `DeadlineExceeded`, and retry if that code is retryable. (1.10)",
+    );
+}
+
+/// The other tests replace the connections, so this one tries those that `connect` makes.
+#[tokio::test]
+async fn a_call_over_tcp_waits_for_a_silent_server_until_its_deadline() {
+    const DEADLINE: Duration = Duration::from_secs(60);
+    let socket = TcpSocket::new_v4().unwrap();
+    socket.bind(([127, 0, 0, 1], 0).into()).unwrap();
+    let config = GrpcClientConfig {
+        endpoints: vec![format!("http://{}", socket.local_addr().unwrap())],
+        connect_timeout_ms: 5_000,
+        request_timeout_ms: DEADLINE.as_millis() as u64,
+        ..default_config()
+    };
+    let client = GrpcClient::<()>::connect(config).await;
+    let client = client.expect("`connect` must succeed before the server listens (1.9)");
+
+    let service = TestService::default();
+    let server = Server::builder().add_service(TaskServiceServer::new(service.clone()));
+    tokio::spawn(server.serve_with_incoming(TcpIncoming::from(socket.listen(8).unwrap())));
+    let skip_ahead_once_called = async {
+        while service.called() == 0 {
+            sleep(ms(1)).await;
+        }
+        tokio::time::pause();
+        sleep(10 * DEADLINE).await;
+    };
+
+    let started = Instant::now();
+    let call = client.call_with_retry("hang", |id| {
+        let mut tasks = TaskServiceClient::new(client.channel());
+        async move { tasks.get_task(get_request(id)).await }
+    });
+    let result = tokio::select! {
+        result = call => Some(result),
+        () = skip_ahead_once_called => None,
+    };
+    check(
+        matches!(result, Some(Err(_))) && started.elapsed() >= DEADLINE * 9 / 10,
+        "the result and the duration of a call over TCP whose handler never answers, with \
+         `connect_timeout_ms` 5,000 and `request_timeout_ms` 60,000",
+        &(result, started.elapsed()),
+        "an error after 60 s. `connect_timeout_ms` limits only the opening of a connection. (1.9, \
+         1.10)",
     );
 }
