@@ -33,6 +33,7 @@ pub fn run() -> ! {
         the_problems_in_the_files_are_reported_together_before_any_test,
         only_a_complete_exercise_needs_the_house_style,
         a_complete_exercise_needs_more,
+        a_mutant_that_times_out_passes_only_with_a_reason,
         a_valid_course_passes,
     ]);
     let breaches = BREACHES.iter().rev();
@@ -66,6 +67,31 @@ fn a_complete_exercise_needs_more() {
         "hints.json: `decisions::a_majority_decides` has the hints []",
     ] {
         assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
+    }
+}
+
+fn a_mutant_that_times_out_passes_only_with_a_reason() {
+    const COMPLETE: Change = (COURSE, r#""tiny","#, r#""tiny", "complete": ["quorum"],"#);
+    let demands_reason = |header: &'static str| {
+        let tiny = Tiny::with(&[COMPLETE, (WAITS_FOR_ALL, "decides\n", header)]);
+        let expected = "decision-waits-for-all-nodes.patch: makes a test time out, but passes";
+        verify::render(&tiny.verify(1)).contains(expected)
+    };
+
+    for (header, expected) in [
+        ("decides\nDies by: timeout\nCosts: slight\n", true),
+        ("decides\nDies by: timeout\nCosts: serious\n", true),
+        (
+            "decides\nDies by: timeout\nCosts: slight\nWhy it passes: It is slow.\n",
+            false,
+        ),
+        (
+            "decides\nDies by: timeout\nCosts: fails\nBreaks: a majority decides\n",
+            false,
+        ),
+        ("decides\nCosts: slight\n", false),
+    ] {
+        assert_eq!(demands_reason(header), expected, "with {header:?}");
     }
 }
 

@@ -8,7 +8,7 @@ use std::path::Path;
 use builds::report::{Check, ExerciseReport};
 use course::{Course, Exercise, SIMULATION};
 use generate::generated::relative_path;
-use mutation::mutant::{self, Cost, SURVIVORS_FILE};
+use mutation::mutant::{self, Cost, DiesBy, SURVIVORS_FILE};
 use starter::public_tests;
 use texts::handout::{self, Handout};
 use texts::lesson;
@@ -105,6 +105,14 @@ fn check_mutants(exercise: &Exercise, report: &mut ExerciseReport) {
         } else if mutant.costs == Some(Cost::Fails) && mutant.breaks().is_none() {
             let message = "fails the exercise, so it must quote an essential rule in `Breaks:`";
             report.breach(Check::EssentialRules, &file, message);
+        } else if mutant.costs != Some(Cost::Fails)
+            && mutant.dies_by == DiesBy::Timeout
+            && mutant.why_it_passes.is_none()
+        {
+            let message = "makes a test time out, but passes the exercise. If it never finishes, \
+                           make it break an essential rule. If it is only slow, explain that in a \
+                           line `Why it passes: …`";
+            report.breach(Check::Costs, &file, message);
         }
     }
 }

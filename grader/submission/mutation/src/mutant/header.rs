@@ -12,6 +12,7 @@ pub(super) struct Header {
     pub(super) dies_by: DiesBy,
     pub(super) costs: Option<Cost>,
     pub(super) breaks: Option<String>,
+    pub(super) why_it_passes: Option<String>,
 }
 
 /// The kinds of test failure that count as killing a mutant.
@@ -69,7 +70,10 @@ pub(super) const KILLED_BY: &str = "Killed by";
 pub(super) const DIES_BY: &str = "Dies by";
 pub(super) const COSTS: &str = "Costs";
 const BREAKS: &str = "Breaks";
-const KEYS: [&str; 7] = [WRONG, REASON, RIGHT, KILLED_BY, DIES_BY, BREAKS, COSTS];
+const PASSES: &str = "Why it passes";
+const KEYS: [&str; 8] = [
+    WRONG, REASON, RIGHT, PASSES, KILLED_BY, DIES_BY, BREAKS, COSTS,
+];
 
 /// A key's value with the line where it starts. Continued lines are joined by a space.
 struct Field {
@@ -136,6 +140,7 @@ pub(super) fn read(text: &str) -> Result<Header, ParseError> {
         dies_by: optional(&fields, DIES_BY)?.map_or(Ok(DiesBy::Assertion), dies_by)?,
         costs: optional(&fields, COSTS)?.map(costs).transpose()?,
         breaks: optional(&fields, BREAKS)?.map(|field| field.value.clone()),
+        why_it_passes: optional(&fields, PASSES)?.map(|field| field.value.clone()),
     })
 }
 

@@ -28,6 +28,8 @@ pub struct Mutant {
     pub costs: Option<Cost>,
     /// Words of the essential rule that it breaks, according to its header.
     pub(super) breaks: Option<String>,
+    /// Why it may pass the exercise, although it makes a test time out.
+    pub why_it_passes: Option<String>,
     /// Whether it is a correct variant from the folder `honest`.
     pub(super) is_right: bool,
     /// The whole file: a unified diff, with the header above it.
@@ -80,6 +82,7 @@ impl Mutant {
             dies_by: header.dies_by,
             costs: header.costs,
             breaks: header.breaks,
+            why_it_passes: header.why_it_passes,
             is_right: header.is_right,
             patch: text.to_owned(),
         })
