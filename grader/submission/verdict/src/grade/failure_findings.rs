@@ -41,7 +41,10 @@ pub(super) fn finding(group: &FailureGroup<'_>, files: &Files) -> Finding {
     };
 
     let is_hang = group.kind == FindingKind::Hang;
-    if let Some(place) = &test.place {
+    if test.status == Status::OutOfMemory {
+        // The memory may be the test's own, and every call may have returned.
+        finding.subject = "A test runs out of memory".to_owned();
+    } else if let Some(place) = &test.place {
         let text = files.get(&place.file).map_or("", String::as_str);
         let function = Enclosing::of(text, place).in_function();
         let stopped = if is_hang { ": it was stopped" } else { "" };
@@ -226,6 +229,7 @@ mod tests {
                 "A call does not return in time",
             ),
             (Status::Crashed, Kind::Hang, "A call does not return"),
+            (Status::OutOfMemory, Kind::Hang, "A test runs out of memory"),
             (
                 Status::Failed,
                 Kind::Stall,

@@ -6,7 +6,7 @@ use super::words::sentence;
 use crate::run::ShortenedBecause;
 use crate::score::essential::UnmetRule;
 use crate::score::failure_group::finding_kind;
-use crate::score::{FindingKind, Points, TestResult, Verdict};
+use crate::score::{FindingKind, Points, Status, TestResult, Verdict};
 
 const BROKEN: &str = "An essential rule is broken:";
 const UNPROVEN: &str = "An essential rule could not be shown to hold:";
@@ -115,6 +115,7 @@ fn describe_ending(test: &TestResult) -> String {
             "was stopped, because the time for all tests was up"
         }
         _ if finding_kind(record) == Some(FindingKind::Todo) => "reached a `todo!()`",
+        _ if test.status == Status::OutOfMemory => "ran out of memory",
         Kind::Panic => "ended in a panic",
         Kind::Hang => "ended in a call that did not return",
         Kind::Stall => "stalled",

@@ -153,6 +153,7 @@ impl<'a> ShownFailures<'a> {
             (FindingKind::Todo, None) => "a `todo!()`".to_owned(),
             (FindingKind::Panic, Some(at)) => format!("the panic at {}:{}", at.file, at.line),
             (FindingKind::Panic, None) => "the panic".to_owned(),
+            _ if test.status == Status::OutOfMemory => "the lack of memory".to_owned(),
             (FindingKind::Hang, _) => "a call that does not return".to_owned(),
             (FindingKind::Stall, _) => "the stall".to_owned(),
             _ => "the failure".to_owned(),

@@ -73,8 +73,8 @@ pub(super) fn explain(status: Status, deadline: Deadline, observation: &Observat
             )
         }
         (Status::OutOfMemory, _) => {
-            "the test ran out of memory: something in your code grows without bound, or is far \
-             larger than it needs to be"
+            "the test ran out of memory: either your code keeps far more data than it needs, or it \
+             never stops sending messages or returning results, which the test collects"
                 .to_owned()
         }
         (Status::LeftEarly, Ending::Exited(status)) => format!(
@@ -425,7 +425,11 @@ pub(super) mod tests {
         for (ending, status, words) in [
             (Ending::Exited(0), Status::LeftEarly, "return to its caller"),
             (Ending::CpuExhausted, Status::TimedOut, "0.7 s"),
-            (Ending::OutOfMemory, Status::OutOfMemory, "without bound"),
+            (
+                Ending::OutOfMemory,
+                Status::OutOfMemory,
+                "the test collects",
+            ),
             (Ending::Signalled(11), Status::Crashed, "stack overflowed"),
             (Ending::Signalled(6), Status::Crashed, "abort"),
         ] {
