@@ -4,6 +4,7 @@
 //! compiled once for each type of value, not once for each test.
 
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 use std::fmt::{self, Debug};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 
@@ -17,7 +18,7 @@ use crate::panics::panic_message;
 use crate::random::seed::Seed;
 use crate::rerun;
 use crate::search::shrink;
-use crate::strategy::plainness;
+use crate::strategy::plainness::{self, Unusual};
 use crate::strategy::swarm::Swarm;
 
 const RUNS_PER_SWARM_RUN: u32 = 3;
@@ -54,7 +55,8 @@ impl<'a, V: Debug> Strategy for Drawn<'a, V> {
 }
 
 thread_local! {
-    static NEEDS_UNUSUAL_VALUES: Cell<bool> = const { Cell::new(false) };
+    /// The unusual parts of the latest failure's input, if plainer inputs all pass.
+    static UNUSUAL_VALUES: RefCell<Vec<Unusual>> = const { RefCell::new(Vec::new()) };
 }
 
 /// Checks values of `strategy`, first in ordinary runs and then in swarm runs, and shrinks the
@@ -97,7 +99,7 @@ pub(crate) fn run<V: Debug>(
         }
         result
     });
-    NEEDS_UNUSUAL_VALUES.set(false);
+    UNUSUAL_VALUES.set(Vec::new());
     let Some(levels @ 1..) = plainer_levels.get() else {
         return first;
     };
@@ -106,9 +108,11 @@ pub(crate) fn run<V: Debug>(
     for level in 0..levels {
         search(level, check)?;
     }
-    let shrunk = search(plainness::FULL, &|value| {
-        let is_unusual = plainness::take_plainer_levels() > 0;
-        check(value).inspect_err(|_| NEEDS_UNUSUAL_VALUES.set(is_unusual))
+    let shrunk = plainness::noting_unusual(&|| {
+        search(plainness::FULL, &|value| {
+            let unusual = plainness::take_unusual();
+            check(value).inspect_err(|_| UNUSUAL_VALUES.set(unusual))
+        })
     });
     // A failure that depends on the order of a `HashMap` may not recur.
     shrunk.and(first)
@@ -142,14 +146,37 @@ impl ThreadLimit {
     }
 }
 
-/// Returns a hint if the latest failure of [`run`] occurs only with unusual values.
-pub(crate) fn note_on_unusual_values() -> &'static str {
-    if NEEDS_UNUSUAL_VALUES.get() {
-        "\nThe test passes with ordinary values, so look at the unusual ones here: empty, zero, \
-         very large or not ASCII."
-    } else {
-        ""
+/// Returns a hint if the latest failure of [`run`] occurs only with unusual values. It names those
+/// that the reader can find in `shown`, the text of the failing calls, and is empty if there is none.
+pub(crate) fn note_on_unusual_values(shown: &str) -> String {
+    let mut names = BTreeSet::new();
+    let mut is_all_unusual = false;
+    for unusual in UNUSUAL_VALUES.take() {
+        match unusual {
+            Unusual::Value(text) if has_word(shown, &text) => {
+                names.insert(text);
+            }
+            Unusual::Value(_) => {}
+            Unusual::Input => is_all_unusual = true,
+        }
     }
+
+    let names: Vec<String> = names.into_iter().collect();
+    let advice = match names.as_slice() {
+        _ if is_all_unusual => "the unusual ones here".to_owned(),
+        [] => return String::new(),
+        [name] => format!("the edge case {name}"),
+        names => format!("these edge cases: {}", names.join(", ")),
+    };
+    format!("\nThe test passes with ordinary values, so look at {advice}.")
+}
+
+/// Returns whether `text` contains `word`, other than as a part of a longer number or name.
+fn has_word(text: &str, word: &str) -> bool {
+    text.match_indices(word).any(|(start, _)| {
+        !text[..start].ends_with(char::is_alphanumeric)
+            && !text[start + word.len()..].starts_with(char::is_alphanumeric)
+    })
 }
 
 /// Regenerates the value of a run from the `description` that [`run`] saved, without checking it.

@@ -86,15 +86,19 @@ pub fn property_with_picture<S>(
 
     if let Err(failure) = outcome {
         let base = std::env::var(BASE_SEED_VARIABLE).unwrap_or_default();
-        let note = cases::note_on_unusual_values();
         let recorded = match &failure {
             TestError::Fail(_, value) if shrink::is_wanted() => record(value),
             _ => None,
         };
         let failure = match (recorded, failure) {
-            (Some((broken, picture)), _) => format!("{broken}{note}\n{picture}"),
+            (Some((broken, picture)), _) => {
+                let note = cases::note_on_unusual_values(&broken);
+                format!("{broken}{note}\n{picture}")
+            }
             (None, TestError::Fail(broken, value)) => {
-                format!("{broken}\nthe input: {value:?}{note}\n")
+                let input = format!("{value:?}");
+                let note = cases::note_on_unusual_values(&input);
+                format!("{broken}\nthe input: {input}{note}\n")
             }
             (None, aborted) => format!("{aborted}\n"),
         };

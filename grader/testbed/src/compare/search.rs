@@ -210,7 +210,6 @@ impl Comparison {
             record.calls = calls.texts();
             return Some(record.to_string());
         }
-        record.note += cases::note_on_unusual_values();
         calls = shortest_failing_prefix(&*calls, &message, &check);
         record.calls = calls.texts();
 
@@ -228,6 +227,7 @@ impl Comparison {
             }
             _ => {}
         }
+        record.note += &cases::note_on_unusual_values(&record.calls.join("\n"));
 
         progress.start(&*calls);
         match (self.record)(&*calls) {

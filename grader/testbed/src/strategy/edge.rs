@@ -2,9 +2,11 @@
 //! non-ASCII.
 //!
 //! Use them wherever the handout allows any value. A failure is shown with ordinary values if these
-//! cause one too, and otherwise says that they do not.
+//! cause one too, and otherwise names the edge cases that it has.
 
-use super::{BoxedStrategy, Strategy, plainness, prop_oneof, select, typed};
+use super::plainness::{self, Unusual};
+use super::untyped::Value;
+use super::{BoxedStrategy, Strategy, prop_oneof, select, typed};
 
 /// Numbers that collide when truncated to 8, 16 or 32 bits or stored in an `f64`, or that turn
 /// negative in an `i64`.
@@ -44,7 +46,8 @@ where
     S: Strategy<Value: Clone>,
 {
     let ordinary = ordinary.boxed();
-    let edges = typed(plainness::unusual(select(edges).0, 1));
+    let describe = |edge: &Value| Unusual::Value(format!("{:?}", edge.get::<S::Value>()));
+    let edges = typed(plainness::unusual(select(edges).0, 1, describe));
     let mixed = prop_oneof![3 => ordinary.clone(), 1 => edges];
     typed(plainness::by_level(vec![ordinary.0, mixed.0]))
 }
@@ -58,7 +61,8 @@ pub fn with_plainer<T>(
     plainer: Vec<BoxedStrategy<T>>,
 ) -> BoxedStrategy<T> {
     let mut levels: Vec<_> = plainer.into_iter().map(|level| level.0).collect();
-    levels.push(plainness::unusual(unusual.0, levels.len()));
+    let unusual = plainness::unusual(unusual.0, levels.len(), |_| Unusual::Input);
+    levels.push(unusual);
     typed(plainness::by_level(levels))
 }
 

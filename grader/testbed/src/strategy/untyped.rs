@@ -19,6 +19,11 @@ impl Value {
         Self(Box::new(value))
     }
 
+    pub(super) fn get<T: 'static>(&self) -> &T {
+        let value = self.0.downcast_ref();
+        value.expect("a strategy draws values of its type")
+    }
+
     pub(super) fn take<T: 'static>(self) -> T {
         match self.0.downcast() {
             Ok(value) => *value,

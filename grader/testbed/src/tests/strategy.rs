@@ -120,8 +120,17 @@ fn an_unusual_value_stays_only_if_the_failure_needs_it_and_then_the_message_says
     let equal = failure_of(calls, |calls| calls.len() == 2 && calls[0] == calls[1]);
     assert_eq!(equal, "after these calls:\n  1\n  1\nwrong");
     let cut = failure_of(calls, |calls| calls[0] as u32 == 0);
-    let expected = "after these calls:\n  4294967296\nwrong\nThe test passes with ordinary values";
-    assert!(cut.starts_with(expected), "{cut}");
+    let expected = "after these calls:\n  4294967296\nwrong\nThe test passes with ordinary values, \
+                    so look at the edge case 4294967296.";
+    assert_eq!(cut, expected);
+}
+
+#[test]
+fn an_edge_case_that_the_calls_do_not_show_gets_no_advice() {
+    use crate::strategy::{Just, Strategy};
+    let calls = || strategy::vec(edge::or(Just(1), vec![0]).prop_map(|index| index + 10), 1);
+    let message = failure_of(calls, |calls| calls[0] == 10);
+    assert_eq!(message, "after these calls:\n  10\nwrong");
 }
 
 #[test]
