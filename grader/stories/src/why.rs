@@ -153,7 +153,9 @@ impl Narrator<'_> {
         frames: &[Frame],
     ) -> io::Result<()> {
         if main_finding(frames).is_none() {
-            self.heading("Your code", "✓ It passes.")?;
+            let summary = "✓ It passes. A story is only one run, so your code may still break this \
+                           rule in another.";
+            self.heading("Your code", summary)?;
             return frames.last().map_or(Ok(()), |frame| {
                 write!(self.out, "{}", frame.state_text(|_| true))
             });

@@ -40,6 +40,18 @@ impl SourceTree {
     }
 }
 
+/// Returns the name of the type or trait that the functions inside `item` belong to.
+pub(super) fn owner_of_items(item: &syn::Item) -> Option<String> {
+    match item {
+        syn::Item::Trait(definition) => Some(definition.ident.to_string()),
+        syn::Item::Impl(block) => match &*block.self_ty {
+            syn::Type::Path(ty) => ty.path.segments.last().map(|it| it.ident.to_string()),
+            _ => None,
+        },
+        _ => None,
+    }
+}
+
 struct Finder<'a, 'list> {
     file: &'a str,
     /// The type or trait whose items are being visited.
@@ -92,13 +104,7 @@ impl<'a> Visit<'a> for Finder<'a, '_> {
                 ident: Some(ident), ..
             }) => self.add(ident, item),
             syn::Item::Fn(function) => self.add_function(&function.sig, &function.block),
-            syn::Item::Trait(definition) => self.owner = Some(definition.ident.to_string()),
-            syn::Item::Impl(block) => {
-                if let syn::Type::Path(ty) = &*block.self_ty {
-                    self.owner = ty.path.segments.last().map(|it| it.ident.to_string());
-                }
-            }
-            _ => {}
+            _ => self.owner = owner_of_items(item),
         }
         if !matches!(item, syn::Item::Fn(_)) {
             let outer = self.function.take();

@@ -4,12 +4,13 @@
 use proc_macro2::Span;
 use syn::visit::{self, Visit};
 
+use super::definitions::owner_of_items;
 use super::place::Place;
 
 /// The function and the loop that contain a line.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Enclosing {
-    /// The name of the innermost function, and the position of its `fn` keyword.
+    /// The innermost function, as `name` or `Type::name`, and the position of its `fn` keyword.
     pub function: Option<(String, Place)>,
     /// The position of the innermost `loop` or `while` in that function.
     pub in_loop: Option<Place>,
@@ -21,6 +22,7 @@ impl Enclosing {
     pub fn of(text: &str, place: &Place) -> Self {
         let mut finder = Finder {
             place,
+            owner: None,
             found: Self::default(),
         };
         if let Ok(file) = syn::parse_file(text) {
@@ -29,7 +31,7 @@ impl Enclosing {
         finder.found
     }
 
-    /// Returns a phrase such as ", in `merge`" to append to a location in a message. It is empty
+    /// Returns a phrase such as ", in `Clock::merge`" to append to a location in a message. It is empty
     /// outside a function.
     pub fn in_function(&self) -> String {
         match &self.function {
@@ -41,6 +43,8 @@ impl Enclosing {
 
 struct Finder<'a> {
     place: &'a Place,
+    /// The type or trait whose items are being visited.
+    owner: Option<String>,
     found: Enclosing,
 }
 
@@ -56,8 +60,12 @@ impl Finder<'_> {
 
     fn enter_function(&mut self, signature: &syn::Signature, body: &syn::Block) {
         if let Some(place) = self.start_if_enclosing(signature.fn_token.span, body) {
+            let name = match &self.owner {
+                Some(owner) => format!("{owner}::{}", signature.ident),
+                None => signature.ident.to_string(),
+            };
             self.found = Enclosing {
-                function: Some((signature.ident.to_string(), place)),
+                function: Some((name, place)),
                 in_loop: None,
             };
             self.visit_block(body);
@@ -66,6 +74,12 @@ impl Finder<'_> {
 }
 
 impl Visit<'_> for Finder<'_> {
+    fn visit_item(&mut self, item: &syn::Item) {
+        let outer = std::mem::replace(&mut self.owner, owner_of_items(item));
+        visit::visit_item(self, item);
+        self.owner = outer;
+    }
+
     fn visit_item_fn(&mut self, item: &syn::ItemFn) {
         self.enter_function(&item.sig, &item.block);
     }
@@ -108,7 +122,7 @@ mod tests {
         };
         assert_eq!(at(1), (String::new(), None));
         assert_eq!(at(6), (", in `inner`".to_owned(), None));
-        assert_eq!(at(9), (", in `second`".to_owned(), Some(8)));
-        assert_eq!(at(11), (", in `second`".to_owned(), None));
+        assert_eq!(at(9), (", in `A::second`".to_owned(), Some(8)));
+        assert_eq!(at(11), (", in `A::second`".to_owned(), None));
     }
 }

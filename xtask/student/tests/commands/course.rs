@@ -123,7 +123,7 @@ fn a_panic_is_traced_to_its_line(root: &Path, texts: &Files, xtask: impl Fn(&str
     )
     .unwrap();
     let place = format!(
-        "{path}:{}, in `on_heartbeat_timeout`",
+        "{path}:{}, in `RaftCore::on_heartbeat_timeout`",
         before.matches('\n').count() + 1
     );
 
