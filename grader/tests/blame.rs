@@ -11,6 +11,7 @@ mod support;
 
 #[cfg(target_os = "linux")]
 mod blame {
+    pub mod own_code;
     pub mod tiny_course;
     pub mod trials;
 }

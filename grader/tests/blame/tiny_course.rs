@@ -128,10 +128,19 @@ impl TinyCourse {
 
     /// Grades a submission whose `lib.rs` has this text.
     pub fn verdict_on(&self, submission: &str) -> Verdict {
+        self.verdict_in(&self.course(), submission)
+    }
+
+    /// Works like [`Self::verdict_on`], for a learner's own code.
+    pub fn verdict_on_own(&self, submission: &str) -> Verdict {
+        self.verdict_in(&self.course().for_own_code(), submission)
+    }
+
+    fn verdict_in(&self, course: &Course, submission: &str) -> Verdict {
         self.folder.write("submission/adder/src/lib.rs", submission);
         let path = self.folder.join("submission/adder");
         let names = ["adder".to_owned()];
-        let verdicts = grade::grade_all(&self.course(), &names, Some(&path), &self.options());
+        let verdicts = grade::grade_all(course, &names, Some(&path), &self.options());
         verdicts.expect("there is such an exercise").remove(0)
     }
 

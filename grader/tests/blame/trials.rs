@@ -13,6 +13,10 @@ use verdict::run::Status;
 use verdict::score::{Outcome, Verdict};
 use verdict::submission::Submission;
 
+use super::own_code::{
+    a_damaged_cache_costs_no_points, code_that_knows_a_name_of_the_hidden_side_gets_new_names,
+    edits_of_own_code_give_the_results_of_clean_builds,
+};
 use super::tiny_course::{CORRECT, TESTS, TinyCourse};
 use crate::support::build_unchecked;
 
@@ -55,6 +59,9 @@ pub fn run() -> ! {
         a_submission_can_be_blamed_for_an_error_inside_the_tests,
         the_error_for_an_unlisted_crate_names_the_allowed_ones,
         a_crate_that_is_listed_but_missing_is_blamed_on_the_course,
+        edits_of_own_code_give_the_results_of_clean_builds,
+        a_damaged_cache_costs_no_points,
+        code_that_knows_a_name_of_the_hidden_side_gets_new_names,
         the_doctor_grades_a_sample_submission,
         the_doctor_finds_what_keeps_grading_from_working,
     ];

@@ -200,11 +200,14 @@ pub(crate) fn build_own(
     }
 }
 
-/// Gives the course the versions of the workspace that contains an exercise's `folder`.
+/// Sets the course up for a learner's own code in `folder`, with the versions of its workspace.
 fn session_for_own(folder: &Path, session: Session) -> Result<Session, Failure> {
     let text = std::fs::read_to_string(folder.join("../..").join(Record::PATH));
     let record: Record = serde_json::from_str(&text.unwrap_or_default()).unwrap_or_default();
-    session.map(|course| course.or_versions(&record.versions).map_err(Failure::setup))
+    session.map(|course| {
+        let course = course.for_own_code().or_versions(&record.versions);
+        course.map_err(Failure::setup)
+    })
 }
 
 /// Grades the `submission`, or else the reference solutions. A submission's verdicts also get its

@@ -39,6 +39,8 @@ use crate::stage::Staged;
 
 /// `SIGKILL`, which the system sends to a process when it runs out of memory.
 const SIGKILL: i32 = 9;
+/// The compiler's own folder within a recipe's incremental cache.
+pub(crate) const INCREMENTAL: &str = "rustc";
 
 /// A compiled submission. Dropping it deletes the file.
 #[derive(Debug)]
@@ -89,9 +91,17 @@ pub fn compile(
 ) -> Result<Compiled, CompileError> {
     let name = format!("tests{}", std::env::consts::EXE_SUFFIX);
     let binary = Binary::reserve(work_folder, &name)?;
-    let command = staged_command(recipe, staged, CrateType::Program, &binary.path, profile)?;
+    // The compiler reuses code only if its output has the same path as before.
+    let to = match &recipe.incremental_cache {
+        Some(cache) => cache.join(&name),
+        None => binary.path.clone(),
+    };
+    let command = staged_command(recipe, staged, CrateType::Program, &to, profile)?;
     let output = run_compiler(&command, profile)?;
-    if output.success() && binary.path.exists() {
+    if output.success() && to.exists() {
+        if to != binary.path {
+            std::fs::rename(&to, &binary.path).map_err(|error| CompileError::io(&to, &error))?;
+        }
         return Ok(Compiled::Binary(binary));
     }
     if let Some(path) = recipe.lost_library() {
@@ -210,6 +220,12 @@ fn bare_command(
     }
     for folder in &recipe.dependency_folders {
         command = command.readable(folder);
+    }
+    if let Some(cache) = &recipe.incremental_cache {
+        command = command.arg(format!(
+            "-Cincremental={}",
+            cache.join(INCREMENTAL).display()
+        ));
     }
     Ok(command)
 }

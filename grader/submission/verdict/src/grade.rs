@@ -15,6 +15,7 @@ mod control;
 mod debug_build;
 mod examiner;
 mod failure_findings;
+mod incremental;
 mod instances;
 mod judge;
 mod lesson;

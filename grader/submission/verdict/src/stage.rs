@@ -102,7 +102,14 @@ const STUDENT: &str = "student";
 
 /// Writes the files of `plan` into a new folder below `parent`.
 pub fn stage(parent: &Path, plan: &BuildRequest<'_>) -> Result<Staged, StageError> {
-    let folder = fresh_folder(parent)?;
+    stage_in(fresh_folder(parent)?, plan)
+}
+
+/// Writes the files of `plan` into the empty `folder`.
+pub(crate) fn stage_in(
+    folder: tempfile::TempDir,
+    plan: &BuildRequest<'_>,
+) -> Result<Staged, StageError> {
     let hidden_side = harness::hidden_side(plan.suites, plan.probes, plan.names);
     let (root_text, insertion) = mount::mounted(plan);
 

@@ -115,7 +115,7 @@ fn clear_unfinished(work_folder: &Path) {
 
 /// A file lock, which is released on drop or when the process ends.
 #[derive(Debug)]
-struct Lock {
+pub(crate) struct Lock {
     #[cfg(unix)]
     _held: nix::fcntl::Flock<File>,
     #[cfg(windows)]
@@ -131,6 +131,16 @@ impl Lock {
         Ok(Self {
             _held: held.map_err(|(_, errno)| errno)?,
         })
+    }
+
+    /// Takes the lock, unless another process holds it.
+    #[cfg(unix)]
+    pub(crate) fn try_take(path: &Path) -> Option<Self> {
+        use nix::fcntl::{Flock, FlockArg};
+
+        let file = lock_file().open(path).ok()?;
+        let held = Flock::lock(file, FlockArg::LockExclusiveNonblock).ok()?;
+        Some(Self { _held: held })
     }
 
     /// Returns whether no process holds the lock. A missing file counts as unlocked.
@@ -159,6 +169,14 @@ impl Lock {
                 opened => return Ok(Self { _held: opened? }),
             }
         }
+    }
+
+    #[cfg(windows)]
+    pub(crate) fn try_take(path: &Path) -> Option<Self> {
+        use std::os::windows::fs::OpenOptionsExt;
+
+        let held = lock_file().share_mode(0).open(path).ok()?;
+        Some(Self { _held: held })
     }
 
     #[cfg(windows)]

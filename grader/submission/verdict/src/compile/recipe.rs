@@ -48,6 +48,9 @@ pub struct Recipe {
     /// The linkers that Cargo's settings name. They are not cached, because settings change.
     #[serde(skip)]
     linkers: Vec<PathBuf>,
+    /// The folder in which the compiler keeps its results for the next build.
+    #[serde(skip)]
+    pub(super) incremental_cache: Option<PathBuf>,
 }
 
 impl Recipe {
@@ -89,6 +92,14 @@ impl Recipe {
         let folder = library.parent().map(Path::to_owned);
         recipe.dependency_folders.extend(folder);
         recipe
+    }
+
+    /// Returns a copy of the recipe that compiles incrementally, with its cache in `folder`.
+    pub(crate) fn with_incremental_cache(&self, folder: &Path) -> Self {
+        Self {
+            incremental_cache: Some(folder.to_owned()),
+            ..self.clone()
+        }
     }
 
     /// Adapts the recipe for a compiler that has only one processor, where splitting the work into
@@ -195,6 +206,7 @@ impl Recipe {
             dependency_folders,
             libraries: build.libraries.clone(),
             linkers: settings::linkers(course.root()),
+            incremental_cache: None,
         })
     }
 }
@@ -278,6 +290,7 @@ mod tests {
             dependency_folders: Vec::new(),
             libraries: Vec::new(),
             linkers: Vec::new(),
+            incremental_cache: None,
         };
         assert_eq!(recipe.arguments_without_reference(), words(others));
     }

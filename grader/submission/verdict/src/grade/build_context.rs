@@ -28,6 +28,8 @@ pub struct BuildContext {
     pub work_folder: PathBuf,
     /// A temporary folder for this exercise, which is removed when the context is dropped.
     pub workplace: Workplace,
+    /// Whether the code is a learner's own, which is compiled incrementally.
+    pub(super) is_for_own_code: bool,
 }
 
 impl BuildContext {

@@ -7,12 +7,13 @@ use std::time::Duration;
 use course::{Course, Exercise};
 use processes::rerun::Program;
 
+use super::incremental::{IncrementalCache, Purpose};
 use super::judge::{HIDDEN, SEED_VARIABLE};
 use super::options::Options;
 use super::pipeline::admit;
 use super::prepared::Prepared;
-use crate::compile;
-use crate::stage::{self, BuildRequest, Names, StagedTest};
+use crate::compile::{self, CompileError, Recipe};
+use crate::stage::{self, BuildRequest, Names, Staged, StagedTest};
 use crate::submission::Submission;
 
 /// The reason why a hidden test cannot be replayed.
@@ -63,7 +64,10 @@ impl DebugBuild {
         let files = submission.map_err(|_| ReplayError::NotBuilt)?.files;
         let files = admit(&prepared, &files, options).map_err(|_| ReplayError::NotBuilt)?;
         options.report_step(&exercise.name, "compiling with debug information");
-        let mut names = Names::fresh();
+        let cache = IncrementalCache::take(context, &files, Purpose::Replay);
+        let mut names = cache
+            .as_ref()
+            .map_or_else(Names::fresh, |cache| cache.names.clone());
         names.folder = HIDDEN.to_owned();
         let suites = [(HIDDEN, &context.hidden)];
         let plan = BuildRequest::new(&files, &suites, &names);
@@ -72,20 +76,38 @@ impl DebugBuild {
             Some(parent) if path.ends_with("src") => parent,
             _ => &path,
         };
-        let staged = stage::stage(&context.workplace.folder().join("stage"), &plan);
-        let staged = staged.map_err(internal_error)?.with_sources_in(folder);
         let mut program = Program::default().with(SEED_VARIABLE, &options.seed);
         let name = format!("{}{}", exercise.name, std::env::consts::EXE_SUFFIX);
         program.path = context.work_folder.join("replay").join(name);
-        if !compile::for_replay(&context.recipe, &staged, &program.path).map_err(internal_error)? {
-            return Err(ReplayError::NotBuilt);
-        }
+
+        let build = |recipe: &Recipe, staged: Staged| {
+            let staged = staged.with_sources_in(folder);
+            let is_built = compile::for_replay(recipe, &staged, &program.path)?;
+            Ok::<_, CompileError>(is_built.then_some(staged.tests))
+        };
+        let incremental = cache
+            .as_ref()
+            .and_then(|cache| build(&cache.recipe, cache.stage(&plan)?).ok()?);
+        let tests = match incremental {
+            Some(tests) => tests,
+            None => {
+                let staged = stage::stage(&context.workplace.folder().join("stage"), &plan);
+                let tests = build(&context.recipe, staged.map_err(internal_error)?);
+                let tests = tests.map_err(internal_error)?;
+                let tests = tests.ok_or(ReplayError::NotBuilt)?;
+                if let Some(cache) = &cache {
+                    cache.discard();
+                }
+                tests
+            }
+        };
+
         program.crates = folder.parent().unwrap_or(folder).to_owned();
         program.folder = folder.to_owned();
         program.memory_mib = exercise.spec.limits.memory_mib;
         Ok(Self {
             program,
-            tests: staged.tests.clone(),
+            tests,
             exercise: exercise.clone(),
         })
     }

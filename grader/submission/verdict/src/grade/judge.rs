@@ -12,7 +12,7 @@ use super::options::Options;
 use crate::compile::{self, Binary, CompileError, Compiled, Diagnostic, Recipe};
 use crate::run::{self, Case, NegativeControls, TestDeadlines};
 use crate::score::TestResult;
-use crate::stage::{self, Names, StageError, StagedTest};
+use crate::stage::{self, Names, StageError, Staged, StagedTest};
 
 /// The environment variable that seeds the tests' random choices.
 pub(super) const SEED_VARIABLE: &str = "SPLITBRAIN_SEED";
@@ -97,8 +97,17 @@ pub(super) fn build_with_recipe(
 ) -> Result<Built, BuildError> {
     let folder = context.workplace.folder();
     let staged = stage::stage(&folder.join("stage"), request)?;
-    let compiled = compile::compile(recipe, &staged, profile, folder)?;
-    Ok(match compiled {
+    compile_staged(recipe, &staged, profile, folder)
+}
+
+/// Compiles `staged` into a binary below `folder`.
+pub(super) fn compile_staged(
+    recipe: &Recipe,
+    staged: &Staged,
+    profile: Profile,
+    folder: &Path,
+) -> Result<Built, BuildError> {
+    Ok(match compile::compile(recipe, staged, profile, folder)? {
         Compiled::Binary(binary) => Built::Ready(TestBinary {
             binary,
             tests: staged.tests.clone(),

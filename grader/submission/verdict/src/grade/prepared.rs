@@ -85,6 +85,7 @@ impl Prepared {
             probes,
             work_folder,
             workplace,
+            is_for_own_code: course.is_for_own_code(),
         };
         Ok(Self {
             kit: context,

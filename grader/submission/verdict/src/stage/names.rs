@@ -1,7 +1,9 @@
 //! Random names for the hidden side, which a submission cannot guess.
 
+use serde::{Deserialize, Serialize};
+
 /// The random names of one staged submission.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Names {
     /// The folder of the hidden side. Its paths are remapped to begin with this name.
     pub folder: String,
@@ -25,6 +27,19 @@ impl Names {
             probe: random(),
             reference: random(),
         }
+    }
+
+    /// Returns whether `text` contains any of the names.
+    pub(crate) fn appear_in(&self, text: &str) -> bool {
+        let Self {
+            folder,
+            module,
+            harness,
+            probe,
+            reference,
+        } = self;
+        let names = [folder, module, harness, probe, reference];
+        names.into_iter().any(|name| text.contains(name))
     }
 
     /// Returns a Rust expression that evaluates to the number of the mutant to run, or `0` for the
