@@ -2,9 +2,11 @@
 //! compiles it, and runs the public tests and stories. It stops at the first stage that fails.
 
 pub mod backtrace;
+mod byte_strings;
 mod cause;
 pub mod evidence;
 pub mod github;
+mod last_check;
 mod outcome;
 mod own_tests;
 mod render;
@@ -22,9 +24,10 @@ use processes::rerun::Program;
 use source::Files;
 
 pub use cause::{Cause, Kind, relabel_comparison};
+pub use last_check::LastCheck;
 pub use outcome::{Checked, FailedTest, Outcome};
 pub use processes::rerun::IsObsolete;
-pub use render::{findings, first_finding, notes, report};
+pub use render::{findings, first_finding, notes, reminder, report};
 pub use stories::failing_story;
 pub use test_process::{not_run, program};
 
@@ -37,14 +40,35 @@ use solution::Solution;
 use test_process::TestBinary;
 
 pub fn command(workspace: &Workspace, exercise: &Exercise, all: bool) -> Result<u8, Failure> {
-    let checked = run(workspace, exercise, &|| false)?;
-    terminal::print(&report(workspace, exercise, &checked, all));
-    record(workspace, exercise, &checked.outcome)?;
-    Ok(if checked.outcome.is_success() {
+    let outcome = run_and_print(workspace, exercise, all)?;
+    terminal::print(&render::advice(workspace, exercise, &outcome));
+    Ok(if outcome.is_success() {
         SUCCESS
     } else {
         FINDINGS
     })
+}
+
+/// Checks the exercise, prints the [`findings`] and records the result. A failed test is printed at
+/// once, since the later stages may need a long build.
+pub fn run_and_print(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    all: bool,
+) -> Result<Outcome, Failure> {
+    let mut is_printed = false;
+    let checked = run_with_preview(workspace, exercise, &|| false, &mut |outcome| {
+        if !outcome.is_success() {
+            terminal::print(&render::result(exercise, &outcome, all));
+            is_printed = true;
+        }
+    })?;
+    if !is_printed {
+        terminal::print(&render::result(exercise, &checked.outcome, all));
+    }
+    terminal::print(&render::remarks(exercise, &checked, all));
+    record(workspace, exercise, &checked.outcome)?;
+    Ok(checked.outcome)
 }
 
 /// Checks the code with only the tests of the lesson's steps up to `number`, and without stories.
@@ -132,11 +156,22 @@ pub fn run_on(
     preview: &mut dyn FnMut(Outcome),
 ) -> Result<Checked, Failure> {
     let given = workspace.given(exercise)?;
+    let inputs = last_check::hash_inputs(workspace, exercise, &given, library);
+    let remember = |outcome: &Outcome| {
+        if is_obsolete() {
+            return Ok(());
+        }
+        last_check::store(workspace, exercise, inputs, outcome)
+    };
     let solution = Solution::new(workspace, exercise, &given)?;
     let compiled = match solution.compile(library)? {
         Ok(compiled) => compiled,
-        Err(rejected) => return Ok(rejected),
+        Err(rejected) => {
+            remember(&rejected.outcome)?;
+            return Ok(rejected);
+        }
     };
+
     let mut failed = run_tests(&compiled.tests, exercise, is_obsolete)?;
     let is_started = catalogue::checksum(library) != exercise.starter;
     let package = &exercise.spec.package;
@@ -144,6 +179,13 @@ pub fn run_on(
         History::load(workspace, exercise)
     } else {
         History::empty(workspace, exercise)
+    };
+    let own_tests = own_tests::OwnTests {
+        workspace,
+        exercise,
+        given: &given.packages[package].files,
+        library,
+        solution: &compiled.sources,
     };
     // An obsolete run has skipped tests, which must not count as passed.
     if !is_obsolete() {
@@ -156,29 +198,32 @@ pub fn run_on(
             if kind != Kind::Todo {
                 first.changes = history.changes_since_pass(&first.test.name, library);
             }
+            own_tests.rerun_if_edited(first, is_obsolete)?;
         }
     }
+    for FailedTest { cause, .. } in &mut failed {
+        cause.message = byte_strings::show_as_text(&cause.message, own_tests.given);
+    }
+
     let step = history.step();
     if is_started && !is_obsolete() {
-        preview(Outcome::Tested {
+        let outcome = Outcome::Tested {
             failed: failed.clone(),
             is_started,
             story_fails: false,
             step,
-        });
+        };
+        // A student who has seen a failure may interrupt the later stages, and ask for a hint.
+        if !outcome.is_success() {
+            remember(&outcome)?;
+        }
+        preview(outcome);
     }
 
     // Problems in the student's own tests only produce notes.
     let mut notes = Vec::new();
     if !is_obsolete() {
-        let own = own_tests::OwnTests {
-            workspace,
-            exercise,
-            given: &given.packages[package].files,
-            library,
-            solution: &compiled.sources,
-        };
-        notes = own.check(&mut failed, is_obsolete)?;
+        notes = own_tests.check();
     }
     if solution.fails_in_earlier_exercise(&failed) {
         notes.push(solution.note_on_references());
@@ -187,8 +232,7 @@ pub fn run_on(
     // The stories take time to build, so skip them for an untouched starter.
     let mut story_fails = false;
     if is_started && !is_obsolete() {
-        let is_unfinished = failed.iter().any(|it| !history.has_passed(&it.test.name));
-        let open_step = step.filter(|_| is_unfinished);
+        let open_step = evidence::unwritten_step(workspace, exercise, library, &history);
         let mut stories = stories::check(workspace, exercise, &failed, open_step, is_obsolete)?;
         story_fails = stories.one_fails;
         if stories.all_pass {
@@ -210,6 +254,7 @@ pub fn run_on(
         story_fails,
         step,
     };
+    remember(&outcome)?;
     Ok(Checked {
         outcome,
         notes,

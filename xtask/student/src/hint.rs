@@ -9,7 +9,7 @@ use formats::spec::Criterion;
 
 use self::list::{Hint, section_hints};
 use crate::check::evidence::{self, MAX_LISTED};
-use crate::check::{self, FailedTest, Kind, Outcome, suspects};
+use crate::check::{self, FailedTest, Kind, LastCheck, Outcome, suspects};
 use crate::course::{Finding, LastGrade};
 use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::history::History;
@@ -49,22 +49,31 @@ pub fn command(
         return Ok(SUCCESS);
     }
 
-    // Without a section, run the tests to find out where the student is stuck.
-    let checked = check::run(workspace, exercise, &|| false)?;
-    let outcome = &checked.outcome;
-    check::record(workspace, exercise, outcome)?;
+    // Without a section, a check shows where the student is stuck.
+    let package = &exercise.spec.package;
+    let (checked, outcome) = match LastCheck::load(workspace, exercise) {
+        Some(last) => {
+            state::record(workspace.root(), package, None)?;
+            terminal::print(&check::reminder(&last.exercise, &last.outcome));
+            (last.exercise, last.outcome)
+        }
+        None => {
+            let outcome = check::run_and_print(workspace, exercise, false)?;
+            (exercise.clone(), outcome)
+        }
+    };
     if !matches!(outcome, Outcome::Tested { .. }) {
-        terminal::print(&check::report(workspace, exercise, &checked, false));
+        terminal::print(&format!(
+            "There is no hint until `cargo xtask check {package}` can run the tests.\n"
+        ));
         return Ok(FINDINGS);
     }
 
-    let mut text = check::findings(exercise, &checked, false);
-    match reveal_for_outcome(workspace, exercise, outcome)? {
-        Some(hint) => text += &format!("\n{hint}"),
-        None if outcome.is_success() => text += &format!("{}\n", list_sections(exercise)),
+    match reveal_for_outcome(workspace, &checked, &outcome)? {
+        Some(hint) => terminal::print(&format!("\n{hint}")),
+        None if outcome.is_success() => terminal::print(&format!("{}\n", list_sections(exercise))),
         None => {}
     }
-    terminal::print(&text);
     Ok(SUCCESS)
 }
 

@@ -1,6 +1,7 @@
 //! Works out why a test has failed.
 
 use processes::rerun::{Finished, Program, Transcript};
+use serde::{Deserialize, Serialize};
 
 use crate::excerpt;
 
@@ -10,7 +11,7 @@ const TODO_MESSAGE: &str = "not yet implemented";
 /// How the message begins with which `test_kit::watch_steps` reports a hang.
 const HANG_MESSAGE: &str = "every call should return";
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Cause {
     pub message: String,
     /// The location as `file:line`, relative to the workspace.
@@ -18,7 +19,7 @@ pub struct Cause {
     pub kind: Kind,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Kind {
     /// The test has reached a `todo!()`.
     Todo,

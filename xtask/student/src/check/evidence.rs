@@ -1,11 +1,12 @@
 //! Adds what is known for certain about the first failure: where the code stopped, and what has
 //! changed since the test last passed.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use formats::catalogue::Exercise;
 use processes::rerun::{Program, STEP_SECONDS_VARIABLE};
-use source::Files;
+use source::{Files, SourceTree};
 
 use super::backtrace;
 use super::cause::Kind;
@@ -58,6 +59,30 @@ pub fn update_history(
     if let Some(index) = failed.iter().position(is_telling) {
         failed[..=index].rotate_right(1);
     }
+}
+
+/// Returns the student's step of the lesson, if it has yet to be written. A test that has never
+/// passed does not show that by itself, since the code may be complete and have a bug.
+pub fn unwritten_step(
+    workspace: &Workspace,
+    exercise: &Exercise,
+    library: &Files,
+    history: &History,
+) -> Option<usize> {
+    let step = history.step()?;
+    let lesson = Lesson::read(workspace, exercise);
+    let mut has_passed_step = BTreeMap::new();
+    for test in &exercise.public_tests {
+        let number = lesson.step_of(test)?.number;
+        *has_passed_step.entry(number).or_insert(true) &= history.has_passed(&test.name);
+    }
+    if has_passed_step.range(step..).any(|(_, passed)| *passed) {
+        return None;
+    }
+
+    let tree = SourceTree::parse(library).ok()?.without_tests();
+    let has_todo = !tree.unwritten_functions().is_empty();
+    (has_todo || step > exercise.last_step_with_stubs).then_some(step)
 }
 
 /// Reruns the `program` of a test that has panicked, crashed or hung, and returns its backtrace.

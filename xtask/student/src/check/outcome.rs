@@ -1,6 +1,7 @@
 //! The result of a check.
 
 use formats::catalogue::{Exercise, PublicTest, section_number};
+use serde::{Deserialize, Serialize};
 
 use super::cause::{Cause, Kind};
 use crate::citation::cited_sections;
@@ -32,6 +33,7 @@ impl Checked {
 }
 
 /// The stage at which a check ended, with the problems that it found.
+#[derive(Clone, Serialize, Deserialize)]
 pub enum Outcome {
     /// A file is missing or cannot be read.
     Unreadable(Vec<String>),
@@ -52,7 +54,7 @@ pub enum Outcome {
     },
 }
 
-#[derive(Clone)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct FailedTest {
     pub test: PublicTest,
     pub cause: Cause,

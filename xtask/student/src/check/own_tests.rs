@@ -27,19 +27,31 @@ pub struct OwnTests<'a> {
 }
 
 impl OwnTests<'_> {
-    /// Builds the student's tests, and returns notes about them. If the public tests were edited,
-    /// the first failure is rerun, so that its line numbers and output match the student's version.
-    pub fn check(
+    /// Reruns a `failed` test if the public tests were edited, so that its line numbers and output
+    /// match the student's version.
+    pub fn rerun_if_edited(
         &self,
-        failed: &mut [FailedTest],
+        failed: &mut FailedTest,
         is_obsolete: IsObsolete<'_>,
-    ) -> Result<Vec<String>, Failure> {
-        let package = &self.exercise.spec.package;
-        let folder = self.workspace.folder(self.exercise);
-        let edited: Vec<&str> = sources::edited(&folder, self.given)
-            .filter(|path| path.starts_with("public/"))
-            .collect();
-        let has_tests_folder = !sources::all_files(&folder.join("tests")).is_empty();
+    ) -> Result<(), Failure> {
+        if !self.edited_public_tests().is_empty()
+            && let Ok(Build::Binary(binary)) = self.build()
+        {
+            let tests = TestBinary {
+                program: test_process::program(&binary, self.workspace, self.exercise),
+                module: "public",
+            };
+            if let Some(again) = tests.run(&failed.test, is_obsolete)? {
+                failed.cause = again.cause;
+                failed.printed = again.printed;
+            }
+        }
+        Ok(())
+    }
+
+    /// Builds the student's tests, and returns notes about them.
+    pub fn check(&self) -> Vec<String> {
+        let edited = self.edited_public_tests();
         let mut notes = Vec::new();
         if !edited.is_empty() {
             let files = edited.join(", ");
@@ -47,31 +59,35 @@ impl OwnTests<'_> {
                 "You have changed {files}. This check uses the original public tests for its \
                  result."
             ));
-        } else if !has_tests_folder && !self.has_tests_in_library() {
-            return Ok(notes);
+        } else if !self.has_tests_folder() && !self.has_tests_in_library() {
+            return notes;
         }
 
-        match cargo::build_tests(self.workspace.root(), package, has_tests_folder) {
+        match self.build() {
             Ok(Build::Errors(errors)) => notes.extend(self.note_on(&errors)),
-            Ok(Build::Binary(binary)) if !edited.is_empty() => {
-                let tests = TestBinary {
-                    program: test_process::program(&binary, self.workspace, self.exercise),
-                    module: "public",
-                };
-                if let Some(first) = failed.first_mut()
-                    && let Some(again) = tests.run(&first.test, is_obsolete)?
-                {
-                    first.cause = again.cause;
-                    first.printed = again.printed;
-                }
-            }
             Ok(Build::Binary(_)) => {}
             Err(failure) => notes.push(format!(
                 "Your own tests were not built: {}",
                 failure.message
             )),
         }
-        Ok(notes)
+        notes
+    }
+
+    fn build(&self) -> Result<Build, Failure> {
+        let package = &self.exercise.spec.package;
+        cargo::build_tests(self.workspace.root(), package, self.has_tests_folder())
+    }
+
+    fn edited_public_tests(&self) -> Vec<&str> {
+        sources::edited(&self.workspace.folder(self.exercise), self.given)
+            .filter(|path| path.starts_with("public/"))
+            .collect()
+    }
+
+    fn has_tests_folder(&self) -> bool {
+        let folder = self.workspace.folder(self.exercise).join("tests");
+        !sources::all_files(&folder).is_empty()
     }
 
     /// Whether blanking the tests has removed anything but the declaration of the public tests.

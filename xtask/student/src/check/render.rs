@@ -1,6 +1,6 @@
 //! Formats the result of a check: a one-line summary, followed by the first problem.
 
-use formats::catalogue::Exercise;
+use formats::catalogue::{Exercise, PublicTest};
 use processes::rerun::CAN_LIMIT_MEMORY;
 
 use super::cause::Kind;
@@ -19,7 +19,8 @@ pub fn report(workspace: &Workspace, exercise: &Exercise, checked: &Checked, all
     findings(exercise, checked, all) + &advice(workspace, exercise, &checked.outcome)
 }
 
-fn advice(workspace: &Workspace, exercise: &Exercise, outcome: &Outcome) -> String {
+/// Says what to do next.
+pub fn advice(workspace: &Workspace, exercise: &Exercise, outcome: &Outcome) -> String {
     let package = &exercise.spec.package;
     if outcome.is_success() {
         let text = format!(
@@ -50,12 +51,15 @@ fn advice(workspace: &Workspace, exercise: &Exercise, outcome: &Outcome) -> Stri
 /// Formats the summary, problems, warnings and notes. Unless `all` is set, only the first problem
 /// and the first few warnings are shown.
 pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
+    result(exercise, &checked.outcome, all) + &remarks(exercise, checked, all)
+}
+
+/// Formats the first part of the [`findings`]: the summary and the problems.
+pub fn result(exercise: &Exercise, outcome: &Outcome, all: bool) -> String {
     let package = &exercise.spec.package;
-    let outcome = &checked.outcome;
     let mut text = format!("{}\n", summary(exercise, outcome));
     let problems = problems(exercise, outcome, MAX_PRINTED_LINES);
-    let limit = |max: usize| if all { usize::MAX } else { max };
-    let shown = problems.len().min(limit(1));
+    let shown = problems.len().min(if all { usize::MAX } else { 1 });
     text += &problems[..shown].concat();
     if problems.len() > shown {
         text += &format!(
@@ -63,9 +67,16 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
             problems.len() - shown
         );
     }
+    text
+}
 
+/// Formats the rest of the [`findings`]: the warnings and the notes.
+pub fn remarks(exercise: &Exercise, checked: &Checked, all: bool) -> String {
+    let package = &exercise.spec.package;
     let warnings = &checked.warnings;
-    let shown = warnings.len().min(limit(MAX_WARNINGS));
+    let limit = if all { usize::MAX } else { MAX_WARNINGS };
+    let shown = warnings.len().min(limit);
+    let mut text = String::new();
     for warning in &warnings[..shown] {
         text += &format!("{warning}\n");
     }
@@ -74,6 +85,29 @@ pub fn findings(exercise: &Exercise, checked: &Checked, all: bool) -> String {
         text += &format!("To see {more} more warnings, run: cargo xtask check {package} --all\n");
     }
     text + &notes(exercise, checked).concat()
+}
+
+/// Recalls an earlier check with its summary, and the name of the test that failed first.
+pub fn reminder(exercise: &Exercise, outcome: &Outcome) -> String {
+    let mut text = format!("{}\n", summary(exercise, outcome));
+    if let Outcome::Tested {
+        is_started: true,
+        failed,
+        ..
+    } = outcome
+        && let Some(FailedTest { test, cause, .. }) = failed.first()
+    {
+        let name = function_of(test).replace('_', " ");
+        text += &format!("{BAD}✗ {name} (failed in the last check){BAD:#}\n");
+        if let (Some(place), true) = (&cause.place, cause.is_panic_or_hang()) {
+            text += &format!("  at {place}\n");
+        }
+    }
+    text
+}
+
+fn function_of(test: &PublicTest) -> &str {
+    test.name.rsplit("::").next().unwrap_or_default()
 }
 
 /// Returns versions of the summary and the first problem, with less and less of the test's output.
@@ -173,7 +207,7 @@ fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
 fn failed_test(exercise: &Exercise, failed: &FailedTest, printed_lines: usize) -> String {
     let package = &exercise.spec.package;
     let FailedTest { test, cause, .. } = failed;
-    let function = test.name.rsplit("::").next().unwrap_or_default();
+    let function = function_of(test);
     let mut text = format!("{BAD}✗ {} (failed){BAD:#}", function.replace('_', " "));
     if let Some(section) = failed.section(exercise)
         && !cause.is_panic_or_hang()

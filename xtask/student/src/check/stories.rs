@@ -64,7 +64,7 @@ impl Stories {
 
 /// Runs the stories. They are skipped while a public test panics, hangs or reaches a `todo!()`,
 /// because they would fail in the same way. `open_step` is the student's step of the lesson,
-/// unless they have finished it.
+/// if they have yet to write it.
 pub fn check(
     workspace: &Workspace,
     exercise: &Exercise,

@@ -29,6 +29,42 @@ fn each_call_shows_one_more_hint_for_the_first_failing_test() {
         .expect(2, &["no hints for `1.7`", "1.3   decisions"]);
 }
 
+#[test]
+fn a_hint_repeats_a_check_only_if_the_code_has_changed() {
+    let workspace = Workspace::new();
+    workspace.write(
+        "crates/quorum/LESSON.md",
+        "## 1. A\n<!-- tests: half -->\n## 2. B",
+    );
+    // Every check that gets as far as the compiler writes this folder.
+    let stage = workspace.root().join("target/check/quorum");
+    let hint_after = |check: &str| {
+        workspace.run(check);
+        std::fs::remove_dir_all(&stage).unwrap();
+        workspace.run("hint")
+    };
+
+    workspace.solve("nodes / 2");
+    for check in ["check", "check --step 1"] {
+        let hint = hint_after(check);
+        let reminder = "half is no majority (failed in the last check)";
+        hint.expect(0, &[reminder, "1.2 Majorities, hint"]);
+        hint.expect_no("expected: 3");
+        assert!(!stage.exists(), "`hint` has repeated `{check}`");
+    }
+
+    workspace.restore("nodes / 4");
+    workspace.run("hint").expect(0, &["got: 1", "expected: 3"]);
+
+    workspace.solve("true");
+    hint_after("check").expect(1, &["does not compile", "There is no hint until"]);
+    assert!(!stage.exists(), "`hint` has compiled the code again");
+
+    workspace.solve("nodes / 2 + 1");
+    hint_after("check --step 1").expect(0, &["public tests 2 of 2"]);
+    assert!(stage.exists(), "a pass of one step is not a whole check");
+}
+
 #[cfg(unix)]
 #[test]
 fn after_a_grade_the_hint_belongs_to_the_first_finding() {

@@ -15,10 +15,13 @@ fn a_panic_in_a_library_has_the_students_line_and_no_hint() {
     workspace.solve(UNDERFLOW);
     let panic = "panics: overflow when subtracting";
     let place = "at crates/quorum/src/nodes.rs:3";
-    workspace.run("check").expect(1, &[panic, place, REPLAY]);
     let frame = format!("{place}, in `majority`");
+    let code = "(second * 3 - second";
+    workspace
+        .run("check")
+        .expect(1, &[panic, &frame, code, REPLAY]);
     let hint = workspace.run("hint");
-    hint.expect(0, &[panic, &frame, "(second * 3 - second"]);
+    hint.expect(0, &[place, "where your code has stopped"]);
     hint.expect_no("hint 1");
     workspace.run(REPLAY).expect(1, &[panic, &frame]);
 
@@ -60,7 +63,7 @@ fn huge_prints_and_panic_messages_are_shortened() {
         workspace.solve(&format!(
             r#"let text = {text}; println!("{{text}}"); panic!("{{nodes}} nodes: {{text}}")"#
         ));
-        for (command, code) in [("check", 1), ("hint", 0), (REPLAY, 1)] {
+        for (command, code) in [("hint", 0), ("check", 1), (REPLAY, 1)] {
             let answer = workspace.run(command);
             let length = answer.text.len();
             assert!(

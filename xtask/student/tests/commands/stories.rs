@@ -11,6 +11,8 @@ fn main() {
     let nodes = if arguments.is_empty() { 11 } else { 9 };
     std::process::exit(i32::from(quorum::majority(nodes) != nodes / 2 + 1));
 }"#;
+const UNLINKABLE: &str =
+    "#[link(name = \"not_installed\")]\nunsafe extern \"C\" {}\nfn main() {}\n";
 
 pub fn with_a_story() -> Workspace {
     Workspace::with(|it| {
@@ -75,16 +77,57 @@ fn a_story_of_a_later_step_is_not_reported_as_a_failure() {
             std::process::exit(1)
         }"#,
     );
-    let check_with = |first_step: &str| {
+    let check_with = |first_step: &str, tests: &str| {
         let lesson =
-            format!("## 1. A\n{first_step}\n## 2. B\n<!-- tests: half -->\n`ten`\n## 3. C");
+            format!("## 1. A\n{first_step}\n## 2. B\n<!-- tests: {tests} -->\n`ten`\n## 3. C");
         workspace.write("crates/quorum/LESSON.md", lesson);
         workspace.run("check")
     };
-    check_with("`nine` `ten`").expect(1, &["it stalls", "of the lesson: ten (step 2)."]);
-    let answer = check_with("");
+    check_with("`nine` `ten`", "first_steps")
+        .expect(1, &["it stalls", "of the lesson: ten (step 2)."]);
+    let answer = check_with("", "first_steps");
     answer.expect(1, &["0 of 2 stories", "nine (step 3), ten"]);
     answer.expect_no("it stalls");
+
+    // The passing test now belongs to step 3, so the student is past step 2.
+    let answer = check_with("", "half");
+    answer.expect(1, &["it stalls"]);
+    answer.expect_no("of the lesson");
+}
+
+#[test]
+fn a_story_is_not_excused_once_the_stubs_of_its_step_are_filled_in() {
+    let workspace = with_a_story();
+    workspace.write(
+        "crates/quorum/simulation/src/main.rs",
+        r#"fn main() { println!("\n■\n■story nine\n✗ it stalls\n0 of 1"); std::process::exit(1) }"#,
+    );
+    let catalogue = workspace.read("tools/course.json");
+    let field = "\"last_step_with_stubs\": ";
+    let catalogue = catalogue.replace(&format!("{field}0"), &format!("{field}2"));
+    workspace.write("tools/course.json", catalogue);
+    workspace.write("crates/quorum/LESSON.md", "## 1. A\n## 2. B\n`nine`");
+    let excuse = "of the lesson: nine (step 2)";
+
+    workspace.solve("if nodes > 99 { todo!() } else { nodes / 2 }");
+    workspace.run("check").expect(1, &[excuse]);
+    workspace.solve("nodes / 2");
+    let answer = workspace.run("check");
+    answer.expect(1, &["it stalls"]);
+    answer.expect_no(excuse);
+}
+
+#[test]
+fn a_failed_test_is_shown_before_the_simulator_is_built() {
+    let workspace = with_a_story();
+    workspace.solve("nodes / 2");
+    // This build ends the command with an error, so only what was printed before it appears.
+    workspace.write("crates/quorum/simulation/src/main.rs", UNLINKABLE);
+    let failure = "half is no majority (failed)";
+    workspace
+        .run("check")
+        .expect(3, &[failure, "not_installed"]);
+    workspace.run("hint").expect(0, &["hint 1 of 2"]);
 }
 
 #[test]
@@ -165,10 +208,7 @@ fn play_and_why_pass_on_arguments_and_input_and_show_no_warning() {
 fn an_error_of_the_linker_is_shown_and_not_blamed_on_the_student() {
     let workspace = with_a_story();
     workspace.solve("nodes / 2 + 1");
-    workspace.write(
-        "crates/quorum/simulation/src/main.rs",
-        "#[link(name = \"not_installed\")]\nunsafe extern \"C\" {}\nfn main() {}\n",
-    );
+    workspace.write("crates/quorum/simulation/src/main.rs", UNLINKABLE);
     for command in ["play", "check"] {
         workspace
             .run(command)

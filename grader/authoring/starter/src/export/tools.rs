@@ -166,11 +166,14 @@ fn data_files(
         if lesson.exists() {
             public_tests::sort_by_lesson(&mut tests, &exercise.name, &read(&lesson)?);
         }
+        let steps = exercise.features()?.steps;
+        let last_with_stubs = steps.iter().rposition(|step| !step.functions.is_empty());
         Ok::<_, ExportError>(catalogue::Exercise {
             spec: exercise.spec.for_students(),
             starter: catalogue::checksum(&library),
             public_tests: tests,
             simulation: simulation_package(exercise),
+            last_step_with_stubs: last_with_stubs.map_or(0, |index| index + 1),
         })
     })?;
     let catalogue = Catalogue {
