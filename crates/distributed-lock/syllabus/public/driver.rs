@@ -64,6 +64,11 @@ enum Step {
     Stall {
         client: &'static str,
     },
+    /// A client lets a short lease run out, and asks again before anything has been cleaned up.
+    Overstay {
+        lock: &'static str,
+        client: &'static str,
+    },
     Release(Request),
     Renew(Request, Option<u64>),
     Wait {
@@ -179,7 +184,8 @@ fn draw_step(run: &Run, rule: Rule) -> Step {
     };
     let is_about_guards = matches!(rule, Rule::Guards | Rule::LiveGuard);
     match run.number(0..=if is_about_guards { 28 } else { 21 }) {
-        0..=5 => Step::Acquire {
+        0 => Step::Overstay { lock, client },
+        1..=5 => Step::Acquire {
             lock,
             client,
             lease,
@@ -308,6 +314,14 @@ impl<'a> History<'a> {
                     self.acquire(lock, client, Some(9))?;
                 }
                 self.take(&wait(true))?;
+            }
+            Step::Overstay { lock, client } if self.waited < MAX_WAIT => {
+                self.acquire(lock, client, Some(3))?;
+                self.take(&Step::Wait {
+                    millis: 6,
+                    has_ticks: false,
+                })?;
+                return self.acquire(lock, client, Some(9));
             }
             Step::Tick => {
                 self.run.step("tick()");

@@ -338,6 +338,16 @@ impl<'a> Cluster<'a> {
         self.wait(time, &mut |_| Ok(false)).map(drop)
     }
 
+    /// Waits on the real clock too, because a manager may read that to detect a failure.
+    pub fn outlast_the_election_timeout(&mut self) -> Outcome {
+        let time = self.settings.election_timeout + self.settings.heartbeat_interval * 2;
+        self.run.step(format!("{time:?} pass"));
+        let was_in_real_time = std::mem::replace(&mut self.is_in_real_time, true);
+        self.wait(time, &mut |_| Ok(false))?;
+        self.is_in_real_time = was_in_real_time;
+        Ok(())
+    }
+
     /// Lets the nodes run until `is_done`, for up to `time`. Returns whether it is done.
     pub fn wait(
         &mut self,

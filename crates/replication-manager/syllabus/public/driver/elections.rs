@@ -302,7 +302,7 @@ impl Cluster<'_> {
         };
         self.wait_patiently(self.settings.election_timeout * 10, &mut try_again)?;
 
-        if winner.is_none() && is_tied {
+        if winner.is_none() && (is_tied || !self.counts_lost_elections(eligible[0])?) {
             return Err(Stop::Open);
         }
         winner.ok_or_else(|| {
@@ -315,6 +315,13 @@ impl Cluster<'_> {
             );
             Stop::Broken(Rule::SuccessorIsFound, problem)
         })
+    }
+
+    /// Whether a lost election shows in the statistics. If not, a split vote may have gone unseen.
+    fn counts_lost_elections(&mut self, node: usize) -> Outcome<bool> {
+        let before = self.elections(node);
+        let answer = self.attempt(node, ElectionCall::StartElection)?;
+        Ok(!matches!(answer, Some(Err(_))) || self.elections(node) > before)
     }
 
     /// Continues the history under the `winner`, whom `start_election` need not have promoted.

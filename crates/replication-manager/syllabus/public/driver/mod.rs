@@ -143,6 +143,8 @@ enum Step {
     Crash(usize),
     /// Waits for this many heartbeat intervals.
     Idle(u32),
+    /// Waits in real time, until every manager can take a silent node for dead.
+    Outage,
     /// Ends the primary, and makes the call on the given node, or else on the best replica.
     Failover(Death, ElectionCall, Option<usize>),
 }
@@ -203,6 +205,7 @@ impl Step {
                     .step(format!("{heartbeats} heartbeat intervals pass"));
                 cluster.idle(heartbeats)
             }
+            Self::Outage => cluster.outlast_the_election_timeout(),
             Self::Failover(death, call, node) => cluster.fail_over(death, call, node),
         }
     }
@@ -225,6 +228,12 @@ fn draw_history(run: &Run, rule: Rule) -> (Settings, Vec<Step>) {
         Rule::RecordsArrive if run.seed() == 2 => {
             settings = settings.for_real_time();
             steps.clear();
+        }
+        // A replica starts only after the primary has given it up.
+        Rule::RecordsArrive if run.seed() == 3 => {
+            settings.late_nodes = 1;
+            steps.retain(|step| !matches!(step, Step::Failover(..)));
+            steps.splice(..0, [write, Step::Outage]);
         }
         // A replica misses more than `max_lag_bytes`, or lacks records when the primary changes.
         Rule::RecordsArrive if settings.mode != Synchronous && !run.has_defaults() => {
