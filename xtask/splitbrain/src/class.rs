@@ -335,7 +335,7 @@ impl Request<'_> {
         let gradebook = Mutex::new(gradebook);
         let outcome = self.session.with_progress(self.arguments.jobs, |options| {
             let order = self.order(machine, course, options);
-            let line = crate::progress::Line::new();
+            let line = crate::progress::Line::new("graded");
             let show = |progress: Progress| line.show(progress);
             let check = |run: &Run, gradebook: &Gradebook| {
                 retest::check(flags, &run.owners.concat(), gradebook).map_err(RunError)?;
@@ -420,7 +420,7 @@ fn standings_of_run<'a>(all: &'a [Standings], run: &Run) -> Cow<'a, [Standings]>
 
 /// Makes Ctrl-C explain how to resume before it exits. If the handler cannot be installed, only
 /// that message is lost.
-fn install_interrupt_handler() {
+pub fn install_interrupt_handler() {
     let _ = ctrlc::set_handler(|| {
         eprintln!("\nstopped; run the same command again to continue: finished results are kept");
         std::process::exit(INTERRUPTED);

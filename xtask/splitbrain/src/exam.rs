@@ -4,18 +4,21 @@ use std::fs;
 use std::hash::{BuildHasher, RandomState};
 
 use classroom::Class;
-use classroom::exam::{Exam, ExamError, ExamFiles, Papers};
+use classroom::exam::{Exam, ExamError, ExamFiles, Inquiry, Papers};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
+use commands::sandboxing::Confinement;
 use commands::session::Session;
 use exam_questions::Scope;
 use source::deep_stack::on_a_deep_stack;
+use verdict::cache::Cache;
+use verdict::grade::Options;
 use verdict::output_file::Outlet;
 
-use crate::class::failure;
-use crate::class_files::{beside, name_legacy_encodings};
-use crate::versions;
+use crate::class::{failure, install_interrupt_handler};
+use crate::class_files::{beside, name_legacy_encodings, rules_path};
+use crate::{progress, specs, versions};
 
 pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let named = std::slice::from_ref(&arguments.exercise);
@@ -23,7 +26,14 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let session = session.with_syllabus(arguments.syllabus, named)?;
     let class = arguments.class.as_ref().unwrap_or(&arguments.roster[0]);
     let (session, rules) = versions::of_class(session, arguments.rules.as_deref(), class)?;
-    let exercise = session.playable(&arguments.exercise)?;
+    let rules_path = rules_path(arguments.rules.as_deref(), class);
+    let session = session.map(|course| {
+        let specs = specs::named_in(&rules, &rules_path, &course)?;
+        course
+            .with_class_specs(&rules_path, &specs)
+            .map_err(Failure::usage)
+    })?;
+    let exercise = session.exercise(&arguments.exercise)?;
     let outline = session.course().outline();
     let scope = match &arguments.plan {
         Some(plan) => Scope::in_plan(outline, &exercise.name, plan).map_err(Failure::usage)?,
@@ -69,6 +79,7 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         record,
         sheets,
         key,
+        unfinished,
     } = &files;
     let other_exam = || {
         let remedy = if printed.is_complete() {
@@ -84,13 +95,52 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
             exercise.name
         ))
     };
+    let interrupted = Cache::new(unfinished, "seed");
     let seed = match (&arguments.seed, printed.seed()) {
+        (Some(seed), _) if printed.has_other_seed(seed) => return Err(other_exam()),
         (Some(seed), _) => seed.clone(),
         (None, Some(seed)) if printed.has_any_of(exam.students()) => seed.to_owned(),
         // Use a random seed, because students know the course's own.
-        (None, _) if printed.is_empty() => format!("{:016x}", RandomState::new().hash_one(())),
+        (None, _) if printed.is_empty() => interrupted
+            .get(&exercise.name, "")
+            .unwrap_or_else(|| format!("{:016x}", RandomState::new().hash_one(()))),
         (None, _) => return Err(other_exam()),
     };
+
+    if arguments.class.is_some() {
+        // If this fails, an interrupted run only has to start again.
+        let _ = verdict::private::create_dir_all(unfinished)
+            .and_then(|()| interrupted.put(&exercise.name, "", &seed));
+        let confinement = Confinement::new(None)?;
+        if confinement.permits(&exercise.spec) {
+            confinement.note_if_weaker();
+            install_interrupt_handler();
+            let line = progress::Line::new("examined");
+            let inquired = session.with_progress(arguments.jobs, |options| {
+                let options = Options {
+                    profile: confinement.profile(),
+                    progress: None,
+                    ..options
+                };
+                let inquiry = Inquiry {
+                    course: session.course(),
+                    exercise: &exercise,
+                    seed: &seed,
+                    options: &options,
+                    unfinished,
+                    show: &|progress| line.show(progress),
+                };
+                exam.inquire(&printed, &inquiry)
+            });
+            inquired.map_err(Failure::setup)?;
+        } else {
+            exam.notes.push(format!(
+                "no question is about a student's own code, because this machine lacks the sandbox \
+                 that the code must run in; `{} doctor` explains the problem",
+                sandbox::tools::command()
+            ));
+        }
+    }
 
     // Generate the papers.
     let papers = session.with_progress(None, |options| {
@@ -108,12 +158,6 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         }
     }
 
-    if exercise.is_of_syllabus() && papers.added > 0 {
-        let note = "the sheets ask only about rules of the syllabus version, and have no open \
-                    question, because that version has no lesson";
-        exam.notes.push(note.to_owned());
-    }
-
     // Write the sheets last, so that a failure cannot leave one that is not recorded.
     for (path, text) in [
         (record, &papers.record),
@@ -126,6 +170,11 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
                 .and_then(|file| file.write(text))
                 .map_err(Failure::setup)?;
         }
+    }
+
+    // The record now has all that the folder kept, so a leftover does no harm.
+    if arguments.class.is_some() {
+        let _ = fs::remove_dir_all(unfinished);
     }
 
     let notes = exam.notes.iter().chain(&papers.notes);

@@ -17,6 +17,8 @@ const CLEAR_LINE: &str = "\r\x1b[2K";
 
 /// A progress line, which is overwritten in place on a terminal.
 pub struct Line {
+    /// What is done with each submission, such as "graded".
+    verb: &'static str,
     on_terminal: bool,
     state: Mutex<State>,
 }
@@ -29,8 +31,9 @@ struct State {
 }
 
 impl Line {
-    pub fn new() -> Self {
+    pub fn new(verb: &'static str) -> Self {
         Self {
+            verb,
             on_terminal: commands::output::stderr_columns().is_some(),
             state: Mutex::new(State {
                 written: Instant::now(),
@@ -51,7 +54,8 @@ impl Line {
             format!(", about {} left", time(time_left))
         });
         let text = format!(
-            "graded {} of {}{time_left}",
+            "{} {} of {}{time_left}",
+            self.verb,
             progress.done,
             classroom::count(progress.of, "submission")
         );

@@ -8,7 +8,6 @@ mod build_inputs;
 mod cargo;
 mod cargo_event;
 mod check;
-mod citation;
 mod cli;
 mod course;
 mod excerpt;

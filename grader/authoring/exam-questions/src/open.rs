@@ -2,6 +2,7 @@
 
 use std::mem::take;
 
+use formats::spec::Criterion;
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
 /// Marks a question that refers to an example of the lesson, and so cannot stand alone on a sheet.
@@ -16,6 +17,25 @@ pub struct OpenQuestion {
     pub answer: String,
     /// Where the links of the question lead.
     pub links: Vec<String>,
+}
+
+impl OpenQuestion {
+    /// Asks for a mistake that would cost the points of a `criterion`.
+    pub(crate) fn about(criterion: &Criterion) -> Self {
+        Self {
+            question: format!(
+                "Which mistake in a solution would break a rule about “{}” in section {} of the \
+                 handout, and in which short run would it show?",
+                criterion.name,
+                formats::catalogue::section_number(&criterion.passage)
+            ),
+            answer: format!(
+                "Accept any mistake with a valid run. The tests expect this: {}",
+                criterion.expect
+            ),
+            links: Vec::new(),
+        }
+    }
 }
 
 pub fn read(lesson: &str) -> Vec<OpenQuestion> {

@@ -5,6 +5,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 
+use builds::reach::{self, PROBED, Reach};
 use builds::report::{Check, ExerciseReport};
 use builds::under_test::{ExerciseUnderTest, Options, PreparedMutant, Runnable, for_each_mutant};
 use course::{Course, Exercise, Feature, Features};
@@ -15,7 +16,6 @@ use source::SourceTree;
 use verdict::grade::HIDDEN;
 use verdict::score::{self, Points};
 
-use super::reach::{self, PROBED, Reach};
 use super::steps;
 
 pub(super) const FILE: &str = "features.json";
@@ -294,7 +294,7 @@ impl Measurement<'_> {
                 self.grades
                     .insert(*index, score::points_of(&exercise.spec, &results));
             }
-            Lacks::Nothing => self.reach = Some(Reach::measure(solution)?),
+            Lacks::Nothing => self.reach = Some(solution.reach()?),
             Lacks::Function(name, site) => {
                 let callers = self
                     .reach

@@ -4,13 +4,15 @@ mod deal;
 mod drawing;
 mod edition;
 mod files;
+mod inquiry;
 mod migrate;
+mod own_code;
 mod pages;
 mod printed;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::path::{Path, PathBuf};
 
 use course::{Course, Exercise};
@@ -28,6 +30,8 @@ use crate::order::Class;
 use crate::people;
 use edition::Edition;
 pub use files::ExamFiles;
+pub use inquiry::Inquiry;
+use inquiry::OwnQuestions;
 pub use printed::Printed;
 
 /// The students who take an exam.
@@ -35,6 +39,8 @@ pub struct Exam {
     students: Vec<Person>,
     /// Each student's sources, or the reason why there are none. Empty unless a download was added.
     submissions: Vec<Result<Files, String>>,
+    /// The new questions about each student's code, by the student's index.
+    own_questions: BTreeMap<usize, OwnQuestions>,
     /// Rows of the roster and submissions that were not used, one line each.
     pub notes: Vec<String>,
 }
@@ -74,6 +80,7 @@ impl Exam {
         Ok(Self {
             students: roster.people.into_iter().map(|row| row.person).collect(),
             submissions: Vec::new(),
+            own_questions: BTreeMap::new(),
             notes: roster
                 .left_aside
                 .iter()
@@ -87,11 +94,10 @@ impl Exam {
         &self.students
     }
 
-    /// Reads each student's submission for the one exercise that `class` names. No code is compiled
-    /// or run.
+    /// Reads each student's submission for the one exercise that `class` names.
     ///
-    /// Fails if the download cannot be read. Problems with single submissions are reported in the
-    /// notes and the key instead.
+    /// Fails if the download cannot be read. [`Self::inquire`] reports the problems with single
+    /// submissions.
     pub fn add_hand_ins(&mut self, class: &Class<'_>) -> Result<(), ClassError> {
         let exercises = class.named_exercises()?;
         let (roster, download) = class.open()?;
@@ -120,12 +126,6 @@ impl Exam {
                 Some(upload) => read_sources(class, &exercises, upload, scratch.path()),
                 None => Err("no submission was found".to_owned()),
             };
-            if let Err(reason) = &files {
-                self.notes.push(format!(
-                    "no oral check for {}: {reason}",
-                    pages::label(student)
-                ));
-            }
             self.submissions.push(files);
         }
         Ok(())

@@ -101,8 +101,8 @@ pub struct ExamArgs {
     /// The list of participants, as for `grade`; may be given more than once
     #[arg(long, value_name = "FILE", required = true)]
     pub roster: Vec<PathBuf>,
-    /// A secret text; the same seed gives the same sheets again [default: the seed of the earlier
-    /// exam in the folder, or a random one]
+    /// A secret text from which the questions are drawn [default: the seed of the earlier exam in
+    /// the folder, or a random one]
     #[arg(
         long,
         value_name = "TEXT",
@@ -113,8 +113,8 @@ pub struct ExamArgs {
     /// [default: only the prerequisites]
     #[arg(long, value_name = "NAME")]
     pub plan: Option<String>,
-    /// The submissions, as for `grade`. The answer key then lists three places in each student's
-    /// code to ask about
+    /// The submissions, as for `grade`. Each student is then asked what three changes to their own
+    /// code would break
     #[arg(long, value_name = "DIR|ZIP")]
     pub class: Option<PathBuf>,
     /// The file that says which version and which of a student's submissions count [default:
@@ -131,6 +131,9 @@ pub struct ExamArgs {
     /// exams beside the first roster]
     #[arg(long, value_name = "DIR")]
     pub to: Option<PathBuf>,
+    /// How many submissions are examined in parallel [default: one per processor]
+    #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
+    pub jobs: Option<u16>,
 }
 
 /// Arguments of `simulate-class`.

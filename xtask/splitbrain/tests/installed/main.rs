@@ -11,6 +11,8 @@ mod confinement;
 #[cfg(target_os = "linux")]
 mod doubts;
 #[cfg(target_os = "linux")]
+mod exams;
+#[cfg(target_os = "linux")]
 mod git;
 #[cfg(target_os = "linux")]
 mod guesses;

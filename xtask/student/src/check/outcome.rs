@@ -1,10 +1,10 @@
 //! The result of a check.
 
 use formats::catalogue::{Exercise, PublicTest, section_number};
+use formats::citation::cited_sections;
 use serde::{Deserialize, Serialize};
 
 use super::cause::{Cause, Kind};
-use crate::citation::cited_sections;
 use crate::history::Change;
 use crate::state::Score;
 

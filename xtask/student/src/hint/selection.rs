@@ -2,11 +2,11 @@
 //! the rest of its section.
 
 use formats::catalogue::{self, Exercise, HintsByTest, selected_hints};
+use formats::citation::cited_sections;
 use source::Files;
 
 use super::list::{Hint, all_hints, section_hints};
 use crate::check::FailedTest;
-use crate::citation::cited_sections;
 use crate::course::LastGrade;
 
 /// Returns the hints for a public test. `files` are the exercise's files.

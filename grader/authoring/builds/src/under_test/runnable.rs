@@ -11,6 +11,7 @@ use verdict::stage::StagedTest;
 
 use super::build::{BuildError, Suites, build_tests};
 use super::{ExerciseUnderTest, PreparedMutant};
+use crate::reach::Reach;
 
 /// The number that switches no mutant on. A binary then runs the sources that it was built from:
 /// the reference in a shared binary, and the mutant in a binary of its own.
@@ -71,6 +72,12 @@ impl<'a> Runnable<'a> {
     pub fn cases(&self, is_wanted: impl Fn(&StagedTest) -> bool) -> Vec<Case> {
         let wanted = self.binary.tests.iter().filter(|test| is_wanted(test));
         wanted.map(|test| self.case(test)).collect()
+    }
+
+    /// Measures which tests reach each probe in the binary.
+    pub fn reach(&self) -> Result<Reach, String> {
+        let options = self.exercise.options.without_shrinking();
+        Reach::measure(&self.exercise.kit, &self.binary, &options)
     }
 
     /// Runs the cases. The course's own code is trusted, so it needs no negative controls.

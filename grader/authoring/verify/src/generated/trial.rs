@@ -2,20 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use builds::under_test::{ExerciseUnderTest, Runnable, build_as_submission};
-use mutation::mutant::{self, Candidate, Fit, Generation};
-use source::{Files, SourceTree};
-use verdict::compile::{Diagnostic, Side};
-use verdict::grade::{Built, Case, TestBinary};
+use builds::generated::{self, Numbered};
+use builds::under_test::{ExerciseUnderTest, Runnable};
+use mutation::mutant::Generation;
+use source::SourceTree;
+use verdict::grade::{Built, Case};
 
 use super::test_order::TestOrder;
 use super::timed_tests::{TimedResult, TimedTests};
-use crate::reach::{self, PROBED, Reach};
 
 /// How many mutants share a binary: more make the compiler slow.
 const MUTANTS_PER_BINARY: usize = 600;
-
-type Numbered<'a> = BTreeMap<u32, &'a Candidate>;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Fate {
@@ -45,55 +42,18 @@ pub(super) fn try_all(
     }
     for batch in pending.chunks(MUTANTS_PER_BINARY) {
         let mut viable: Numbered<'_> = (1..).zip(batch.iter().copied()).collect();
-        let binary = compile(exercise, tree, generation, &mut viable)?;
+        let profile = exercise.options.grading.profile;
+        let built = generated::build(&exercise.kit, tree, generation, &mut viable, profile);
+        let binary = match built.map_err(|error| error.to_string())? {
+            Built::Ready(binary) => binary,
+            Built::Stopped(why) => return Err(why),
+            Built::Rejected(errors) => {
+                return Err(errors.first().map(ToString::to_string).unwrap_or_default());
+            }
+        };
         fates.extend(run_tests(&Runnable::new(exercise, binary), viable)?);
     }
     Ok(fates)
-}
-
-/// Builds one binary, removing mutants from `viable` until the rest compile.
-fn compile(
-    exercise: &ExerciseUnderTest,
-    tree: &SourceTree,
-    generation: &Generation,
-    viable: &mut Numbered<'_>,
-) -> Result<TestBinary, String> {
-    let mut probed = Some((PROBED, &generation.probed));
-    loop {
-        let fits: Vec<(u32, &Fit)> = viable
-            .iter()
-            .map(|(number, it)| (*number, &it.mutant.fit))
-            .chain(probed)
-            .collect();
-        let mut files = mutant::fold(tree, &fits, &exercise.names.mutant_selector());
-        reach::add_probe(&mut files, generation.sites);
-        match build_as_submission(exercise, &files, None)? {
-            Built::Ready(binary) => return Ok(binary),
-            Built::Stopped(why) => return Err(why),
-            Built::Rejected(errors) => {
-                let wrong: BTreeSet<u32> = errors
-                    .iter()
-                    .filter_map(|error| number_at(&files, error))
-                    .collect();
-                if wrong.is_empty() {
-                    let first = errors.first().map(ToString::to_string);
-                    return Err(first.unwrap_or_default());
-                }
-                viable.retain(|number, _| !wrong.contains(number));
-                if wrong.contains(&PROBED) {
-                    probed = None;
-                }
-            }
-        }
-    }
-}
-
-/// Returns the number of the mutant that caused a compiler error.
-fn number_at(files: &Files, error: &Diagnostic) -> Option<u32> {
-    let Side::Student { place, .. } = &error.side else {
-        return None;
-    };
-    mutant::number_at_line(files.get(&place.file)?, place.line as usize)
 }
 
 /// Runs each mutant with the tests that reach its change, most promising first, until one fails.
@@ -119,7 +79,7 @@ fn run_tests(shared: &Runnable<'_>, mut pending: Numbered<'_>) -> Result<Fates, 
             order.record(&written.fit, index, true);
         }
     }
-    let reach = Reach::measure(shared)?;
+    let reach = shared.reach()?;
     let mut untried: BTreeMap<u32, BTreeSet<usize>> = pending
         .iter()
         .map(|(number, it)| (*number, reach.tests_at(it.site)))

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use exam_questions::own_code::{CodeQuestion, QUESTIONS};
 use exam_questions::{Case, OpenQuestion, Pool, Topic};
 use platforms::person::Person;
 use sha2::{Digest, Sha256};
@@ -11,6 +12,13 @@ use super::printed::main_id;
 
 /// The maximum combined height of a sheet's two drawings, in SVG units.
 const MAX_HEIGHT: usize = 620;
+/// The height that a page has for its three questions, in the same units.
+const PAGE_HEIGHT: usize = 920;
+/// The height of a question's text, and of a row of code.
+const TEXT_HEIGHT: usize = 38;
+const ROW_HEIGHT: usize = 12;
+/// The height of the explanation that a sheet with a drawing needs.
+const LEGEND_HEIGHT: usize = 90;
 /// The minimum length of a run. In a shorter one, students could guess which step is wrong.
 const MIN_STEPS: usize = 6;
 /// How many sheets are drawn for one student before the pool counts as exhausted.
@@ -18,18 +26,81 @@ const MAX_DRAWS: usize = 2_000;
 /// How many digits of a sheet's code depend on its two runs.
 const RUN_DIGITS: usize = 8;
 
-pub(super) struct Question<'a> {
+/// A question about a run of a story.
+pub(super) struct RunQuestion<'a> {
     pub(super) topic: &'a Topic,
     pub(super) case: &'a Case,
     pub(super) drawing: Drawing,
 }
 
+pub(super) enum Question<'a> {
+    OwnCode(&'a CodeQuestion),
+    WrongStep(RunQuestion<'a>),
+    NextStep(RunQuestion<'a>),
+    Open(&'a OpenQuestion),
+}
+
+#[derive(Default)]
 pub(super) struct Sheet<'a> {
     /// A hash of the questions, printed on both the sheet and the key so that they can be matched.
     pub(super) code: String,
-    pub(super) wrong_step: Question<'a>,
-    pub(super) next_step: Question<'a>,
-    pub(super) open: Option<&'a OpenQuestion>,
+    pub(super) questions: Vec<Question<'a>>,
+}
+
+impl Question<'_> {
+    fn height(&self) -> usize {
+        let figure = match self {
+            Self::OwnCode(own) => own.excerpt.rows() * ROW_HEIGHT,
+            Self::WrongStep(run) | Self::NextStep(run) => run.drawing.height + LEGEND_HEIGHT,
+            Self::Open(_) => TEXT_HEIGHT,
+        };
+        TEXT_HEIGHT + figure
+    }
+
+    /// Returns a text that differs between any two questions.
+    fn identity(&self) -> String {
+        match self {
+            Self::OwnCode(own) => own.name.clone(),
+            Self::WrongStep(run) | Self::NextStep(run) => run.drawing.svg(None).0,
+            Self::Open(open) => open.question.clone(),
+        }
+    }
+}
+
+impl<'a> Sheet<'a> {
+    /// Puts a student's `own` questions first. The remaining places go to the questions of this
+    /// sheet that still fit the page, and then to the `spare` ones.
+    pub(super) fn with(self, own: &'a [CodeQuestion], spare: Vec<&'a OpenQuestion>) -> Self {
+        if own.is_empty() && !self.questions.is_empty() {
+            return self;
+        }
+        let mut questions: Vec<_> = own.iter().map(Question::OwnCode).collect();
+        let spare = spare.into_iter().map(Question::Open);
+        for next in self.questions.into_iter().chain(spare) {
+            let height: usize = questions.iter().map(Question::height).sum();
+            let later = QUESTIONS.saturating_sub(questions.len() + 1);
+            let fits = height + next.height() + later * 2 * TEXT_HEIGHT <= PAGE_HEIGHT;
+            let is_new = || questions.iter().all(|it| it.identity() != next.identity());
+            if questions.len() < QUESTIONS && fits && is_new() {
+                questions.push(next);
+            }
+        }
+        let identities: Vec<_> = questions.iter().map(Question::identity).collect();
+        Self {
+            code: format!("{:012X}", hash(&identities.join("\n")) >> 16),
+            questions,
+        }
+    }
+}
+
+/// Returns the `questions` in an order that depends on the `seed`.
+pub(super) fn shuffled<'a>(
+    questions: impl IntoIterator<Item = &'a OpenQuestion>,
+    seed: &str,
+) -> Vec<&'a OpenQuestion> {
+    let mut questions: Vec<_> = questions.into_iter().collect();
+    questions.sort_by_cached_key(|open| hash(&format!("{seed}\n{}", open.question)));
+    questions
 }
 
 /// The part of a sheet's `code` that does not depend on its open question.
@@ -47,7 +118,7 @@ pub(super) fn hash(text: &str) -> u64 {
 
 /// Deals each student a sheet whose runs differ from all others, including the printed sheets with
 /// these `codes`. Students draw in the order of their ids, so the order of the roster does not
-/// matter.
+/// matter. If the stories yield no sheet at all, the sheets are empty.
 pub(super) fn deal<'a>(
     pool: &'a Pool,
     open: &[&'a OpenQuestion],
@@ -55,6 +126,9 @@ pub(super) fn deal<'a>(
     seed: &str,
     codes: &[&str],
 ) -> Result<Vec<Sheet<'a>>, String> {
+    if draws(pool, &[], seed, "").next().is_none() {
+        return Ok(students.iter().map(|_| Sheet::default()).collect());
+    }
     let mut taken: BTreeSet<_> = codes
         .iter()
         .map(|code| code_of_runs(code).to_owned())
@@ -104,7 +178,7 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
         return None;
     }
     let drawing = Drawing::of_run(&case.trace, steps);
-    let wrong_step = Question {
+    let wrong_step = RunQuestion {
         topic,
         case,
         drawing,
@@ -119,7 +193,7 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
         &topic.breaches
     };
     let case = cases.get(below(cases.len()))?;
-    let next_step = Question {
+    let next_step = RunQuestion {
         topic,
         case,
         drawing: Drawing::up_to(&case.trace, case.step),
@@ -132,14 +206,13 @@ fn draw<'a>(pool: &'a Pool, open: &[&'a OpenQuestion], seed: &str) -> Option<She
     }
     let runs = format!("{}{}", first.svg(None).0, second.svg(None).0);
     let mut code = format!("{:08X}", hash(&runs) >> 32);
-    let open = open.get(below(open.len())).copied();
-    if let Some(open) = open {
+    let mut questions = vec![
+        Question::WrongStep(wrong_step),
+        Question::NextStep(next_step),
+    ];
+    if let Some(open) = open.get(below(open.len())) {
         code += &format!("{:04X}", hash(&open.question) >> 48);
+        questions.push(Question::Open(open));
     }
-    Some(Sheet {
-        code,
-        wrong_step,
-        next_step,
-        open,
-    })
+    Some(Sheet { code, questions })
 }

@@ -2,13 +2,15 @@
 
 use std::collections::BTreeSet;
 
+use exam_questions::own_code::QUESTIONS;
 use exam_questions::{Pool, Scope};
 use platforms::note::list;
 use platforms::person::Person;
 
+use super::inquiry::OwnQuestions;
 use super::migrate::Restorer;
 use super::printed::{Entry, Printed, ids, main_id};
-use super::{Exam, ExamError, Papers, deal, files, pages};
+use super::{Exam, ExamError, Papers, deal, files, own_code, pages};
 
 /// The maximum number of names in a note.
 const MAX_NAMES: usize = 5;
@@ -21,8 +23,21 @@ pub(super) struct Edition<'a> {
     pub(super) scope: &'a Scope,
 }
 
+/// A student who has no sheet yet.
+struct Latecomer<'a> {
+    student: &'a Person,
+    own: Option<&'a OwnQuestions>,
+}
+
+impl Latecomer<'_> {
+    /// Whether the questions about the student's own code do not fill a sheet.
+    fn needs_pool(&self) -> bool {
+        self.own.is_none_or(|own| own.questions.len() < QUESTIONS)
+    }
+}
+
 impl Edition<'_> {
-    /// Builds the papers. Building the `pool` is slow, so it is skipped if nothing has to be added.
+    /// Builds the papers. Building the `pool` is slow, so it is skipped if no sheet needs it.
     pub(super) fn papers(
         &self,
         pool: impl FnOnce() -> Result<Pool, String>,
@@ -34,51 +49,52 @@ impl Edition<'_> {
             seed,
             ..
         } = *self;
-        if printed
-            .seed()
-            .is_some_and(|printed_seed| printed_seed != seed)
-        {
+        if printed.has_other_seed(seed) {
             return Err(ExamError::OtherExam);
         }
 
-        let mut entry_indices = printed.entries_of(&exam.students);
-        let students = exam.students.iter().zip(&entry_indices);
-        let latecomers: Vec<_> = students
-            .filter(|(_, index)| index.is_none())
-            .map(|(student, _)| student)
+        let entry_indices = printed.entries_of(&exam.students);
+        let latecomers: Vec<Latecomer<'_>> = (0..exam.students.len())
+            .filter(|student| entry_indices[*student].is_none())
+            .map(|student| Latecomer {
+                student: &exam.students[student],
+                own: exam.own_questions.get(&student),
+            })
             .collect();
         let mut entries = printed.entries.clone();
         let mut notes = self.notes(&entry_indices, &latecomers);
 
-        if !latecomers.is_empty() || !exam.submissions.is_empty() || !printed.is_complete() {
-            let pool = pool().map_err(ExamError::Course)?;
-            let restorer = Restorer {
-                pool: &pool,
-                exercise,
-                seed: &self.dealing_seed(),
-            };
-            notes.extend(restorer.restore_all(&mut entries, &exam.students, &entry_indices)?);
+        let pool = match latecomers.iter().any(Latecomer::needs_pool) || !printed.is_complete() {
+            true => pool().map_err(ExamError::Course)?,
+            false => Pool::default(),
+        };
+        let restorer = Restorer {
+            pool: &pool,
+            exercise,
+            seed: &self.dealing_seed(),
+        };
+        notes.extend(restorer.restore_all(&mut entries, &exam.students, &entry_indices)?);
 
-            // Append the latecomers' sheets, and then add everyone's oral check.
-            entries.extend(self.deal(&pool, &latecomers)?);
-            let mut added = printed.entries.len()..;
-            for index in entry_indices.iter_mut().filter(|index| index.is_none()) {
-                *index = added.next();
-            }
-            for (index, submission) in entry_indices.iter().flatten().zip(&exam.submissions) {
-                entries[*index].oral_check =
-                    pages::oral_check(&submission.as_ref().map(|files| pool.places_in(files)));
+        // A printed sheet never changes, so new questions for its student go into the key only.
+        for (student, own) in &exam.own_questions {
+            let Some(entry) = entry_indices[*student].map(|index| &mut entries[index]) else {
+                continue;
+            };
+            let had_questions = entry.asked.is_some() || !entry.oral_check.is_empty();
+            if !own.questions.is_empty() || !had_questions {
+                entry.oral_check = own_code::oral_check(own);
+                entry.asked = Some(own.asked());
             }
         }
+        entries.extend(self.deal(&pool, &latecomers)?);
 
-        let has_oral_checks = entries.iter().any(|entry| !entry.oral_check.is_empty());
         let sheets = printed
             .sheets
             .clone()
             .unwrap_or_else(|| pages::frame_of_sheets(exercise));
         let key = match &printed.key {
-            Some(frame) if exam.submissions.is_empty() => frame.clone(),
-            _ => pages::frame_of_key(exercise, seed, has_oral_checks),
+            Some(frame) if exam.own_questions.is_empty() => frame.clone(),
+            _ => pages::frame_of_key(exercise, seed),
         };
         let edition = Printed {
             seed: Some(seed.to_owned()),
@@ -96,7 +112,7 @@ impl Edition<'_> {
         })
     }
 
-    fn deal(&self, pool: &Pool, students: &[&Person]) -> Result<Vec<Entry>, ExamError> {
+    fn deal(&self, pool: &Pool, latecomers: &[Latecomer<'_>]) -> Result<Vec<Entry>, ExamError> {
         let open: Vec<_> = pool
             .open_questions
             .iter()
@@ -108,17 +124,29 @@ impl Edition<'_> {
             .iter()
             .map(|entry| &*entry.code)
             .collect();
-        let sheets = deal::deal(pool, &open, students, &self.dealing_seed(), &taken)
-            .map_err(ExamError::Course)?;
-        let entries = students.iter().zip(sheets).map(|(student, sheet)| {
+        let needy = latecomers.iter().filter(|it| it.needs_pool());
+        let needy: Vec<&Person> = needy.map(|it| it.student).collect();
+        let dealt = deal::deal(pool, &open, &needy, &self.dealing_seed(), &taken);
+        let mut dealt = dealt.map_err(ExamError::Course)?.into_iter();
+
+        let entries = latecomers.iter().map(|latecomer| {
+            let Latecomer { student, own } = *latecomer;
+            let usual = latecomer.needs_pool().then(|| dealt.next()).flatten();
+            let seed = format!("{}\n{}", self.dealing_seed(), main_id(student));
+            let mut spare = deal::shuffled(open.iter().copied(), &seed);
+            spare.extend(deal::shuffled(&pool.last_resort, &seed));
+            let questions = own.map_or(&[][..], |own| &own.questions);
+            let sheet = usual.unwrap_or_default().with(questions, spare);
+
             let mut entry = Entry {
                 label: pages::label(student),
                 main_ids: vec![main_id(student).to_owned()],
                 ids: ids(student),
                 code: sheet.code.clone(),
+                asked: own.map(OwnQuestions::asked),
                 ..Entry::default()
             };
-            pages::fill_in(&mut entry, self.exercise, &pool.legend, &sheet);
+            pages::fill_in(&mut entry, self.exercise, &pool.legend, &sheet, own);
             entry
         });
         Ok(entries.collect())
@@ -129,7 +157,7 @@ impl Edition<'_> {
     }
 
     /// Returns notes about printed sheets whose students are no longer on the roster.
-    fn notes(&self, entry_indices: &[Option<usize>], latecomers: &[&Person]) -> Vec<String> {
+    fn notes(&self, entry_indices: &[Option<usize>], latecomers: &[Latecomer<'_>]) -> Vec<String> {
         let claimed: BTreeSet<_> = entry_indices.iter().flatten().collect();
         let entries = self.printed.entries.iter().enumerate();
         let unclaimed: Vec<_> = entries
@@ -144,7 +172,7 @@ impl Edition<'_> {
                 list(labels, MAX_NAMES)
             ));
         }
-        for student in latecomers {
+        for Latecomer { student, .. } in latecomers {
             let namesake = unclaimed.iter().find(|entry| entry.has_name(&student.name));
             if let Some(Entry { label, .. }) = namesake {
                 notes.push(format!(

@@ -22,6 +22,8 @@ pub struct ExamFiles {
     pub sheets: PathBuf,
     /// The page with the answers.
     pub key: PathBuf,
+    /// The folder from which an interrupted run resumes.
+    pub unfinished: PathBuf,
 }
 
 /// The contents of the record's file.
@@ -39,6 +41,7 @@ impl ExamFiles {
             record: folder.join(format!("{exercise}-exam.json")),
             sheets: folder.join(format!("{exercise}-sheets.html")),
             key: folder.join(format!("{exercise}-key.html")),
+            unfinished: folder.join(format!("{exercise}-unfinished")),
         }
     }
 

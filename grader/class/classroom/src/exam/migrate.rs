@@ -12,6 +12,13 @@ use super::printed::{END, Entry, Frame, Printed, ids};
 use super::{ExamError, deal, pages};
 use crate::page::format::prose;
 
+/// The markup with which an oral check can begin in a student's section of the key.
+const ORAL_CHECKS: [&str; 3] = [
+    "<div class=\"answer\"><p><b>Oral check: ",
+    "<p><b>Oral check: ",
+    "<p><b>No oral check: ",
+];
+
 /// One of an exam's two pages.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Document {
@@ -87,7 +94,7 @@ fn add(printed: &mut Printed, text: &str, document: Document) -> Option<()> {
 
         let entry = &mut printed.entries[index];
         if document == Document::Key {
-            let oral = ["<p><b>Oral check: ", "<p><b>No oral check: "]
+            let oral = ORAL_CHECKS
                 .iter()
                 .filter_map(|marker| section.find(marker))
                 .min();
@@ -165,12 +172,13 @@ impl Restorer<'_> {
         drop(drawn);
 
         // The lesson's questions may have changed, so look for the one in the surviving half.
-        sheet.open = pool.open_questions.iter().find(|open| asks(entry, open));
-        let is_gone = sheet.open.is_none() && has_open_question(entry);
+        let open = pool.open_questions.iter().find(|open| asks(entry, open));
+        sheet.questions.extend(open.map(deal::Question::Open));
+        let is_gone = open.is_none() && has_open_question(entry);
         if is_gone && entry.sheet.is_none() {
             return Err(ExamError::OtherExam);
         }
-        pages::fill_in(entry, self.exercise, &pool.legend, &sheet);
+        pages::fill_in(entry, self.exercise, &pool.legend, &sheet, None);
         Ok(is_gone.then(|| {
             format!(
                 "the key has no answer to question 3 on the sheet of {}, because the lesson no \

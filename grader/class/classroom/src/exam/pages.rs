@@ -1,13 +1,14 @@
 //! Renders the sheets and the key as HTML.
 
-use exam_questions::Place;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use platforms::note::one_line;
 use platforms::person::Person;
 use spacetime::story::Narration;
 
-use super::deal::{Question, Sheet};
+use super::deal::{Question, RunQuestion, Sheet};
 use super::drawing::{NO_REACTION, VISUALLY_HIDDEN, event};
+use super::inquiry::OwnQuestions;
+use super::own_code;
 use super::printed::{Entry, Frame};
 use crate::page::format::prose;
 
@@ -60,52 +61,86 @@ pub(super) fn frame_of_sheets(exercise: &str) -> Frame {
 }
 
 /// Renders the sheet and the answers of an `entry`, unless it has them already.
-pub(super) fn fill_in(entry: &mut Entry, exercise: &str, legend: &str, dealt: &Sheet<'_>) {
+pub(super) fn fill_in(
+    entry: &mut Entry,
+    exercise: &str,
+    legend: &str,
+    dealt: &Sheet<'_>,
+    own: Option<&OwnQuestions>,
+) {
     let page = sheet(exercise, legend, entry, dealt);
-    let answers = answers(exercise, entry, dealt);
+    let answers = answers(exercise, entry, dealt, own);
     entry.sheet.get_or_insert(page);
     entry.answers.get_or_insert(answers);
 }
 
 /// Renders a student's page, for [`Entry::sheet`].
 fn sheet(exercise: &str, legend: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
+    let is_run = |it: &Question<'_>| matches!(it, Question::WrongStep(_) | Question::NextStep(_));
+    let is_own = |it: &Question<'_>| matches!(it, Question::OwnCode(_));
     let content = html! {
         (header(exercise, entry))
         p.legend {
-            "You may use the handout, and continue on the back. Judge only the reactions: a \
-             timer may fire early or late, and a message may arrive late, twice or never. A \
-             value stays as it is until a reaction lists a new one. "
-            (prose(legend))
-        }
-        p {
-            b { "1. The solution in this run has one mistake. Which is the first step whose \
-                 reaction is not allowed? " }
-            "Name the rule that it breaks, and say what harm can follow."
-        }
-        (sheet.wrong_step.drawing.figure(1))
-        .space {}
-        p {
-            b {
-                "2. This is a new run, on correct code. What may the node do in step "
-                (sheet.next_step.case.step + 1) "? "
+            "You may use the handout, and continue on the back. "
+            @if sheet.questions.iter().any(is_own) {
+                "Your code is shown without its comments, and each change is made alone. Any \
+                 rule that it breaks is a right answer. A run is a list of calls or events, with \
+                 the wrong result. "
             }
-            "Say what changes and what it sends or answers, if anything, and give the reason."
+            @if sheet.questions.iter().any(is_run) {
+                "In a diagram, judge only the reactions: a timer may fire early or late, and a \
+                 message may arrive late, twice or never. A value stays as it is until a reaction \
+                 lists a new one. "
+                (prose(legend))
+            }
         }
-        (sheet.next_step.drawing.figure(2))
-        .space {}
-        @if let Some(open) = sheet.open {
-            p { b { "3. " } (prose(&open.question)) " Give your reasons." }
+        @for (number, asked) in (1..).zip(&sheet.questions) {
+            (question(number, asked))
             .space {}
         }
     };
     format!("<section class=\"sheet\">{}", content.0)
 }
 
+fn question(number: u8, question: &Question<'_>) -> Markup {
+    html! {
+        @match question {
+            Question::OwnCode(own) => (own_code::question(&format!("{number}. "), own)),
+            Question::WrongStep(run) => {
+                p {
+                    b {
+                        (number) ". This run is of another solution, which has one mistake. Which \
+                        is the first step whose reaction is not allowed? "
+                    }
+                    "Name the rule that it breaks, and say what harm can follow."
+                }
+                (run.drawing.figure(number))
+            },
+            Question::NextStep(run) => {
+                p {
+                    b {
+                        (number) ". This is a new run, on correct code. What may the node do in \
+                        step " (run.case.step + 1) "? "
+                    }
+                    "Say what changes and what it sends or answers, if anything, and give the \
+                     reason."
+                }
+                (run.drawing.figure(number))
+            },
+            Question::Open(open) => {
+                p { b { (number) ". " } (prose(&open.question)) " Give your reasons." }
+            },
+        }
+    }
+}
+
 fn rule(story: &Narration) -> Markup {
     html! { (prose(&story.rule)) " (Handout, " (story.sections.join(", ")) ".)" }
 }
 
-fn answer(number: u8, Question { topic, case, .. }: &Question<'_>) -> Markup {
+/// Renders the allowed reactions, and if the run `has_mistake`, that mistake and its harm.
+fn reactions(number: u8, run: &RunQuestion<'_>, has_mistake: bool) -> Markup {
+    let RunQuestion { topic, case, .. } = run;
     let spelled = |reaction: &str| {
         if reaction == NO_REACTION {
             "none of the values shown changes, and nothing is sent".to_owned()
@@ -125,7 +160,7 @@ fn answer(number: u8, Question { topic, case, .. }: &Question<'_>) -> Markup {
             @if let Some(forbidden) = &case.forbidden {
                 li { i { "Not allowed: " } (spelled(forbidden)) }
                 li { i { "The rule: " } (rule(&topic.narration)) }
-                @if let (1, Some(finding)) = (number, &case.trace.finding) {
+                @if let (true, Some(finding)) = (has_mistake, &case.trace.finding) {
                     li { i { "The mistake: " } (prose(&topic.narration.mistake)) }
                     li {
                         i { "The harm, in this run or a continuation: " }
@@ -137,63 +172,42 @@ fn answer(number: u8, Question { topic, case, .. }: &Question<'_>) -> Markup {
     }
 }
 
-fn oral_question(place: &Place) -> Markup {
-    html! {
-        p {
-            b { "Oral check: " } code { (place.function) } " in " code { (place.path) } ". "
-            @if let Some(story) = &place.story {
-                "Ask: “Suppose this mistake: " (prose(&story.mistake)) " Which of your lines \
-                 prevent it, and which run would go wrong without them?” "
-                i { "Listen for: " } (rule(story))
-            } @else {
-                "Ask: “When does this run, what do these lines decide, and what would go wrong \
-                 if they decided otherwise?”"
-            }
-        }
-        pre { @for (number, line) in &place.lines { (format!("{number:4}  {line}\n")) } }
-    }
-}
-
-/// Renders the questions about a student's own code, for [`Entry::oral_check`].
-pub(super) fn oral_check(places: &Result<Vec<Place>, &String>) -> String {
-    let check = html! {
-        @match places {
-            Ok(places) if places.is_empty() => p {
-                b { "No oral check: " }
-                "the hand-in has no finished function that decides something"
-            },
-            Ok(places) => { @for place in places { (oral_question(place)) } },
-            Err(reason) => p { b { "No oral check: " } (reason) },
-        }
-    };
-    check.0
-}
-
-pub(super) fn frame_of_key(exercise: &str, seed: &str, has_oral_checks: bool) -> Frame {
+pub(super) fn frame_of_key(exercise: &str, seed: &str) -> Frame {
     let title = format!("Key: {exercise}");
     let top = html! {
         h1 { (title) }
         p {
             "For the examiner only. The seed is " code { (seed) } ". Check that a sheet has the \
-                 same code as its key. The reference shows one correct reaction: accept any \
-                 other that the handout allows, in any notation. In question 1, accept any rule \
-                 that the step breaks."
-            @if has_oral_checks { " Places for the oral check are found by resemblance, so a \
-                 rule may be kept in a function nearby." }
+             same code as its key."
+        }
+        p {
+            "For a change to a student's code, the key shows a test that their code passes and the \
+             changed code fails. Any valid run that breaks a rule of the handout is a right \
+             answer, even if the key does not list that rule."
+        }
+        p {
+            "For a diagram, the reference shows one correct reaction: accept any other that the \
+             handout allows, in any notation. For a wrong step, accept any rule that it breaks."
         }
     };
     frame(&title, &top)
 }
 
 /// Renders a student's section of the key, for [`Entry::answers`].
-fn answers(exercise: &str, entry: &Entry, sheet: &Sheet<'_>) -> String {
+fn answers(exercise: &str, entry: &Entry, sheet: &Sheet<'_>, own: Option<&OwnQuestions>) -> String {
     let content = html! {
         (header(exercise, entry))
         @for id in &entry.ids { data value=(id) {} }
-        (answer(1, &sheet.wrong_step))
-        (answer(2, &sheet.next_step))
-        @if let Some(open) = sheet.open {
-            p { b { "3. " } i { (prose(&open.question)) } " " (prose(&open.answer)) }
+        @if let Some(own) = own { (own_code::shortfall(own)) }
+        @for (number, question) in (1..).zip(&sheet.questions) {
+            @match question {
+                Question::OwnCode(own) => (own_code::answer(&format!("{number}. "), own)),
+                Question::WrongStep(run) => (reactions(number, run, true)),
+                Question::NextStep(run) => (reactions(number, run, false)),
+                Question::Open(open) => p {
+                    b { (number) ". " } i { (prose(&open.question)) } " " (prose(&open.answer))
+                },
+            }
         }
     };
     format!("<section class=\"key\">{}", content.0)

@@ -40,13 +40,30 @@ pub(super) struct Entry {
     pub(super) sheet: Option<String>,
     /// Its section of the key without the oral check; `None` if it has been lost.
     pub(super) answers: Option<String>,
+    /// The questions about the student's code that were added after the sheet was printed.
     pub(super) oral_check: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) asked: Option<Asked>,
+}
+
+/// What a student was last asked about their own code.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Asked {
+    /// The digest of the code.
+    pub(super) digest: String,
+    /// The name of each question's change.
+    pub(super) changes: Vec<String>,
 }
 
 impl Printed {
     /// The seed, unless it has been lost.
     pub fn seed(&self) -> Option<&str> {
         self.seed.as_deref()
+    }
+
+    /// Whether the exam is known to have another seed than this one.
+    pub fn has_other_seed(&self, seed: &str) -> bool {
+        self.seed().is_some_and(|own| own != seed)
     }
 
     /// Whether there is no exam yet.

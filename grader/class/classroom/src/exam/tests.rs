@@ -1,4 +1,4 @@
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use course::Course;
@@ -8,6 +8,7 @@ use spacetime::story::{Event, Node, Step};
 
 use super::deal::code_of_runs;
 use super::edition::Edition;
+use super::inquiry::OwnQuestions;
 use super::{Exam, ExamError, ExamFiles, Papers, Printed};
 
 /// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never
@@ -106,6 +107,7 @@ fn exam(students: Vec<Person>) -> Exam {
     Exam {
         students,
         submissions: Vec::new(),
+        own_questions: BTreeMap::new(),
         notes: Vec::new(),
     }
 }
@@ -205,7 +207,8 @@ fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
     assert_eq!([&*same.sheets, &*same.key], RELEASED);
 
     let mut more = released_exam(&[4, 2]);
-    more.submissions = vec![Err("ill".to_owned()), Err("away".to_owned())];
+    let reasons = ["ill", "away"].map(|reason| OwnQuestions::none("", reason));
+    more.own_questions = reasons.into_iter().enumerate().collect();
     let new = edit(&more, RELEASED, "autumn", pool(2, 6)).unwrap();
     assert!(
         new.sheets
@@ -216,10 +219,14 @@ fn an_exam_of_the_last_release_is_kept_and_takes_latecomers_and_oral_checks() {
     assert_eq!(key[0], old_key[0]);
     assert_eq!(
         key[1],
-        format!("{}<p><b>No oral check: </b>away</p>", old_key[1])
+        format!(
+            "{}<p><b>No question about the student's code: </b>away</p>",
+            old_key[1]
+        )
     );
-    assert!(key[3].contains("Example004") && key[3].ends_with("ill</p>"));
-    let again = edit(&more, [&new.sheets, &new.key], "autumn", pool(2, 6)).unwrap();
+    assert!(key[3].contains("Example004") && key[3].contains("ill</p>"));
+    let printed = read_with(&new.record, [&new.sheets, &new.key]).unwrap();
+    let again = add_to(&printed, &more, "autumn", pool(2, 6)).unwrap();
     assert_eq!((again.sheets, again.key), (new.sheets, new.key));
 }
 
@@ -394,11 +401,13 @@ fn a_file_that_is_not_as_it_was_written_is_refused_with_the_cause() {
 #[test]
 fn no_sheet_is_dealt_twice_or_longer_than_a_page() {
     assert_eq!(codes(&first(students(0..8), "s", pool(2, 6))).len(), 8);
-    for (count, steps, expected) in [(9, 6, "only 8 different"), (1, 20, "only 0 different")] {
-        let papers = edit(&exam(students(0..count)), ["", ""], "s", pool(2, steps));
-        let refusal = papers.err().unwrap().to_string();
-        assert!(refusal.contains(expected), "{refusal}");
-    }
+    let papers = edit(&exam(students(0..9)), ["", ""], "s", pool(2, 6));
+    let refusal = papers.err().unwrap().to_string();
+    assert!(refusal.contains("only 8 different"), "{refusal}");
+
+    let sheets = first(students(0..1), "s", pool(2, 20)).sheets;
+    let counts = ["class=\"run\"", "Why "].map(|part| sheets.matches(part).count());
+    assert_eq!(counts, [0, 2], "expected the open questions instead");
 }
 
 #[test]

@@ -1,12 +1,14 @@
-//! Generates mutants that each make one small change to a function of the reference.
+//! Generates mutants that each make one small change to a function of a solution.
 //!
 //! Written mutants model the mistakes that people make, whereas these reveal untested code.
 
 mod rules;
+mod subtle;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
-use rules::Site;
+use rules::{Mutation, Site};
 use source::{Edit, SourceTree, apply};
 
 use super::changes::{Body, Change, Fit};
@@ -21,6 +23,12 @@ pub const PROBE: &str = "splitbrain_reached";
 pub struct GeneratedMutant {
     /// The function that is changed, such as `RaftCore::on_heartbeat`.
     pub function: String,
+    /// The function's name without its module or trait.
+    pub short_name: String,
+    /// The function's bytes in its file.
+    pub item: Range<usize>,
+    /// The change to that file.
+    pub edit: Edit,
     /// The file, from the exercise's folder.
     pub file: String,
     /// The line of the change, counted from 1.
@@ -58,11 +66,23 @@ pub fn generate(reference: &SourceTree) -> Generation {
         .filter(|slot| slot.key.kind == Kind::Value && slot.function.is_none())
         .map(|slot| slot.key.name.as_str())
         .collect();
+    generate_with(&outlined, |body| rules::mutations(body, &constants))
+}
+
+/// Makes the mutants that an exam can ask about, in each function whose body `is_wanted`.
+pub fn generate_subtle(solution: &SourceTree, is_wanted: impl Fn(&str) -> bool) -> Generation {
+    generate_with(&Outlined::of_tree(solution), |body| match is_wanted(body) {
+        true => subtle::mutations(body),
+        false => Vec::new(),
+    })
+}
+
+fn generate_with(outlined: &Outlined<'_>, mutations: impl Fn(&str) -> Vec<Mutation>) -> Generation {
     let mut candidates = Vec::new();
     let mut probed = Vec::new();
     let mut sites = 0;
     let mut wordings = BTreeMap::new();
-    for slot in slots {
+    for slot in &outlined.outline.slots {
         let Some(function) = slot.function.as_ref().filter(|it| it.obstacle.is_none()) else {
             continue;
         };
@@ -74,7 +94,9 @@ pub fn generate(reference: &SourceTree) -> Generation {
             text: apply(body, edits),
         };
         let mut numbers = BTreeMap::new();
-        for mutation in rules::mutations(body, &constants) {
+        for mutation in mutations(body) {
+            let range = &mutation.edit.range;
+            let in_file = function.body.start + range.start..function.body.start + range.end;
             let next = sites + numbers.len();
             candidates.push(Candidate {
                 site: *numbers.entry(mutation.site).or_insert(next),
@@ -82,7 +104,10 @@ pub fn generate(reference: &SourceTree) -> Generation {
                 mutant: GeneratedMutant {
                     function: slot.key.to_string(),
                     file: slot.file.clone(),
-                    line: lexed.line(function.body.start + mutation.edit.range.start),
+                    line: lexed.line(in_file.start),
+                    short_name: slot.key.short_name(),
+                    item: slot.whole.clone(),
+                    edit: Edit::replace(in_file, mutation.edit.text.as_str()),
                     body: body.to_owned(),
                     fit: fit_of(&mutation.words, vec![edited(vec![mutation.edit])]),
                     change: mutation.words,
@@ -90,7 +115,9 @@ pub fn generate(reference: &SourceTree) -> Generation {
             });
         }
         sites += numbers.len();
-        probed.push(edited(numbers.into_iter().flat_map(probe_at).collect()));
+        if !numbers.is_empty() {
+            probed.push(edited(numbers.into_iter().flat_map(probe_at).collect()));
+        }
     }
     Generation {
         candidates,

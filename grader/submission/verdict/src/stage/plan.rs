@@ -23,11 +23,7 @@ pub struct BuildRequest<'a> {
 
 impl<'a> BuildRequest<'a> {
     /// Returns the plan for `files` with these `suites`, and nothing else.
-    pub(crate) fn new(
-        files: &'a Files,
-        suites: &'a [(&'a str, &'a Suite)],
-        names: &'a Names,
-    ) -> Self {
+    pub fn new(files: &'a Files, suites: &'a [(&'a str, &'a Suite)], names: &'a Names) -> Self {
         Self {
             own_name: None,
             files,

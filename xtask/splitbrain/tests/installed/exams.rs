@@ -1,0 +1,156 @@
+//! Exam questions about each student's own code.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use crate::check;
+use crate::school::{Namespaces, RIGHT, School};
+
+const EXAM: &str = "exam quorum --roster list.csv --seed autumn --class hw";
+const SHEETS: &str = "exams/quorum-sheets.html";
+const KEY: &str = "exams/quorum-key.html";
+
+/// Its other changes survive the tests, fail both of them, hang or do not compile.
+const SOLUTION: &str = "fn half(nodes: usize) -> usize {
+    let mut half;
+    half = 0;
+    // A comment that gives the answer away.
+    while 2 * half + 2 <= nodes {
+        half += 1;
+    }
+    half
+}
+pub fn majority(nodes: usize) -> usize {
+    half(nodes) + 1
+}
+pub fn is_decided(votes: usize, nodes: usize) -> bool {
+    if votes < majority(nodes) {
+        return false;
+    }
+    true
+}
+";
+/// The lines of `SOLUTION` in which a change fails exactly one of the two tests, and that test.
+const HARMFUL: [(&str, &str); 4] = [
+    ("half + 2 <mark>&lt;=</mark> nodes", "majorities::"),
+    ("half(nodes) <mark>+ 1</mark>", "majorities::"),
+    ("votes <mark>&lt;</mark> majority", "decisions::"),
+    ("<mark>true</mark>", "decisions::"),
+];
+
+fn school(submissions: &[(&str, &str)]) -> School {
+    let school = School::new();
+    let mut roster = "username\n".to_owned();
+    for (student, code) in submissions {
+        roster += &format!("{student}\n");
+        if !code.is_empty() {
+            school.write(&format!("hw/{student}/src/lib.rs"), code);
+        }
+    }
+    school.write("list.csv", &roster);
+    school
+}
+
+fn sections(school: &School, page: &str) -> Vec<String> {
+    let text = school.read(page);
+    text.split("<section").skip(1).map(str::to_owned).collect()
+}
+
+/// Returns the changes of `HARMFUL` that a student's section shows.
+fn changes(section: &str) -> BTreeSet<&'static str> {
+    let marks = HARMFUL.iter().map(|(mark, _)| *mark);
+    marks.filter(|mark| section.contains(mark)).collect()
+}
+
+#[test]
+fn each_question_is_a_proven_change_and_other_questions_fill_the_sheet() {
+    let broken = RIGHT.replace("/ 2", "/ two");
+    let school = school(&[
+        ("ada", SOLUTION),
+        ("bob", SOLUTION),
+        ("cy", RIGHT),
+        ("di", &broken),
+        ("eve", ""),
+    ]);
+    let output = school.check(EXAM, 0, "cy gets 2 of 3 questions about their own code");
+    assert!(!output.contains("ada gets"), "{output}");
+    let sheets = sections(&school, SHEETS);
+    let key = sections(&school, KEY);
+
+    let [ada, bob] = [&sheets[0], &sheets[1]].map(|sheet| changes(sheet));
+    assert_eq!((ada.len(), bob.len(), ada.union(&bob).count()), (3, 3, 4));
+    for answer in key[0].split("class=\"answer\"").skip(1) {
+        let (_, test) = HARMFUL.iter().find(|it| answer.contains(it.0)).unwrap();
+        assert!(answer.contains(test), "expected {test} in {answer}");
+    }
+    for (sheet, own) in sheets.iter().zip([3, 3, 2, 0, 0]) {
+        assert_eq!(sheet.matches("class=\"excerpt\"").count(), own, "{sheet}");
+        assert_eq!(sheet.matches("Give your reasons").count(), (3 - own).min(2));
+        for secret in ["gives the answer away", "a_majority_", "two of three"] {
+            assert!(!sheet.contains(secret), "`{secret}` is in {sheet}");
+        }
+    }
+    assert!(key[3].contains("does not compile"), "{}", key[3]);
+    assert!(key[4].contains("no submission was found"), "{}", key[4]);
+}
+
+#[test]
+fn later_questions_go_into_the_key_and_stay_there() {
+    let school = school(&[("ada", SOLUTION), ("bob", "")]);
+    school.succeed("exam quorum --roster list.csv --seed autumn");
+    let printed = school.read(SHEETS);
+
+    school.succeed(EXAM);
+    assert_eq!(school.read(SHEETS), printed);
+    let first = sections(&school, KEY).remove(0);
+    assert_eq!(first.matches("Oral check: ").count(), 3, "{first}");
+
+    // The next download has only the late work of another student, who has copied.
+    std::fs::rename(school.path("hw/ada"), school.path("hw/bob")).unwrap();
+    school.succeed(EXAM);
+    assert_eq!(school.read(SHEETS), printed);
+    let key = sections(&school, KEY);
+    assert_eq!(key[0], first);
+    assert_eq!(changes(&first).union(&changes(&key[1])).count(), 4);
+}
+
+#[test]
+fn an_interrupted_run_resumes_with_its_seed_and_its_questions() {
+    let versions = ["ada", "bob", "cy"].map(|name| (name, format!("{SOLUTION}// {name}\n")));
+    let school = school(&versions.each_ref().map(|(name, code)| (*name, &**code)));
+    let words = "exam quorum --roster list.csv --class hw --jobs 1";
+    let mut command = school.command(Namespaces::Allowed, "splitbrain");
+    let mut child = command.args(words.split(' ')).spawn().unwrap();
+    let kept = loop {
+        assert_eq!(child.try_wait().unwrap(), None, "no questions were kept");
+        let files = std::fs::read_dir(school.path("exams/quorum-unfinished/questions"));
+        let mut paths = files.into_iter().flatten().flatten().map(|it| it.path());
+        if let Some(path) = paths.find(|path| path.extension().is_some_and(|it| it == "json")) {
+            break path;
+        }
+        std::thread::sleep(Duration::from_millis(5));
+    };
+    child.kill().unwrap();
+    child.wait().unwrap();
+
+    // Only questions that are read from the file can show this path.
+    let text = std::fs::read_to_string(&kept).unwrap();
+    std::fs::write(kept, text.replace("src/lib.rs", "src/kept.rs")).unwrap();
+    school.succeed(words);
+    let sheets = school.read(SHEETS);
+    let counts = ["src/kept.rs", "src/lib.rs"].map(|path| sheets.matches(path).count());
+    assert_eq!(counts, [3, 6]);
+    assert!(!school.path("exams/quorum-unfinished").exists());
+}
+
+#[test]
+#[ignore = "needs unshare and user namespaces"]
+fn without_a_sandbox_the_sheets_have_the_other_questions() {
+    let school = school(&[("ada", SOLUTION)]);
+    let mut command = school.command(Namespaces::Refused, "splitbrain");
+    let words = EXAM.replace("quorum", "leases");
+    let output = command.args(words.split(' ')).output().unwrap();
+    check(&output, 0, "this machine lacks the sandbox");
+    let sheets = school.read("exams/leases-sheets.html");
+    assert!(sheets.contains("Give your reasons") && !sheets.contains("<mark>"));
+}
