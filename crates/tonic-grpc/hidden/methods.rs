@@ -33,7 +33,7 @@ impl Call {
             method,
             text: text.to_owned(),
             email: String::new(),
-            metadata: MetadataMap::new(),
+            metadata: MetadataMap::default(),
             timeout: None,
         }
     }
