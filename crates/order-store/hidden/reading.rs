@@ -8,7 +8,7 @@ use http::Method;
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, subsequence};
 use tokio::time::{Duration, Instant, sleep};
 
-use super::cluster::{NODES, ORDER, ThreeRegions};
+use super::cluster::{NODES, ORDER, ThreeRegions, has_prices};
 use super::request_calls::{Call, MALFORMED, SETTLE, UNKNOWN, Which, some_nodes, with_faults};
 use super::requests::compare;
 use super::worlds::{SETTLED, World, compare_worlds};
@@ -260,11 +260,11 @@ async fn check_not_404(world: &World, node: usize, id: u64) -> Result<(), Broken
 #[tokio::test(start_paused = true)]
 async fn an_answer_comes_within_a_second() {
     let cluster = ThreeRegions::new().await;
-    let mut requests = vec![
-        (Method::POST, "/orders".to_owned(), ORDER.to_owned()),
-        (Method::PUT, "/prices/BTC".to_owned(), "7".to_owned()),
-        (Method::GET, "/prices/BTC".to_owned(), String::new()),
-    ];
+    let mut requests = vec![(Method::POST, "/orders".to_owned(), ORDER.to_owned())];
+    if has_prices().await {
+        requests.push((Method::PUT, "/prices/BTC".to_owned(), "7".to_owned()));
+        requests.push((Method::GET, "/prices/BTC".to_owned(), String::new()));
+    }
     for node in 1..NODES {
         let path = format!("/orders/{}", cluster.order(node, "BTC/USD").await);
         requests.push((Method::GET, path.clone(), String::new()));
@@ -299,7 +299,9 @@ async fn an_answer_comes_within_a_second() {
 #[tokio::test(start_paused = true)]
 async fn a_new_disk_does_not_say_that_there_is_nothing() {
     a_new_disk_denies_no_order().await;
-    a_new_disk_denies_no_price().await;
+    if has_prices().await {
+        a_new_disk_denies_no_price().await;
+    }
 }
 
 async fn a_new_disk_denies_no_order() {

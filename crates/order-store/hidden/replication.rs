@@ -6,18 +6,30 @@ use serde_json::{Value, json};
 use tokio::time::{Duration, sleep, timeout};
 
 use super::check;
-use super::cluster::{Answer, NODES, ThreeRegions, shown};
+use super::cluster::{Answer, NODES, ThreeRegions, has_prices, shown};
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// Node 4 is cut off, and lacks a price that node 0 has.
-async fn with_node_4_behind() -> ThreeRegions {
+/// Node 4 is cut off, and lacks a change that node 0 has.
+async fn with_node_4_behind(has_prices: bool) -> ThreeRegions {
     let cluster = ThreeRegions::new().await;
     cluster.machines.part(&[4], &[0, 1, 2, 3]);
-    let set = cluster.ask(0, Method::PUT, "/prices/BTC/USD", "1").await;
-    let action = "PUT /prices/BTC/USD while one node is cut off";
-    set.check_status(action, 200, "a majority answers (1.7)");
+    write_for_node_4(&cluster, "BTC/USD", has_prices).await;
     cluster
+}
+
+/// Writes something at node 0 that node 4 has to get. A price is best, because unlike an order it
+/// still belongs to node 4 when that node has left the ring.
+async fn write_for_node_4(cluster: &ThreeRegions, symbol: &str, has_prices: bool) {
+    if has_prices {
+        let path = format!("/prices/{symbol}");
+        let set = cluster.ask(0, Method::PUT, &path, "1").await;
+        let action = format!("PUT {path} while one node is cut off");
+        set.check_status(&action, 200, "a majority answers (1.7)");
+    } else {
+        let is_shared = |homes: &[u64]| homes.contains(&0) && homes.contains(&4);
+        cluster.order_where(0, symbol, is_shared).await;
+    }
 }
 
 /// A field of what `asked` reports of `node`.
@@ -29,15 +41,16 @@ async fn reported(cluster: &ThreeRegions, asked: usize, node: usize, field: &str
 
 #[tokio::test(start_paused = true)]
 async fn the_lag_is_how_long_a_node_has_lacked_something() {
-    let cluster = with_node_4_behind().await;
+    let has_prices = has_prices().await;
+    let cluster = with_node_4_behind(has_prices).await;
     sleep(SECOND / 2).await;
-    for path in ["/prices/A", "/prices/BTC/USD"] {
-        cluster.ask(0, Method::PUT, path, "2").await;
+    for symbol in ["A", "BTC/USD"] {
+        write_for_node_4(&cluster, symbol, has_prices).await;
     }
 
     let lag = reported(&cluster, 0, 4, "lag_ms").await;
     let action =
-        "lag_ms of a node that missed a price half a second ago, and has just missed two more";
+        "lag_ms of a node that missed a write half a second ago, and has just missed two more";
     check(
         lag >= Some(400),
         action,
@@ -77,7 +90,7 @@ async fn the_nodes_count_three_copies_of_each_order() {
 
 #[tokio::test(start_paused = true)]
 async fn recovering_a_node_ends_once_it_has_confirmed() {
-    let cluster = with_node_4_behind().await;
+    let cluster = with_node_4_behind(has_prices().await).await;
     let node = cluster.machines.node(0).expect("node 0 runs");
     let mut recovering = Box::pin(node.recover_replica(4));
     let early = timeout(SECOND * 3, &mut recovering).await.is_ok();
@@ -97,7 +110,7 @@ async fn recovering_a_node_ends_once_it_has_confirmed() {
 
 #[tokio::test(start_paused = true)]
 async fn recovering_a_node_that_does_not_answer_is_refused() {
-    let cluster = with_node_4_behind().await;
+    let cluster = with_node_4_behind(has_prices().await).await;
     let answer = cluster.ask(0, Method::POST, "/replication/4", "").await;
     let action = "POST /replication/4 while node 4 is cut off";
     answer.check_status(
