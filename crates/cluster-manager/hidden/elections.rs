@@ -1,6 +1,7 @@
 //! Criterion "elections": each node follows the algorithm, and all end up with the same leader.
 
 use std::fmt;
+use std::panic::catch_unwind;
 
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, prop_oneof, select, vec};
 use testbed::{Difference, Step};
@@ -12,6 +13,7 @@ use super::election_node::submission_side::Elector;
 use super::election_node::{Input, Message};
 use super::election_pair::Pair;
 use crate::LeaderElectionAlgorithm::{self, Bully, Ring};
+use crate::{LeaderElection, NodeId};
 
 /// More nodes or elections than fit into a `u8`.
 const BEYOND_U8: u64 = 300;
@@ -75,15 +77,27 @@ fn compare_nodes<const ONLY_GREATER: bool>(
     })
 }
 
+/// Whether the submission has the ring yet. The lesson adds it after the bully algorithm, and the
+/// ring has an essential test of its own.
+fn has_ring() -> bool {
+    let start = || {
+        let election = LeaderElection::new(NodeId(1), Ring);
+        election.with_peers(&[NodeId(2)]).start_election()
+    };
+    catch_unwind(start).is_ok()
+}
+
 #[test]
 fn elections_agree_with_the_reference() {
     testbed::compare("bully elections", 150, calls, |calls| {
         let readings = [compare_nodes::<false>, compare_nodes::<true>];
         testbed::any_reading(readings.iter().map(|compare| compare(calls, Bully)))
     });
-    testbed::compare("ring elections", 150, calls, |calls| {
-        compare_nodes::<false>(calls, Ring)
-    });
+    if has_ring() {
+        testbed::compare("ring elections", 150, calls, |calls| {
+            compare_nodes::<false>(calls, Ring)
+        });
+    }
     check_when_settled("elections end", Bully, Cluster::endless_election);
 }
 
@@ -264,7 +278,8 @@ fn a_ring_elects_one_leader_whoever_begins() {
 
 #[test]
 fn the_greatest_possible_id_can_lead() {
-    for algorithm in [Bully, Ring] {
+    let algorithms: &[_] = if has_ring() { &[Bully, Ring] } else { &[Bully] };
+    for &algorithm in algorithms {
         let mut cluster = new_cluster(algorithm);
         cluster.add_node(u64::MAX);
         cluster.set_peers(&[&NODES[..], &[u64::MAX]].concat());
