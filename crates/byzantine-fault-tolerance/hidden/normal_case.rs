@@ -1,9 +1,12 @@
 //! Criterion "normal_case": requests are ordered, prepared, committed and executed.
 
+use std::panic::catch_unwind;
+
+use testbed::strategy::{BoxedStrategy, Strategy};
 use testbed::{check_eq, check_items};
 
 use super::drafts::{Draft, Kind, STATE, checkpoints, commit, propose, request};
-use super::replica_calls::{normal_calls, prepare_calls, reference_side, submission_side};
+use super::replica_calls::{Call, normal_calls, prepare_calls, reference_side, submission_side};
 use crate::{Checkpoint, LOG_SIZE, PbftReplica};
 
 const IN_ORDER: &str = "`execute` returns every committed request that it has not returned yet, \
@@ -22,9 +25,28 @@ fn requests_are_ordered_and_prepared() {
     testbed::compare_sides!("prepared", 140, prepare_calls, OneReplica::default());
 }
 
+/// Whether the submission has checkpoints yet. The lesson adds them after `execute`.
+fn has_checkpoints() -> bool {
+    let take_checkpoint = || {
+        let mut replica = PbftReplica::new(BACKUP, 4);
+        replica.on_checkpoint(&replica.checkpoint(STATE))
+    };
+    catch_unwind(take_checkpoint).is_ok()
+}
+
+fn execution_calls() -> BoxedStrategy<Vec<Call>> {
+    if has_checkpoints() {
+        return normal_calls();
+    }
+    normal_calls().prop_map(|mut calls| {
+        calls.retain(|call| !matches!(call, Call::Checkpoint { .. }));
+        calls
+    })
+}
+
 #[test]
 fn requests_are_executed_in_order() {
-    testbed::compare_sides!("executed", 140, normal_calls, Executions::default());
+    testbed::compare_sides!("executed", 140, execution_calls, Executions::default());
 }
 
 #[test]
@@ -33,6 +55,9 @@ fn no_request_is_skipped_or_repeated() {
     let mut replica = execute_two_out_of_order();
     commit_first_request_again(&mut replica, 3, &[2, 3]);
     check_eq(action, replica.execute(), vec![], ONLY_ONCE);
+    if !has_checkpoints() {
+        return;
+    }
 
     let mut replica = execute_two_out_of_order();
     replica.on_checkpoint(&replica.checkpoint(STATE));
