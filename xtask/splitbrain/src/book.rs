@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::io::ErrorKind;
+use std::path::Path;
 use std::process::Command;
 
 use book::{Edition, Live, LiveError};
@@ -10,6 +11,8 @@ use commands::exit::{FINDINGS, Failure, SUCCESS};
 use commands::file_roles::without_detours;
 use commands::output;
 use commands::session::Session;
+use formats::exported::Record;
+use formats::version::Versions;
 
 pub fn run(arguments: &BookArgs, session: Session) -> Result<u8, Failure> {
     let course = session.course();
@@ -46,7 +49,9 @@ pub fn run(arguments: &BookArgs, session: Session) -> Result<u8, Failure> {
         live => live.map_err(Failure::setup)?,
     };
     anstream::eprintln!("building the pages");
-    book::write_live(course, edition, &live, &folder).map_err(Failure::setup)?;
+    let course = course.clone().or_versions(&versions_in_workspace(&folder));
+    let course = course.map_err(Failure::setup)?;
+    book::write_live(&course, edition, &live, &folder).map_err(Failure::setup)?;
     let built = Command::new("mdbook")
         .arg("build")
         .args(arguments.open.then_some("--open"))
@@ -80,6 +85,15 @@ pub fn run(arguments: &BookArgs, session: Session) -> Result<u8, Failure> {
         output::print(&format!("{link}\n"))?;
     }
     Ok(FINDINGS)
+}
+
+/// Returns the versions of the exercises in the workspace whose `target/book` is this `folder`.
+/// There are none for any other folder.
+fn versions_in_workspace(folder: &Path) -> Versions {
+    let workspace = folder.ancestors().nth(2).unwrap_or(folder);
+    let text = std::fs::read_to_string(workspace.join(Record::PATH)).unwrap_or_default();
+    let record: Record = serde_json::from_str(&text).unwrap_or_default();
+    record.versions
 }
 
 /// Compiles the live figures. That takes minutes, so it shows its progress even without a terminal.

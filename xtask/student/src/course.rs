@@ -249,12 +249,6 @@ pub fn book(workspace: &Workspace, open: bool) -> Result<u8, Failure> {
         workspace,
         "ask your instructor for the book; the lessons and handouts are in crates/",
     )?;
-    let mut exercises = workspace.exercises().iter();
-    if exercises.any(|exercise| workspace.is_of_syllabus(exercise)) {
-        terminal::note(
-            "the book has the full exercises; the handout of a syllabus version is in crates/",
-        );
-    }
     program.arg("book");
     if open {
         program.arg("--open");

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use course::Course;
+use course::{Course, Version};
 use formats::outline::{Chapter, Placement, Step, working_time};
 use source::Files;
 use starter::chapter;
@@ -11,7 +11,7 @@ use super::markdown::{self, cell, escaped};
 use super::unit::Unit;
 use super::{
     BookError, Edition, Live, concepts, file_error, front, lectures, notes, read, repository, run,
-    story,
+    story, versions,
 };
 
 /// A course may lack any of these pages.
@@ -30,7 +30,7 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
     let folder = course.root().join(Chapter::FOLDER);
     let cards = front::cards(&folder)?;
     let load = |name| -> Result<Unit, BookError> {
-        let mut unit = Unit::load(course.exercise(name)?)?;
+        let mut unit = Unit::load_versions(course, name)?;
         unit.live_hunts = live.hunts.get(name).copied();
         if let Some([topic, _]) = cards.get(name) {
             unit.topic.clone_from(topic);
@@ -92,8 +92,8 @@ pub(super) fn pages(course: &Course, edition: Edition, live: &Live) -> Result<Fi
 
     book.next_part = Some("Reference".to_owned());
     book.add_existing(&["paxos-rules.md", "raft-rules.md"])?;
-    let first_pages = units.iter().map(|unit| (unit.name(), unit.first_page()));
-    let glossary = chapter::linked_glossary(book.read("glossary.md")?, first_pages);
+    let lessons = units.iter().map(|unit| (unit.name(), unit.lesson_page()));
+    let glossary = chapter::linked_glossary(book.read("glossary.md")?, lessons);
     book.add("Glossary", "glossary.md", glossary);
     let concepts = concepts::page(course, &units, &folder.join("concepts.json"))?;
     book.add("Concepts", "concepts.md", concepts);
@@ -133,9 +133,9 @@ impl Contents<'_> {
         Ok(())
     }
 
-    fn add_unit(
+    fn add_unit<'a>(
         &mut self,
-        unit: &Unit,
+        unit: &'a Unit,
         is_elective: bool,
         edition: Edition,
     ) -> Result<(), BookError> {
@@ -143,17 +143,22 @@ impl Contents<'_> {
         let topic = unit.topic.as_str();
         let linked = |text| markdown::with_links(text, &unit.exercise.folder, self.units);
 
+        let handout_of = |version: &'a Unit| {
+            let text = markdown::with_section_links(&linked(&version.handout), version);
+            versions::note(unit, version.exercise.version())
+                + &markdown::with_folded_prototype(&text)
+        };
+
         let mut pages = Vec::new();
         if let Some(lesson) = &unit.lesson {
-            let text = story::embed(&linked(lesson), unit);
-            pages.push(("Lesson", unit.first_page(), text));
+            let text = versions::note(unit, Version::Full) + &story::embed(&linked(lesson), unit);
+            pages.push(("Lesson", unit.lesson_page(), text));
         }
-        let handout = markdown::with_section_links(&linked(&unit.handout), unit);
-        pages.push((
-            "Handout",
-            unit.handout_page(),
-            markdown::with_folded_prototype(&handout),
-        ));
+        pages.push(("Handout", unit.handout_page(), handout_of(unit)));
+        if let Some(syllabus) = &unit.syllabus {
+            let text = handout_of(syllabus);
+            pages.push(("Syllabus version", syllabus.handout_page(), text));
+        }
         if !unit.stories.is_empty() {
             pages.push(("Stories", unit.stories_page(), story::page(unit)));
             self.files.extend(story::drawings(unit));
@@ -172,6 +177,8 @@ impl Contents<'_> {
         if edition == Edition::Instructors {
             pages.push(("Notes", format!("{name}-notes.md"), notes::page(unit)?));
         }
+
+        pages.sort_by_key(|(_, page, _)| *page != unit.first_page());
 
         // Every page begins with tabs for the others. In the sidebar, they nest under the first.
         for (index, (kind, page, text)) in pages.iter().enumerate() {
@@ -254,12 +261,23 @@ fn exercise_row(place: &Placement, units: &[Unit]) -> Option<String> {
     } else {
         format!("**{}**", link(unit))
     };
+    let versions = match (&unit.syllabus, unit.chosen_version) {
+        (None, _) => String::new(),
+        (Some(_), Some(Version::Syllabus)) => format!(
+            "<br>Your workspace has the syllabus version. There is also a [full version]({}).",
+            unit.lesson_page()
+        ),
+        (Some(syllabus), _) => format!(
+            "<br>There is also a shorter [syllabus version]({}).",
+            syllabus.handout_page()
+        ),
+    };
     let earlier = place
         .prerequisites
         .iter()
         .filter_map(|package| find_unit(units, package));
     Some(format!(
-        "| {name}<br>`{}`: {} | {} | {} |\n",
+        "| {name}<br>`{}`: {}{versions} | {} | {} |\n",
         unit.name(),
         cell(
             spec.title

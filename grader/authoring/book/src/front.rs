@@ -11,7 +11,7 @@ use source::Files;
 use super::markdown::escaped;
 use super::story::escape_html;
 use super::unit::Unit;
-use super::{BookError, read, read_json, read_optional_json, repository};
+use super::{BookError, PLACE_SCRIPT, read, read_json, read_optional_json, repository};
 
 /// The front page's template. It replaces mdBook's `index.html`, a copy of the first chapter.
 const TEMPLATE: &str = "front.html";
@@ -82,7 +82,7 @@ pub(super) fn files(
         ("live/front.css".to_owned(), style),
         (
             "live/front.js".to_owned(),
-            format!("startFrontPage({frames});\n"),
+            format!("{PLACE_SCRIPT}startFrontPage({frames});\n"),
         ),
     ])))
 }
@@ -124,7 +124,7 @@ pub(super) fn playground_page(unit: &Unit) -> String {
          JavaScript.</noscript></div>\n\nThese nodes run the course's own solution. The \
          [lesson]({}) explains the protocol, and the [stories]({}) show what goes wrong without \
          each of its rules. `cargo xtask play {name} --web` runs this playground on your code.\n",
-        unit.first_page(),
+        unit.lesson_page(),
         unit.stories_page()
     )
 }

@@ -96,7 +96,7 @@ pub(super) fn page_of(path: &Path, units: &[Unit]) -> Option<String> {
         .iter()
         .find(|unit| path_clean::clean(&unit.exercise.folder) == folder);
     match (unit, file) {
-        (Some(unit), lesson::FILE) => Some(unit.first_page()),
+        (Some(unit), lesson::FILE) => Some(unit.lesson_page()),
         (Some(unit), "README.md") => Some(unit.handout_page()),
         _ if folder.ends_with(DRAWINGS) => Some(format!("drawings/{file}")),
         _ if folder.ends_with(LECTURES) => deck_page(file),

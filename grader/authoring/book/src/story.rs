@@ -11,6 +11,8 @@ use super::unit::Unit;
 
 pub(super) const WITHOUT: &str = "without";
 pub(super) const WITH: &str = "with";
+/// How a lesson begins a paragraph that explains the tables of its text figures.
+pub(super) const ABOUT_TABLES: &str = "In the tables,";
 
 /// Replaces the text figure of each story in `lesson` with its drawings.
 pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
@@ -25,7 +27,24 @@ pub(super) fn embed(lesson: &str, unit: &Unit) -> String {
         );
         Some((shown.place?, figure(unit, story, &caption)))
     });
-    replaced(lesson, edits.collect())
+    let page = replaced(lesson, edits.collect());
+    match unit.live_hunts {
+        Some(_) => with_folded_legends(&page),
+        None => page,
+    }
+}
+
+/// A live figure shows a picture and folds its table, so the paragraphs about tables are folded too.
+fn with_folded_legends(page: &str) -> String {
+    const SUMMARY: &str = "How to read the table under “Show every state and event”";
+    let paragraphs = page.split("\n\n").map(|paragraph| {
+        if paragraph.starts_with(ABOUT_TABLES) {
+            format!("<details><summary>{SUMMARY}</summary>\n\n{paragraph}\n\n</details>")
+        } else {
+            paragraph.to_owned()
+        }
+    });
+    paragraphs.collect::<Vec<_>>().join("\n\n")
 }
 
 /// Renders the page with all stories of an exercise.
@@ -140,7 +159,6 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
             };
 
             // A question gets a step of its own, which repeats the previous scene's drawing.
-            let mut answer = String::new();
             if run == WITHOUT && !scene.question.is_empty() {
                 let mut question = paragraph("question", "Before you go on", &scene.question);
                 if number > 1 {
@@ -150,11 +168,14 @@ fn figure(unit: &Unit, story: &Recording, caption: &str) -> String {
                     );
                 }
                 text += &step("step asks", question);
+            }
+
+            let mut answer = String::new();
+            if run == WITHOUT && !scene.answer.is_empty() {
                 let question = sentence_html(&scene.question);
                 let reply = sentence_html(&scene.answer);
                 answer = format!("<p class=\"answer\"><b>{question}</b> {reply}</p>");
             }
-
             if run == WITH && !scene.with_rule.is_empty() {
                 answer = paragraph("outcome", "With the rule", &scene.with_rule);
             }

@@ -3,7 +3,7 @@ use std::path::Path;
 use std::process::Command;
 use std::sync::LazyLock;
 
-use course::Course;
+use course::{Course, Version};
 use mutation::mutant::{Cost, load_folder};
 use source::Files;
 use test_support::assert_contains;
@@ -98,6 +98,76 @@ fn the_sidebar_and_the_path_show_the_chapters_in_their_places() {
         assert!(places.is_sorted(), "{order:?} in {}", files[page]);
     }
     assert!(!files["src/SUMMARY.md"].contains("# Theory"));
+}
+
+#[test]
+fn both_versions_of_an_exercise_have_a_page_that_links_to_the_other() {
+    let book = &*STUDENTS_BOOK;
+    let names = real_course().syllabus_exercises();
+    assert_eq!(names.len(), 10);
+    for name in names {
+        let to_full = format!("[full version]({name}.md)");
+        let own = ["**syllabus version**", &to_full, "(syllabus version)\n"];
+        let statement = &book[&format!("src/{name}-syllabus.md")];
+        assert_contains(statement, &own);
+        let section_of_full = format!("({name}.md#");
+        assert!(!statement.contains(&section_of_full), "{statement}");
+
+        let to_syllabus = format!("syllabus version]({name}-syllabus.md)");
+        for page in [format!("src/{name}.md"), format!("src/{name}-lesson.md")] {
+            assert_contains(&book[&page], &["**full version**", &to_syllabus]);
+        }
+        assert_contains(&book["src/path.md"], &[&to_syllabus]);
+    }
+    assert!(!book["src/paxos-engine.md"].contains("full version"));
+}
+
+#[test]
+fn the_book_of_a_workspace_opens_the_version_that_the_workspace_uses() {
+    let versions = [
+        ("distributed-lock".to_owned(), Version::Syllabus),
+        ("raft-core".to_owned(), Version::Full),
+    ];
+    let course = real_course().or_versions(&versions.into()).unwrap();
+    let book = files(&course, Edition::Students, &super::Live::default()).unwrap();
+    for (page, expected) in [
+        (
+            "SUMMARY",
+            "\n- [Leases and fencing](distributed-lock-syllabus.md)\n  - [Lesson]",
+        ),
+        ("SUMMARY", "](raft-core-lesson.md)\n  - [Handout]"),
+        ("path", "[Leases and fencing](distributed-lock-syllabus.md)"),
+        ("distributed-lock-syllabus", "workspace has this version"),
+        ("distributed-lock", "workspace has the [shorter syllabus"),
+        ("distributed-lock", "`end_session`"),
+        ("raft-core-syllabus", "workspace has the [full version]"),
+    ] {
+        assert_contains(&book[&format!("src/{page}.md")], &[expected]);
+    }
+}
+
+#[test]
+fn a_lesson_mentions_the_tables_of_its_stories_only_where_the_book_folds_that_away() {
+    let course = real_course();
+    for name in course.written() {
+        let mut unit = Unit::load(course.exercise(name).unwrap()).unwrap();
+        if unit.stories.is_empty() {
+            continue;
+        }
+        unit.live_hunts = Some(0);
+        let page = story::embed(unit.lesson.as_deref().unwrap(), &unit);
+        let mut is_folded = false;
+        for paragraph in page.split("\n\n") {
+            let text = paragraph.to_lowercase().replace('\n', " ");
+            let mentions = ["column `", "` column", "the tables", "these tables"];
+            assert!(
+                is_folded || !mentions.iter().any(|it| text.contains(it)),
+                "{name}: expected a paragraph that begins with `{}` for: {paragraph}",
+                story::ABOUT_TABLES
+            );
+            is_folded = paragraph.starts_with("<details><summary>How to read");
+        }
+    }
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use course::Exercise;
+use course::{Course, Exercise, Version};
 use formats::catalogue::section_number;
 use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Finding, RECORDED, Recording, main_finding};
@@ -21,11 +21,28 @@ pub(super) struct Unit {
     pub(super) stories: Vec<Recording>,
     /// The number of hunts in the book, or `None` if the exercise has no live figures.
     pub(super) live_hunts: Option<usize>,
+    /// The syllabus version, if the exercise has one.
+    pub(super) syllabus: Option<Box<Unit>>,
+    /// The version that the reader's workspace uses, if the book is built for one.
+    pub(super) chosen_version: Option<Version>,
     /// The anchor of each section of the handout, by its number.
     anchors: BTreeMap<String, String>,
 }
 
 impl Unit {
+    /// Loads the full version of an exercise together with its syllabus version, whichever of them
+    /// the `course` has chosen.
+    pub(super) fn load_versions(course: &Course, name: &str) -> Result<Self, BookError> {
+        let full = course.clone().without_versions();
+        let mut unit = Self::load(full.exercise(name)?)?;
+        if full.version_of(name).is_some() {
+            let syllabus = full.with_syllabus(&[name.to_owned()])?;
+            unit.syllabus = Some(Box::new(Self::load(syllabus.exercise(name)?)?));
+            unit.chosen_version = course.chosen_version(name);
+        }
+        Ok(unit)
+    }
+
     pub(super) fn load(exercise: Exercise) -> Result<Self, BookError> {
         let path = exercise.handout_path();
         let handout = Handout::from_markdown(read(&path)?, &path);
@@ -56,6 +73,8 @@ impl Unit {
             handout: handout.text,
             stories,
             live_hunts: None,
+            syllabus: None,
+            chosen_version: None,
             anchors: anchors.into_iter().collect(),
             exercise,
         })
@@ -66,11 +85,22 @@ impl Unit {
     }
 
     pub(super) fn handout_page(&self) -> String {
-        format!("{}.md", self.name())
+        match self.exercise.version() {
+            Version::Full => format!("{}.md", self.name()),
+            Version::Syllabus => format!("{}-syllabus.md", self.name()),
+        }
+    }
+
+    /// Returns the page on which a reader begins the exercise.
+    pub(super) fn first_page(&self) -> String {
+        match (&self.syllabus, self.chosen_version) {
+            (Some(syllabus), Some(Version::Syllabus)) => syllabus.handout_page(),
+            _ => self.lesson_page(),
+        }
     }
 
     /// Returns the lesson's page, or the handout's if there is no lesson.
-    pub(super) fn first_page(&self) -> String {
+    pub(super) fn lesson_page(&self) -> String {
         match self.lesson {
             Some(_) => format!("{}-lesson.md", self.name()),
             None => self.handout_page(),
