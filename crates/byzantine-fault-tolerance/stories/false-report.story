@@ -26,6 +26,7 @@ deliver * 1
 expect 1 view = 0
 
 > Replica 3 sees that two others ask for view 1, and joins them. The three vote on what the NewView orders.
+! Replicas 1 and 2 execute y as number 1, where replica 3 has already executed x.
 with-rule: Replica 3 supplies the third valid report, so the NewView orders x again. All correct replicas execute x.
 show: 3 > 1: ViewChange as joins view 1; 1 > 2: orders v1 1:y as NewView: y; 1 > 2: orders v1 1:x as NewView: x
 show: 2 > 3: Prepare v1 1:y as votes y; 2 > 3: Prepare v1 1:x as votes x

@@ -25,6 +25,7 @@ drop
 expect 2 prepared = -
 
 > Replica 0 adds a third empty report. View 1 starts, and y gets sequence number 1.
+! Replicas 1 and 2 execute y as number 1, where replica 3 has already executed x.
 with-rule: No replica has executed x, so the empty reports are still true. View 1 starts, and y can safely be number 1.
 show: 0 > 1: ViewChange as reports nothing; 1: view = 1 as starts view 1; 1 > 2 3: PrePrepare v1 1:y as y is number 1
 do 0 view-change v1 to 1

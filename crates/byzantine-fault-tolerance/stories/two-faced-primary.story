@@ -21,6 +21,7 @@ settle only prepare
 expect 3 prepared = -
 
 > The commits go round, with one from the primary for x.
+! Replicas 1 and 2 execute x as number 1, but replica 3 executes y.
 with-rule: Replicas 1 and 2 collect the commits for x, and execute it. Replica 3 never prepares y, so it only falls behind.
 show: 0 > 1 2: Commit as commit x; 1 > 2: Commit as commit x; 3 > 2: Commit as commit y
 do 0 commit v0 1:x to 1 2

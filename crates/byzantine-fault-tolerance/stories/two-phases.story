@@ -25,6 +25,7 @@ settle 0 1 2
 given 2 view = 1
 
 > Sequence number 1 looks free, so the new primary gives it to y. Replica 0 votes along.
+! Replicas 1 and 2 execute y as number 1, where replica 3 has already executed x.
 with-rule: Replica 3 had only prepared x, and never executed it. So no replica is contradicted when y becomes number 1.
 show: 1: request y as a client sends y; 1 > 2: PrePrepare as y is number 1; 0 > 1 2: Commit as votes for y
 do 1 request y

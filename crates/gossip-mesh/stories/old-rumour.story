@@ -28,6 +28,7 @@ release slow
 expect m3 suspect = -
 
 > The time for a suspicion passes.
+! m3 declares m2 dead, although it has heard m2 refute that very suspicion.
 with-rule: m3 has ignored the old rumour, so it has no suspicion that could run out. It still knows that m2 is alive.
 show: m3: suspicion as the time is up; m3: dead = m2@0 as ✗ declares m2 dead; m3: dead = - as still trusts m2
 timeout m3 suspicion

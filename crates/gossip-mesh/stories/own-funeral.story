@@ -18,6 +18,7 @@ until m2 alive != m1@0 m2@0 m3@0: timeout m1; settle only ping; deliver m1 m2 on
 expect m2 alive = m1@0 m2@1 m3@0
 
 > Whatever m2 has to say reaches m1. Then the time for the suspicion is up.
+! m2 has said nothing in its defence, so m1 declares a healthy member dead.
 with-rule: The refutation of m2 reaches m1 before the time is up, so m1 drops its suspicion.
 show: m2 > m1: Gossip as m2 is alive @1; m2: suspect = m2@0 as says nothing; m1: suspicion as the time is up
 deliver m2 m1

@@ -22,6 +22,7 @@ settle
 expect broker log = A
 
 > Ann, a worker, polls the broker and packs every order that she gets.
+! The log holds order A twice, so Ann packs two parcels for one order.
 with-rule: The log holds order A only once, so Ann gets it once and packs one parcel.
 show: ann > broker: poll; broker > ann: deliver; ann: packed = A A as ✗ packs A twice; ann: packed = A as packs A
 do ann join orders

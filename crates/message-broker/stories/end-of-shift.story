@@ -34,6 +34,7 @@ settle
 expect bob holds = A B
 
 > Bob packs and acknowledges every order that he holds. An acknowledgement covers all earlier offsets too.
+! Bob acknowledges B, and with it A. No worker has packed order A, and none will get it again.
 with-rule: Bob has started at the committed offset, so he packs and acknowledges both A and B. No order is lost.
 show: bob: packed = B as packs B; bob: packed = A B as packs A and B; bob > broker: acknowledge B
 until bob holds = -: do bob pack

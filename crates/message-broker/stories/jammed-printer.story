@@ -26,6 +26,7 @@ settle
 expect broker committed = 0
 
 > Ann crashes before she has packed order A. A minute later, Bob takes over and packs every order that he gets.
+! Bob gets only B. Order A counts as done, although no worker has packed it.
 with-rule: The nack has committed nothing. When Ann crashes, Bob gets both A and B, and packs them.
 show: ann: crashes; bob: join as takes over; broker > bob: deliver; bob: packed = B as packs B
 show: bob: packed = A B as packs A and B

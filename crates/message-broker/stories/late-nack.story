@@ -36,6 +36,7 @@ release slow
 settle
 
 > Bob finishes order A. Then he polls again, and packs every order that he gets.
+! The broker delivers order A again, and Bob packs it a second time.
 with-rule: The broker has refused Ann's nack, so Bob's acknowledgement counts. His next poll is empty, and A is packed once.
 show: bob: poll as finishes A, and polls; broker > bob: deliver as deliver A again; broker > bob: no orders
 show: bob: packed = A A as ✗ packs A twice; bob: packed = A as packs A

@@ -29,6 +29,7 @@ release slow
 expect b accepted = -
 
 > Then y reaches b and c.
+! Both accept it, so y is chosen, although a and b have already chosen x.
 with-rule: Acceptor b has kept its promise and refused x, so x was never chosen. Now b and c accept y, the only chosen value.
 show: q > b c: Accept as Accept y
 deliver q b; deliver q c

@@ -27,6 +27,7 @@ release copies
 expect p sends = -
 
 > Proposer p finishes its proposal with b and c.
+! Both accept y under the old number, so y is chosen, although x was chosen before.
 with-rule: With its new number, p needs new promises. The promise of b reports x, so p sends x to b and c, and x stays chosen.
 show: p > b c: Accept y as Accept y; p > b c: Accept x as Accept x
 settle p b c only prepare

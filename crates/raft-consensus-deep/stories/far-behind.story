@@ -27,6 +27,7 @@ drop
 expect 3 applied = 10
 
 > The members 1 and 3 commit the command 20.
+! Member 3 applies 20 without ever having applied 10, so its state differs from the leader's.
 with-rule: Member 3 has got 10 from the snapshot, and applies 20 after it. Its state machine agrees with the leader's.
 show: 1 > 3: [1] as entry 20; 3 > 1: success as success; 1: applied = 10 20 as commits 20
 do 1 propose 20

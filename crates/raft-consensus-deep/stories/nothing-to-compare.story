@@ -30,6 +30,7 @@ settle 2 3 only vote
 expect 3 role != Leader
 
 > A client offers the command 20 to member 3.
+! Member 3 applies 20 as its first command, where the others have applied 10.
 with-rule: Member 2 has refused its vote, so member 3 does not lead, and cannot take 20. The committed command 10 is safe.
 show: 3: propose as is offered 20; 3 > 2: [2] after entry 1 as entry 20
 show: 3: role = Candidate as lacks 2's vote, so it refuses

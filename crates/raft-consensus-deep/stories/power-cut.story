@@ -25,6 +25,7 @@ drop
 expect 2 log = 1 1
 
 > Member 1 crashes. Member 2 comes back, is elected, and takes the command 20.
+! The committed command 10 is lost. Member 2 applies 20 where member 1 has applied 10.
 with-rule: Member 2 comes back with 10 on its disk, and is elected. It applies 10 and then 20, so nothing is lost.
 show: 1: crashes; 2: restarts as comes back, and takes 20; 3 > 2: granted as vote; 2 > 3: after entry 0 as log with 20
 crash 1

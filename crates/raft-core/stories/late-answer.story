@@ -28,6 +28,7 @@ release slow
 expect 1 applied = -
 
 > Member 1 crashes, and the others elect member 2.
+! The command 10 was committed, but the new leader does not have it, so it is lost.
 with-rule: Member 1 crashes, and member 2 is elected without 10. That breaks no promise, because 10 was never committed.
 show: 1: crashes; 3 > 2: granted as vote; 2: role = Leader as is elected
 crash 1

@@ -29,6 +29,7 @@ release slow
 expect 2 log = 10(1) 20(1)
 
 > Member 1 crashes, and member 2 is elected.
+! The command 20 was committed, but the new leader has deleted its copy, so 20 is lost.
 with-rule: Member 2 has kept 20. When member 1 crashes and member 2 is elected, the new leader has both committed commands.
 show: 1: crashes; 3 > 2: granted as vote; 2: role = Leader as is elected
 crash 1

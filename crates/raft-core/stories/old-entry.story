@@ -40,6 +40,7 @@ until 3 role != Leader: sync 3 2
 elect 3 2
 
 > The new leader makes the log of member 2 match its own. The command 10 is gone.
+! Member 1 has committed and applied 10, but member 3 applies 20 in its place.
 with-rule: Member 2 still replaces 10 with 20. But 10 was never committed, so no client was told that it is safe, and no promise is broken.
 show: 3 > 2: entries [2] as entry 20; 2: log = 20(2) as replaces 10 with 20; 1: applied = - as never committed 10
 until 2 log = 20(2): sync 3 2

@@ -31,6 +31,7 @@ expect 3 log = 20(2)
 expect 1 role = Follower
 
 > Member 2 crashes, and member 3 is elected.
+! The command 20 was committed, but the new leader has replaced it with 10, so 20 is lost.
 with-rule: Member 3 has refused the old leader's entry. When member 2 crashes and member 3 is elected, it still has the committed 20.
 show: 2: crashes; 1 > 3: granted as vote; 3: role = Leader as is elected
 crash 2

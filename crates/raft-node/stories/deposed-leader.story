@@ -36,6 +36,7 @@ do 1 read
 expect 1 answer != [tea]
 
 > The partition heals, and node 1 hears from the new leader.
+! Node 1 learns of coffee too late. Its client has already got a list without that confirmed product.
 with-rule: The read has waited. Once the partition heals, node 1 steps down and asks the new leader, so the client gets tea and coffee.
 show: 2 > 1: append coffee as coffee, in term 2; 1 as is connected again; 1: leads = no as steps down
 show: 1: answer = [tea coffee] as answers: tea, coffee

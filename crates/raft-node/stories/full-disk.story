@@ -28,6 +28,7 @@ deliver 2 1
 expect 1 answer != 201 coffee
 
 > Nodes 1 and 2 lose power. Node 2 comes back with room on its disk, is elected by node 3, and gets a strong read.
+! The read lists only tea. A client was told that coffee exists, but the new leader never stored it.
 with-rule: The new leader has no coffee, and its read lists only tea. That breaks no promise, since no client was told that coffee exists.
 show: 1: crashes as loses power; 2: restarts as loses power, restarts; 3 > 2: granted=true as vote
 show: 2: answer = [tea] as read: only tea

@@ -19,6 +19,7 @@ do 1 write A
 expect 1 answer != saved A
 
 > Node 1 crashes with the only copy of order A. Nodes 2 and 3 miss its heartbeats, and elect node 2.
+! The new primary has never heard of order A, although the client was told that A is saved.
 with-rule: Node 1 crashes, and node 2 is elected without order A. The client was never told that A is saved, so it knows to try again.
 show: 1: crashes; 3 > 2: granted as vote; 2: role = primary as is elected
 crash 1

@@ -35,6 +35,7 @@ do 1 write B
 serve 1
 
 > The partition heals, and the four nodes must agree on one log again.
+! Nodes 1 and 2 replace B with A. Order B is erased, although its client was told that it is saved.
 with-rule: The partition heals, and all four nodes elect node 1 again. The shop took no orders for a while, but it has lost none.
 show: 3 > 1 2: append A as append A; 1: log = A as ✗ erases order B; 2: log = A as ✗ erases order B
 show: 2 3 4 > 1: granted as vote; 1: role = primary as is elected again

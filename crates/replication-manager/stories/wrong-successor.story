@@ -32,6 +32,7 @@ serve 2
 expect 2 role != primary
 
 > A client asks node 2 to save order B. Node 3 has the last copy of order A.
+! Node 3 replaces A with B. Order A is lost, although its client was told that it is saved.
 with-rule: Node 2 was not elected, so it refuses order B. Node 3 keeps order A, and only a node that has A can become the primary.
 show: 2: write as a client sends B; 2 > 3: append as append B; 3: log = B as ✗ replaces A with B
 show: 2: answer = NotPrimary as refuses it; 3: log = A as keeps A

@@ -59,7 +59,7 @@ pub struct Scene {
     /// scenes.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub question: String,
-    /// The answer, for the run without the rule.
+    /// What happens in this scene without the rule. It answers the question, if there is one.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub answer: String,
     /// What happens in this scene with the rule; empty in most scenes but the last.

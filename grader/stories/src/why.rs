@@ -112,6 +112,8 @@ impl Narrator<'_> {
                 self.pause("   Your prediction, then Enter:")?;
                 write!(self.out, "{}", wrap("   ", &scene.answer))?;
                 write!(self.out, "\n{}", events_text(frame))?;
+            } else if !scene.answer.is_empty() {
+                write!(self.out, "{}", wrap("   ", &scene.answer))?;
             }
             write!(
                 self.out,

@@ -104,7 +104,12 @@ fn key_frames_without_rule(story: &Recording) -> Vec<String> {
         is_answer |= !scene.question.is_empty();
         let mut text = paragraph("scene", &format!("Scene {}", index + 1), &scene.text);
         if !scene.answer.is_empty() {
-            text += &paragraph("answer", "Answer", &scene.answer);
+            let label = if scene.question.is_empty() {
+                "Without the rule"
+            } else {
+                "Answer"
+            };
+            text += &paragraph("answer", label, &scene.answer);
         }
         if let Some(next) = scenes.get(index + 1)
             && !next.question.is_empty()
