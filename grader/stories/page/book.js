@@ -2,7 +2,7 @@
 
 /** @import { Ask, Frame } from "./playground-types.js" */
 /** @import { Engine, Outline } from "./types.js" */
-import { fill, html } from "./dom.js";
+import { button, fill, html, paragraph } from "./dom.js";
 import { drawGallery } from "./gallery.js";
 import { openHunt } from "./hunt.js";
 import { Player } from "./player.js";
@@ -95,8 +95,10 @@ function startPlayground(place, showStory) {
 }
 
 /**
- * What a deck's keys do to a live figure. `forward` and `back` return whether there was a step to take.
- * @typedef {{forward: () => boolean, back: () => boolean, toggleRule: () => void}} SlideFigure
+ * What a deck's keys do to a live figure. `forward` and `back` return whether there was a step to take. A story
+ * also has a `place`, to which `resume` returns after a reload.
+ * @typedef {{hasRule: boolean, index: number}} StoryPlace
+ * @typedef {{forward: () => boolean, back: () => boolean, toggleRule: () => void, place?: StoryPlace, resume?: (place: StoryPlace) => void}} SlideFigure
  */
 
 /**
@@ -143,9 +145,12 @@ async function startSlide(figure, keyFrames, onChange) {
 
 /** @param {Record<string, Frame>} frames */
 function startFrontPage(frames) {
-  const place = /** @type {HTMLElement} */ (document.querySelector("[data-playground]"));
-  startPlayground(place);
   drawGallery(frames);
+  const place = /** @type {HTMLElement} */ (document.querySelector("[data-playground]"));
+  if ("liveClusters" in globalThis) return void startPlayground(place);
+  const problem = paragraph("problem", "", "The cluster cannot run here, because its code did not load.");
+  const retry = button("retry", "Try again", () => location.reload());
+  place.append(html("div", { class: "live", role: "alert" }, problem, retry));
 }
 
 // Tests and the recorder of the gallery ask a simulation directly.

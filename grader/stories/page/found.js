@@ -4,7 +4,7 @@
 /** @import { PlaygroundSetting, TimedRun } from "./playground-types.js" */
 /** @import { Engine, Narrated, Narration, Outline } from "./types.js" */
 import { fill, html, paragraph, prose, reasonOf } from "./dom.js";
-import { linkedFigure } from "./link.js";
+import { forgetRun, isReturning, linkToStart, linkedFigure, setAddress } from "./link.js";
 import { disclosure, stepText, withMark, withoutIdleSteps } from "./narration.js";
 import { Player } from "./player.js";
 
@@ -20,6 +20,9 @@ const SHRUNK =
 /** @param {string | null} id */
 export const isFoundStory = (id) => id?.startsWith(`${FOUND}\n`) ?? false;
 
+/** Returns the story whose mistake the code of a counterexample has. @param {string} id */
+export const storyOfFound = (id) => id.split("\n")[1] || undefined;
+
 /** @param {Narrated} narrated */
 const stepCount = ({ steps }) => (steps.length === 1 ? "one step" : `${steps.length} steps`);
 
@@ -29,6 +32,8 @@ export class FoundSteps {
   offer = html("span");
   /** What is shown, or is being worked out. */
   #subject = "";
+  /** The link to the playground's failure, once its steps are known. */
+  #fragment = "";
   #setting;
 
   /** @param {PlaygroundSetting} setting */
@@ -36,8 +41,14 @@ export class FoundSteps {
     this.#setting = setting;
   }
 
+  /** Removes the steps from the page, and from the address. */
   clear() {
-    this.#subject = "";
+    forgetRun();
+    this.hide();
+  }
+
+  hide() {
+    this.#subject = this.#fragment = "";
     fill(this.offer);
     fill(this.element);
   }
@@ -61,6 +72,8 @@ export class FoundSteps {
       // Code that fails as it starts needs no step.
       if (moves.length === 0) return;
       const id = [FOUND, story ?? "", start, ...moves].join("\n");
+      this.#fragment = linkToStart(id);
+      setAddress(this.#fragment);
       fill(this.offer, this.#storyOffer(narrated) ?? this.#link(id, `See the ${stepCount(narrated)} that did it`));
       this.#showList(narrated);
       this.element.append(html("p", {}, this.#link(id, "Watch this run step by step")));
@@ -121,7 +134,7 @@ export class FoundSteps {
 
   /** @type {(id: string, label: string) => HTMLElement} */
   #link(id, label) {
-    const link = html("a", { class: "offer", href: `#${new URLSearchParams({ run: id })}` }, label);
+    const link = html("a", { class: "offer", href: linkToStart(id) }, label);
     // A link to the present address would change nothing.
     link.addEventListener("click", () => link.hash === location.hash && dispatchEvent(new Event("hashchange")));
     return link;
@@ -130,15 +143,23 @@ export class FoundSteps {
   /** If the address names a counterexample, lists its steps and opens a figure that plays them. */
   async openLinked() {
     const id = linkedFigure();
-    if (!id || !isFoundStory(id)) return;
-    const [, without, start, ...moves] = id.split("\n");
+    if (!id || !isFoundStory(id)) {
+      // The list belongs to the failure in the playground, if there is one.
+      if (this.#subject) this.element.querySelector(".replay")?.remove();
+      else fill(this.element);
+      if (!location.hash) setAddress(this.#fragment);
+      return;
+    }
+    const [start, ...moves] = id.split("\n").slice(2);
     const isLinkToStep = Number(new URLSearchParams(location.hash.slice(1)).get("step")) > 0;
-    const story = without || undefined;
+    const story = storyOfFound(id);
     const { ask, stories } = this.#setting;
     const figure = html("div", { class: "replay" }, html("h2", { tabindex: -1 }, "Watch it step by step"));
     fill(this.element, figure);
     try {
       const narrated = await this.#narrate(start, moves, story);
+      // The visitor may have gone on to another run.
+      if (!figure.isConnected) return;
       this.#showList(narrated);
       this.element.append(figure);
       /** @type {Outline} */
@@ -157,6 +178,6 @@ export class FoundSteps {
     }
     const target = isLinkToStep ? figure : this.element;
     target.querySelector("h2")?.focus({ preventScroll: true });
-    target.scrollIntoView();
+    if (!isReturning()) target.scrollIntoView();
   }
 }

@@ -59,6 +59,24 @@ export function linkTo(figure, { step, part, own, skipsLinks, isWithoutRule }) {
   return `#${fields}`;
 }
 
+/** The address of a deck holds the number of its slide. */
+const isDeck = () => document.body.matches(".presenting");
+
+/** Whether the book is returning the reader to where they were, in which case no figure may scroll to itself. */
+export const isReturning = () => document.documentElement.matches(".returning");
+
+/** Returns the fragment that names the start of a figure. @param {string} figure */
+export const linkToStart = (figure) => `#${new URLSearchParams({ run: figure })}`;
+
+/** Replaces the fragment of the address at once. @param {string} fragment */
+export function setAddress(fragment) {
+  clearTimeout(pendingChange);
+  if (!isDeck()) history.replaceState(null, "", location.pathname + location.search + fragment);
+}
+
+/** Takes the run out of the address, but leaves a link to a heading in it. */
+export const forgetRun = () => (linkedFigure() ? setAddress("") : clearTimeout(pendingChange));
+
 /**
  * Puts the run into the address.
  * @param {string} figure
@@ -66,10 +84,8 @@ export function linkTo(figure, { step, part, own, skipsLinks, isWithoutRule }) {
  */
 export function rememberRun(figure, run) {
   clearTimeout(pendingChange);
-  // The address of a deck holds the number of its slide.
-  if (document.body.matches(".presenting")) return;
   // Do not overwrite a link that the reader follows in the meantime.
   const before = location.hash;
   const link = linkTo(figure, run);
-  pendingChange = setTimeout(() => location.hash === before && history.replaceState(null, "", link), SETTLE_MS);
+  pendingChange = setTimeout(() => location.hash === before && setAddress(link), SETTLE_MS);
 }

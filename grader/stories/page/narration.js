@@ -101,7 +101,7 @@ export function sceneText(scenes, index, hasMistake) {
   const next = scenes[index + 1];
   return [
     scene ? sceneParagraph(scenes, index) : paragraph("note", "", "Press “Next” to play the first scene."),
-    hasMistake && scene?.answer && paragraph("answer", "", `${scene.question} ${scene.answer}`),
+    hasMistake && scene?.answer && paragraph("answer", "", [scene.question, scene.answer].join(" ").trim()),
     !hasMistake && scene?.with_rule && paragraph("outcome", "With the rule:", scene.with_rule),
     hasMistake && next?.question && paragraph("question", "Before you go on:", `${next.text} ${next.question}`),
   ];
@@ -124,6 +124,8 @@ export function stopText(scenes, stops, index) {
 export const ownMoveText = (view, { own }) => [
   ...stepText({ ...view, sentence: view.sentence || `\`${own.at(-1)}\` changes nothing.` }, `Your move ${own.length}:`),
   ...view.notes.map((note) => paragraph("note", "", note)),
+  view.timeline.slice(0, -1).some((entry) => entry.broken) &&
+    paragraph("note", "", "The run has gone on since the guarantee broke, so the picture shows a later moment."),
 ];
 
 /**
@@ -144,16 +146,21 @@ export const isQuestionOpen = (scenes, index) => scenes.slice(index + 1).some((i
 /**
  * A broken guarantee stays in sight. An unmet `expect` is shown only as long as nothing worse has happened.
  * @param {Finding[]} findings
- * @param {boolean} isAtEnd
- * @returns {import("./dom.js").Child[]}
  */
-export function findingText(findings, isAtEnd) {
+export function findingText(findings) {
   const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];
-  return [
-    finding && paragraph(finding.is_broken_guarantee ? "finding broken" : "finding", "✗", finding.verdict),
-    isAtEnd && !finding && paragraph("finding holds", "✓", "Every guarantee holds."),
-  ];
+  return finding && paragraph(finding.is_broken_guarantee ? "finding broken" : "finding", "✗", finding.verdict);
 }
+
+/** Ends a run in which nothing has gone wrong. Only the course's own solution gets a tick. @param {boolean} isKnownToBeRight */
+export const allClear = (isKnownToBeRight) =>
+  isKnownToBeRight
+    ? paragraph("finding holds", "✓", "Every guarantee holds.")
+    : paragraph(
+        "finding",
+        "No guarantee has broken in this one run.",
+        "The same harm can come about in other ways, so the code may still be wrong. “Bad weather” in the playground tries many more runs.",
+      );
 
 /** @param {Board} board */
 export function spokenStep({ view, names, firstNew }) {

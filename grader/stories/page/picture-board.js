@@ -80,8 +80,9 @@ export class BoardPicture {
   };
 
   constructor({ isInteractive = true, isStory = true } = {}) {
-    this.#drawing = new Drawing({ ...(isInteractive && this.#clicks), isStory });
+    this.#drawing = new Drawing({ ...(isInteractive && this.#clicks), isStory, detachesCharts: isInteractive });
     this.element = this.#drawing.element;
+    this.charts = this.#drawing.charts;
   }
 
   /** @param {View[]} endings Of the story. The charts that all of them leave empty are not drawn. */

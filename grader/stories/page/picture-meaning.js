@@ -33,7 +33,7 @@ export function chartsOf(nodes) {
   return [...charts.values()];
 }
 
-/** @type {(part: import("./picture-types.js").Part) => boolean} */
+/** @type {(part: import("./picture-types.js").Content) => boolean} */
 function isBlank(part) {
   if (part.kind === "items") return part.items.length === 0;
   return part.kind === "bars" && part.bars.every(([, count]) => count === 0);
@@ -64,6 +64,19 @@ export const chartsAmong = (charts, names) =>
         part: part.kind === "axis" ? { ...part, lanes: part.lanes.filter((it) => names.has(it.name)) } : part,
       })),
     }));
+
+/** Returns the charts without the lanes, rows and columns that are empty. @type {(nodes: DrawnNode[]) => Chart[]} */
+export function compactCharts(nodes) {
+  const lastIndex = lastLogIndex(nodes);
+  return chartsAmong(chartsOf(nodes), new Set(chartsInUse(nodes)))
+    .map(({ title, rows }) => ({
+      title,
+      lastIndex,
+      isCompact: true,
+      rows: rows.filter(({ part }) => (part.kind === "log" ? lastIndex > 0 : part.kind !== "items" || !isBlank(part))),
+    }))
+    .filter((chart) => chart.rows.length > 0);
+}
 
 /** Whether another node leads the same group in the same term. @type {(node: DrawnNode, nodes: DrawnNode[]) => boolean} */
 export function hasRival({ picture }, nodes) {

@@ -9,6 +9,7 @@ const MAX_RING_SIZE = IS_ON_SLIDE ? 240 : 290;
 const AXIS_LANE = IS_ON_SLIDE ? 26 : 30;
 /** A shorter bar has its text beside it. */
 const MIN_LABELLED_BAR = 52;
+const DOT_SIZE = 10;
 const AXIS_HEAD = 18;
 /** A linear axis shows at least so many milliseconds, and at most twice as many. */
 const AXIS_WINDOW = 75_000;
@@ -105,23 +106,58 @@ function axisScale({ is_logarithmic: isLogarithmic, line: [, now] }, times) {
   return { low, high, ticks, bend: (/** @type {number} */ ms) => ms };
 }
 
-/** @type {(lane: Lane, xOf: (ms: number) => number, width: number) => Sketch[]} */
-function laneSketch({ spans }, xOf, width) {
-  return spans.map(({ from, to, item }, index) => {
+/** @type {(one: {left: number, right: number}, other: {left: number, right: number}) => boolean} */
+const intersect = (one, other) => one.left < other.right - 0.5 && other.left < one.right - 0.5;
+
+/**
+ * Returns where each span is drawn. A span moves to a second line if a labelled bar on the first is in its way.
+ * @param {Lane["spans"]} spans
+ * @param {(ms: number) => number} xOf
+ */
+function placeSpans(spans, xOf) {
+  const placed = spans.map(({ from, to, item }) => {
     const [start, end] = [xOf(from), xOf(to)];
-    const overlaps = (/** @type {number} */ other) => spans[other] && spans[other].from < to && from < spans[other].to;
-    const y = 6 * (Number(overlaps(index - 1) ?? 0) - Number(overlaps(index + 1) ?? 0));
-    if (end - start > MIN_LABELLED_BAR) return chipOf(item, { width: end - start }).at(start, y);
+    const padding = Math.max(0, DOT_SIZE - (end - start)) / 2;
+    return { item, isPoint: from === to, left: start - padding, right: end + padding, line: 0 };
+  });
+  const bars = placed.filter((it) => it.right - it.left > MIN_LABELLED_BAR);
+  for (const span of placed) {
+    const earlier = bars.includes(span) ? bars.slice(0, bars.indexOf(span)) : bars;
+    span.line = Number(earlier.some((it) => it.line === 0 && intersect(it, span)));
+  }
+  return placed;
+}
+
+/** A text is left out if another span would cover it. @type {(lane: Lane, xOf: (ms: number) => number, width: number) => Sketch[]} */
+function laneSketch({ spans }, xOf, width) {
+  const placed = placeSpans(spans, xOf);
+  const hasTwoLines = placed.some((it) => it.line > 0);
+  const height = hasTwoLines ? AXIS_LANE / 2 - 1 : 22;
+  /** @type {{left: number, right: number, line: number}[]} */
+  const taken = [...placed];
+  return placed.map((span) => {
+    const { item, isPoint, left, right, line } = span;
+    const y = hasTwoLines ? (line - 0.5) * (height + 1) : 0;
+    /** @param {{left: number, right: number}} extent */
+    const isFree = (extent) => !taken.some((it) => it !== span && it.line === line && intersect(it, extent));
+    if (right - left > MIN_LABELLED_BAR) {
+      const shown = isFree(span) ? item : { ...item, text: "", note: "" };
+      return chipOf(shown, { width: right - left, height }).at(left, y);
+    }
+
     const text = [item.text, item.note].filter(Boolean).join(" ");
-    const isLeft = end + 12 + textWidth(text, 10) > width;
-    const hasRoom = !spans[index + 1] || xOf(spans[index + 1].from) > end + 16 + textWidth(text, 10);
-    const length = Math.max(10, end - start);
+    const room = textWidth(text, 10) + 7;
+    const isLeft = right + room > width;
+    const extent = isLeft ? { left: left - room, right: left } : { left: right, right: right + room };
+    const hasRoom = isFree(extent);
+    if (hasRoom) taken.push({ ...extent, line });
+    const size = isPoint ? DOT_SIZE : height;
     return groupAt(
-      (start + end - length) / 2,
+      left,
       y,
       `item ${item.mark} ${hueOf(item.colour)}`,
-      from === to ? boxAt(0, -5, 10, 10, "box") : boxAt(0, -11, length, 22, "box", 3),
-      hasRoom && textAt(isLeft ? -5 : length + 5, 0, `${isLeft ? "end" : "start"} small beside`, text),
+      boxAt(0, -size / 2, right - left, size, "box", isPoint ? DOT_SIZE / 2 : 3),
+      hasRoom && textAt(isLeft ? -5 : right - left + 5, 0, `${isLeft ? "end" : "start"} small beside`, text),
     );
   });
 }

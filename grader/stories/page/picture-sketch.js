@@ -8,7 +8,7 @@ const SKETCH_FONT = "system-ui, sans-serif";
 /** Whether this page is a deck of slides, whose pictures must be legible from the back of a hall. */
 export const IS_ON_SLIDE = document.body.matches(".presenting");
 /** The smallest text, in a picture's units. `slides.css` raises the smaller sizes of `picture.css` to match. */
-export const MIN_TEXT_SIZE = IS_ON_SLIDE ? 12 : 8;
+export const MIN_TEXT_SIZE = IS_ON_SLIDE ? 12 : 10;
 const HUE_COUNT = 8;
 const CHIP_HEIGHT = 22;
 const MAX_KNOWN_WIDTHS = 2000;
@@ -117,10 +117,10 @@ export const CROWN_PATH = "M-12 0l-3 -14l8.5 6l6.5 -10l6.5 10l8.5 -6l-3 14z";
 /**
  * An item as a box that begins at the origin and is centred on the x axis.
  * @param {Item} item
- * @param {{room?: number, width?: number, sign?: string}} [options] It takes `width`, or else at most `room`.
+ * @param {{room?: number, width?: number, height?: number, sign?: string}} [options] It takes `width`, or else at most `room`.
  * @returns {{width: number, at: (x: number, y: number) => Sketch}}
  */
-export function chipOf(item, { width: fixed, room = fixed ?? 200, sign = item.mark } = {}) {
+export function chipOf(item, { width: fixed, room = fixed ?? 200, height = CHIP_HEIGHT, sign = item.mark } = {}) {
   const path = SIGNS[sign];
   const signWidth = path ? (item.text ? 14 : 10) : 0;
   const text = textWithin(item.text, 12, room - 10 - signWidth);
@@ -131,7 +131,7 @@ export function chipOf(item, { width: fixed, room = fixed ?? 200, sign = item.ma
   const width = fixed ?? Math.min(room, Math.max(CHIP_HEIGHT, content + (item.text ? 14 : 0)));
   const left = (width - content) / 2;
   const shapes = [
-    boxAt(0, -CHIP_HEIGHT / 2, width, CHIP_HEIGHT, "box"),
+    boxAt(0, -height / 2, width, height, "box"),
     path && groupAt(left + 5, 0, "", pathOf(`sign ${sign}`, path)),
     textAt(left + signWidth, 0, "start main", text),
     note && textAt(left + signWidth + mainWidth + 4, 0.5, "start small", note),

@@ -47,8 +47,8 @@ const logCell = ({ text, note, colour, mark }, x, width, isAtFault) =>
     0,
     `item ${mark} ${hueOf(colour)}${isAtFault ? " at-fault" : ""}`,
     boxAt(-width / 2, -14, width, 28, "box", 4),
-    textAt(0, note ? (IS_ON_SLIDE ? -6 : -4.5) : 0, "main", textWithin(text, 12, width - 2)),
-    note && textAt(0, IS_ON_SLIDE ? 6.5 : 7.5, "tiny", note),
+    textAt(0, note ? -6 : 0, "main", textWithin(text, 12, width - 2)),
+    note && textAt(0, 6.5, "tiny", note),
   );
 
 /** @type {(chart: Chart<LogPart>, width: number, left: number) => Block} */
@@ -56,7 +56,7 @@ export function logTable(chart, width, left) {
   const logs = chart.rows.map((it) => it.part);
   const widest = Math.max(
     0,
-    ...logs.flatMap((log) => log.entries.map((it) => Math.max(textWidth(it.text, 12), textWidth(it.note ?? "", 8)))),
+    ...logs.flatMap((log) => log.entries.map((it) => Math.max(textWidth(it.text, 12), textWidth(it.note ?? "", 10)))),
   );
   const capacity = Math.floor((width - left) / (Math.min(60, Math.max(30, widest + 6)) + 3));
   const count = Math.min(capacity, chart.lastIndex ?? Infinity);
@@ -148,10 +148,23 @@ function fittedChips({ items, omitted }, room, lines) {
   }
 }
 
+/** Gives each list as many lines as it needs. @type {(chart: Chart<ItemsPart>, width: number, left: number) => Block} */
+function compactItemsTable({ title, rows }, width, left) {
+  let height = 0;
+  const shapes = rows.flatMap((row) => {
+    const { shapes, lines } = flowingChips(row.part.items, row.part.omitted, width - left);
+    const top = height;
+    height += TABLE_ROW * lines;
+    return namedRows({ title, rows: [row] }, { left, top, step: TABLE_ROW }, () => shapes);
+  });
+  return { height, shapes };
+}
+
 /** @type {(chart: Chart<ItemsPart>, width: number, left: number) => Block} */
 export function itemsTable(chart, width, left) {
   const isCommon = !chart.rows[0].node;
   const start = isCommon ? 4 : left;
+  if (chart.isCompact) return compactItemsTable(chart, width, start);
   // A long list or the larger text of a slide needs a second line, for which a chart with one row has room.
   const linesPerNode = (chart.isLong || IS_ON_SLIDE) && chart.rows.length === 1 ? 2 : 1;
   const commonLines = Math.max(2, COMMON_LINES - Math.ceil((chart.excessHeight ?? 0) / TABLE_ROW));
@@ -242,7 +255,7 @@ export function ballotsTable(chart, width, left) {
     ),
   );
   const rows = namedRows(chart, { left, top: TABLE_HEAD, step: TABLE_ROW }, (_, row) =>
-    Array.from({ length: IS_ON_SLIDE ? Math.max(1, rounds.length) : count }, (_, column) => {
+    Array.from({ length: IS_ON_SLIDE || chart.isCompact ? Math.max(1, rounds.length) : count }, (_, column) => {
       const cell = rounds[column]?.cells[row];
       if (cell?.vote) return chipOf(cell.vote, { width: step - 6 }).at(step * column, 0);
       if (!cell) return emptyCell(step * column, step - 6);

@@ -62,8 +62,9 @@
 /**
  * The parts that have one title. A common part has no node. Logs get no columns beyond `lastIndex`, if that is set.
  * A list `isLong` if the story will put several items into it. A common list gives up lines to save `excessHeight`.
+ * A chart that `isCompact` takes just the room that its contents need.
  * @template {Content} [T=Content]
- * @typedef {{title: string, lastIndex?: number, isLong?: boolean, excessHeight?: number, hidesConflicts?: boolean, rows: {node?: DrawnNode, part: T}[]}} Chart
+ * @typedef {{title: string, lastIndex?: number, isLong?: boolean, isCompact?: boolean, excessHeight?: number, hidesConflicts?: boolean, rows: {node?: DrawnNode, part: T}[]}} Chart
  */
 
 /**

@@ -4,7 +4,7 @@
 import { html, svg } from "./dom.js";
 import { clusterSketch } from "./picture-cluster.js";
 import { NODE_RADIUS, alongRoute, layoutOf, routeOf, spreadLayout } from "./picture-layout.js";
-import { chartsAmong, chartsInUse, chartsOf, lastLogIndex, longLists } from "./picture-meaning.js";
+import { chartsAmong, chartsInUse, chartsOf, compactCharts, lastLogIndex, longLists } from "./picture-meaning.js";
 import { axisChart, ringChart } from "./picture-scales.js";
 import { IS_ON_SLIDE, groupAt, hueOf, paint, pathOf, sketch, textAt, textWidth } from "./picture-sketch.js";
 import { ballotsTable, barsTable, itemsTable, logTable } from "./picture-tables.js";
@@ -17,14 +17,17 @@ import { pictureInWords } from "./picture-words.js";
  * @property {(low: number, high: number) => void} [onLink]
  * @property {(from: number, to: number) => void} [onMessages]
  * @property {(node: DrawnNode) => string} [nodeLabel] What a click on the node does.
- * @property {boolean} [isWide] Whether the charts stand beside the cluster. By default, they do if there is room.
+ * @property {boolean} [isWide] Whether the charts stand beside the cluster even if there is little room.
  * @property {boolean} [isStory] Whether the cluster leaves room for the highlights of a scene.
+ * @property {boolean} [detachesCharts] Whether a narrow picture draws its charts in the element `charts`, so that a caption
+ *   can come between them and the cluster. They may then change their height, and so they leave out what is empty.
  * @property {string[]} [kinds] The kinds of messages. Each gets a shape and a colour, which a key explains.
  */
 
-/** The widths of the two arrangements, in the picture's own units. */
+/** The widths of the two arrangements, in the picture's own units. On a phone, a unit is never less than a pixel. */
 const WIDE_PICTURE = 720;
 const NARROW_PICTURE = 350;
+const NARROWEST_PICTURE = 280;
 /** In pixels. From here on, the charts stand beside the cluster. */
 const WIDE_FROM = 580;
 /** The height that a slide has for a wide picture. A taller one is scaled down. */
@@ -36,6 +39,7 @@ const MAX_LOG_ZOOM = 1.5;
 const LARGE_CLUSTER = 5;
 const CHART_TITLE = 24;
 const CHART_GAP = 10;
+const KEY_LINE = 18;
 const MAX_PACKETS = 200;
 
 const PACKET_SHAPES = [
@@ -62,11 +66,10 @@ const kindOf = (/** @type {Chart} */ chart) => chart.rows[0].part.kind;
 
 /**
  * Returns the width of the picture, and how much of it the cluster gets.
- * @type {(nodes: DrawnNode[], charts: Chart[], isWide: boolean, isStory?: boolean) => {width: number, clusterWidth: number}}
+ * @type {(nodes: DrawnNode[], charts: Chart[], width: number, isStory?: boolean) => {width: number, clusterWidth: number}}
  */
-function widthsOf(nodes, charts, isWide, isStory) {
-  const width = isWide ? WIDE_PICTURE : NARROW_PICTURE;
-  if (!isWide || charts.length === 0) return { width, clusterWidth: width };
+function widthsOf(nodes, charts, width, isStory) {
+  if (width < WIDE_PICTURE || charts.length === 0) return { width, clusterWidth: width };
   if (nodes.some((it) => it.picture.site)) return { width, clusterWidth: 450 };
   const clusterWidth = (isStory ? [0, 130, 320] : [0, 120, 270])[nodes.length] ?? NARROW_PICTURE;
   if (IS_ON_SLIDE && charts.length === 1) {
@@ -76,6 +79,10 @@ function widthsOf(nodes, charts, isWide, isStory) {
   }
   return { width, clusterWidth };
 }
+
+/** Returns the width in units of a picture that has this many pixels. @param {number} pixels */
+const unitsFor = (pixels) =>
+  pixels >= WIDE_FROM ? WIDE_PICTURE : Math.max(NARROWEST_PICTURE, Math.min(NARROW_PICTURE, Math.floor(pixels)));
 
 /** @type {(charts: Chart[], nodes: DrawnNode[], width: number) => Block} */
 function stackedCharts(charts, nodes, width) {
@@ -131,26 +138,18 @@ const packetLook = (kind, isReply) => ({
 
 /** @type {(kinds: string[], width: number) => Block} */
 function packetKey(kinds, width) {
-  const widths = kinds.map((it) => textWidth(it, 10) + 26);
-  const total = widths.reduce((sum, it) => sum + it, 0);
-  const scale = Math.min(1, width / total);
-  let x = -total / 2;
-  const entries = kinds.map((kind, index) => {
-    x += widths[index];
-    return groupAt(
-      x - widths[index] + 10,
-      0,
-      "",
-      sketch("path", packetLook(index)),
-      textAt(11, 0, "start small", kind),
-    );
-  });
-  const key = sketch(
-    "g",
-    { "aria-hidden": "true", transform: `translate(${width / 2} 9) scale(${scale})` },
-    ...entries,
-  );
-  return { height: kinds.length > 0 ? 20 : 0, shapes: [key] };
+  /** @type {{width: number, entries: import("./picture-types.js").Sketch[]}[]} */
+  const lines = [];
+  for (const [index, kind] of kinds.entries()) {
+    const room = textWidth(kind, 10) + 26;
+    if ((lines.at(-1)?.width ?? Infinity) + room > width) lines.push({ width: 0, entries: [] });
+    const line = lines[lines.length - 1];
+    const name = textAt(11, 0, "start small", kind);
+    line.entries.push(groupAt(line.width + 10, 0, "", sketch("path", packetLook(index)), name));
+    line.width += room;
+  }
+  const rows = lines.map((it, row) => groupAt((width - it.width) / 2, KEY_LINE * (row + 0.5), "", ...it.entries));
+  return { height: KEY_LINE * lines.length, shapes: [sketch("g", { "aria-hidden": "true" }, ...rows)] };
 }
 
 export class Drawing {
@@ -161,17 +160,15 @@ export class Drawing {
     charts: svg("g", { "aria-hidden": "true" }),
   };
   #cluster = svg("g", {}, this.#layers.below, this.#layers.moving, this.#layers.above);
-  #canvas = svg(
-    "svg",
-    { class: "ring", role: "group", "aria-label": "The cluster" },
-    this.#cluster,
-    this.#layers.charts,
-  );
+  #canvas = svg("svg", { class: "ring", role: "group", "aria-label": "The cluster" }, this.#cluster);
+  #detachedCanvas = svg("svg", { class: "ring narrow", "aria-hidden": "true" });
+  charts = html("div", { class: "picture detached", hidden: true }, this.#detachedCanvas);
   #words = html("p", { class: "in-words" });
   /** It has the picture's width and no height, so that a new arrangement does not resize it again. */
   #gauge = html("div");
   element = html("div", { class: "picture" }, this.#gauge, this.#canvas, this.#words);
-  #isWide = innerWidth >= WIDE_FROM + 60;
+  /** In the picture's units. Until the gauge is on the page, this is a guess. */
+  #width = unitsFor(innerWidth - 60);
   /** @type {Still | undefined} */
   #still;
   #drawn = "";
@@ -186,7 +183,7 @@ export class Drawing {
 
   /** The charts and lanes that are drawn, unless all are. @type {Set<string> | undefined} */
   #inUse;
-  /** It stays there when a chart is added. @type {number | undefined} */
+  /** It stays there when a chart is added, as long as the cluster fits. @type {number | undefined} */
   #clusterTop;
   /** The highest log index that the run is known to reach. */
   #lastIndex = 1;
@@ -200,11 +197,13 @@ export class Drawing {
     this.#canvas.addEventListener("keydown", (event) => {
       if (event.key === "Enter" || event.key === " ") this.#activate(event);
     });
-    this.#isWide = IS_ON_SLIDE || (options.isWide ?? this.#isWide);
-    if (IS_ON_SLIDE || options.isWide !== undefined) return;
+    if (IS_ON_SLIDE || options.isWide) {
+      this.#width = WIDE_PICTURE;
+      return;
+    }
     new ResizeObserver(([{ contentRect }]) => {
-      if (contentRect.width === 0 || this.#isWide === contentRect.width >= WIDE_FROM) return;
-      this.#isWide = !this.#isWide;
+      if (contentRect.width === 0 || this.#width === unitsFor(contentRect.width)) return;
+      this.#width = unitsFor(contentRect.width);
       this.#drawn = "";
       this.#clusterTop = undefined;
       if (this.#still) this.show(this.#still);
@@ -235,8 +234,9 @@ export class Drawing {
     else this.#options.onMessages?.(one, other);
   }
 
-  /** @type {(still: Still) => Chart[]} */
-  #chartsToDraw({ nodes, hidesConflicts }) {
+  /** @type {(still: Still, isDetached: boolean) => Chart[]} */
+  #chartsToDraw({ nodes, hidesConflicts }, isDetached) {
+    if (isDetached) return compactCharts(nodes);
     if (this.#inUse) for (const name of chartsInUse(nodes)) this.#inUse.add(name);
     const charts = this.#inUse ? chartsAmong(chartsOf(nodes), this.#inUse) : chartsOf(nodes);
     if (!IS_ON_SLIDE) return charts.map((it) => ({ ...it, isLong: this.#longLists.includes(it.title) }));
@@ -256,31 +256,43 @@ export class Drawing {
     this.#drawn = text;
     this.#still = still;
     const { nodes } = still;
-    const charts = this.#chartsToDraw(still);
-    const isBeside = this.#isWide && charts.length > 0;
-    const { width, clusterWidth } = widthsOf(nodes, charts, this.#isWide, this.#options.isStory);
+    const isWide = this.#width === WIDE_PICTURE;
+    const isDetached = !isWide && Boolean(this.#options.detachesCharts);
+    const charts = this.#chartsToDraw(still, isDetached);
+    const isBeside = isWide && charts.length > 0;
+    const { width, clusterWidth } = widthsOf(nodes, charts, this.#width, this.#options.isStory);
     const chartsLeft = isBeside ? clusterWidth + 16 : 2;
     const key = packetKey(this.#options.kinds ?? [], clusterWidth);
     let layout = layoutOf(nodes, clusterWidth, IS_ON_SLIDE ? SLIDE_PICTURE_HEIGHT - key.height : Infinity);
-    if (this.#options.isStory) layout = spreadLayout(layout, nodes.length > 2 ? SLIDE_PICTURE_HEIGHT : ROW_HEIGHT);
+    // A lone node has room for its notes beside it, and on a phone the charts need the height.
+    if (this.#options.isStory && !(isDetached && nodes.length === 1))
+      layout = spreadLayout(layout, nodes.length > 2 ? SLIDE_PICTURE_HEIGHT : ROW_HEIGHT);
     const stack = (IS_ON_SLIDE ? slideCharts : stackedCharts)(charts, nodes, width - chartsLeft - 2);
     const clusterHeight = layout.height + key.height;
-    const height = isBeside ? Math.max(clusterHeight, stack.height) : clusterHeight + stack.height;
+    let height = isDetached ? clusterHeight : clusterHeight + stack.height;
+    let chartsTop = isDetached ? 0 : clusterHeight;
+    if (isBeside) {
+      height = Math.max(clusterHeight, stack.height);
+      chartsTop = (height - stack.height) / 2;
+    }
 
     const { below, above } = clusterSketch(still, layout, this.#options);
     paint(this.#layers.below, [groupAt(0, layout.height, "", ...key.shapes), ...below]);
     paint(this.#layers.above, above);
-    paint(this.#layers.charts, [
-      groupAt(chartsLeft, isBeside ? (height - stack.height) / 2 : clusterHeight, "", ...stack.shapes),
-    ]);
-    this.#clusterTop ??= isBeside ? (height - clusterHeight) / 2 : 0;
+    paint(this.#layers.charts, [groupAt(chartsLeft, chartsTop, "", ...stack.shapes)]);
+    const chartsCanvas = isDetached ? this.#detachedCanvas : this.#canvas;
+    if (this.#layers.charts.parentNode !== chartsCanvas) chartsCanvas.append(this.#layers.charts);
+    this.charts.hidden = !isDetached || charts.length === 0;
+    const spareHeight = isBeside ? height - clusterHeight : 0;
+    this.#clusterTop = Math.min(this.#clusterTop ?? spareHeight / 2, spareHeight);
     /** @type {(element: Element, name: string, value: string) => void} */
     const update = (element, name, value) => {
       if (element.getAttribute(name) !== value) element.setAttribute(name, value);
     };
     update(this.#cluster, "transform", `translate(0 ${this.#clusterTop})`);
     update(this.#canvas, "viewBox", `0 0 ${width} ${height}`);
-    update(this.#canvas, "class", this.#isWide ? "ring" : "ring narrow");
+    update(this.#canvas, "class", isWide ? "ring" : "ring narrow");
+    if (isDetached) update(this.#detachedCanvas, "viewBox", `0 0 ${width} ${stack.height}`);
     this.#words.textContent = pictureInWords(still, charts);
     this.#layout = layout;
     this.#routes = nodes.map((_, from) => nodes.map((_, to) => routeOf(layout, from, to)));

@@ -5,7 +5,7 @@
 import { button, fill, html, keepingFocus, paragraph, reasonOf, ruleSwitch } from "./dom.js";
 import { linkTo, linkedRun, rememberRun } from "./link.js";
 import { clickableMoves, messagesInFlight, typedMoves } from "./moves.js";
-import { findingText, findingsOfScene, ownMoveText, sceneParagraph, sceneText } from "./narration.js";
+import { allClear, findingText, findingsOfScene, ownMoveText, sceneParagraph, sceneText } from "./narration.js";
 import { spokenStep, stopText } from "./narration.js";
 import { BoardPicture } from "./picture-board.js";
 import { states } from "./states.js";
@@ -30,9 +30,9 @@ export class Player {
   /** Moves are made in the order of their clicks. */
   #queue = Promise.resolve(true);
   #waiting = 0;
+  /** Whether the reader has made a move, or has come by a link. */
+  #isUsed = false;
   #spokenPremise = "";
-  /** In pixels, from the picture to the end of the caption and the verdict. */
-  #textHeight = 0;
   /** @type {Setting} */
   #setting;
   #runs;
@@ -69,6 +69,7 @@ export class Player {
     const runs = new RunPlayer(setting.engine, plot, hasSwitch);
     const first = await runs.playPossiblePart(wanted);
     const player = new Player(setting, runs, first);
+    player.#isUsed = wanted !== usual && !first.problem;
     if (hasSwitch && plot.steps.length > 0) {
       const endings = await Promise.allSettled(
         [true, false].map((isWithoutRule) => runs.play({ ...usual, step: plot.steps.length, isWithoutRule })),
@@ -76,6 +77,7 @@ export class Player {
       player.#picture.prepareFor(endings.flatMap((it) => (it.status === "fulfilled" ? it.value.view : [])));
     }
     parent.append(player.element);
+    player.#takeKeysIn(parent);
     player.#show(first);
     // The address keeps a move that has failed, so that a reload tries it on the corrected code.
     // The book's stories start by themselves, so they leave the address alone until they are used.
@@ -111,18 +113,29 @@ export class Player {
       moves,
       problem,
       html("div", { class: "commentary" }, scene, findings),
+      this.#picture.charts,
       setting.additions?.belowText,
       ...tools,
       link,
       status,
     );
-    this.element.addEventListener("keydown", (event) => {
+    // A page can have several figures, and its address names the one that the reader has in front of them.
+    const middle = { rootMargin: "-45% 0px" };
+    new IntersectionObserver((entries) => {
+      if (this.#isUsed && entries.at(-1)?.isIntersecting) rememberRun(setting.id, this.#shown.run);
+    }, middle).observe(this.element);
+  }
+
+  /** Steps with the arrow keys after a click anywhere in the figure, also on its text. @param {HTMLElement} figure */
+  #takeKeysIn(figure) {
+    figure.tabIndex = -1;
+    figure.onkeydown = (event) => {
       // The book would turn the page, or open its search.
       event.stopPropagation();
       if (event.target instanceof HTMLInputElement || event.altKey || event.metaKey) return;
       if (event.key === "ArrowLeft") this.#back();
       if (event.key === "ArrowRight") this.#next();
-    });
+    };
   }
 
   /**
@@ -139,6 +152,7 @@ export class Player {
       rememberRun(this.#setting.id, reached.run);
       return !reached.problem;
     };
+    this.#isUsed = true;
     this.#waiting++;
     this.element.ariaBusy = "true";
     this.#queue = this.#queue
@@ -174,21 +188,16 @@ export class Player {
     return this.#go(({ run, stops }) => {
       const next = stops[stopIndex(stops, run) + 1];
       return run.own.length === 0 && next !== undefined && runAtStop(run, next);
-    }).then((hasMoved) => hasMoved && this.#revealCaption());
+    }).then((hasMoved) => hasMoved && this.#revealStep());
   }
 
-  /**
-   * If the caption or the verdict ends below the screen, this scrolls the picture up to the toolbar, which stays in sight.
-   * On a phone, the style sheet also shrinks the picture to leave room for the longest text so far.
-   */
-  #revealCaption() {
+  /** Scrolls the picture to just below the toolbar, which stays in sight, unless all of the step is on the screen. */
+  #revealStep() {
     const picture = this.#picture.element;
-    const texts = [...this.element.querySelectorAll(".commentary p")];
-    const end = Math.max(...texts.map((it) => it.getBoundingClientRect().bottom));
-    if (end <= innerHeight) return;
-    this.#textHeight = Math.max(this.#textHeight, end - picture.getBoundingClientRect().bottom);
-    picture.style.setProperty("--text-height", `${Math.ceil(this.#textHeight)}px`);
-    picture.scrollIntoView({ block: "start", behavior: "instant" });
+    const parts = [...this.element.querySelectorAll(".commentary p, .picture")];
+    const isCutBelow = parts.some((it) => it.getBoundingClientRect().bottom > innerHeight);
+    const isCutAbove = picture.getBoundingClientRect().top < this.#parts.controls.getBoundingClientRect().bottom;
+    if (isCutBelow || isCutAbove) picture.scrollIntoView({ block: "start", behavior: "instant" });
   }
 
   async #resume() {
@@ -292,7 +301,9 @@ export class Player {
       fill(this.#parts.scene, ...sceneText(scenes, index, run.isWithoutRule));
       findings = findingsOfScene(scenes, index, findings);
     }
-    fill(this.#parts.findings, ...findingText(findings, !isOwn && index >= 0 && index === stops.length - 1));
+    const isAtEnd = !isOwn && index >= 0 && index === stops.length - 1;
+    const isKnownToBeRight = Boolean(this.#setting.hasSwitch) && !run.isWithoutRule;
+    fill(this.#parts.findings, findingText(findings) ?? (isAtEnd && allClear(isKnownToBeRight)));
     fill(this.#parts.problem, problem && paragraph("problem", "", problem));
   }
 

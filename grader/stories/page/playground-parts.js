@@ -69,19 +69,18 @@ export function transportBar(playback, { toggle, seek, restart }) {
 /**
  * Creates the switches. At most one rule can be off, since each mistake is a separate version of the code.
  * @param {Rule[]} rules
- * @param {(off: Rule | undefined) => void} onChange
+ * @param {(rule: Rule) => void} onFlip
  */
-export function ruleSwitches(rules, onChange) {
-  const switches = rules.map((rule, index) => {
-    const flip = () => {
-      const wasOn = switches[index].getAttribute("aria-checked") === "true";
-      switches.forEach((element, other) => element.setAttribute("aria-checked", String(!wasOn || other !== index)));
-      onChange(wasOn ? rule : undefined);
-    };
-    return button(`rule ${rule.story}`, rule.label, flip, { role: "switch", "aria-checked": "true" });
-  });
+export function ruleSwitches(rules, onFlip) {
+  const switches = rules.map((rule) =>
+    button(`rule ${rule.story}`, rule.label, () => onFlip(rule), { role: "switch", "aria-checked": "true" }),
+  );
   const title = "The rules. Turn one off:";
-  return html("div", { class: "rules", role: "group", "aria-label": title }, html("b", {}, title), ...switches);
+  return {
+    element: html("div", { class: "rules", role: "group", "aria-label": title }, html("b", {}, title), ...switches),
+    /** @param {Rule | undefined} off */
+    show: (off) => switches.forEach((it, index) => it.setAttribute("aria-checked", String(rules[index] !== off))),
+  };
 }
 
 /** The latest main events up to the moment that is shown. They change too often for a screen reader to announce them. */

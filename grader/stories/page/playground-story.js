@@ -3,7 +3,7 @@
 /** @import { PlaygroundSetting, Rule } from "./playground-types.js" */
 /** @import { Engine, Outline } from "./types.js" */
 import { button, fill, html, paragraph, reasonOf } from "./dom.js";
-import { linkedFigure } from "./link.js";
+import { forgetRun, isReturning, linkToStart, linkedFigure, setAddress } from "./link.js";
 import { Player } from "./player.js";
 
 export class WrittenStory {
@@ -20,10 +20,11 @@ export class WrittenStory {
     this.#playground = playground;
   }
 
-  /** Opens the story that the address names, if it names one. */
+  /** Opens the story that the address names, or returns to the playground if it names none. */
   async openLinked() {
     const rule = this.#setting.rules?.find(({ story }) => story === linkedFigure());
     if (rule) await this.open(rule, "This code lacks a rule.");
+    else this.#hide();
   }
 
   /**
@@ -33,6 +34,7 @@ export class WrittenStory {
   async open({ story, guarantee }, reason) {
     const { ask, stories, showStory } = this.#setting;
     if (showStory) return showStory(story, reason);
+    if (linkedFigure() !== story) setAddress(linkToStart(story));
     const outcome = guarantee ? `breaks the guarantee that ${guarantee}` : "goes wrong";
     const notice = paragraph("", "✗", `${reason} Press “Next” to follow a written story in which it ${outcome}.`);
     const back = button("playground", "Back to the playground", () => this.#close());
@@ -46,13 +48,14 @@ export class WrittenStory {
       if (!plot) throw new Error(`there is no story \`${story}\``);
       /** @type {Engine} */
       const engine = (request, isWithoutRule) => ask(request, isWithoutRule ? story : undefined);
+      if (!figure.isConnected) return;
       this.#setShown(true);
       await Player.open(figure, { id: story, engine, outline, plot, hasSwitch: true });
     } catch (error) {
       this.#setShown(true);
       figure.append(paragraph("problem", "", `The story cannot be opened: ${reasonOf(error)}`));
     }
-    header.focus();
+    header.focus({ preventScroll: isReturning() });
   }
 
   /** @param {boolean} isShown */
@@ -61,11 +64,15 @@ export class WrittenStory {
     this.#playground.hidden = isShown;
   }
 
-  #close() {
+  #hide() {
+    if (!this.element.hasChildNodes()) return;
     fill(this.element);
     this.#setShown(false);
-    // Otherwise a reload would open the story again.
-    if (linkedFigure()) history.replaceState(null, "", location.pathname + location.search);
+  }
+
+  #close() {
+    forgetRun();
+    dispatchEvent(new Event("hashchange"));
     /** @type {HTMLElement | null} */ (this.#playground.querySelector("[data-key=weather]"))?.focus();
   }
 }

@@ -3,7 +3,8 @@
 /** @import { Action, Frame, PlaygroundSetting, Rule } from "./playground-types.js" */
 /** @import { Counterexample } from "./playground-search.js" */
 import { button, fill, html, prose, reasonOf } from "./dom.js";
-import { FoundSteps } from "./found.js";
+import { FoundSteps, isFoundStory, storyOfFound } from "./found.js";
+import { linkedFigure } from "./link.js";
 import { Drawing } from "./picture.js";
 import { Playback, motionOfFrame, stillOfFrame } from "./playback.js";
 import { INVITATION, factSheet, guaranteeList, hintFor, newsList } from "./playground-parts.js";
@@ -36,6 +37,7 @@ export class Playground {
   /** What the last successful search found. @type {Counterexample | undefined} */
   #counterexample;
   #transport;
+  #switches;
   #guarantees = guaranteeList();
   #facts = factSheet();
   #news = newsList();
@@ -48,7 +50,7 @@ export class Playground {
   #status = html("span", { role: "status" });
   #caption = html("div", { class: "caption" });
   #stage = html("div", { class: "arena" });
-  element = html("div", { class: "live playground" });
+  element = html("div", { class: "live playground", tabindex: -1 });
 
   /**
    * @param {HTMLElement} parent
@@ -73,11 +75,13 @@ export class Playground {
       },
       restart: () => this.#startOver(INVITATION),
     });
-    const rules = setting.rules?.length && ruleSwitches(setting.rules, (rule) => this.#switchOff(rule));
+    const { rules = [] } = setting;
+    this.#switches = ruleSwitches(rules, (rule) => this.#switchOff(rule === this.#missingRule ? undefined : rule));
     fill(this.#caption, this.#news.element, this.#status, " ", this.#found.offer);
     fill(this.#stage, this.#transport.element, this.#caption);
     const weather = html("div", { class: "weather" }, this.#weather, this.#tally, this.#storyLink);
-    const panel = html("div", { class: "panel" }, rules || null, weather, this.#guarantees.element);
+    const switches = rules.length > 0 && this.#switches.element;
+    const panel = html("div", { class: "panel" }, switches, weather, this.#guarantees.element);
     fill(this.element, html("div", { class: "board" }, this.#stage, panel), this.#facts.element);
     parent.append(this.element, this.#written.element, html("div", { class: "live" }, this.#found.element));
     // Otherwise the arrow keys would turn the book's page.
@@ -94,6 +98,18 @@ export class Playground {
   }
 
   #openLinked() {
+    const id = linkedFigure();
+    const story = id && isFoundStory(id) ? storyOfFound(id) : id;
+    const rule = this.#setting.rules?.find((it) => it.story === story);
+    if (rule && rule !== this.#missingRule) {
+      // The cluster waits, because a failure of its own would replace the run of the link.
+      this.#setMissingRule(rule);
+      this.#endSearch();
+      this.#found.hide();
+      this.#isPaused = true;
+      this.#say("The link has turned a rule off. Press “Play” or “Bad weather” for a new run without it.");
+      this.#begin(false);
+    }
     void this.#found.openLinked();
     void this.#written.openLinked();
   }
@@ -262,12 +278,18 @@ export class Playground {
   }
 
   /** @param {Rule | undefined} rule */
+  #setMissingRule(rule) {
+    this.#missingRule = rule;
+    this.#switches.show(rule);
+    const href = rule && this.#setting.readings?.[rule.story]?.story;
+    fill(this.#storyLink, href && html("a", { href }, "See the written story about this rule"));
+  }
+
+  /** @param {Rule | undefined} rule */
   #switchOff(rule) {
     const { frame, now } = this.#playback;
     const isRepair = !rule && frame?.failure;
-    this.#missingRule = rule;
-    const href = rule && this.#setting.readings?.[rule.story]?.story;
-    fill(this.#storyLink, href && html("a", { href }, "See the written story about this rule"));
+    this.#setMissingRule(rule);
     if (isRepair) {
       this.#found.clear();
       this.#say("The rule is back. The same run continues, with the same faults.");

@@ -88,6 +88,16 @@ export class SlideStory {
     return picture.element;
   }
 
+  /** @returns {import("./book.js").StoryPlace} */
+  get place() {
+    return { hasRule: this.#path[0].hasRule, index: this.#place };
+  }
+
+  /** @param {import("./book.js").StoryPlace} place */
+  resume({ hasRule, index }) {
+    void this.#enterRun(hasRule, index);
+  }
+
   forward() {
     return this.#moveTo(this.#place + 1);
   }
@@ -117,7 +127,7 @@ export class SlideStory {
     const [withoutRule, withRule] = this.#beats;
     // The ending with the rule follows the other one directly, so going back from it restores the failure.
     this.#path = hasRule ? withRule : withoutRule.concat(this.#endsWithRule ? withRule.slice(-1) : []);
-    this.#place = place;
+    this.#place = Math.min(place, this.#path.length - 1);
     return this.#show(false);
   }
 
@@ -173,17 +183,18 @@ export class SlideStory {
   }
 
   /**
-   * A scene's text fits both runs, so this says how it turns out. A verdict is needed only if the story goes on after
-   * its answer.
+   * A scene's text fits both runs, so this says how it turns out. A verdict is needed only if the author has not
+   * said how the story ends.
    * @type {(scene: number, hasRule: boolean) => import("./dom.js").Child}
    */
   #outcomeOf(scene, hasRule) {
     const { scenes, rule } = this.#plot.narration;
-    const { answer, with_rule: outcome } = scenes[scene];
+    const { question, answer, with_rule: outcome } = scenes[scene];
     const isLast = scene === scenes.length - 1;
     if (hasRule && isLast) return paragraph("rule", "✓ With the rule:", rule);
     if (hasRule) return outcome && paragraph("outcome", "With the rule:", outcome);
-    if (answer) return paragraph(isLast ? "answer verdict" : "answer", "Answer:", answer);
+    if (answer)
+      return paragraph(isLast ? "answer verdict" : "answer", question ? "Answer:" : "Without the rule:", answer);
     const { findings } = this.#endings[0].view;
     const finding = findings.find((it) => it.is_broken_guarantee) ?? findings[0];
     return isLast && finding && paragraph("verdict", "✗", finding.verdict);

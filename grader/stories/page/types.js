@@ -44,6 +44,7 @@
  * @property {string[]} statements
  * @property {string[]} notes
  * @property {number} move_count
+ * @property {string[]} [printed] The last lines that a learner's code has printed in this run.
  */
 
 /**

@@ -109,6 +109,17 @@ impl Browser {
         }
     }
 
+    /// Reloads the page, and waits until it is loaded.
+    pub fn reload(&mut self) {
+        let earlier = self.events.len();
+        self.call("Page.reload", json!({}));
+        let is_loaded = |event: &Value| event["method"] == "Page.loadEventFired";
+        while !self.events[earlier..].iter().any(is_loaded) {
+            let event = self.read();
+            self.events.push(event);
+        }
+    }
+
     /// Disables the pages' own scripts. [`Self::eval`] keeps working.
     pub fn without_scripts(&mut self) {
         self.call(

@@ -6,6 +6,8 @@
 mod live;
 #[path = "book/pictures.rs"]
 mod pictures;
+#[path = "book/places.rs"]
+mod places;
 #[path = "book/playground.rs"]
 mod playground;
 #[path = "book/slides.rs"]
@@ -98,6 +100,11 @@ fn build(folder: &Path) {
     assert!(built.status.success(), "{built:?}");
 }
 
+/// Returns the function in a file of JavaScript as an expression.
+fn function(script: &str) -> String {
+    format!("({})", script.trim().trim_end_matches(';'))
+}
+
 fn gzip(bytes: &[u8]) -> Vec<u8> {
     let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::default());
     packed.write_all(bytes).unwrap();
@@ -139,7 +146,7 @@ fn step_through(browser: &mut Browser, ending: &str) {
         ("Show the answer", "without-3", "answer"),
         ("With the rule", "with-3", ""),
         ("Without the rule", "without-3", "answer"),
-        ("Next scene", "without-4", ""),
+        ("Next scene", "without-4", "answer"),
         ("Now with the rule", "with-3", ""),
         ("Next scene", "with-4", ""),
         ("Back", "with-3", ""),

@@ -11,6 +11,8 @@ use test_support::browser::Browser;
 
 use crate::workspace::cargo_in;
 
+const WARNING: &str = "document.querySelector('.old-code').textContent";
+
 /// Ends cargo, the commands and the server together.
 struct ProcessGroup(Child);
 
@@ -70,6 +72,22 @@ pub fn shows_a_failed_run_until_the_project_is_corrected(
     expect("passes with this seed");
 }
 
+/// Follows a link in the open page, leaves its run for the playground, and returns to it.
+fn keeps_the_moves_of_free_play(browser: &mut Browser, address: &str) {
+    load(browser, &format!("{address}#run=free+play"), ".ring");
+    let has_crashed = "document.querySelector('.move')?.textContent.includes('Your move 1')";
+    browser.eval("void (location.hash = 'run=free+play&move=crash+1')");
+    browser.wait_for(has_crashed);
+    for run in ["playground", "free play"] {
+        browser.eval(&format!(
+            "Object.assign(document.querySelector('select'), {{ value: '{run}' }})
+                 .dispatchEvent(new Event('change'))"
+        ));
+        wait_for(browser, ".ring");
+    }
+    assert_eq!(browser.eval(has_crashed), true);
+}
+
 /// The workspace at `root` has a raft-core whose members vote twice, and `correct` repairs it.
 pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl Fn()) {
     let (_server, address) = serve(root, "xtask play raft-core");
@@ -79,7 +97,7 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         load(browser, &page, ".ring");
         browser.eval(
             "[...document.querySelectorAll('.finding, .problem, pre, .state dl > :first-child \
-             dd')].map(it => it.textContent.split(/[:,]/)[0])",
+             dd')].map(it => it.textContent.split(/[:,.]/)[0])",
         )
     };
     assert_eq!(
@@ -95,12 +113,18 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
         browser.eval("document.querySelector('.checked .broken').textContent"),
         "✗at most one leader is elected in a term"
     );
+    assert_eq!(browser.eval(WARNING), "", "before the code has changed");
     correct();
+    browser.click("document.querySelector('[data-key=weather]')");
+    browser.wait_for(&format!("{WARNING}.includes('still runs the old code')"));
+    keeps_the_moves_of_free_play(&mut browser, &address);
+    assert_eq!(browser.eval(WARNING), "", "after a reload");
+
     let by_name = address.replace("127.0.0.1", "localhost");
     assert_eq!(
         page_after_loading(&mut browser, &by_name, ""),
         json!([
-            "✓ Every guarantee holds.",
+            "No guarantee has broken in this one run",
             "Leader",
             "Follower",
             "Candidate"

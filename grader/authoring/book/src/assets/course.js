@@ -128,13 +128,14 @@ all(document, ".story:not(.hunt)").forEach((story) => {
   withoutRule.before(controls);
   show(steps[0]);
   story.setAttribute("aria-live", "polite");
-  // mdBook would turn the page on these keys.
-  controls.addEventListener("keydown", (event) => {
+  // mdBook would turn the page on these keys. A figure that runs replaces this handler with its own.
+  story.tabIndex = -1;
+  story.onkeydown = (event) => {
     const element = { ArrowLeft: back, ArrowRight: next }[event.key];
     if (!element || event.altKey || event.metaKey) return;
     event.stopPropagation();
     element.click();
-  });
+  };
 });
 
 /** @type {Map<string, Promise<unknown>>} */
@@ -203,7 +204,11 @@ for (const figure of all(document, "figure[data-cluster]")) {
     }
     Object.assign(start, { disabled: false, textContent: label });
   };
-  const openLinked = () => isLinked() && inTurn(() => open(true).then(() => figure.scrollIntoView()));
+  const openLinked = () => {
+    // A reader who returns to the page may have read on since they used this figure.
+    const isReturning = document.documentElement.matches(".returning");
+    if (isLinked()) inTurn(() => open(!isReturning).then(() => isReturning || figure.scrollIntoView()));
+  };
   const openOnce = () => inTurn(() => figure.matches(".running") || open());
 
   Object.assign(start, { name: "run", textContent: label, tabIndex: 0, onclick: openOnce });

@@ -15,7 +15,15 @@
   const figures = new Map();
   /** @type {Window | null} */
   let speaker = null;
-  let startTime = Date.now();
+  /**
+   * What the page knew before a reload. The browser keeps it with the address.
+   * @type {{step?: number, place?: SlideFigure["place"], startTime?: number}}
+   */
+  const earlier = history.state ?? {};
+  /** When the speaker view's clock started, if that view is open or is about to open again. */
+  let startTime = earlier.startTime;
+  /** Whether the focus has last moved by the keyboard. */
+  let isTabbing = false;
 
   /** Shrinks the text of a crowded page, but not so far that the back row cannot read it. @param {HTMLElement} page */
   const fit = (page) => {
@@ -53,7 +61,10 @@
     try {
       await Promise.all(["live/page.css", "live/page.js", `live/${figure.dataset.cluster}.js`].map(load));
       const { startSlide } = /** @type {any} */ (globalThis);
-      figures.set(slide, await startSlide(figure, find(".key-frame", slide), refresh));
+      /** @type {SlideFigure} */
+      const started = await startSlide(figure, find(".key-frame", slide), refresh);
+      if (slide === firstSlide && earlier.place) started.resume?.(earlier.place);
+      figures.set(slide, started);
     } catch (error) {
       console.error("This figure cannot run here, so the slide shows its recorded states.", error);
       page.remove();
@@ -89,8 +100,22 @@
     find(".step", page).forEach((it, place) => it.classList.toggle("waiting", place >= step));
     if (isOverview()) slide.scrollIntoView({ block: "nearest" });
     else fit(page);
-    if (location.hash !== `#${index + 1}`) history.replaceState(null, "", `#${index + 1}`);
+    remember();
     drawSpeakerView();
+  };
+
+  /** Browsers limit how often a page may change its history, so this skips a state that is there already. */
+  const remember = () => {
+    const isWaiting = slides[index] === firstSlide && !figures.has(firstSlide);
+    const state = { step, place: isWaiting ? earlier.place : figures.get(slides[index])?.place, startTime };
+    if (location.hash === `#${index + 1}` && JSON.stringify(state) === JSON.stringify(history.state)) return;
+    history.replaceState(state, "", `#${index + 1}`);
+  };
+
+  /** @param {number | undefined} time */
+  const setStartTime = (time) => {
+    startTime = time;
+    remember();
   };
 
   const isLoading = () => find("figure[aria-busy=true]", slides[index]).length > 0;
@@ -127,8 +152,10 @@
     if (speaker && !speaker.closed) return speaker.focus();
     // An empty window belongs to this page's origin, even if the page is a file, so this script can draw in it.
     speaker = open("", "", "width=1200,height=720");
-    if (!speaker)
+    if (!speaker) {
+      setStartTime(undefined);
       return alert("The browser has blocked the speaker view. Allow pop-ups for this page, and press S again.");
+    }
     const { head, body } = speaker.document;
     for (const sheet of find("figure").length > 0 ? ["slides.css", "live/page.css"] : ["slides.css"])
       head.append(
@@ -138,11 +165,12 @@
     body.className = "speaker";
     body.innerHTML =
       "<div inert></div><header><b></b> <button>Reset the clock</button><br><span></span></header><article></article>";
-    find("button", body)[0].onclick = () => (startTime = Date.now());
+    find("button", body)[0].onclick = () => setStartTime(Date.now());
     speaker.addEventListener("keydown", onKey);
     speaker.addEventListener("resize", drawSpeakerView);
+    speaker.onpagehide = () => setStartTime(undefined);
     speaker.setInterval(drawClock, 1000);
-    startTime = Date.now();
+    setStartTime(startTime ?? Date.now());
     drawSpeakerView();
   };
 
@@ -160,7 +188,7 @@
   };
 
   const drawClock = () => {
-    if (!speaker || speaker.closed) return;
+    if (!speaker || speaker.closed || !startTime) return;
     const planned = (/** @type {number} */ count) =>
       slides.slice(0, count).reduce((sum, it) => sum + Number(it.dataset.minutes), 0);
     const seconds = Math.floor((Date.now() - startTime) / 1000);
@@ -194,8 +222,20 @@
   /** @param {string} key */
   const actionOf = (key) => KEYS.find(([keys]) => keys.includes(key))?.[1];
 
+  /**
+   * Whether a key belongs to the control in use. A clicker's Page Up and Page Down never do, nor does Space after a click.
+   * @param {KeyboardEvent} event
+   */
+  const isForControl = ({ key, target }) => {
+    const control = /** @type {Element} */ (target);
+    if (control.matches?.("[type=range]")) return /^(Arrow|Home|End)/.test(key);
+    return key === " " && isTabbing && control.matches?.("button, [role=button]");
+  };
+
   /** @param {KeyboardEvent} event */
   const onKey = (event) => {
+    isTabbing ||= event.key === "Tab";
+    if (isForControl(event)) return;
     const closesOverview =
       isOverview() && ["Enter", "Escape"].includes(event.key) && !nav.matches(":has(:focus-visible)");
     const action = actionOf(closesOverview ? "o" : event.key);
@@ -204,11 +244,14 @@
     event.preventDefault();
     event.stopPropagation();
     /** @type {HTMLElement} */ (event.target).blur?.();
+    // A reload closes the speaker view, and only a key press may open a window.
+    if (startTime && !speaker && action !== openSpeakerView) openSpeakerView();
     if (document.body.matches(".blank")) document.body.classList.remove("blank");
     else action();
   };
 
-  const followAddress = () => show(Math.min(Number(location.hash.slice(1)) || index + 1, slides.length) - 1);
+  const linkedIndex = () => Math.max(0, Math.min(parseInt(location.hash.slice(1)) || index + 1, slides.length) - 1);
+  const firstSlide = slides[linkedIndex()];
   const scale = () => {
     const navHeight = parseFloat(getComputedStyle(nav).getPropertyValue("--nav-height")) || 0;
     const { clientWidth, clientHeight } = document.documentElement;
@@ -221,11 +264,17 @@
     clearTimeout(sleep);
     sleep = window.setTimeout(() => nav.classList.remove("awake"), 2000);
   });
-  addEventListener("pointerdown", () => nav.classList.add("awake"));
+  addEventListener("pointerdown", () => {
+    nav.classList.add("awake");
+    isTabbing = false;
+  });
   addEventListener("keydown", onKey, { capture: true });
-  addEventListener("hashchange", followAddress);
+  addEventListener("hashchange", () => show(linkedIndex()));
   addEventListener("resize", scale);
-  addEventListener("pagehide", () => speaker?.close());
+  addEventListener("pagehide", () => {
+    if (speaker && !speaker.closed) Object.assign(speaker, { onpagehide: null }).close();
+    speaker = null;
+  });
   addEventListener("beforeprint", () => hideAnswers(document.body.dataset.print === "questions"));
   addEventListener("afterprint", () => {
     delete document.body.dataset.print;
@@ -245,6 +294,6 @@
   find(".page").forEach(fit);
   document.body.classList.add("presenting");
   scale();
-  followAddress();
+  show(linkedIndex(), earlier.step);
   const figuresLoaded = loadFigures();
 }

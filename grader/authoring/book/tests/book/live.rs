@@ -8,12 +8,12 @@ use serde_json::{Value, json};
 use spacetime::story::{FOLDER, Fate, Finding, Highlight, RECORDED, Recording, main_finding};
 use test_support::browser::Browser;
 
-use crate::gzip;
 use crate::pictures;
 use crate::playground::Visitor;
+use crate::{function, gzip};
 
 /// The maximum compressed size of everything that a figure loads.
-const MAX_BYTES: usize = 700 << 10;
+const MAX_BYTES: usize = 720 << 10;
 
 #[test]
 #[ignore = "needs mdbook, Chromium, axe-core and the target wasm32-wasip1"]
@@ -49,8 +49,9 @@ fn stories_and_hunts_run_in_the_book() {
     reader.gets_a_link_to_the_run_that_the_switch_has_shortened();
     reader.has_focus_and_colours_in_an_older_safari();
     reader.goes_on_after_code_that_crashes_or_never_returns();
-    // Painting would take most of the time of these thousand moves.
-    reader.browser.look_like(600, 300, "light");
+    crate::places::keep_the_place_and_the_address(&mut reader.browser, &html);
+    reader.browser.look_like(360, 640, "light");
+    // Animations would take most of the time of these thousand moves.
     let still = json!({ "features": [{ "name": "prefers-reduced-motion", "value": "reduce" }] });
     reader.browser.call("Emulation.setEmulatedMedia", still);
     for exercise in course.written() {
@@ -162,9 +163,12 @@ impl Reader<'_> {
             let first_size = pictures::size(&mut self.browser);
             for has_rule in [false, true] {
                 let seen = self.browser.eval(&format!(
-                    "({})(figure)",
-                    include_str!("play_story.js").trim().trim_end_matches(';')
+                    "{}(figure, {})",
+                    function(include_str!("play_story.js")),
+                    function(pictures::CHECK_LABELS)
                 ));
+                let context = format!("{exercise} {name}, rule: {has_rule}");
+                assert_eq!(seen["faults"], json!([]), "{context}");
                 assert_told_as_written(&seen, &story, has_rule);
                 pictures::assert_ending(&mut self.browser, exercise, name, has_rule);
                 let size = pictures::size(&mut self.browser);
@@ -196,8 +200,8 @@ impl Reader<'_> {
         for number in 1..=count.as_u64().unwrap() {
             self.start(&format!("hunt-{number}"));
             let outcome = self.browser.eval(&format!(
-                "({})(figure, liveClusters['{exercise}'], {number})",
-                include_str!("win_hunt.js").trim().trim_end_matches(';')
+                "{}(figure, liveClusters['{exercise}'], {number})",
+                function(include_str!("win_hunt.js"))
             ));
             let par = &outcome["par"];
             assert_eq!(
@@ -325,12 +329,13 @@ impl Reader<'_> {
     fn sees_the_picture_stay_still_and_resumes_the_story(&mut self) {
         self.open("raft-core-stories", "");
         self.start("old-leader");
-        let place = self.places(".ring");
+        let cluster = ".picture:not(.detached) .ring";
+        let place = self.places(cluster);
         for key in [
             "next", "switch", "next", "node 2", "crash 2", "node 3", "crash 3",
         ] {
             self.click(&[key]);
-            assert_eq!(self.places(".ring"), place, "after `{key}`");
+            assert_eq!(self.places(cluster), place, "after `{key}`");
         }
         self.click(&["resume"]);
         self.assert_shows(".scene", "Scene 2 of 4");
@@ -525,7 +530,8 @@ fn assert_told_as_written(seen: &Value, story: &Recording, has_rule: bool) {
     for (number, (scene, frame)) in (1..).zip(scenes.iter().zip(frames)) {
         let mut text = format!("Scene {number} of {}: {}", scenes.len(), scene.text);
         if !has_rule && !scene.answer.is_empty() {
-            text += &format!(" {} {}", scene.question, scene.answer);
+            let answer = format!("{} {}", scene.question, scene.answer);
+            text += &format!(" {}", answer.trim());
         }
         if has_rule && !scene.with_rule.is_empty() {
             text += &format!(" With the rule: {}", scene.with_rule);
@@ -542,13 +548,9 @@ fn assert_told_as_written(seen: &Value, story: &Recording, has_rule: bool) {
     }
     assert_eq!(seen["scenes"], json!(expected), "{context}");
 
-    let ends_with_answer = !scenes.last().unwrap().answer.is_empty();
-    let ending = match main_finding(frames) {
-        Some(Finding::Broken { guarantee, .. }) if ends_with_answer => {
-            format!("✗ Broken guarantee: {guarantee}.")
-        }
-        Some(Finding::Broken { details, .. }) => format!(": {details}.").replace('`', ""),
-        _ => "✓ Every guarantee holds.".to_owned(),
+    let ending = match main_finding(frames).and_then(Finding::guarantee) {
+        Some(guarantee) => format!("✗ Broken guarantee: {guarantee}."),
+        None => "✓ Every guarantee holds.".to_owned(),
     };
     let outcome = seen["outcome"].as_str().unwrap();
     assert!(

@@ -4,6 +4,9 @@ use serde_json::json;
 use spacetime::story::{FOLDER, RECORDED, Recording};
 use test_support::browser::Browser;
 
+/// A script for a function that lists what is wrong with the labels in a figure.
+pub(crate) const CHECK_LABELS: &str = include_str!("labels.js");
+
 /// One story of each protocol, with a text that its picture shows only when the rule is off.
 #[rustfmt::skip]
 const POINTS: [(&str, &str, &str); 19] = [
@@ -74,12 +77,12 @@ pub(crate) fn assert_ending(browser: &mut Browser, exercise: &str, story: &str, 
     }
 }
 
-/// Asserts that Next, the picture, the caption and the verdict are all in sight in the element that
+/// Asserts that Next, the cluster, the caption and the verdict are all in sight in the element that
 /// the script `figure` finds.
 #[track_caller]
 pub(crate) fn assert_step_is_on_screen(browser: &mut Browser, figure: &str) {
     let hidden = browser.eval(&format!(
-        "[...{figure}.querySelectorAll('.live :is([data-key=next], .ring, .commentary p)')]
+        "[...{figure}.querySelectorAll('.live :is([data-key=next], .picture:not(.detached), .commentary p)')]
             .filter(it => it.getBoundingClientRect().top < 0 || it.getBoundingClientRect().bottom > innerHeight)
             .map(it => it.textContent)"
     ));
@@ -123,6 +126,11 @@ fn every_story_has_an_ending_and_every_scene_shows_something() {
             let story: Recording = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
             let file = path.display();
             assert!(story.narration.ending().is_some(), "{file} has no ending");
+            let last = story.narration.scenes.last().unwrap();
+            assert!(
+                !last.answer.is_empty(),
+                "the last scene of {file} has no line `!` that says what went wrong"
+            );
             let mut frames = story.without_rule.iter().chain(&story.with_rule);
             let is_shown = frames.all(|frame| !frame.highlights.is_empty());
             assert!(is_shown, "a scene of {file} shows nothing");

@@ -6,7 +6,7 @@ use std::path::Path;
 use serde_json::{Value, json};
 use test_support::browser::Browser;
 
-use crate::{gzip, pictures};
+use crate::{function, gzip, pictures};
 
 /// The limit for everything that the front page loads, after compression.
 const MAX_BYTES: usize = 450 << 10;
@@ -41,6 +41,13 @@ impl Visitor<'_> {
             self.watches_a_playground(exercise);
             self.sees_random_faults_repeat(exercise);
             found_unaided += self.turns_each_rule_off(exercise);
+        }
+        for (width, height) in [(360, 640), (1280, 900)] {
+            self.browser.look_like(width, height, "light");
+            self.reads_every_label("index.html");
+            for exercise in exercises {
+                self.reads_every_label(&format!("{exercise}-playground.html"));
+            }
         }
         assert!(
             found_unaided >= MIN_FOUND_UNAIDED,
@@ -330,6 +337,17 @@ impl Visitor<'_> {
             .browser
             .eval(&format!("probe.search('{exercise}', {{}}, 1, 10)"));
         assert_eq!(found, Value::Null, "{exercise} with random faults");
+    }
+
+    fn reads_every_label(&mut self, page: &str) {
+        self.open(page, "reduce");
+        let faults = self.browser.eval(&format!(
+            "{}({})",
+            function(include_str!("sample_frames.js")),
+            function(pictures::CHECK_LABELS)
+        ));
+        let width = self.browser.eval("innerWidth");
+        assert_eq!(faults, json!([]), "in {page}, at {width} pixels");
     }
 
     fn sees_random_faults_repeat(&mut self, exercise: &str) {

@@ -6,7 +6,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use serde_json::json;
 use test_support::browser::Browser;
 
-use crate::press;
+use crate::{function, press};
 
 const IS_IDLE: &str = "!document.querySelector('[aria-busy=true]')";
 
@@ -19,10 +19,10 @@ pub(crate) fn present_every_deck(browser: &mut Browser, html: &Path) {
     browser.open(&html.join("lectures.html"));
     let decks = browser.eval("[...document.querySelectorAll('main td a')].map(it => it.href)");
     assert_eq!(decks.as_array().unwrap().len(), 16);
-    let present = include_str!("present.js").trim().trim_end_matches(';');
+    let present = function(include_str!("present.js"));
     for deck in decks.as_array().unwrap() {
         browser.visit(deck.as_str().unwrap());
-        let faults = browser.eval(&format!("({present})()"));
+        let faults = browser.eval(&format!("{present}()"));
         assert_eq!(faults, json!([]), "in {deck}");
     }
 }

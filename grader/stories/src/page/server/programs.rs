@@ -5,15 +5,19 @@ use std::io::{self, BufRead, BufReader, PipeReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::{Mutex, PoisonError, RwLock};
+use std::time::SystemTime;
 
 use serde_json::Value;
 use testbed::lock;
 
+use super::sources::Sources;
 use crate::page::END_OF_ANSWER;
 use crate::words::shorten;
 
 /// How many final lines of a failed process are shown. Earlier ones are the student's own output.
 const MAX_ERROR_LINES: usize = 3;
+/// How many final lines of the student's own output the page shows with a run.
+const MAX_PRINTED_LINES: usize = 40;
 /// The environment variable in which a student's workspace passes the path of the program with its
 /// commands.
 const COMMANDS_VARIABLE: &str = "SPLITBRAIN_WORKSPACE_COMMANDS";
@@ -26,6 +30,8 @@ pub(super) struct Programs {
     simulation: RwLock<PathBuf>,
     /// The process that keeps the playground's state between frames.
     playground: Mutex<Option<Process>>,
+    /// What the last successful build was made from.
+    sources: Mutex<Sources>,
 }
 
 /// Returns the name that cargo has for this executable. A running copy on Windows is called
@@ -41,6 +47,7 @@ impl Programs {
             manifest: package.join("Cargo.toml"),
             simulation: std::env::current_exe()?.into(),
             playground: Mutex::default(),
+            sources: Mutex::default(),
         })
     }
 
@@ -78,6 +85,7 @@ impl Programs {
             let _ = Command::new(commands).args(["why", exercise]).output();
         }
 
+        let began = SystemTime::now();
         let output = cargo.stdin(Stdio::null()).output();
         let output = output.map_err(|error| {
             format!("cargo does not start: {error}; check your installation of Rust")
@@ -87,17 +95,31 @@ impl Programs {
             .map_while(Result::ok)
             .find_map(|it| Some(PathBuf::from(it["executable"].as_str()?)));
         *simulation = built.ok_or_else(|| String::from_utf8_lossy(&output.stderr).into_owned())?;
+        *lock(&self.sources) = Sources::of(&simulation, began);
         Ok(())
     }
 
-    /// Sends a request to a new process, which ends itself if the code hangs.
+    /// Whether the code has changed since the simulation was built.
+    pub(super) fn has_changed(&self) -> bool {
+        lock(&self.sources).have_changed()
+    }
+
+    /// Sends a request to a new process, which ends itself if the code hangs. An answer that is an
+    /// object also gets the last lines that the code has `printed`.
     pub(super) fn ask(&self, request: &[u8]) -> Result<String, String> {
         let program = self
             .simulation
             .read()
             .unwrap_or_else(PoisonError::into_inner);
         let answer = Process::start(&program).and_then(|mut process| process.ask(request));
-        answer.unwrap_or_else(|error| Err(cannot_run(&program, &error)))
+        let Answer { json, printed } = answer.map_err(|error| cannot_run(&program, &error))??;
+        Ok(match serde_json::from_str(&json) {
+            Ok(Value::Object(mut fields)) => {
+                fields.insert("printed".to_owned(), printed.into());
+                Value::Object(fields).to_string()
+            }
+            _ => json,
+        })
     }
 
     /// Like [`Self::ask`], but keeps the process for the next frame.
@@ -114,7 +136,7 @@ impl Programs {
         };
         let answer = process.ask(request).map_err(failed)??;
         *playground = Some(process);
-        Ok(answer)
+        Ok(answer.json)
     }
 }
 
@@ -123,6 +145,12 @@ fn cannot_run(program: &Path, error: &io::Error) -> String {
         "Cannot run {}: {error}; reload the page to build it again.",
         program.display()
     )
+}
+
+struct Answer {
+    json: String,
+    /// The last lines that the code has printed while it worked on the request.
+    printed: Vec<String>,
 }
 
 /// A simulation that answers one request after another. It ends when this is dropped, or with the
@@ -148,7 +176,7 @@ impl Process {
 
     /// Sends a request and waits for the answer. If the process ends instead, the inner error holds
     /// its last lines.
-    fn ask(&mut self, request: &[u8]) -> io::Result<Result<String, String>> {
+    fn ask(&mut self, request: &[u8]) -> io::Result<Result<Answer, String>> {
         // A request must fit on one line, and JSON does not need its line breaks.
         let mut line = request.to_vec();
         line.retain(|byte| *byte != b'\n');
@@ -163,14 +191,17 @@ impl Process {
         for line in (&mut self.output).split(b'\n') {
             let line = String::from_utf8_lossy(&line?).into_owned();
             if line == END_OF_ANSWER {
-                return Ok(Ok(lines.pop_back().unwrap_or_default()));
+                let json = lines.pop_back().unwrap_or_default();
+                let printed = lines.into_iter().map(shorten).collect();
+                return Ok(Ok(Answer { json, printed }));
             }
-            if lines.len() == MAX_ERROR_LINES {
+            if lines.len() > MAX_PRINTED_LINES {
                 lines.pop_front();
             }
-            lines.push_back(line);
+            lines.extend((!line.is_empty()).then_some(line));
         }
         let lines = lines
+            .split_off(lines.len().saturating_sub(MAX_ERROR_LINES))
             .into_iter()
             .map(shorten)
             .collect::<Vec<_>>()
