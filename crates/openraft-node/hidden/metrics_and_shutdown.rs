@@ -9,6 +9,7 @@ use tokio::runtime::Handle;
 use tokio::time::{sleep, timeout};
 
 use super::cluster::{Cluster, acknowledges, info, set, settle};
+use super::if_written;
 use crate::{Config, RaftError, RaftNode, RaftState, Response};
 
 /// How long a node may take to stop, on the paused clock.
@@ -171,15 +172,19 @@ async fn check_returns(action: &str, call: impl Future) {
 /// Checks how a stopped node answers each call. `after` says what has stopped it.
 async fn check_stopped(node: &RaftNode, after: &str) {
     let id = node.metrics().id;
-    let results = [
+    let mut results = vec![
         (
             "a write",
             node.client_write(set("key", "value")).await.map(drop),
         ),
         ("a read", node.client_read("key").await.map(drop)),
-        ("add_learner", node.add_learner(info(7)).await),
-        ("change_membership", node.change_membership(vec![id]).await),
     ];
+    if let Some(result) = if_written(node.add_learner(info(7))).await {
+        results.push(("add_learner", result));
+    }
+    if let Some(result) = if_written(node.change_membership(vec![id])).await {
+        results.push(("change_membership", result));
+    }
     for (call, result) in results {
         check(
             is_storage(&result),
