@@ -1,11 +1,7 @@
 //! A leader and followers on machines in memory, on paused time.
 
 use std::collections::BTreeMap;
-use std::future::poll_fn;
-use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::pin::pin;
 use std::sync::{Arc, Mutex};
-use std::task::Poll;
 
 use axum::Router;
 use axum::extract::Query;
@@ -16,7 +12,7 @@ use serde_json::Value;
 use testbed::lock;
 use tokio::time::{Duration, Instant, sleep};
 
-use super::check;
+use super::{check, if_written};
 use crate::{
     Collection, CollectionHandle, PrkDb, ReplicaNode, ReplicationConfig, ReplicationManager,
     ReplicationState, ReplicationTiming,
@@ -420,7 +416,7 @@ impl Nodes {
     }
 
     /// Like [`ask`](Self::ask), for a route that no essential rule needs. Its handler may be
-    /// unfinished, so a panic counts as no answer.
+    /// unfinished, which counts as no answer.
     pub(super) async fn ask_if_finished(
         &self,
         node: usize,
@@ -428,12 +424,8 @@ impl Nodes {
         path: &str,
         body: &str,
     ) -> (u16, String) {
-        let mut answer = pin!(self.ask(node, method, path, body));
-        poll_fn(|context| {
-            let poll = AssertUnwindSafe(|| answer.as_mut().poll(context));
-            catch_unwind(poll).unwrap_or(Poll::Ready((0, String::new())))
-        })
-        .await
+        let answer = if_written(self.ask(node, method, path, body)).await;
+        answer.unwrap_or_default()
     }
 
     pub(crate) async fn get(&self, node: usize, path: &str) -> (u16, Value) {
