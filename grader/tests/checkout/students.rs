@@ -70,20 +70,6 @@ fn the_starters_have_all_names_of_the_syllabus() {
 }
 
 #[test]
-fn the_lessons_of_the_core_and_of_the_named_exercises_have_measured_steps() {
-    let course = course();
-    let places = course.outline().exercises.iter();
-    let core = places.filter(|it| it.core).map(|it| it.package.clone());
-    for name in core.chain(course.syllabus_exercises()) {
-        let steps = course.exercise(&name).unwrap().features().unwrap().steps;
-        assert!(
-            !steps.is_empty(),
-            "expected `steps` in spec/{name}/features.json"
-        );
-    }
-}
-
-#[test]
 fn each_function_in_the_starter_of_a_syllabus_version_has_a_doc_comment() {
     let course = course();
     for name in course.syllabus_exercises() {

@@ -59,6 +59,7 @@ fn a_complete_exercise_needs_more() {
     let text = verify::render(&tiny.verify(1));
     for expected in [
         "LESSON.md: is missing",
+        "features.json: has no `steps`",
         "tests/campaign.rs: is missing",
         "mutants/survivors.txt: is missing",
         "half-is-a-majority.patch: has no line `Costs:`",
@@ -68,6 +69,14 @@ fn a_complete_exercise_needs_more() {
     ] {
         assert!(text.contains(expected), "expected {expected:?} in:\n{text}");
     }
+
+    tiny.change(&[(
+        COURSE,
+        r#""tiny","#,
+        r#""tiny", "open_design": ["quorum"],"#,
+    )]);
+    let text = verify::render(&tiny.verify(1));
+    assert!(!text.contains("has no `steps`"), "{text}");
 }
 
 fn a_mutant_that_times_out_passes_only_with_a_reason() {

@@ -13,6 +13,7 @@ use starter::public_tests;
 use texts::handout::{self, Handout};
 use texts::lesson;
 
+use super::features;
 use super::static_checks::in_page;
 
 /// Names a mutant for each campaign, on which CI shows that the campaign can fail.
@@ -29,6 +30,7 @@ pub(super) fn check(course: &Course, name: &str, report: &mut ExerciseReport) {
     check_handout(course, exercise, report);
     check_mutants(exercise, report);
     check_lesson(course, exercise, report);
+    check_steps(course, exercise, report);
     check_campaign(course, name, report);
     hints::check(course, exercise, report);
 
@@ -145,6 +147,17 @@ fn check_lesson(course: &Course, exercise: &Exercise, report: &mut ExerciseRepor
             "has no question for exams; under `To think about`, add one that needs only this \
              exercise and its prerequisites",
         );
+    }
+}
+
+fn check_steps(course: &Course, exercise: &Exercise, report: &mut ExerciseReport) {
+    // The check of the features reports a file that cannot be read.
+    let has_no_steps = exercise.features().is_ok_and(|it| it.steps.is_empty());
+    if has_no_steps && !course.outline().open_design.contains(&exercise.name) {
+        let message = "has no `steps`; list them as docs/reference/exercises.md describes. If \
+                       students choose the design, list the exercise under `open_design` in \
+                       spec/course.json";
+        report.breach(Check::Steps, features::FILE, message);
     }
 }
 

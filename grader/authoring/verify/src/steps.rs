@@ -31,11 +31,11 @@ pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
         ));
     }
 
-    if steps.len() > 1 && steps.iter().all(|step| step.earned.is_empty()) {
+    if are_unmeasured(steps) {
         let name = &exercise.name;
         problems.push(format!(
             "has no `earned` points in its `steps`; if they have not been measured yet, run \
-             `cargo xtask verify {name} --thorough --update`"
+             `cargo xtask verify {name} --update`"
         ));
     }
 
@@ -70,6 +70,11 @@ pub(super) fn check(exercise: &Exercise, steps: &[Step]) -> Vec<String> {
         }
     }
     problems
+}
+
+/// Returns whether the `steps` have checkpoints, but no points for any of them.
+pub(super) fn are_unmeasured(steps: &[Step]) -> bool {
+    steps.len() > 1 && steps.iter().all(|step| step.earned.is_empty())
 }
 
 /// Reports the steps that lower the grade, given the `grades` of the checkpoints by their index.

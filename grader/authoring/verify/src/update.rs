@@ -175,8 +175,9 @@ impl Update<'_> {
     fn refresh_results(&self, exercise: &ExerciseUnderTest) -> Result<(), Failure> {
         self.step("stories", || record_stories(exercise))?;
         self.step("mutants' headers", || self.complete_headers(exercise))?;
-        if self.options.is_thorough {
-            let exercise = &exercise.kit.exercise;
+        let exercise = &exercise.kit.exercise;
+        let recorded = exercise.features().map_err(Failure::finding)?;
+        if self.options.is_thorough || steps::are_unmeasured(&recorded.steps) {
             self.step("features", || {
                 require_none(&features::update_features(
                     self.course,

@@ -40,6 +40,8 @@ pub(super) struct Stored {
     #[serde(default)]
     without_campaign: Vec<String>,
     #[serde(default)]
+    open_design: Vec<String>,
+    #[serde(default)]
     parts: Vec<Part>,
     #[serde(default)]
     chapters: Vec<Chapter>,
@@ -53,6 +55,7 @@ impl Stored {
         let mut outline = Outline::default();
         outline.complete.clone_from(&self.complete);
         outline.without_campaign.clone_from(&self.without_campaign);
+        outline.open_design.clone_from(&self.open_design);
         outline.parts.clone_from(&self.parts);
         outline.chapters.clone_from(&self.chapters);
         outline.plans.clone_from(&self.plans);

@@ -30,6 +30,10 @@ pub struct Outline {
     /// The complete exercises to which no fault applies.
     #[serde(skip)]
     pub without_campaign: Vec<String>,
+    /// The complete exercises in which students choose the design, so that the reference cannot
+    /// show what their code earns after each step of the lesson.
+    #[serde(skip)]
+    pub open_design: Vec<String>,
 }
 
 /// A page of theory that belongs to no exercise. Either `before` or `after` gives its position in
