@@ -35,7 +35,6 @@ mod stores;
 mod threaded_writes;
 // end generated
 
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::task::Poll;
 
 use ::change_feed as reference;
@@ -65,24 +64,4 @@ impl Run for tokio::runtime::Runtime {
     fn run<T>(&self, work: impl Future<Output = T>) -> T {
         testbed::output_of(work, |work| self.block_on(work))
     }
-}
-
-/// Returns the result of a call, or `None` if it ends at a `todo!()` or an `unimplemented!()`.
-async fn if_written<T>(call: impl Future<Output = T>) -> Option<T> {
-    let mut call = Box::pin(call);
-    std::future::poll_fn(|context| {
-        let panic = match catch_unwind(AssertUnwindSafe(|| call.as_mut().poll(context))) {
-            Ok(poll) => return poll.map(Some),
-            Err(panic) => panic,
-        };
-        let formatted = panic.downcast_ref::<String>().map(String::as_str);
-        let message = formatted.or(panic.downcast_ref::<&str>().copied());
-        let is_placeholder =
-            |it: &str| it.starts_with("not yet implemented") || it.starts_with("not implemented");
-        if !message.is_some_and(is_placeholder) {
-            resume_unwind(panic);
-        }
-        Poll::Ready(None)
-    })
-    .await
 }
