@@ -35,8 +35,6 @@ mod stores;
 mod threaded_writes;
 // end generated
 
-use std::task::Poll;
-
 use ::change_feed as reference;
 pub(crate) use testbed::{BrokenRule, check, until_broken};
 
