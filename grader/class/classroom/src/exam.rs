@@ -31,7 +31,7 @@ use crate::people;
 use edition::Edition;
 pub use files::ExamFiles;
 pub use inquiry::Inquiry;
-use inquiry::OwnQuestions;
+use own_code::OwnQuestions;
 pub use printed::Printed;
 
 /// The students who take an exam.

@@ -7,8 +7,8 @@ use exam_questions::{Pool, Scope};
 use platforms::note::list;
 use platforms::person::Person;
 
-use super::inquiry::OwnQuestions;
 use super::migrate::Restorer;
+use super::own_code::OwnQuestions;
 use super::printed::{Entry, Printed, ids, main_id};
 use super::{Exam, ExamError, Papers, deal, files, own_code, pages};
 

@@ -7,42 +7,15 @@ use std::sync::Mutex;
 use course::{Course, Exercise};
 use exam_questions::own_code::{CodeQuestion, NoQuestions, QUESTIONS, Questioner};
 use processes::parallel;
-use serde::{Deserialize, Serialize};
 use source::Files;
 
 use verdict::cache::Cache;
 use verdict::grade::{Options, digest_of};
 
+use super::own_code::OwnQuestions;
 use super::printed::{Asked, Printed, main_id};
-use super::{Exam, deal};
+use super::{Exam, deal, pages};
 use crate::run::{Progress, STACK_BYTES};
-
-/// The questions about one student's code.
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub(super) struct OwnQuestions {
-    /// The digest of the code. It is empty if there is no submission.
-    pub(super) digest: String,
-    pub(super) questions: Vec<CodeQuestion>,
-    /// Why there are fewer than three.
-    pub(super) shortfall: Option<String>,
-}
-
-impl OwnQuestions {
-    pub(super) fn none(digest: &str, reason: &str) -> Self {
-        Self {
-            digest: digest.to_owned(),
-            questions: Vec::new(),
-            shortfall: Some(reason.to_owned()),
-        }
-    }
-
-    pub(super) fn asked(&self) -> Asked {
-        Asked {
-            digest: self.digest.clone(),
-            changes: self.questions.iter().map(|it| it.name.clone()).collect(),
-        }
-    }
-}
 
 /// How the questions are found.
 pub struct Inquiry<'a> {
@@ -168,7 +141,7 @@ impl Exam {
             if let Some(reason) = &own.shortfall {
                 self.notes.push(format!(
                     "{} gets {} of {QUESTIONS} questions about their own code: {reason}",
-                    super::pages::label(&self.students[*student]),
+                    pages::label(&self.students[*student]),
                     own.questions.len()
                 ));
             }

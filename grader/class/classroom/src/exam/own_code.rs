@@ -1,10 +1,38 @@
-//! Renders the questions about a student's own code, and their answers.
+//! The questions about a student's own code, and how the sheet and the key show them.
 
 use exam_questions::own_code::{CodeQuestion, Rule};
 use maud::{Markup, html};
+use serde::{Deserialize, Serialize};
 
-use super::inquiry::OwnQuestions;
+use super::printed::Asked;
 use crate::page::format::prose;
+
+/// The questions about one student's code.
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(super) struct OwnQuestions {
+    /// The digest of the code. It is empty if there is no submission.
+    pub(super) digest: String,
+    pub(super) questions: Vec<CodeQuestion>,
+    /// Why there are fewer than three.
+    pub(super) shortfall: Option<String>,
+}
+
+impl OwnQuestions {
+    pub(super) fn none(digest: &str, reason: &str) -> Self {
+        Self {
+            digest: digest.to_owned(),
+            questions: Vec::new(),
+            shortfall: Some(reason.to_owned()),
+        }
+    }
+
+    pub(super) fn asked(&self) -> Asked {
+        Asked {
+            digest: self.digest.clone(),
+            changes: self.questions.iter().map(|it| it.name.clone()).collect(),
+        }
+    }
+}
 
 /// Renders the change within its function, and asks what it breaks.
 pub(super) fn question(heading: &str, question: &CodeQuestion) -> Markup {

@@ -7,8 +7,7 @@ use spacetime::story::Narration;
 
 use super::deal::{Question, RunQuestion, Sheet};
 use super::drawing::{NO_REACTION, VISUALLY_HIDDEN, event};
-use super::inquiry::OwnQuestions;
-use super::own_code;
+use super::own_code::{self, OwnQuestions};
 use super::printed::{Entry, Frame};
 use crate::page::format::prose;
 

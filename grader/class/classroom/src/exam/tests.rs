@@ -8,7 +8,7 @@ use spacetime::story::{Event, Node, Step};
 
 use super::deal::code_of_runs;
 use super::edition::Edition;
-use super::inquiry::OwnQuestions;
+use super::own_code::OwnQuestions;
 use super::{Exam, ExamError, ExamFiles, Papers, Printed};
 
 /// The first three students of an exam that version 0.2.0 has written with the seed `autumn`. Never
