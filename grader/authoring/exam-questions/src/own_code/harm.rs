@@ -56,7 +56,7 @@ pub(super) struct Harm {
     pub(super) has_run: bool,
     /// Whether the change also makes the code panic, stall, or fail a test's preparations.
     pub(super) is_crude: bool,
-    /// Whether so many tests fail that the ordinary case is probably broken.
+    /// Whether enough tests fail to suggest that the ordinary case is broken.
     pub(super) is_broad: bool,
 }
 

@@ -67,7 +67,8 @@ impl ExamFiles {
             if text.is_some_and(|text| text.trim_end() != recorded.trim_end()) {
                 return Err(format!(
                     "{} differs from the exam in {}, so nothing was replaced; delete the page to \
-                     have it written again, or delete the record to keep the page as it is",
+                     have it written again, or, only if the sheets and the key are both there, \
+                     delete the record to keep the page as it is",
                     path.display(),
                     self.record.display()
                 ));
