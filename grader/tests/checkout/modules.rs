@@ -114,3 +114,13 @@ fn a_group_of_packages_uses_no_later_group() {
         }
     }
 }
+
+#[test]
+fn exams_and_simulated_classes_know_nothing_of_marks() {
+    for package in ["exams", "simulated-class"] {
+        let uses = dependencies_of(&format!("grader/class/{package}"));
+        for name in ["classroom", "gradebook"] {
+            assert!(!uses.iter().any(|it| it == name), "{package} uses {name}");
+        }
+    }
+}

@@ -3,14 +3,14 @@
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
 
-use classroom::Class;
-use classroom::exam::{Exam, ExamError, ExamFiles, Inquiry, Papers};
+use classroom::{Class, Progress, Sources};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::sandboxing::Confinement;
 use commands::session::Session;
 use exam_questions::Scope;
+use exams::{Exam, ExamError, ExamFiles, Inquiry, Papers};
 use source::deep_stack::on_a_deep_stack;
 use verdict::cache::Cache;
 use verdict::grade::Options;
@@ -42,7 +42,8 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
 
     // Read the students and, if they were passed, their submissions.
     name_legacy_encodings(&arguments.roster)?;
-    let mut exam = Exam::new(&arguments.roster, &rules.zone()).map_err(failure)?;
+    let roster = classroom::roster(&arguments.roster, &rules.zone()).map_err(Failure::usage)?;
+    let mut exam = Exam::new(roster.unwrap_or_default());
     if exam.students().is_empty() {
         return Err(Failure::usage(
             "the roster lists no student; it needs one row for each student, with an id",
@@ -57,9 +58,11 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
             rules: &rules,
             prefix: arguments.prefix.as_deref(),
         };
-        on_a_deep_stack(|| exam.add_hand_ins(&class))
+        let sources = on_a_deep_stack(|| Sources::read(&class, exam.students()))
             .map_err(Failure::setup)?
             .map_err(failure)?;
+        exam.notes.extend(sources.unclear);
+        exam.set_submissions(sources.submissions);
     }
 
     // Sheets from an earlier run may have been handed out, so they can only be added to.
@@ -128,7 +131,13 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
                     seed: &seed,
                     options: &options,
                     unfinished,
-                    show: &|progress| line.show(progress),
+                    show: &|done, of| {
+                        line.show(Progress {
+                            done,
+                            of,
+                            ran: done,
+                        })
+                    },
                 };
                 exam.inquire(&printed, &inquiry)
             });

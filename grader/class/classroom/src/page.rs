@@ -6,7 +6,7 @@
 mod attention;
 mod chart;
 mod exercise;
-pub(crate) mod format;
+mod format;
 mod mistakes;
 mod overview;
 mod reports;

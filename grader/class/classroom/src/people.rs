@@ -67,8 +67,8 @@ impl<'a> IdLookup<'a> {
     }
 }
 
-/// Reads the `files` and [merges](merge) them.
-pub(crate) fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster>, RosterError> {
+/// Reads the `files` and merges them into one roster.
+pub fn roster(files: &[PathBuf], zone: &TimeZone) -> Result<Option<Roster>, RosterError> {
     read(files, zone).map(merge)
 }
 

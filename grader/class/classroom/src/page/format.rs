@@ -37,7 +37,7 @@ pub(super) fn duration(seconds: f64) -> String {
 }
 
 /// Renders text between backticks as code.
-pub(crate) fn prose(text: &str) -> Html {
+pub(super) fn prose(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 1 { code { (part) } } @else { (part) }

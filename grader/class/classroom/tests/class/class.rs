@@ -5,7 +5,6 @@ use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex};
 use std::time::Duration;
 
-use classroom::simulation::{self, Expectations, ExpectedHandIn, Plan, Platform};
 use classroom::{
     Assessments, ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings,
     summary, tables,
@@ -16,6 +15,7 @@ use jiff::tz::TimeZone;
 use platforms::grades::Flavour;
 use platforms::table::Table;
 use sandbox::Profile;
+use simulated_class::{Expectations, ExpectedHandIn, Plan, Platform};
 use tempfile::TempDir;
 use test_support::files::{copy_texts, write};
 use verdict::compile::Recipe;
@@ -91,7 +91,7 @@ impl Class {
             zip: false,
         };
         let to = class.path("simulated");
-        simulation::write(&class.course(), &plan, &to).unwrap();
+        simulated_class::write(&class.course(), &plan, &to).unwrap();
         std::fs::rename(to.join(EXERCISE), class.path("submissions")).unwrap();
         let mut expected = Expectations::read(&to).unwrap();
         (class, expected.exercises.remove(0).hand_ins)

@@ -15,9 +15,6 @@ mod situations;
 mod student_tests;
 #[cfg(target_os = "linux")]
 mod trials;
-#[cfg(target_os = "linux")]
-#[path = "../parts/two_exercises.rs"]
-mod two_exercises;
 
 fn main() {
     #[cfg(target_os = "linux")]

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use classroom::simulation::{Answer, Plan, Platform};
+use simulated_class::{Answer, Expectations, Plan, Platform};
+use test_support::two_exercises::TwoExercises;
 use verdict::grade::{Options, grade_all};
 
-use crate::two_exercises::TwoExercises;
-
 pub fn the_grader_says_what_is_expected_of_each_kind_of_work() {
-    let course = TwoExercises::new();
+    let course = TwoExercises::create();
     let plan = Plan {
         students: 160,
         seed: 41,
@@ -16,7 +15,9 @@ pub fn the_grader_says_what_is_expected_of_each_kind_of_work() {
         exercises: vec!["quorum".to_owned()],
         zip: false,
     };
-    let class = course.simulate(&plan, "class");
+    println!("seed {}", plan.seed);
+    simulated_class::write(&course.course(), &plan, &course.path("class")).unwrap();
+    let class = Expectations::read(&course.path("class")).unwrap();
     let options = Options {
         profile: sandbox::probe().expect("a sandbox starts").strictest(),
         jobs: 1,

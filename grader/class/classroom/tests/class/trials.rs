@@ -4,13 +4,13 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use classroom::simulation::{Answer, Platform};
 use classroom::{Assessments, Reports, Standings};
 use gradebook::Rules;
 use libtest_mimic::{Arguments, Trial};
 use platforms::person::{IdKind, Person};
 use rusqlite::Connection;
 use rusqlite::types::Value;
+use simulated_class::{Answer, Platform};
 
 use crate::class::{Class, GRADEBOOK, Graded, SIMULATED_ROSTER, grade};
 use crate::{feedback_folder, known_mistakes, simulated_verdicts, situations, student_tests};

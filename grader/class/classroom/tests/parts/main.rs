@@ -2,5 +2,3 @@
 
 mod page;
 mod similar;
-mod simulation;
-mod two_exercises;
