@@ -5,10 +5,15 @@ use jiff::civil::{DateTime, date};
 
 use crate::random::Random;
 
-/// Returns the deadline of the course's exercise at `index`. One is due each week, at 23:59.
+/// The number of weeks from the first deadline to the last. The term must be over, because work
+/// from the future cannot be marked, and the output must not depend on today's date.
+const TERM_WEEKS: u8 = 9;
+
+/// Returns the deadline of the course's exercise at `index`. One is due each week, at 23:59, and
+/// all that remain are due at the end of the term.
 pub(crate) fn due(index: usize) -> DateTime {
-    let weeks = i64::try_from(index).unwrap_or(0);
-    date(2026, 10, 12).at(23, 59, 0, 0) + weeks.weeks()
+    let weeks = u8::try_from(index).map_or(TERM_WEEKS, |weeks| weeks.min(TERM_WEEKS));
+    date(2026, 10, 12).at(23, 59, 0, 0) + i64::from(weeks).weeks()
 }
 
 /// Draws a submission time, which is never exactly `due`. Most students submit on the last day, and
@@ -80,6 +85,16 @@ mod tests {
         );
         assert_eq!(time_between(start, start + 7_200.seconds()), "2 hours");
         assert_eq!(time_between(start, start + 61.seconds()), "1 min 1 sec");
+    }
+
+    #[test]
+    fn the_term_is_over_however_many_exercises_the_course_has() {
+        let mut random = Random::new(1, &["term"]);
+        let end_of_term = date(2026, 12, 18).at(0, 0, 0, 0);
+        for index in (0..300).chain([usize::MAX]) {
+            let submitted = draw_submission_time(due(index), &mut random);
+            assert!(due(index).max(submitted) < end_of_term, "exercise {index}");
+        }
     }
 
     #[test]
