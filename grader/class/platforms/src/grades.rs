@@ -51,9 +51,9 @@ pub struct Grade {
 /// A platform's file with the grades in it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Filled {
-    /// The file to upload.
+    /// The file to upload. Except for a Moodle worksheet, it has only the rows that change.
     pub bytes: Vec<u8>,
-    /// The number of rows that now contain their student's grade or comment.
+    /// The number of students who have a grade or a comment in the file, or whose grade it removes.
     pub filled: usize,
     /// Who was not matched, what the platform will skip, and what has to be checked by hand.
     pub notes: Vec<Note>,

@@ -149,6 +149,7 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     let filled = term
         .fill(&uploaded, None, &overwrite, &mut records)
         .unwrap();
-    let expected = export.replace(",91", ",87").replace(",55", ",49");
+    let expected = "Student,ID,SIS Login ID,Section,Course mark (56)\nPoints Possible,,,,100.00\n\
+                    Ada,1,ada,A,87\nCy,3,cy,A,49\n";
     assert_eq!(String::from_utf8(filled.bytes).unwrap(), expected);
 }

@@ -79,6 +79,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         students: people
             .filter(|(_, person)| !is_preview_user(&person.ids))
             .collect(),
+        description: Vec::new(),
         maximum: number::maximum(&maximum, Decimals::Any, table, first)?,
         above_maximum_note: "These students have more than the total points, which Blackboard \
             treats as extra credit",

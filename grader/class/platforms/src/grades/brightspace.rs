@@ -66,6 +66,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         verbatim: other_columns.iter().copied().chain([column]).collect(),
         other_columns,
         students: table.rows().map(person).collect(),
+        description: Vec::new(),
         maximum: number::maximum(&maximum, Decimals::AtMostTwo, table, first)?,
         above_maximum_note: "These grades are above the maximum, and Brightspace will cap them \
             unless the item is set to \"can exceed\"",

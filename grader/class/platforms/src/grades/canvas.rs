@@ -2,7 +2,7 @@
 //!
 //! The importer identifies an assignment by the number after its title, and creates a new one for
 //! any other header. It also treats an empty cell as a request to remove the score. We therefore
-//! upload only the assignment being graded.
+//! upload only the assignment being graded, and only the rows that change.
 
 use super::entry::Entry;
 use super::gradebook::{Column, choose};
@@ -74,10 +74,13 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
     }
 
     // Rows without an id describe the assignments, and the test student is really the instructor.
-    let is_student = |row: &Row<'_>| {
-        let has_id = (1..section).any(|column| !row[column].trim().is_empty());
-        has_id && !is_maximum(row) && !is_canvas_test_student(table, *row)
-    };
+    let has_id = |row: &Row<'_>| (1..section).any(|column| !row[column].trim().is_empty());
+    let is_student =
+        |row: &Row<'_>| has_id(row) && !is_maximum(row) && !is_canvas_test_student(table, *row);
+    let description = table
+        .rows()
+        .filter(|row| is_maximum(row) || !has_id(row) && row[0].trim().is_empty())
+        .map(|row| row.position());
     let students = table
         .rows()
         .filter(is_student)
@@ -98,6 +101,7 @@ pub(super) fn entry(table: &Table, wanted: Option<&Assignment>) -> Result<Entry,
         other_columns: (0..=section).collect(),
         verbatim: ids.iter().filter_map(|id| table.column(&[id])).collect(),
         students,
+        description: description.collect(),
         maximum: number::maximum(&possible, Decimals::AtMostTwo, table, section + 1)?,
         above_maximum_note: "These students have more than the points possible, which Canvas \
             treats as extra credit",

@@ -1,5 +1,7 @@
 //! Puts points into one column of a gradebook.
 
+use std::collections::BTreeSet;
+
 use super::matching::Rows;
 use super::{Filled, Grade, number, parse_number};
 use crate::download::Platform;
@@ -22,6 +24,8 @@ pub(super) struct Entry {
     pub(super) verbatim: Vec<usize>,
     /// The students, each with their row.
     pub(super) students: Vec<(usize, Person)>,
+    /// The rows that describe the assignment, which every upload keeps.
+    pub(super) description: Vec<usize>,
     pub(super) maximum: Option<f64>,
     /// The note for grades above the maximum.
     pub(super) above_maximum_note: &'static str,
@@ -32,8 +36,10 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    /// Fills in the column, and omits the other assignments and the rows in `left_out`.
-    pub(super) fn fill(self, mut table: Table, grades: &[Grade], left_out: &[usize]) -> Filled {
+    /// Fills in the column. The upload has only this assignment, and only the rows that the `grades`
+    /// change or that are `changed` already. Any other cell, even an empty one, could replace what
+    /// has been entered on the platform since the export.
+    pub(super) fn fill(self, mut table: Table, grades: &[Grade], changed: &[usize]) -> Filled {
         (self.prepare_for_import)(&mut table);
         let (rows, people): (Vec<usize>, Vec<Person>) = self.students.into_iter().unzip();
         let mut notes = Vec::new();
@@ -45,7 +51,7 @@ impl Entry {
             '.'
         };
 
-        let mut filled = 0;
+        let mut changed: BTreeSet<usize> = changed.iter().copied().collect();
         for (at, grade) in Rows::new(&people, "the gradebook").pair(grades, &mut notes) {
             let Some(points) = grade.points else { continue };
             let mut report = |cause| causes.add(cause, &people[at]);
@@ -63,8 +69,8 @@ impl Entry {
             }
             if parse_number(current) != Some(points) {
                 table.set(rows[at], self.column, &number::points(points, decimal));
+                changed.insert(rows[at]);
             }
-            filled += 1;
         }
 
         causes.report(&people, &mut notes);
@@ -80,9 +86,12 @@ impl Entry {
         let formulas = table.guard_formulas(&self.verbatim);
         Note::add(&mut notes, VERBATIM_FORMULAS, formulas);
         table.keep_columns(|at| at == self.column || self.other_columns.contains(&at));
+        let left_out: Vec<usize> = (0..table.rows().len())
+            .filter(|row| !changed.contains(row) && !self.description.contains(row))
+            .collect();
         Filled {
-            bytes: table.to_bytes_without(left_out),
-            filled,
+            bytes: table.to_bytes_without(&left_out),
+            filled: changed.len(),
             notes,
         }
     }

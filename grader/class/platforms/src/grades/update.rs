@@ -173,11 +173,9 @@ fn apply_plan(
 ) -> Option<Grade> {
     form.prepare(student, plan, &grade);
 
-    // In a gradebook, uploading an empty cell could remove a grade entered since the download.
-    let is_blank = plan.remark == Some(Remark::RemovedGrade) && !form.conventions.is_worksheet;
     let is_instructors =
         !shown.grade.is_empty() && plan.grade == Change::Keep && plan.comment == Change::Keep;
-    if is_blank || is_instructors || plan.remark == Some(Remark::Outdated) {
+    if is_instructors || plan.remark == Some(Remark::Outdated) {
         form.leave_out(student);
     }
 

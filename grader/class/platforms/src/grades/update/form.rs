@@ -24,8 +24,10 @@ pub(super) struct Form {
     /// The students, in the order of their rows.
     pub(super) people: Vec<Person>,
     pub(super) conventions: Conventions,
-    /// The rows that must not reach the platform.
+    /// The rows of a worksheet that must not reach the platform.
     left_out: Vec<usize>,
+    /// The rows of a gradebook that must reach the platform. All others are left out.
+    changed: Vec<usize>,
 }
 
 enum Kind {
@@ -61,6 +63,7 @@ impl Form {
             kind,
             people,
             left_out: Vec::new(),
+            changed: Vec::new(),
         })
     }
 
@@ -126,10 +129,9 @@ impl Form {
     }
 
     pub(super) fn leave_out(&mut self, student: usize) {
-        self.left_out.push(match &self.kind {
-            Kind::Worksheet(_) => student,
-            Kind::Gradebook(entry) => entry.students[student].0,
-        });
+        if let Kind::Worksheet(_) = self.kind {
+            self.left_out.push(student);
+        }
     }
 
     /// Edits a student's row so that, once `grade` is filled in, the upload changes only what
@@ -139,8 +141,12 @@ impl Form {
         let columns = match &self.kind {
             Kind::Worksheet(columns) => columns,
             Kind::Gradebook(entry) => {
+                let row = entry.students[student].0;
                 if plan.grade == Change::Clear {
-                    table.set(entry.students[student].0, entry.column, "");
+                    table.set(row, entry.column, "");
+                }
+                if matches!(plan.grade, Change::Write | Change::Clear) {
+                    self.changed.push(row);
                 }
                 return;
             }
@@ -194,7 +200,7 @@ impl Form {
                 }
                 Ok(filled)
             }
-            Kind::Gradebook(entry) => Ok(entry.fill(self.table, grades, &self.left_out)),
+            Kind::Gradebook(entry) => Ok(entry.fill(self.table, grades, &self.changed)),
         }
     }
 }

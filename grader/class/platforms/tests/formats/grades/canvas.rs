@@ -20,7 +20,7 @@ fn homework_1() -> Assignment {
 }
 
 #[test]
-fn only_the_graded_assignment_is_uploaded() {
+fn only_the_graded_assignment_and_the_changed_rows_are_uploaded() {
     let grades = [
         grade(IdKind::CanvasUser, "812", 87.5),
         grade(IdKind::Email, "Bo@example.org", 55.5),
@@ -32,13 +32,9 @@ fn only_the_graded_assignment_is_uploaded() {
     let expected = "Student,ID,SIS User ID,SIS Login ID,Section,Homework 1 (5512)\n\
         ,,,,,Manual Posting\n\
         \"    Points Possible\",,,,,100\n\
-        \"Example, Ada\",812,00123,aexample,Section A,87.5\n\
-        \"Example, Bo\",813,00124,bo@example.org,Section A and Section B,55.5\n\
-        \"Example, Cy\",814,00125,cexample,Section A,EX\n\
-        \"Example, Di\",815,00126,dexample,Section B,N/A\n\
-        \"Student, Test\",899,,8f3c,Section A,\n";
+        \"Example, Ada\",812,00123,aexample,Section A,87.5\n";
     assert_eq!(text(&filled), expected);
-    assert_eq!(filled.filled, 2);
+    assert_eq!(filled.filled, 1);
     assert_eq!(named(&filled, "are not in"), "999");
     assert_eq!(named(&filled, "excused"), "Example, Cy");
     assert_eq!(named(&filled, "(N/A)"), "Example, Di");

@@ -13,7 +13,8 @@ fn blackboards_column_is_known_by_its_number() {
         Pts: up to 110 Score] |1344230\"\t\"Homework 1 [Total Pts: 100 Score] \
         |1344236\"\t\"Homework 2 [Total Pts: 10 Score] |1344237\"\n\
         \"Exämple\"\t\"Ada\"\t\"aexample\"\t\"00123\"\t\"7\"\t\"\"\t\"7\"\n\
-        \"Example\"\t\"Bo\"\t\"bexample\"\t\"00124\"\t\"\"\t\"\"\t\"\"\n";
+        \"Example\"\t\"Bo\"\t\"bexample\"\t\"00124\"\t\"\"\t\"\"\t\"\"\n\
+        \"Example\"\t\"Cy\"\t\"cexample\"\t\"00125\"\t\"\"\t\"\"\t\"\"\n";
     let grades = [
         grade(IdKind::Username, "AExample", 87.5),
         grade(IdKind::StudentNumber, "00124", 101.0),
@@ -30,7 +31,8 @@ fn blackboards_column_is_known_by_its_number() {
         String::from_utf8_lossy(&filled.bytes)
     );
     assert_eq!(named(&filled, "extra credit"), "Bo Example");
-    assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
+    assert_eq!(named(&filled, "have no grade"), "Cy Example");
+    assert_eq!(filled.notes.len(), 2, "{:?}", filled.notes);
     assert_eq!(
         maximum(&table(), Some(&Assignment::new("Homework 2"))).unwrap(),
         Some(10.0)
@@ -46,7 +48,8 @@ fn brightspace_gets_ids_and_points() {
     let download = "OrgDefinedId,Username,Last Name,First Name,Email,Homework 1 Points Grade \
         <Numeric MaxPoints:10 Weight:5>,Calculated Final Grade Numerator,End-of-Line Indicator\r\n\
         #00123,#aexample,Example,Ada,ada@example.org,,,#\r\n\
-        #00124,#bexample,Example,Bo,bo@example.org,3,,#\r\n";
+        #00124,#bexample,Example,Bo,bo@example.org,3,,#\r\n\
+        #00125,#cexample,Example,Cy,cy@example.org,4,,#\r\n";
     let grades = [
         grade(IdKind::StudentNumber, "123", 8.75),
         grade(IdKind::Username, "bexample", 12.0),
@@ -59,7 +62,8 @@ fn brightspace_gets_ids_and_points() {
             #00124,#bexample,12,#\r\n";
         assert_eq!(text(&filled), expected);
         assert_eq!(named(&filled, "above the maximum"), "Bo Example");
-        assert_eq!(filled.notes.len(), 1, "{:?}", filled.notes);
+        assert_eq!(named(&filled, "have no grade"), "Cy Example");
+        assert_eq!(filled.notes.len(), 2, "{:?}", filled.notes);
     }
 }
 

@@ -278,6 +278,33 @@ fn a_zero_from_before_the_first_run_stays_until_it_is_overwritten() {
 }
 
 #[test]
+fn an_upload_to_canvas_leaves_alone_the_grades_that_it_does_not_change() {
+    let mut platform = Platform::new(Kind::Canvas);
+    platform.round(points(20.0, 12.0));
+    let export = platform.download();
+    platform.by_hand(BO).points = Some(15.0);
+    platform.by_hand(CY).points = Some(9.0);
+
+    let filled = platform.fill(&export, points(19.0, 12.0));
+    platform.upload(&filled);
+
+    assert_eq!(platform.points(), [Some(19.0), Some(15.0), Some(9.0)]);
+    assert_eq!(filled.filled, 1);
+}
+
+#[test]
+fn a_second_upload_from_one_export_undoes_the_first() {
+    let mut platform = Platform::new(Kind::Canvas);
+    platform.round(points(20.0, 12.0));
+    let export = platform.download();
+    for wanted in [[Some(5.0), None, Some(9.0)], points(20.0, 12.0)] {
+        let filled = platform.fill(&export, wanted);
+        platform.upload(&filled);
+        assert_eq!(platform.points(), wanted);
+    }
+}
+
+#[test]
 fn a_grade_that_is_set_back_to_an_earlier_one_stays() {
     on_each_platform(|mut platform| {
         platform.round(points(6.6, 12.0));
@@ -344,7 +371,7 @@ fn a_download_that_is_known_to_be_old_replaces_nothing() {
         let filled = platform.fill(&old, points(20.0, 12.0));
         assert_named(&filled, "after this file was downloaded", "Ada; Bo");
         let file = text(&filled);
-        assert!(!file.contains("Ada") && file.contains("Cy"), "{file}");
+        assert!(!file.contains("Ada") && !file.contains("Bo"), "{file}");
     });
 }
 
