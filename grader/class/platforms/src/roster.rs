@@ -14,6 +14,7 @@ pub(crate) mod no_student;
 mod repositories;
 mod rows;
 mod scores;
+mod split_number;
 mod time;
 pub(crate) mod worksheet;
 pub(crate) mod worksheet_columns;

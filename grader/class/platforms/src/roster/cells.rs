@@ -182,3 +182,18 @@ pub(super) fn status_says_late(text: &str) -> Option<bool> {
     };
     Some(parts.any(is_delay))
 }
+
+/// Checks for the phrases with which Blackboard and Moodle's quizzes mark ungraded work. Blackboard
+/// may append the points of an earlier attempt, as in `Needs Grading(45.00)`.
+pub(super) fn says_pending(text: &str) -> bool {
+    const WORDS: [&str; 4] = [
+        "needs grading",
+        "in progress",
+        "not yet graded",
+        "requires grading",
+    ];
+    let start = |word: &str| text.get(..word.len());
+    WORDS
+        .iter()
+        .any(|word| start(word).is_some_and(|start| start.eq_ignore_ascii_case(word)))
+}

@@ -2,14 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use super::cells::{clean, is_placeholder};
+use super::cells::{clean, says_pending};
 use super::columns::simplify;
 use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
-use crate::names::is_number;
+use super::split_number;
 use crate::note::{excerpt, is_printable};
-use crate::number::Number;
 use crate::person::{IdKind, Person};
 use crate::table::{Row, Table, guarded, unguarded};
 
@@ -148,20 +147,16 @@ impl ScoreTable {
     /// Reads each student's score from a column. Every column has the same students in the same
     /// order.
     ///
-    /// Fails if the table has no such column or several, or a decimal comma has split one of its
-    /// cells.
+    /// Fails if the table has no such column or several, or if a decimal comma may have split a
+    /// number in it or before it.
     pub fn column(&self, header: &str) -> Result<Vec<ScoreRow>, ScoresError> {
         let column = self.find(header)?;
         let is_pending = self.pending_rule(column);
         let rows: Vec<Row<'_>> = self.table.rows().collect();
-        let of_students: Vec<Row<'_>> = self.students.iter().map(|(at, _)| rows[*at]).collect();
-        if let Some(row) = self.find_split_number(&of_students, column) {
-            let (whole, part) = (&row[column], &row[column + 1]);
-            return Err(self.column_error(format!(
-                "line {}: `{whole},{part}` may be a number with a decimal comma, which also \
-                 separates the cells; write {whole}.{part} or {whole}.0,{part}",
-                row.line()
-            )));
+        let students = self.students.iter().map(|(at, person)| (rows[*at], person));
+        let students: Vec<_> = students.collect();
+        if let Some(split) = split_number::find(&self.table, &students, column) {
+            return Err(self.column_error(split.to_string()));
         }
         let scores = self.students.iter().map(|(at, person)| {
             let row = rows[*at];
@@ -235,30 +230,6 @@ impl ScoreTable {
         Ok(table.to_bytes_with(&left_out, &rows.collect::<Vec<_>>()))
     }
 
-    /// Finds a row in which a typed `45,5` has become a score of 45, and a 5 where no number
-    /// belongs.
-    fn find_split_number<'t>(&self, rows: &[Row<'t>], column: usize) -> Option<Row<'t>> {
-        let table = &self.table;
-        let next = column + 1;
-        if table.dialect().separator != ',' || next == table.headers().len() {
-            return None;
-        }
-        let count = |test: fn(&str) -> bool| rows.iter().filter(|row| test(&row[next])).count();
-        let is_for_text = is_for_comments(&table.headers()[next])
-            || count(is_prose) > count(|cell| cell.parse::<Number>().is_ok()) / 2;
-        let min_width = rows.iter().map(Row::width).min()?;
-        let usual_width = min_width.max(table.headers().len());
-
-        rows.iter().copied().find(|row| {
-            let is_split = is_number(row[column].trim_start())
-                && is_number(row[next].trim_end())
-                && row[next].trim_end().len() <= 2
-                && !row.is_quoted(column)
-                && !row.is_quoted(next);
-            is_split && (is_for_text || row.width() > usual_width)
-        })
-    }
-
     /// Returns a test for rows that Gradescope has not finished grading. An assignment's export has
     /// a status for this, while a course's export shows a submission time but no score.
     fn pending_rule(&self, column: usize) -> impl Fn(Row<'_>) -> bool {
@@ -313,40 +284,4 @@ impl ScoreTable {
             fault: message,
         }
     }
-}
-
-/// Checks for the title of a column of free text.
-fn is_for_comments(header: &str) -> bool {
-    const STEMS: [&str; 9] = [
-        "comment", "coment", "komment", "remar", "notes", "feedback", "reason", "merkung",
-        "observa",
-    ];
-    // By itself, `note` means a grade in French and German.
-    let header = simplify(header);
-    STEMS.iter().any(|stem| header.contains(stem))
-}
-
-/// Checks for text that is neither a result nor a word that stands in for one.
-fn is_prose(cell: &str) -> bool {
-    const RESULTS: [&str; 5] = ["absent", "missing", "excused", "exempt", "ex"];
-    let cell = cell.trim();
-    cell.contains(char::is_alphabetic)
-        && !is_placeholder(cell)
-        && !says_pending(cell)
-        && !RESULTS.iter().any(|word| cell.eq_ignore_ascii_case(word))
-}
-
-/// Checks for the phrases with which Blackboard and Moodle's quizzes mark ungraded work. Blackboard
-/// may append the points of an earlier attempt, as in `Needs Grading(45.00)`.
-fn says_pending(text: &str) -> bool {
-    const WORDS: [&str; 4] = [
-        "needs grading",
-        "in progress",
-        "not yet graded",
-        "requires grading",
-    ];
-    let start = |word: &str| text.get(..word.len());
-    WORDS
-        .iter()
-        .any(|word| start(word).is_some_and(|start| start.eq_ignore_ascii_case(word)))
 }

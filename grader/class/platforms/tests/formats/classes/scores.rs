@@ -101,6 +101,17 @@ fn a_decimal_comma_is_not_lost_to_the_next_column() {
         "username,exam,comment\nada,45,5,\n",
         "username,exam,why\nada,45,5\nbo,30,left early\n",
         "username,exam,bonus\nada,45,5,\nbo,30,2\n",
+        "username,exam,note\nada,45,5\nbo,40\n",
+        "username,exam,room,seat\nada,45,5\nbo,40\ncy,30,7\n",
+        "username,exam,room\nada,45,5\nbo,40,\n",
+        // Every row has one.
+        "username,exam,bonus\nada,45,5,\nbo,40,3,\n",
+        "username,exam,room\nada,45,5\nbo,40,25\ncy,30,0\n",
+        "username,exam,note\nada,45,5\nbo,40,3\n",
+        "username,exam,\nada,45,5\nbo,40,3\n",
+        // A number in an earlier column shifts the exam's.
+        "username,quiz,exam,note\nada,45,5,30\nbo,40,20\n",
+        "username,quiz,essay,exam,note\nada,45,5,10.0,30\nbo,40,5,12.0,20\n",
     ] {
         let error = try_read(table, "exam").unwrap_err().to_string();
         assert!(error.contains("line 2: `45,5` may be"), "{error}");
@@ -109,8 +120,25 @@ fn a_decimal_comma_is_not_lost_to_the_next_column() {
         ("username,exam,bonus\nada,45,5\nbo,30,absent\n", "ada 45"),
         ("username,exam,comment\nada,45.0,5\n", "ada 45.0"),
         ("username,exam,comment\nada,\"45,5\",\n", "ada 45,5"),
+        ("username,exam,bonus\nada,45,5\nbo,30,2\n", "ada 45"),
+        ("username,exam,bonus\nada,45.0,5\nbo,30,5\n", "ada 45.0"),
+        ("username,midterm,exam\nada,45,50\nbo,30,75\n", "ada 50"),
+        (
+            "username,exam,quiz,note\nada,45.0,7,5\nbo,30.0,8\n",
+            "ada 45.0",
+        ),
+        ("student number,exam,note\n1001,45,ill\n1002,5\n", "1001 45"),
+        (
+            "Username,exam,quiz,End-of-Line Indicator\n#ada,45,5,#\n",
+            "ada 45",
+        ),
         ("username;exam;comment\nada;45;5\n", "ada 45"),
     ] {
-        assert_eq!(read(table, "exam")[0], expected);
+        assert_eq!(read(table, "exam")[0], expected, "{table}");
+    }
+    for number in ["75,5 %", "33,333", "-1,5"] {
+        let table = format!("username,exam,room\nbo,40\nada,{number}\n");
+        let error = try_read(&table, "exam").unwrap_err().to_string();
+        assert!(error.contains(&format!("line 3: `{number}`")), "{error}");
     }
 }
