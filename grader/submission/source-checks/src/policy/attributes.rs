@@ -108,7 +108,7 @@ pub(super) fn rule_against_macro_argument(name: &str) -> Option<&'static Rule> {
     rule_against(name)
 }
 
-/// Finds the refused attributes in a file, and any `cfg!` or `cfg_select!` that mentions `test`.
+/// Finds the refused attributes in a file, and any `cfg!` or `cfg_select!` that asks for `test`.
 /// `trusts_deserialize` says that `Deserialize` certainly names the trait of serde.
 pub(super) fn inspect(
     tokens: &TokenList,
@@ -124,6 +124,7 @@ pub(super) fn inspect(
         } else if let Some(name @ ("cfg" | "cfg_select")) = tokens.word(index)
             && tokens.is_punct(index + 1, '!')
             && let Some(close) = tokens.closing_index(index + 2)
+            && (name == "cfg" || selects_on_test(tokens, index + 3..close))
             && mentions_test(tokens, index + 3..close)
         {
             findings.push(tokens.finding(index, rule::CFG_TEST, &format!("{name}!(test)")));
@@ -290,6 +291,26 @@ fn negates_test(tokens: &TokenList, predicate: Range<usize>) -> bool {
                 .closing_index(index + 1)
                 .is_some_and(|close| mentions_test(tokens, index + 2..close))
     })
+}
+
+/// Whether a condition among the `arms` of a `cfg_select!` may mention `test`.
+fn selects_on_test(tokens: &TokenList, arms: Range<usize>) -> bool {
+    let mut condition_start = arms.start;
+    let mut index = arms.start;
+    while index < arms.end {
+        let is_arrow = tokens.is_punct(index, '=') && tokens.is_punct(index + 1, '>');
+        // A macro's argument can supply the arrow, and so turn anything into a condition.
+        if tokens.is_punct(index, '$') || is_arrow && mentions_test(tokens, condition_start..index)
+        {
+            return true;
+        }
+        let ends_arm = tokens.is_punct(index, ',') || tokens.opens(index, Delimiter::Brace);
+        index = tokens.closing_index(index).unwrap_or(index) + 1;
+        if ends_arm {
+            condition_start = index;
+        }
+    }
+    false
 }
 
 fn mentions_test(tokens: &TokenList, mut range: Range<usize>) -> bool {

@@ -44,6 +44,9 @@ fn recent_additions_to_the_language_are_free() {
         "fn f() -> Result<u8, !> { Ok(1) } impl Step for ! {}",
         "fn f(x: X) { match x { Some(y) if let Ok(z) = y.get() && z > 0 => {} _ => {} } }",
         "fn f() -> u8 { cfg_select! { unix => 1, _ => 2 } }",
+        "fn f() -> u8 { cfg_select! { unix => { let test = 1; test } _ => { 2 } } }",
+        "fn f(test: u8) -> u8 { cfg_select! { unix => test + 1, _ => test } }",
+        "fn f(test: u8) -> u8 { cfg_select! { unix => match test { test => test }, _ => 2 } }",
         "use std::{assert_matches, mem::DropGuard, range::Range}; \
          fn f(x: X) { assert_matches!(x, Some(_)); }",
     ]);

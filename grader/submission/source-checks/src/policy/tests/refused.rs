@@ -240,6 +240,10 @@ fn the_tests_machinery_is_out_of_reach() {
         &[
             "fn f() -> bool { cfg!(test) }",
             "fn f() -> u8 { cfg_select! { test => 1, _ => 2 } }",
+            "fn f() -> u8 { cfg_select! { unix => 1, all(unix, test) => 2, _ => 3 } }",
+            "fn f() -> u8 { cfg_select! { windows => { 1 } test => { 2 } _ => { 3 } } }",
+            "fn f() -> u8 { cfg_select! { unix => { cfg_select! { test => 1, _ => 2 } } } }",
+            "macro_rules! m { ($arrow:tt) => { cfg_select! { test $arrow { 1 } _ => { 2 } } } }",
             "std::cfg_select! { not(test) => { fn f() {} } _ => {} }",
             "#[cfg(not(test))] fn f() {}",
             "#[cfg(any(unix, not(test)))] fn f() {}",
