@@ -1,26 +1,32 @@
 //! Creates files and folders that the other users of the machine cannot read.
 //!
 //! Students' code, marks and feedback, and an instructor's seeds and tests, are all written through
-//! this module. The group gets whatever the umask allows, so that assistants can share a class's
-//! folder. On Windows, files inherit the permissions of their folder as usual.
+//! this module. The group gets access only in a folder that has the setgid bit, which is how
+//! assistants share a class, since on some machines all accounts have the same primary group. On
+//! Windows, files inherit the permissions of their folder as usual.
 
 #[cfg(unix)]
 use std::fs::{self, Permissions};
 use std::fs::{DirBuilder, File};
 use std::io::{self, Write};
 #[cfg(unix)]
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
 use tempfile::{Builder, NamedTempFile, TempDir};
 
 /// Opens a file for writing, and creates it if it is missing. Its contents are kept.
 pub fn open(path: &Path) -> io::Result<File> {
-    restrict(path);
     let mut options = File::options();
     #[cfg(unix)]
-    options.mode(0o660);
-    options.write(true).create(true).truncate(false).open(path)
+    options.mode(0o660 & allowed_below(path));
+    let file = options
+        .write(true)
+        .create(true)
+        .truncate(false)
+        .open(path)?;
+    restrict(path);
+    Ok(file)
 }
 
 /// Works like [`std::fs::write`], for a private file.
@@ -36,7 +42,7 @@ pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
 pub fn create_dir_all(folder: &Path) -> io::Result<()> {
     let mut builder = DirBuilder::new();
     #[cfg(unix)]
-    builder.mode(0o770);
+    builder.mode(allowed_below(folder));
     builder.recursive(true).create(folder)
 }
 
@@ -47,12 +53,18 @@ pub fn create_dir_all(folder: &Path) -> io::Result<()> {
 /// permissions. Devices such as `/dev/null` are left alone.
 pub fn restrict(path: &Path) {
     #[cfg(unix)]
-    if let Ok(found) = fs::metadata(path)
+    if let Ok(path) = path.canonicalize()
+        && let Ok(found) = fs::metadata(&path)
         && (found.is_file() || found.is_dir())
-        && let mode = found.permissions().mode()
-        && mode & 0o007 != 0
     {
-        let _ = fs::set_permissions(path, Permissions::from_mode(mode & !0o007));
+        let folders = path.ancestors().take(2);
+        let is_shared = folders
+            .filter_map(sharing_group)
+            .any(|it| it == found.gid());
+        let forbidden = if is_shared { 0o007 } else { 0o077 };
+        if found.mode() & forbidden != 0 {
+            let _ = fs::set_permissions(path, Permissions::from_mode(found.mode() & !forbidden));
+        }
     }
     #[cfg(not(unix))]
     let _ = path;
@@ -62,7 +74,7 @@ pub fn restrict(path: &Path) {
 pub fn temp_file_in(folder: &Path) -> io::Result<NamedTempFile> {
     let builder = &mut Builder::new();
     #[cfg(unix)]
-    builder.permissions(Permissions::from_mode(0o660));
+    builder.permissions(Permissions::from_mode(0o660 & allowed_below(folder)));
     builder.tempfile_in(folder)
 }
 
@@ -72,6 +84,25 @@ pub fn temp_dir() -> io::Result<TempDir> {
     #[cfg(unix)]
     builder.permissions(Permissions::from_mode(0o700));
     builder.tempdir()
+}
+
+/// Returns the group with which `folder` is shared, if it is a folder with the setgid bit.
+#[cfg(unix)]
+fn sharing_group(folder: &Path) -> Option<u32> {
+    const SETGID: u32 = 0o2000;
+    let found = fs::metadata(folder).ok()?;
+    (found.is_dir() && found.mode() & SETGID != 0).then(|| found.gid())
+}
+
+/// Returns the permissions that anything new may have below the nearest existing folder on `path`.
+#[cfg(unix)]
+fn allowed_below(path: &Path) -> u32 {
+    let path = Path::new(".").join(path);
+    let folder = path.ancestors().find(|folder| folder.is_dir());
+    match folder.and_then(sharing_group) {
+        Some(_) => 0o770,
+        None => 0o700,
+    }
 }
 
 #[cfg(all(test, unix))]
@@ -85,16 +116,19 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_is_written_again_is_closed_to_others_but_not_to_its_group() {
-        let folder = super::temp_dir().unwrap();
-        let path = folder.path().join("ada.md");
-        fs::write(&path, "a long first report").unwrap();
-        fs::set_permissions(&path, Permissions::from_mode(0o664)).unwrap();
+    fn a_file_that_is_written_again_stays_open_to_its_group_only_in_a_setgid_folder() {
+        for (folder_mode, expected) in [(0o775, 0o600), (0o2770, 0o660)] {
+            let folder = super::temp_dir().unwrap();
+            fs::set_permissions(&folder, Permissions::from_mode(folder_mode)).unwrap();
+            let path = folder.path().join("ada.md");
+            fs::write(&path, "a long first report").unwrap();
+            fs::set_permissions(&path, Permissions::from_mode(0o664)).unwrap();
 
-        super::write(&path, "short").unwrap();
+            super::write(&path, "short").unwrap();
 
-        assert_eq!(fs::read_to_string(&path).unwrap(), "short");
-        assert_eq!(mode(&path), 0o660);
+            assert_eq!(fs::read_to_string(&path).unwrap(), "short");
+            assert_eq!(mode(&path), expected, "in a folder with {folder_mode:o}");
+        }
     }
 
     #[test]
@@ -105,6 +139,6 @@ mod tests {
         super::create_dir_all(&shared.path().join("feedback/ada")).unwrap();
 
         assert_eq!(mode(shared.path()), 0o755);
-        assert_eq!(mode(&shared.path().join("feedback")) & 0o007, 0);
+        assert_eq!(mode(&shared.path().join("feedback")), 0o700);
     }
 }

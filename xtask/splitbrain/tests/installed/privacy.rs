@@ -10,7 +10,7 @@ use crate::school::{RIGHT, School};
 const FILES: &str = "gradebook.db all.csv class.html junit.xml feedback.zip";
 
 #[test]
-fn new_and_old_files_are_open_to_the_group_and_closed_to_others() {
+fn new_and_old_files_are_open_to_the_group_only_in_a_setgid_folder() {
     let school = School::new();
     school.write("hw/ada/quorum/src/lib.rs", RIGHT);
     let grade = "umask 002
@@ -18,9 +18,15 @@ fn new_and_old_files_are_open_to_the_group_and_closed_to_others() {
             --feedback feedback.zip
         splitbrain grade --class hw --feedback feedback";
     // Earlier releases left everything readable.
-    let open_up = format!("chmod -R o+rX {FILES} feedback/* target/grader");
+    let open_up = format!("chmod -R go+rX {FILES} feedback/* target/grader");
+    let share = format!("rm -r {FILES} feedback; chmod g+ws .");
 
-    for before in ["true", &open_up] {
+    for (before, expected, forbidden) in [
+        ("true", 0o600, "go"),
+        (&open_up, 0o600, "go"),
+        (&share, 0o660, "o"),
+        (&open_up, 0o660, "o"),
+    ] {
         let mut shell = school.command(Allowed, "sh");
         shell.args(["-ec", &format!("{before}\n{grade}")]);
         check(&shell.output().unwrap(), 0, "feedback for every student");
@@ -30,11 +36,13 @@ fn new_and_old_files_are_open_to_the_group_and_closed_to_others() {
                 .unwrap()
                 .permissions()
                 .mode();
-            assert_eq!(mode & 0o777, 0o660, "{file}, after `{before}`");
+            assert_eq!(mode & 0o777, expected, "{file}, after `{before}`");
         }
         let mut find = school.command(Allowed, "sh");
-        let open = "find feedback -type f -perm /o=rwx; find target/grader -prune -perm /o=rwx";
-        let found = find.args(["-ec", open]).output().unwrap();
+        let open = format!(
+            "find feedback -type f -perm /{forbidden}=rwx; find target/grader -prune -perm /go=rwx"
+        );
+        let found = find.args(["-ec", &open]).output().unwrap();
         assert!(
             found.status.success() && found.stdout.is_empty(),
             "{found:?}"

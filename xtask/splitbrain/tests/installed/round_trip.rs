@@ -70,6 +70,8 @@ fn every_file_has_the_permissions_that_the_umask_allows_its_owner_and_group() {
     let school = School::new();
     // A submission without sources keeps the test fast.
     school.write("hw/ada/notes.txt", "");
+    // The folder is shared with its group.
+    std::fs::set_permissions(school.path(""), PermissionsExt::from_mode(0o2770)).unwrap();
     for (umask, expected) in [("002", 0o660), ("077", 0o600)] {
         let script = format!(
             "umask {umask}; splitbrain grade quorum --class hw --gradebook {umask}.db --csv \

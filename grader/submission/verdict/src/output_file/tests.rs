@@ -35,7 +35,7 @@ mod on_unix {
     use super::*;
 
     #[test]
-    fn a_link_stays_and_its_file_keeps_all_permissions_but_those_of_others() {
+    fn a_link_stays_and_its_file_keeps_only_the_permissions_of_its_owner() {
         let place = tempfile::tempdir().unwrap();
         let file = place.path().join("file");
         let link = place.path().join("link");
@@ -47,7 +47,7 @@ mod on_unix {
         assert_eq!(fs::read_to_string(&file).unwrap(), "second");
         assert!(fs::symlink_metadata(&link).unwrap().is_symlink());
         let mode = fs::metadata(&file).unwrap().permissions().mode();
-        assert_eq!(mode & 0o777, 0o660);
+        assert_eq!(mode & 0o777, 0o600);
     }
 
     #[test]
