@@ -1,8 +1,6 @@
 //! Packs the course for embedding in the program. It writes `course.tar.gz`, and a list of the
 //! files with which the program checks an unpacked copy.
 
-#[path = "../../grader/submission/course/src/edits.rs"]
-mod edits;
 #[path = "../../grader/submission/course/src/files.rs"]
 mod files;
 
@@ -78,7 +76,6 @@ fn pack() -> Result<(), Box<dyn Error>> {
     };
     set_env("SPLITBRAIN_VERSION", &version);
     set_env("SPLITBRAIN_COMMIT", &commit);
-    set_env("SPLITBRAIN_EDITED", &edits::edited_sources(root).join(":"));
     set_env("SPLITBRAIN_TARGET", &std::env::var("TARGET")?);
     Ok(())
 }

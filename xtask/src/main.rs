@@ -9,6 +9,7 @@ fn main() -> ExitCode {
     dispatch::main(&Program {
         name: "cargo xtask",
         version: None,
+        has_verify: false,
         find_course: commands::session::find_checkout,
         run: |command, session| dispatch::run(command, session, None),
     })

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 use std::process::ExitCode;
+use std::sync::atomic::Ordering;
 
 use course::Course;
 
@@ -9,7 +10,7 @@ use crate::args::{self, Command};
 use crate::exit::{self, Failure};
 use crate::grade::StudentTestsGrader;
 use crate::session::Session;
-use crate::{doctor, grade, guesses, play};
+use crate::{doctor, edited_reference, grade, guesses, play};
 
 /// The differences between the two programs that share this command line.
 pub struct Program {
@@ -17,6 +18,8 @@ pub struct Program {
     pub name: &'static str,
     /// The text for `--version`. A program that is built from the checkout has no such flag.
     pub version: Option<&'static str>,
+    /// Whether the program has the command `verify`. If not, it runs that through `cargo xtask`.
+    pub has_verify: bool,
     /// Finds the course to work on, given the current folder.
     pub find_course: fn(&Path) -> Result<Course, Failure>,
     /// Runs a command, and returns its exit code.
@@ -30,6 +33,7 @@ pub fn main(program: &Program) -> ExitCode {
     exit::report_panics();
     // Tell the libraries which command to name in their messages.
     sandbox::tools::is_called(program.name);
+    edited_reference::HAS_VERIFY.store(program.has_verify, Ordering::Relaxed);
 
     let code = exit::code_of(|| {
         formats::exported::protocol::check_caller().map_err(Failure::setup)?;

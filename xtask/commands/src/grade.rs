@@ -26,7 +26,14 @@ pub type StudentTestsGrader = fn(Verdict, &Course, &Path, &grade::Options) -> Ve
 
 /// Applies the flags that choose the version and the spec, and checks the files that they name.
 pub fn prepare(arguments: &GradeArgs, session: Session) -> Result<Session, Failure> {
-    edited_reference::refuse(session.course(), &arguments.exercises)?;
+    let mut graded = arguments.exercises.clone();
+    if graded.is_empty() {
+        graded = sandboxing::submitted_exercises(session.course(), arguments);
+    }
+    // If no exercise was found in the submission, grading will report why.
+    if !graded.is_empty() {
+        edited_reference::refuse(session.course(), &graded)?;
+    }
     let session = session
         .with_syllabus(arguments.syllabus, &arguments.exercises)?
         .with_overlay_or_spec(arguments.overlay_or_spec(), &arguments.exercises)?

@@ -179,7 +179,7 @@ pub fn profile_and_exercises(
 
 /// Lists the exercises that the submission contains, in course order. Without a single submission,
 /// as when grading a class, it lists every exercise.
-fn submitted_exercises(course: &Course, arguments: &GradeArgs) -> Vec<String> {
+pub(crate) fn submitted_exercises(course: &Course, arguments: &GradeArgs) -> Vec<String> {
     let all = course.written().into_iter().map(str::to_owned);
     let Some(path) = &arguments.submission else {
         return all.collect();

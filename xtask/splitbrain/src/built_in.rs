@@ -17,8 +17,6 @@ use flate2::read::GzDecoder;
 pub const VERSION: &str = env!("SPLITBRAIN_VERSION");
 /// The commit, or an empty string if it is unknown.
 const COMMIT: &str = env!("SPLITBRAIN_COMMIT");
-/// The reference solutions' files that differed from that commit, separated by colons.
-const EDITED: &str = env!("SPLITBRAIN_EDITED");
 const PACKED: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/course.tar.gz"));
 /// The size and path of each file in the archive, one file per line.
 const FILES: &str = include_str!(concat!(env!("OUT_DIR"), "/course.txt"));
@@ -50,7 +48,6 @@ pub fn course() -> Result<Course, Failure> {
     let carried = Carried {
         work_folder: folder.join("work"),
         commit: (!COMMIT.is_empty()).then(|| COMMIT.to_owned()),
-        edited_sources: EDITED.split_terminator(':').map(str::to_owned).collect(),
     };
     Course::carried(&root, carried).map_err(Failure::setup)
 }

@@ -52,6 +52,7 @@ fn main() -> ExitCode {
             "cargo xtask"
         },
         version: STANDS_ALONE.then_some(built_in::VERSION),
+        has_verify: true,
         find_course,
         run,
     })

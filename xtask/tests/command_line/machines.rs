@@ -98,20 +98,27 @@ fn only_trusted_code_is_graded_if_the_compiler_does_not_work_in_the_sandbox() {
 fn a_lower_limit_changes_no_grade() {
     let course = Folder::tiny_course();
     let limits = "ulimit -v 4194304 -n 256 -f 102400 -t 30 -s 4096";
-    check(&course, &format!("{limits}; {GRADE}"), 0, &[FULL_MARKS]);
+    let grade = "xtask grade quorum --no-diagnosis --submission ada";
+    let copy = "cp -R crates/quorum/src ada";
+    check(
+        &course,
+        &format!("{copy}; {limits}; {grade}"),
+        0,
+        &[FULL_MARKS],
+    );
 
-    let nodes = "crates/quorum/src/nodes.rs";
+    let nodes = "ada/nodes.rs";
     course.change(nodes, MAJORITY, "nodes / 2");
-    check(&course, &format!("{limits}; {GRADE}"), 1, &["NOT PASSED"]);
+    check(&course, &format!("{limits}; {grade}"), 1, &["NOT PASSED"]);
 
     // This solution is correct, but needs more stack than the machine allows.
     let deep = format!("let big = [0_u8; 5 << 20]; std::hint::black_box(&big); {MAJORITY}");
     course.change(nodes, "nodes / 2", &deep);
     let refusal = ["NO VERDICT", "`ulimit -s` allows 4096 KiB"];
-    check(&course, &format!("{limits}; {GRADE}"), 3, &refusal);
+    check(&course, &format!("{limits}; {grade}"), 3, &refusal);
     check(
         &course,
-        &format!("ulimit -Ss 4096; {GRADE}"),
+        &format!("ulimit -Ss 4096; {grade}"),
         0,
         &[FULL_MARKS],
     );

@@ -197,6 +197,24 @@ fn the_zip_has_what_is_on_disk_and_names_what_it_leaves_out() {
 }
 
 #[test]
+fn a_reference_that_was_verified_on_this_machine_counts_as_verified_in_the_zip() {
+    let folder = tempfile::tempdir().unwrap();
+    let root = folder.path().join("checkout");
+    let course = tiny_course(&root);
+    write(&root, "crates/quorum/src/added.rs", "fn added() {}");
+    let reference = verdict::verified::Reference::read(&course, "quorum").unwrap();
+    let is_verified_in_zip = |name: &str| {
+        let to = folder.path().join(name);
+        unpack(&course, "quorum", &Settings::default(), &to);
+        reference.is_verified(&Course::find(&to.join("course")).unwrap())
+    };
+
+    assert!(!is_verified_in_zip("before"));
+    reference.remember(&course).unwrap();
+    assert!(is_verified_in_zip("after"));
+}
+
+#[test]
 fn no_zip_is_written_that_could_not_be_built() {
     let place = tempfile::tempdir().unwrap();
     let root = place.path().join("course");

@@ -39,6 +39,10 @@ pub struct VerifyArgs {
     /// Used by `.ci/verify`. Write the number of rejected mutants of each exercise to this JSON file
     #[arg(long, value_name = "FILE", hide = true)]
     pub counts: Option<PathBuf>,
+    /// Used for a release. Verify the references that have not passed yet, and list all of them in
+    /// spec/verified.txt
+    #[arg(long, exclusive = true, hide = true)]
+    pub release: bool,
 }
 
 /// Arguments of `mutants`.

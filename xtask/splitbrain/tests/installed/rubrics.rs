@@ -191,19 +191,13 @@ fn an_export_refuses_rules_that_it_would_not_follow() {
 #[test]
 fn nothing_is_graded_or_exported_from_an_edited_reference() {
     let school = school_with_two_weeks();
-    let git = |words: &str| {
-        let words = format!("-c user.name=Ada -c user.email=ada@example.org {words}");
-        let words: Vec<&str> = words.split(' ').collect();
-        course::files::run_git(&school.path(""), &words).unwrap();
-    };
-    git("init");
-    git("add --all");
-    git("commit --no-gpg-sign -m start");
+    let released = school.read("crates/quorum/src/lib.rs");
     school.write("crates/quorum/src/lib.rs", WRONG);
 
     for words in [
         "grade quorum",
         "grade quorum --submission hw1/ada --output written",
+        "grade --submission hw1/ada --output written",
         "grade quorum --tests hw1/ada",
         "grade-own quorum hw1/ada/quorum/src written",
         "grade --class hw1 --csv written",
@@ -218,7 +212,7 @@ fn nothing_is_graded_or_exported_from_an_edited_reference() {
     }
     school.grade("leases --class hw2", "", &["ada 60"]);
 
-    git("stash push crates/quorum/src");
+    school.write("crates/quorum/src/lib.rs", &released);
     school.grade("quorum --class hw1", "", &["ada 60", "ada 60"]);
 }
 

@@ -91,3 +91,35 @@ fn an_author_reads_the_message_of_each_hidden_test() {
     let said = run(&copy, &["mutants", "quorum", "--messages"], 1);
     assert_contains(&said, &["not all messages can be shown"]);
 }
+
+#[test]
+fn a_changed_reference_is_verified_once_and_a_release_lists_it() {
+    const NODES: &str = "crates/quorum/src/nodes.rs";
+    const VERIFYING: &str = "must pass `verify` once";
+    let workspace = Folder::empty();
+    let export = ["export", "--to", workspace.path().to_str().unwrap()];
+    let is_verified_by_export = |course: &Folder| {
+        let said = run(course, &export, 0);
+        said.contains(VERIFYING)
+    };
+    let course = Folder::tiny_course();
+    run(&course, &["generate"], 0);
+    assert!(!is_verified_by_export(&course), "it is the released one");
+
+    let correct = course.read(NODES) + "\nconst _: () = assert!(size_of::<usize>() > 0);\n";
+    course.write(NODES, &correct);
+    assert!(is_verified_by_export(&course));
+    assert!(!is_verified_by_export(&course), "the pass is remembered");
+
+    run(&course, &["verify", "--release"], 0);
+    std::fs::remove_dir_all(course.join("target")).unwrap();
+    assert!(!is_verified_by_export(&course), "it has been released");
+
+    let bug = "pub fn majority(nodes: usize) -> usize {";
+    course.change(NODES, bug, &format!("{bug} let nodes = nodes + 2;"));
+    let released = course.read("spec/verified.txt");
+    for command in [&export[..], &["verify", "--release"]] {
+        assert_contains(&run(&course, command, 3), &["does not pass `verify`"]);
+    }
+    assert_eq!(course.read("spec/verified.txt"), released);
+}
