@@ -302,6 +302,15 @@ fn a_second_upload_from_one_export_undoes_the_first() {
         platform.upload(&filled);
         assert_eq!(platform.points(), wanted);
     }
+
+    // Cy's grade is removed only once.
+    let export = platform.download();
+    platform.by_hand(CY).points = Some(7.0);
+    for _ in 0..2 {
+        let filled = platform.fill(&export, points(20.0, 12.0));
+        platform.upload(&filled);
+        assert_eq!(platform.points()[CY], Some(7.0));
+    }
 }
 
 #[test]
