@@ -123,3 +123,11 @@ fn a_lower_limit_changes_no_grade() {
         &[FULL_MARKS],
     );
 }
+
+#[test]
+fn a_changed_reference_is_refused_if_cargo_cannot_run_verify() {
+    let course = Folder::tiny_course();
+    course.change("crates/quorum/src/nodes.rs", MAJORITY, "1 + nodes / 2");
+    let refusal = ["has changed since the release, and could not be verified"];
+    check(&course, GRADE, 3, &refusal);
+}
