@@ -48,6 +48,8 @@ pub enum Command {
         cargo xtask correct ada@example.org vector-clock 85 --reason \"the proof is right\"\n  \
         cargo xtask correct ada@example.org vector-clock --withdraw")]
     Correct(CorrectArgs),
+    /// Confirm that the submissions for an exercise are complete, so that it counts for final marks
+    Close(CloseArgs),
     /// Find submissions that resemble each other (needs copydetect)
     Similar(SimilarArgs),
     /// Generate a class of correct and faulty submissions, to try out grading

@@ -32,6 +32,7 @@ const COMMANDS: &[(&str, Program)] = &[
     ("grade --overlay", Program::Splitbrain),
     ("book", Program::Splitbrain),
     ("concepts", Program::Splitbrain),
+    ("close", Program::Splitbrain),
     ("correct", Program::Splitbrain),
     ("exam", Program::Splitbrain),
     ("export", Program::Splitbrain),

@@ -3,41 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use classroom::ClassError;
 use commands::exit::Failure;
 use commands::output;
-use gradebook::{Gradebook, GradebookError, Rules};
+use gradebook::Rules;
 use platforms::note::excerpt;
 use platforms::table::{Encoding, text_of};
-
-use crate::rules_file;
-
-/// Reads the rules from the named file, or else from `class.toml` beside the class if it exists.
-pub fn read_rules(named: Option<&Path>, class: &Path) -> Result<Rules, Failure> {
-    let path = rules_path(named, class);
-    if named.is_none() {
-        rules_file::refuse_misnamed(&path)?;
-        if path.symlink_metadata().is_err() {
-            refuse_misplaced(&class.join(rules_file::NAME), &path)?;
-            return Ok(Rules::default());
-        }
-    }
-    name_legacy_encodings([&path])?;
-    Rules::read(&path).map_err(Failure::usage)
-}
-
-/// Fails if the rules were put among the submissions, at `inside`, instead of beside them.
-fn refuse_misplaced(inside: &Path, expected: &Path) -> Result<(), Failure> {
-    if !inside.is_file() {
-        return Ok(());
-    }
-    Err(Failure::usage(format!(
-        "{} is among the submissions, but the rules are read only from {}; move the file there, \
-         or name it with `--rules`",
-        inside.display(),
-        expected.display()
-    )))
-}
 
 /// Says which of the `files` are not in Unicode, with a sample that shows whether they are read
 /// correctly. A file that cannot be read is left for its reader to report.
@@ -72,37 +42,13 @@ pub fn name_legacy_encodings(
 }
 
 /// Returns the files from which the marking scheme reads external results.
-pub fn column_files(rules: &Rules, rules_path: &Path) -> Vec<PathBuf> {
+pub fn column_files(rules: &Rules) -> Vec<PathBuf> {
     let columns = rules
         .scheme()
         .into_iter()
         .flat_map(|it| it.columns.values());
     let files = columns.filter_map(|column| column.file.as_ref());
-    let folder = rules_path.with_file_name("");
-    files.map(|file| folder.join(file)).collect()
-}
-
-pub fn rules_path(named: Option<&Path>, class: &Path) -> PathBuf {
-    named.map_or_else(|| beside(class, rules_file::NAME), Path::to_owned)
-}
-
-/// Opens the gradebook at `path`, or creates it.
-pub fn open_gradebook(path: &Path) -> Result<Gradebook, Failure> {
-    // SQLite cannot open a file in a folder that does not exist, which is the command's mistake.
-    let has_folder = path.with_file_name(".").is_dir() && !path.is_dir();
-    Gradebook::open(path).map_err(|error| {
-        if has_folder {
-            gradebook_failure(error)
-        } else {
-            Failure::usage(error)
-        }
-    })
-}
-
-/// Blames an error of the gradebook on the command or on the machine.
-pub fn gradebook_failure(error: GradebookError) -> Failure {
-    let error = ClassError::Gradebook(error);
-    Failure::usage_if(error.is_usage(), error)
+    files.map(|file| rules.beside(file)).collect()
 }
 
 /// Returns the path of the file `name` in the folder that contains `class`.

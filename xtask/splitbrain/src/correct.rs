@@ -1,17 +1,16 @@
-//! `splitbrain correct`, which overrides a student's points until the correction is withdrawn.
-
-use std::path::Path;
+//! `splitbrain correct`, which overrides the points of a student or a team until the correction is
+//! withdrawn.
 
 use classroom::{display_name, one_line};
 use commands::args::{CorrectArgs, NewPoints};
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::session::Session;
-use gradebook::Gradebook;
 use gradebook::rules::COURSE_MAXIMUM;
+use gradebook::{Directory, Gradebook, Student};
 use verdict::score::Points;
 
-use crate::class_files::open_gradebook;
+use crate::term::{Location, failure};
 
 /// Enters the correction, or withdraws it if no points are given.
 pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
@@ -19,65 +18,105 @@ pub fn run(arguments: &CorrectArgs, session: Session) -> Result<u8, Failure> {
         .course()
         .package_of(&arguments.exercise)
         .map_err(Failure::usage)?;
-    let mut gradebook = open_existing_gradebook(&arguments.gradebook)?;
-    let student = gradebook
-        .student(&arguments.student)
-        .map_err(Failure::usage)?;
+    let term = Location::of_term(&arguments.term)?.open_existing(session.course())?;
+    let mut gradebook = term.gradebook;
+    let students = find(&arguments.student, exercise, &gradebook)?;
 
-    let name = one_line(&display_name(&student.person));
-    let message = match (arguments.points, &arguments.reason) {
-        (Some(new), Some(reason)) => {
-            let reported = gradebook.reported(exercise).map_err(Failure::setup)?;
-            let before = reported.get(&student.key).and_then(|it| it.points);
-            let points = match (new, before) {
-                (NewPoints::Exactly(points), _) => Points::from(points),
-                (NewPoints::ChangedBy(change), Some(before)) => {
-                    Points::from((f64::from(before) + change).clamp(0.0, COURSE_MAXIMUM))
+    let messages = gradebook.all_or_nothing(|gradebook| {
+        let messages = students
+            .iter()
+            .map(|student| match (arguments.points, &arguments.reason) {
+                (Some(new), Some(reason)) => {
+                    enter(gradebook, student, exercise, new, reason.trim())
                 }
-                (NewPoints::ChangedBy(_), None) => {
-                    return Err(Failure::usage(format!(
-                        "{name} has no settled points for `{exercise}` to change; grade the class \
-                         and settle what it lists, or give the new points without a sign"
-                    )));
-                }
-            };
-            let reason = reason.trim();
-            let corrected = match new {
-                NewPoints::Exactly(_) => gradebook.correct(student.key, exercise, points, reason),
-                NewPoints::ChangedBy(_) => gradebook.adjust(student.key, exercise, points, reason),
-            };
-            corrected.map_err(Failure::setup)?;
-            let before = before.map_or(String::new(), |before| format!(" instead of {before}"));
-            format!("{name} now has {points} of 100 points for `{exercise}`{before}")
-        }
-        _ => {
-            let existed = gradebook
-                .withdraw_correction(student.key, exercise)
-                .map_err(Failure::setup)?;
-            if existed {
-                format!(
-                    "withdrew the correction of {name} for `{exercise}`: the points that they \
-                     have earned count again"
-                )
-            } else {
-                format!("{name} had no correction for `{exercise}`; nothing has changed")
-            }
-        }
-    };
+                _ => withdraw(gradebook, student, exercise),
+            });
+        messages.collect::<Result<Vec<String>, Failure>>()
+    });
     output::print(&format!(
-        "{message}\nGrade the class again to write the updated files; this takes seconds.\n"
+        "{}\nGrade the class again to write the updated files; this takes seconds.\n",
+        messages.map_err(failure)??.join("\n")
     ))?;
     Ok(SUCCESS)
 }
 
-/// Opens a gradebook, but fails instead of creating a new one.
-pub fn open_existing_gradebook(path: &Path) -> Result<Gradebook, Failure> {
-    if !path.is_file() {
-        return Err(Failure::usage(format!(
-            "there is no gradebook {}; `grade` creates it next to the class's folder or zip, so \
-             pass that file with --gradebook",
-            path.display()
-        )));
+/// Returns the student with this `name`, or else the members of that team in the `exercise`.
+fn find(name: &str, exercise: &str, gradebook: &Gradebook) -> Result<Vec<Student>, Failure> {
+    let mut students = gradebook.students().map_err(failure)?;
+    let team = gradebook.team(exercise, name).map_err(failure)?;
+    let groups = gradebook.groups().map_err(failure)?;
+    match Directory::with_groups(&students, &groups).find(name) {
+        // A team's folder may be named after one of its members.
+        Ok(student) => return Ok(vec![student.clone()]),
+        Err(error) if team.is_empty() => return Err(Failure::usage(error)),
+        Err(_) => students.retain(|student| team.contains(&student.key)),
     }
-    open_gradebook(path)
+    Ok(students)
+}
+
+fn enter(
+    gradebook: &mut Gradebook,
+    student: &Student,
+    exercise: &str,
+    new: NewPoints,
+    reason: &str,
+) -> Result<String, Failure> {
+    let name = one_line(&display_name(&student.person));
+    let mut reported = gradebook.reported(exercise).map_err(failure)?;
+    let reported = reported.remove(&student.key).unwrap_or_default();
+    let points = match (new, reported.points) {
+        (NewPoints::Exactly(points), _) => {
+            gradebook
+                .correct(student.key, exercise, points.into(), reason)
+                .map_err(failure)?;
+            Points::from(points)
+        }
+        (NewPoints::ChangedBy(change), Some(before)) => {
+            let points = Points::from((f64::from(before) + change).clamp(0.0, COURSE_MAXIMUM));
+            if let Some(cap) = reported.cap.filter(|cap| before <= *cap && *cap < points) {
+                return Err(Failure::usage(format!(
+                    "{name} can have at most {cap} points for `{exercise}`, because of an essential \
+                     rule or a required check; to overrule that cap, give the points without a sign, \
+                     as {points}"
+                )));
+            }
+            gradebook
+                .adjust(student.key, exercise, points, reason)
+                .map_err(failure)?;
+            points
+        }
+        (NewPoints::ChangedBy(_), None) => {
+            return Err(Failure::usage(format!(
+                "{name} has no settled points for `{exercise}` to change; grade the class and settle \
+                 what it lists, or give the new points without a sign"
+            )));
+        }
+    };
+    let before = reported
+        .points
+        .map_or(String::new(), |before| format!(" instead of {before}"));
+    Ok(format!(
+        "{name} now has {points} of 100 points for `{exercise}`{before}"
+    ))
+}
+
+fn withdraw(
+    gradebook: &mut Gradebook,
+    student: &Student,
+    exercise: &str,
+) -> Result<String, Failure> {
+    let name = one_line(&display_name(&student.person));
+    Ok(
+        if gradebook
+            .withdraw_correction(student.key, exercise)
+            .map_err(failure)?
+        {
+            format!(
+                "withdrew the correction of {name} for `{exercise}`: the points that they have earned \
+             count again"
+            )
+        } else {
+            format!("{name} had no correction for `{exercise}`; nothing has changed")
+        },
+    )
 }

@@ -2,8 +2,10 @@
 
 use std::fs;
 use std::hash::{BuildHasher, RandomState};
+use std::path::PathBuf;
 
-use classroom::{Class, Progress, Sources};
+use classroom::setup::Flags;
+use classroom::{Progress, Sources};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
@@ -16,23 +18,33 @@ use verdict::cache::Cache;
 use verdict::grade::Options;
 use verdict::output_file::Outlet;
 
-use crate::class::{failure, install_interrupt_handler};
-use crate::class_files::{beside, name_legacy_encodings, rules_path};
-use crate::{progress, specs, versions};
+use crate::class_files::{beside, name_legacy_encodings};
+use crate::downloads::{Download, install_interrupt_handler};
+use crate::progress;
+use crate::term::{Location, failure};
 
 pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let named = std::slice::from_ref(&arguments.exercise);
     commands::edited_reference::refuse(session.course(), named)?;
-    let session = session.with_syllabus(arguments.syllabus, named)?;
-    let class = arguments.class.as_ref().unwrap_or(&arguments.roster[0]);
-    let (session, rules) = versions::of_class(session, arguments.rules.as_deref(), class)?;
-    let rules_path = rules_path(arguments.rules.as_deref(), class);
-    let session = session.map(|course| {
-        let specs = specs::named_in(&rules, &rules_path, &course)?;
-        course
-            .with_class_specs(&rules_path, &specs)
-            .map_err(Failure::usage)
+    let anchor = arguments.class.as_ref().or(arguments.roster.first());
+    let location = Location::new(
+        anchor.map(PathBuf::as_path),
+        arguments.rules.as_deref(),
+        None,
+    )?;
+    let flags = Flags {
+        exercises: named,
+        syllabus: arguments.syllabus,
+        ..Flags::default()
+    };
+    let setup = location.read_only(session.course(), &flags)?;
+    let prefix = arguments.prefix.as_deref();
+    let download = Download::only(&location, &setup, named, &arguments.roster, prefix)?;
+    let rosters = &download.inputs.rosters;
+    let first_roster = rosters.first().ok_or_else(|| {
+        Failure::usage("an exam needs a roster; name one with --roster, or in class.toml")
     })?;
+    let session = session.map(|_| Ok(setup.course().clone()))?;
     let exercise = session.exercise(&arguments.exercise)?;
     let outline = session.course().outline();
     let scope = match &arguments.plan {
@@ -41,23 +53,16 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     };
 
     // Read the students and, if they were passed, their submissions.
-    name_legacy_encodings(&arguments.roster)?;
-    let roster = classroom::roster(&arguments.roster, &rules.zone()).map_err(Failure::usage)?;
+    name_legacy_encodings(rosters)?;
+    let roster = classroom::roster(rosters, &setup.rules().zone()).map_err(Failure::usage)?;
     let mut exam = Exam::new(roster.unwrap_or_default());
     if exam.students().is_empty() {
         return Err(Failure::usage(
             "the roster lists no student; it needs one row for each student, with an id",
         ));
     }
-    if let Some(path) = &arguments.class {
-        let class = Class {
-            course: session.course(),
-            exercises: std::slice::from_ref(&exercise.name),
-            path,
-            rosters: &arguments.roster,
-            rules: &rules,
-            prefix: arguments.prefix.as_deref(),
-        };
+    if arguments.class.is_some() {
+        let class = download.class(&setup);
         let sources = on_a_deep_stack(|| Sources::read(&class, exam.students()))
             .map_err(Failure::setup)?
             .map_err(failure)?;
@@ -69,7 +74,7 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let folder = arguments
         .to
         .clone()
-        .unwrap_or_else(|| beside(&arguments.roster[0], "exams"));
+        .unwrap_or_else(|| beside(first_roster, "exams"));
     verdict::private::create_dir_all(&folder).map_err(|error| {
         Failure::usage(format!(
             "cannot create {}: {error}; name another folder with `--to`",

@@ -5,9 +5,11 @@ mod book;
 mod built_in;
 mod class;
 mod class_files;
+mod close;
 mod concepts;
 mod correct;
 mod dist;
+mod downloads;
 mod exam;
 mod export;
 mod generate;
@@ -18,19 +20,19 @@ mod markers;
 mod marks;
 mod mutants;
 mod new;
+mod next_steps;
 mod outputs;
 mod progress;
 mod push;
 mod retest;
 mod rules_file;
-mod seeds;
 mod similar;
 mod simulate;
 mod specs;
 mod start;
+mod term;
 mod upload;
 mod verify;
-mod versions;
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -71,6 +73,7 @@ fn find_course(here: &Path) -> Result<Course, Failure> {
 fn run(command: &Command, session: Session) -> Result<u8, Failure> {
     match command {
         Command::Book(arguments) => book::run(arguments, session),
+        Command::Close(arguments) => close::run(arguments, session),
         Command::Concepts(arguments) => concepts::run(arguments, session),
         Command::Correct(arguments) => correct::run(arguments, session),
         Command::Dist => dist::run(session),
@@ -100,7 +103,9 @@ fn run(command: &Command, session: Session) -> Result<u8, Failure> {
 fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     let flags = &arguments.whole_class;
     if let Some(table) = &flags.final_marks {
-        marks::write(table, flags, session)
+        marks::write(table.as_deref(), flags, session)
+    } else if let [repository, branch] = &flags.push[..] {
+        push::answer(arguments, repository, branch, session)
     } else if flags.class.is_some() {
         class::grade(arguments, session)
     } else if let Some(tests) = &arguments.tests {

@@ -1,40 +1,41 @@
 //! Writes the tables in which the markers enter their marks by hand.
 
-use std::path::Path;
-
 use classroom::assessments::updated_table;
-use classroom::{Standings, count, one_line};
+use classroom::{Results, count, one_line};
 use commands::args::ClassArgs;
 use commands::exit::Failure;
-use gradebook::{Gradebook, Rules};
+use gradebook::Rules;
 use platforms::grades::{Flavour, Note};
 use verdict::output_file::Outlet;
 
 use crate::outputs::{flavour, report_file};
 
-/// Brings the table of each exercise in `standings` up to date, and returns the text that tells the
+/// Brings the table of each graded exercise up to date, and returns the text that tells the
 /// instructor about the changes.
 pub fn update_tables(
     arguments: &ClassArgs,
     rules: &Rules,
-    rules_path: &Path,
-    standings: &[Standings],
-    gradebook: &Gradebook,
+    results: &Results,
 ) -> Result<String, Failure> {
     // These tables are always opened in a spreadsheet, which needs a byte order mark.
     let flavour = match flavour(arguments) {
         Flavour::Plain => Flavour::ExcelInEnglish,
         chosen => chosen,
     };
-    let students = gradebook.students().map_err(Failure::setup)?;
-    let files = rules.marks_files(rules_path);
+    let files = rules.marks_files();
     let mut message = String::new();
-    for results in standings {
-        let name = results.exercise.name.as_str();
+    for standings in results.graded() {
+        let name = standings.exercise.name.as_str();
         let Some(path) = files.get(name) else {
             continue;
         };
-        let update = updated_table(path, rules.by_hand(name), results, &students, flavour);
+        let update = updated_table(
+            path,
+            rules.by_hand(name),
+            standings,
+            &results.students,
+            flavour,
+        );
         let Some(update) = update.map_err(Failure::usage)? else {
             continue;
         };

@@ -4,16 +4,21 @@ use std::fmt::Write;
 use std::path::{Path, PathBuf};
 
 use classroom::similar::{self, Similarity};
-use classroom::tables::GradesError;
-use classroom::{Assessments, Reports, Review, Run, Standings, count, tables};
+use classroom::{Assessments, Reports, Results, Run, Setup, tables};
 use commands::args::{ClassArgs, Decimal};
 use commands::exit::Failure;
 use commands::file_roles::FileRoles;
-use gradebook::{Gradebook, Rules};
-use platforms::grades::{Filled, Flavour, Note};
+use platforms::download::Platform;
+use platforms::grades::{Flavour, Note};
 use verdict::output_file::Outlet;
 
 use crate::class_files::column_files;
+use crate::downloads::Download;
+use crate::term::{Location, RESULTS, Term};
+
+const OVERVIEW: &str = "overview.html";
+const TABLE: &str = "grades.csv";
+pub const MARKS: &str = "marks.csv";
 
 /// The requested output files, which have been checked to be writable.
 pub struct Outputs<'a> {
@@ -22,7 +27,8 @@ pub struct Outputs<'a> {
     similar: Vec<Similarity>,
     csv: Option<OutputFile>,
     junit: Option<OutputFile>,
-    graded: Option<OutputFile>,
+    /// The folder for the feedback on each download, unless a flag names its place.
+    folder: Option<PathBuf>,
 }
 
 pub struct OutputFile {
@@ -31,116 +37,139 @@ pub struct OutputFile {
     pub outlet: Outlet,
 }
 
-/// The data that goes into the output files.
-pub struct Results<'a> {
-    pub title: &'a str,
-    pub run: &'a Run,
-    pub review: &'a Review,
-    /// The standings in the exercises that this run has graded.
-    pub standings: &'a [Standings],
-    /// The standings in every exercise of the gradebook.
-    pub all: &'a [Standings],
-    /// The standings in every exercise, without the students who have left.
-    pub current: &'a [Standings],
-    pub gradebook: &'a Gradebook,
-    pub rules: &'a Rules,
-    /// See [`crate::upload::fill`].
-    pub upload: Option<&'a Result<Filled, GradesError>>,
+impl OutputFile {
+    pub fn open(path: PathBuf) -> Result<Self, Failure> {
+        let outlet = Outlet::open(&path).map_err(Failure::usage)?;
+        Ok(Self { path, outlet })
+    }
+
+    /// Opens a file in the term's folder of results, which is created if necessary.
+    pub fn in_results(setup: &Setup, name: &str) -> Result<Self, Failure> {
+        let folder = setup.rules().beside(RESULTS);
+        verdict::private::create_dir_all(&folder).map_err(|error| {
+            Failure::setup(format!("cannot create {}: {error}", folder.display()))
+        })?;
+        Self::open(folder.join(name))
+    }
 }
 
 impl<'a> Outputs<'a> {
     /// Checks that every requested file can be written, without changing any.
     pub fn open(arguments: &'a ClassArgs) -> Result<Self, Failure> {
         let similar = arguments.similar.as_deref().map(similar::read).transpose();
+        open_optional(arguments.grades.as_deref().map(graded_copy_path))?;
         Ok(Self {
             similar: similar.map_err(Failure::usage)?.unwrap_or_default(),
             arguments,
             html: open_optional(arguments.html.clone())?,
             csv: open_optional(arguments.csv.clone())?,
             junit: open_optional(arguments.junit.clone())?,
-            graded: open_optional(arguments.grades.as_deref().map(graded_copy_path))?,
+            folder: None,
         })
     }
 
-    /// Writes all files, and returns the text that tells the instructor about them.
-    pub fn write(&self, results: &Results<'_>) -> Result<String, Failure> {
-        let standings = results.standings;
-        let gradebook = results.gradebook;
+    /// Adds the overview, the table and the feedback in the term's folder of results.
+    pub fn add_defaults(&mut self, setup: &Setup) -> Result<(), Failure> {
+        for (file, name) in [(&mut self.html, OVERVIEW), (&mut self.csv, TABLE)] {
+            if file.is_none() {
+                *file = Some(OutputFile::in_results(setup, name)?);
+            }
+        }
+        self.folder = Some(setup.rules().beside(RESULTS));
+        Ok(())
+    }
+
+    /// Writes all files, and returns the text that tells the instructor about them. Each of the
+    /// `downloads` has one of the `runs`.
+    pub fn write(
+        &self,
+        term: &Term,
+        downloads: &[Download],
+        runs: &[Run],
+        results: &Results,
+    ) -> Result<String, Failure> {
         let reports = Reports {
-            gradebook,
-            standings,
+            gradebook: &term.gradebook,
+            results,
         };
         let mut message = String::new();
 
         if let Some(OutputFile { path, outlet }) = &self.html {
-            let enrolled = Reports {
-                gradebook,
-                standings: results.current,
+            let course = term.setup.course().title();
+            let title = match downloads {
+                [download] if self.folder.is_none() => format!("{course}: {}", download.name()),
+                _ => course.to_owned(),
             };
-            let overview = enrolled.overview(results.title);
-            let mut overview = overview.map_err(Failure::setup)?;
+            let mut overview = reports.overview(&title).map_err(Failure::setup)?;
             overview.without_names = self.arguments.without_names;
             overview.similar.clone_from(&self.similar);
-            let students = gradebook.students().map_err(Failure::setup)?;
-            overview.to_review =
-                classroom::to_review(results.run, results.review, results.current, &students);
+            overview.to_review = classroom::to_review(runs, results);
             outlet
-                .write_with(|file| enrolled.write_page(&overview, file))
+                .write_with(|file| reports.write_page(&overview, file))
                 .map_err(Failure::setup)?;
             report_file(&mut message, path, "an overview of the class", &[]);
         }
 
         if let Some(OutputFile { path, outlet }) = &self.csv {
-            let flavour = flavour(self.arguments);
-            let table = tables::csv(gradebook, results.all, flavour, &results.rules.zone());
-            let table = table.map_err(Failure::setup)?;
+            let table = tables::csv(results, flavour(self.arguments));
             outlet.write_bytes(&table).map_err(Failure::setup)?;
             report_file(&mut message, path, "a table of all grades", &[]);
         }
 
         if let Some(OutputFile { path, outlet }) = &self.junit {
             outlet
-                .write_with(|file| reports.write_junit(file))
+                .write_with(|file| reports.write_junit(runs, file))
                 .map_err(Failure::setup)?;
             report_file(&mut message, path, "the test results of every student", &[]);
         }
 
-        if let Some(folder) = &self.arguments.feedback {
-            let rosters = self.arguments.roster.iter().chain(&self.arguments.grades);
+        for (download, run) in downloads.iter().zip(runs) {
+            let Some(path) = self.feedback_path(download, run) else {
+                continue;
+            };
+            let rosters = download.inputs.rosters.iter().chain(&self.arguments.grades);
             let rosters: Vec<&PathBuf> = rosters.collect();
-            let notes = reports.write_feedback(results.run, &rosters, folder);
-            let notes = notes.map_err(Failure::setup)?;
-            report_file(&mut message, folder, "feedback for every student", &notes);
-        }
-
-        if let (Some(upload), Some(OutputFile { path, outlet })) = (results.upload, &self.graded) {
-            let filled = upload.as_ref().map_err(Failure::usage)?;
-            outlet.write_bytes(&filled.bytes).map_err(Failure::setup)?;
-            let what = format!("{}, ready to upload", count(filled.filled, "grade"));
-            report_file(&mut message, path, &what, &filled.notes);
+            let notes = reports
+                .write_feedback(run, &rosters, &path)
+                .map_err(Failure::setup)?;
+            report_file(&mut message, &path, "feedback for every student", &notes);
         }
         Ok(message)
+    }
+
+    fn feedback_path(&self, download: &Download, run: &Run) -> Option<PathBuf> {
+        let Some(folder) = &self.folder else {
+            return self.arguments.feedback.clone();
+        };
+        let name = match &download.exercises[..] {
+            [only] => only.clone(),
+            _ => download.name(),
+        };
+        Some(folder.join(match run.platform {
+            Platform::Moodle | Platform::Canvas | Platform::Ilias => format!("{name}-feedback.zip"),
+            _ => format!("{name}-feedback"),
+        }))
     }
 }
 
 /// Opens an output file, if one was requested.
 pub fn open_optional(path: Option<PathBuf>) -> Result<Option<OutputFile>, Failure> {
-    let Some(path) = path else {
-        return Ok(None);
-    };
-    let outlet = Outlet::open(&path).map_err(Failure::usage)?;
-    Ok(Some(OutputFile { path, outlet }))
+    path.map(OutputFile::open).transpose()
 }
 
-/// Lists the inputs and outputs of a run, except for the course and its overlays.
+/// Lists the inputs and outputs of a command.
 pub fn file_roles(
     arguments: &ClassArgs,
-    gradebook: &Path,
-    rules_path: &Path,
-    rules: &Rules,
+    location: &Location,
+    setup: &Setup,
+    downloads: &[Download],
 ) -> FileRoles {
+    let rules = setup.rules();
     let mut files = FileRoles::default();
-    files.reads_sources("--class", arguments.class.as_deref());
+    for download in downloads {
+        files.reads_sources("--class", Some(&download.inputs.download));
+        files.reads("--roster", &download.inputs.rosters);
+    }
     files.reads("--roster", &arguments.roster);
     files.reads("--grades", &arguments.grades);
     files.reads("--results-of", &arguments.results_of);
@@ -151,26 +180,32 @@ pub fn file_roles(
             .as_ref()
             .map(|folder| folder.join("pairs.json")),
     );
-    files.reads("--gradebook", [gradebook]);
-    files.reads("--rules", [rules_path]);
+    files.reads("--gradebook", [&location.gradebook]);
+    files.reads("--rules", [&location.rules]);
+    files.reads("--seed", [setup.seeds_path()]);
     files.reads("the log of pushes", rules.git().map(|git| &git.pushes));
-    files.reads("a spec in the rules", rules.specs(rules_path).into_values());
-    files.reads(
-        "a column of the final marks",
-        column_files(rules, rules_path),
-    );
+    files.reads_course(setup.course());
+    files.reads("a column of the final marks", column_files(rules));
     files.reads(
         "a table of marks by hand or of a check",
-        Assessments::files(rules, rules_path),
+        Assessments::files(rules),
     );
 
+    let in_results = |name| rules.beside(RESULTS).join(name);
+    let is_whole_term = location.download.is_none() && arguments.final_marks.is_none();
+    let or_default =
+        |path: &Option<PathBuf>, name| path.clone().or(is_whole_term.then(|| in_results(name)));
+    let marks = arguments.final_marks.clone();
     files.writes(
         "--grades",
         arguments.grades.as_deref().map(graded_copy_path),
     );
-    files.writes("--final", arguments.final_marks.as_ref());
-    files.writes("--html", arguments.html.as_ref());
-    files.writes("--csv", arguments.csv.as_ref());
+    files.writes(
+        "--final",
+        marks.map(|path| path.unwrap_or_else(|| in_results(MARKS))),
+    );
+    files.writes("--html", or_default(&arguments.html, OVERVIEW));
+    files.writes("--csv", or_default(&arguments.csv, TABLE));
     files.writes("--junit", arguments.junit.as_ref());
     files.writes("--feedback", arguments.feedback.as_ref());
     files

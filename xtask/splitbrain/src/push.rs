@@ -3,47 +3,81 @@
 //! The server's hook shows the standard output to the student, so that must say nothing about the
 //! rest of the class, or about a fault of the course.
 
-use std::path::Path;
+use std::sync::Mutex;
 
 use classroom::{GradedPush, one_line};
 use commands::args::GradeArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
+use commands::session::Session;
 use gradebook::Rules;
 use gradebook::rules::OnPush;
 use verdict::report::{self, Format};
 use verdict::score::Verdict;
 
-/// Reads the rules at `path`, and limits the `arguments` to the exercises that these list, unless
-/// they name some. Returns `None` after telling the student that their `branch` is not graded.
-pub fn prepare(
+use crate::class::apply_flags;
+use crate::downloads::{Download, Grader};
+use crate::term::{Location, failure, open_gradebook};
+
+/// Grades the last push to a `repository`, for the exercises that the rules list.
+pub fn answer(
     arguments: &GradeArgs,
+    repository: &str,
     branch: &str,
-    path: &Path,
-) -> Result<Option<(Rules, GradeArgs)>, Failure> {
-    let rules = Rules::read(path).map_err(Failure::usage)?;
-    let lacks = |section| Failure::usage(format!("--push needs {section} in {}", path.display()));
+    session: Session,
+) -> Result<u8, Failure> {
+    let flags = &arguments.whole_class;
+    let session = session.with_diagnosis(!arguments.no_diagnosis);
+    let location = Location::of_class(flags)?;
+    let rules = Rules::read(&location.rules).map_err(Failure::usage)?;
+    let lacks = |section| {
+        Failure::usage(format!(
+            "--push needs {section} in {}",
+            location.rules.display()
+        ))
+    };
     let graded = &rules
         .git()
         .ok_or_else(|| lacks("the section [git]"))?
         .branch;
     if branch != graded {
         output::print(&format!("Only the branch `{graded}` is graded.\n"))?;
-        return Ok(None);
+        return Ok(SUCCESS);
     }
-
-    let mut arguments = arguments.clone();
-    if arguments.exercises.is_empty() {
-        arguments.exercises = rules.listed_exercises().map(str::to_owned).collect();
+    let mut exercises = arguments.exercises.clone();
+    if exercises.is_empty() {
+        exercises = rules.listed_exercises().map(str::to_owned).collect();
     }
-    if arguments.exercises.is_empty() {
+    if exercises.is_empty() {
         return Err(lacks("a section [exercises.NAME] for each exercise"));
     }
-    Ok(Some((rules, arguments)))
+
+    let (mut setup, gradebook) = location.open(session.course(), false)?;
+    apply_flags(&mut setup, arguments, gradebook.as_ref())?;
+    let mut download = Download::only(&location, &setup, &exercises, &[], flags.prefix.as_deref())?;
+    // A student who pushes must neither see a note on the rosters, nor depend on them.
+    download.inputs.rosters.clear();
+    let intake = download.read(&setup)?;
+    let gradebook = gradebook.map_or_else(|| open_gradebook(&location.gradebook), Ok)?;
+    setup
+        .check_nothing_is_lost(&gradebook, &download.possible_exercises(&setup))
+        .map_err(failure)?;
+
+    let grader = Grader::new(arguments, &session)?;
+    let gradebook = Mutex::new(gradebook);
+    let outcome = session.with_progress(arguments.jobs, |options| {
+        let order = grader.order(&setup, &download, options);
+        classroom::grade_push(&grader, &order, &intake, &gradebook, repository)
+    });
+    let push = outcome.map_err(failure)?;
+    report(
+        &push.map_err(|refused| grader.confinement.refusal(&refused.exercises))?,
+        &rules,
+    )
 }
 
 /// Prints as much about a push as the instructor allows.
-pub fn report(push: &GradedPush, rules: &Rules) -> Result<u8, Failure> {
+fn report(push: &GradedPush, rules: &Rules) -> Result<u8, Failure> {
     if let Some(fault) = push.verdicts.iter().find(|it| it.outcome.is_our_fault()) {
         let messages: Vec<&str> = fault.findings.iter().map(|it| &*it.message).collect();
         return Err(Failure::setup(messages.join("; ")));

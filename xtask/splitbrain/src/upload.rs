@@ -1,13 +1,21 @@
-//! Prepares the file of `--grades`, and records in the gradebook what it holds.
+//! Prepares the files that a platform imports grades from, and records in the gradebook what they hold.
 
-use std::path::Path;
+use std::fs;
+use std::path::{Path, PathBuf};
 
-use classroom::tables::GradesError;
-use classroom::{Overwrite, Standings};
-use commands::args::ClassArgs;
+use classroom::exports::Export;
+use classroom::tables::{GradesError, grades_digest, maximum_in};
+use classroom::{Overwrite, Results, Run, Setup, count};
+use commands::args::{ClassArgs, GradeArgs};
 use commands::exit::Failure;
-use gradebook::{Directory, Gradebook, Rules};
+use commands::session::named_or_all;
+use gradebook::{Directory, Gradebook, Rules, UsedExport};
 use platforms::grades::Filled;
+
+use crate::class_files::name_legacy_encodings;
+use crate::downloads::{Download, is_shared};
+use crate::outputs::{OutputFile, graded_copy_path, report_file};
+use crate::term::{RESULTS, Term, failure};
 
 /// Resolves `--overwrite` and `--overwrite-all` to the students whose grades may be replaced.
 pub fn students_to_overwrite(
@@ -46,35 +54,258 @@ pub fn check(
             exercises: exercises.join(", "),
         }));
     }
-    if let (Some(name), Some(theirs)) = (exercises.first(), maximum)
-        && let Some(ours) = rules.inherited_maximum(name).filter(|ours| *ours != theirs)
+    if let Some(problem) = exercises
+        .first()
+        .and_then(|name| other_maximum(file, name, rules, maximum))
     {
-        return Err(Failure::usage(format!(
-            "{} gives {theirs} points for `{name}`, but the `maximum` at the top of class.toml is \
-             {ours}; write the one that you mean under [exercises.{name}]",
-            file.display()
-        )));
+        return Err(Failure::usage(problem));
     }
     students_to_overwrite(arguments, gradebook).map(drop)
 }
 
-/// Fills in the `file` of `--grades`. The inner error says why it cannot take the grades.
-pub fn fill(
-    file: &Path,
-    arguments: &ClassArgs,
-    standings: &[Standings],
-    rules: &Rules,
-    gradebook: &mut Gradebook,
-) -> Result<Result<Filled, GradesError>, Failure> {
-    let overwrite = students_to_overwrite(arguments, gradebook)?;
-    let exercise = standings.first().map_or("", |one| &one.exercise.name);
-    let mut records = gradebook.upload_records(exercise).map_err(Failure::setup)?;
-    let column = arguments.column.as_deref();
-    let filled = classroom::fill_grades(file, column, standings, rules, &overwrite, &mut records);
-    if filled.is_ok() {
-        gradebook
-            .keep_upload_records(exercise, &records)
-            .map_err(Failure::setup)?;
+/// Describes a `maximum` in a platform's `file` that contradicts the one for the whole class.
+fn other_maximum(file: &Path, name: &str, rules: &Rules, maximum: Option<f64>) -> Option<String> {
+    let theirs = maximum?;
+    let ours = rules
+        .inherited_maximum(name)
+        .filter(|ours| *ours != theirs)?;
+    Some(format!(
+        "{} gives {theirs} points for `{name}`, but the `maximum` at the top of class.toml is {ours}; \
+         write the one that you mean under [exercises.{name}]",
+        file.display()
+    ))
+}
+
+/// Reads the maximum points from the file of `--grades`. Fails if that file cannot take grades, or if
+/// neither it nor the rules have a maximum.
+pub fn maximum_of_grades(arguments: &GradeArgs, setup: &Setup) -> Result<Option<f64>, Failure> {
+    let flags = &arguments.whole_class;
+    let Some(file) = &flags.grades else {
+        return Ok(None);
+    };
+    if !flags.roster.contains(file) {
+        name_legacy_encodings([file])?;
     }
-    Ok(filled)
+    let exercises = named_or_all(setup.course(), &arguments.exercises);
+    let is_required = !exercises.iter().any(|name| setup.rules().has_maximum(name));
+    let column = match exercises[..] {
+        [only] => flags.column.as_deref().or(setup.rules().column(only)),
+        _ => flags.column.as_deref(),
+    };
+    maximum_in(file, column, is_required).map_err(Failure::usage)
+}
+
+/// The uploads of a class run.
+#[derive(Default)]
+pub struct Uploads {
+    uploads: Vec<Upload>,
+    /// What the instructor has to do before an exercise can have an upload.
+    obstacles: Vec<String>,
+}
+
+/// The upload for one exercise.
+struct Upload {
+    exercise: String,
+    export: Export,
+    column: Option<String>,
+    to: PathBuf,
+    /// Whether `--grades` has asked for it. It is then written whatever earlier runs have done.
+    is_requested: bool,
+    outcome: Outcome,
+}
+
+enum Outcome {
+    /// The last upload from this export has the current grades.
+    Unchanged,
+    /// The platform has all grades already.
+    NothingToUpload,
+    /// The grades have changed since an upload was made from this export. The platform may have got
+    /// that, and would then skip or mistake the rows of another.
+    ExportIsUsed,
+    Filled(Filled),
+}
+
+impl Uploads {
+    /// Finds the file of `--grades` or, for a `whole_term`, each exercise's roster that the platform can
+    /// import again. Each of the `downloads` has one of the `runs`.
+    pub fn find(
+        flags: &ClassArgs,
+        term: &mut Term,
+        downloads: &[Download],
+        runs: &[Run],
+        whole_term: bool,
+    ) -> Result<Self, Failure> {
+        let Term { setup, gradebook } = term;
+        let rules = setup.rules();
+        let mut found = Self::default();
+        for (download, run) in downloads.iter().zip(runs) {
+            for name in run.exercises.iter().map(|exercise| &exercise.name) {
+                let upload = |export, column, to| Upload {
+                    exercise: name.clone(),
+                    export,
+                    column,
+                    to,
+                    is_requested: !whole_term,
+                    outcome: Outcome::Unchanged,
+                };
+                if let Some(file) = &flags.grades {
+                    let export = Export::read(file, gradebook).map_err(failure)?;
+                    let column = flags.column.as_deref().or(rules.column(name));
+                    export
+                        .note_assignment(name, column, gradebook)
+                        .map_err(failure)?;
+                    found.uploads.push(upload(
+                        export,
+                        column.map(str::to_owned),
+                        graded_copy_path(file),
+                    ));
+                    continue;
+                }
+                if !whole_term {
+                    continue;
+                }
+
+                let exports =
+                    Export::among(&download.inputs.rosters, gradebook).map_err(failure)?;
+                let Some(export) = exports.into_iter().find(Export::accepts_grades) else {
+                    continue;
+                };
+                let is_shared = is_shared(&export.path, setup);
+                let file = export.path.display();
+                let Some(column) = export
+                    .column_of(name, is_shared, setup, gradebook)
+                    .map_err(failure)?
+                else {
+                    found.obstacles.push(format!(
+                        "To get an upload for {name}, name its assignment in {file} with \
+                         `column = \"TITLE\"` under [exercises.{name}] in class.toml. With Moodle, each \
+                         exercise needs its own worksheet as the roster."
+                    ));
+                    continue;
+                };
+                let maximum = maximum_in(&export.path, column.as_deref(), !rules.has_maximum(name));
+                let problem = match maximum {
+                    Ok(maximum) => other_maximum(&export.path, name, rules, maximum),
+                    Err(error) => Some(error.to_string()),
+                };
+                let to = rules.beside(RESULTS).join(format!("{name}-upload.csv"));
+                match problem {
+                    Some(problem) => found
+                        .obstacles
+                        .push(format!("There is no upload for {name}: {problem}.")),
+                    None => found.uploads.push(upload(export, column, to)),
+                }
+            }
+        }
+        Ok(found)
+    }
+
+    /// Fills in the grades, and records them in the gradebook. Returns whether any record has changed.
+    pub fn fill(
+        &mut self,
+        flags: &ClassArgs,
+        term: &mut Term,
+        results: &Results,
+    ) -> Result<bool, Failure> {
+        let gradebook = &mut term.gradebook;
+        let overwrite = students_to_overwrite(flags, gradebook)?;
+        let mut has_changed = false;
+        for upload in &mut self.uploads {
+            let name = &upload.exercise;
+            let Some(standings) = results.of(name) else {
+                continue;
+            };
+            let now = UsedExport {
+                export: upload.identify_export(),
+                grades: grades_digest(standings),
+            };
+            let used = gradebook.used_exports(name).map_err(failure)?;
+            if !upload.is_requested && used.iter().any(|it| it.export == now.export) {
+                let overwrites = flags.overwrite_all || !flags.overwrite.is_empty();
+                if overwrites || used.last().is_some_and(|last| last.grades != now.grades) {
+                    upload.outcome = Outcome::ExportIsUsed;
+                }
+                continue;
+            }
+
+            let before = gradebook.upload_records(name).map_err(failure)?;
+            let mut records = before.clone();
+            let column = upload.column.as_deref();
+            let filled =
+                classroom::fill_grades(&upload.export, column, standings, &overwrite, &mut records);
+            let filled = filled.map_err(Failure::usage)?;
+            records.retain(|key, record| before.get(key) != Some(record));
+            has_changed |= !records.is_empty();
+            gradebook
+                .keep_upload_records(name, &records)
+                .map_err(failure)?;
+            upload.outcome = if filled.changed > 0 || upload.is_requested {
+                gradebook.keep_used_export(name, &now).map_err(failure)?;
+                Outcome::Filled(filled)
+            } else {
+                Outcome::NothingToUpload
+            };
+        }
+        Ok(has_changed)
+    }
+
+    /// Writes the files, and returns the text that tells the instructor about them. An earlier upload
+    /// that is out of date is removed, so that it cannot be imported by mistake.
+    pub fn write(&self) -> Result<String, Failure> {
+        let mut message = String::new();
+        for Upload { to, outcome, .. } in &self.uploads {
+            match outcome {
+                Outcome::Filled(filled) => {
+                    let file = OutputFile::open(to.clone())?;
+                    file.outlet
+                        .write_bytes(&filled.bytes)
+                        .map_err(Failure::setup)?;
+                    let what = format!("{}, ready to upload", count(filled.filled, "grade"));
+                    report_file(&mut message, to, &what, &filled.notes);
+                }
+                Outcome::NothingToUpload | Outcome::ExportIsUsed if to.is_file() => {
+                    fs::remove_file(to).map_err(|error| {
+                        Failure::setup(format!(
+                            "cannot remove the outdated {}: {error}",
+                            to.display()
+                        ))
+                    })?;
+                    message += &format!("\nRemoved {}, which is out of date\n", to.display());
+                }
+                _ => {}
+            }
+        }
+        Ok(message)
+    }
+
+    /// Returns what the instructor has to do about the uploads.
+    pub fn steps(&self) -> Vec<String> {
+        let steps = self.uploads.iter().filter_map(|upload| match &upload.outcome {
+            Outcome::Filled(filled) if filled.filled > 0 || filled.changed > 0 => Some(format!(
+                "Upload {} to the platform, and then the feedback.",
+                upload.to.display()
+            )),
+            Outcome::ExportIsUsed => Some(format!(
+                "The grades for {} have changed since an upload was made from {}. Download that file \
+                 again, and repeat this command.",
+                upload.exercise,
+                upload.export.path.display()
+            )),
+            _ => None,
+        });
+        steps.chain(self.obstacles.iter().cloned()).collect()
+    }
+}
+
+impl Upload {
+    /// Tells the export from every other download of it. If nothing was uploaded in between, a new one has
+    /// the same contents, and only its date differs. No mark depends on this.
+    fn identify_export(&self) -> String {
+        let saved = self.export.path.metadata().and_then(|file| file.modified());
+        format!(
+            "{} {:?}",
+            self.export.digest,
+            saved.ok().and_then(|it| jiff::Timestamp::try_from(it).ok())
+        )
+    }
 }

@@ -66,8 +66,9 @@ const COMMANDS: [&str; 18] = [
     "why", "grade", "solution", "book", "hunt", "project", "list", "doctor",
 ];
 /// The commands that only the course's checkout has.
-const COURSE_COMMANDS: [&str; 12] = [
+const COURSE_COMMANDS: [&str; 13] = [
     "concepts",
+    "close",
     "correct",
     "dist",
     "exam",

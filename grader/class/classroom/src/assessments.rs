@@ -31,15 +31,14 @@ pub struct Assessments {
 }
 
 impl Assessments {
-    /// Reads the tables of the `rules`, whose file is at `path`. A table that does not exist yet
-    /// has no results.
-    pub fn read(rules: &Rules, path: &Path) -> Result<Self, ScoresError> {
+    /// Reads the tables of the `rules`. A table that does not exist yet has no results.
+    pub fn read(rules: &Rules) -> Result<Self, ScoresError> {
         let mut assessments = Self::default();
-        for (exercise, file) in rules.marks_files(path) {
+        for (exercise, file) in rules.marks_files() {
             let table = MarksTable::read(&file, rules.by_hand(exercise))?;
             assessments.marks.insert(exercise.to_owned(), table);
         }
-        for column in rules.check_columns(path) {
+        for column in rules.check_columns() {
             let table = CheckTable::read(&column)?;
             assessments.checks.insert(column.name.to_owned(), table);
         }
@@ -47,13 +46,9 @@ impl Assessments {
     }
 
     /// Returns the files that [`read`](Self::read) uses.
-    pub fn files(rules: &Rules, path: &Path) -> Vec<PathBuf> {
-        let checks = rules.check_columns(path).map(|column| column.file);
-        rules
-            .marks_files(path)
-            .into_values()
-            .chain(checks)
-            .collect()
+    pub fn files(rules: &Rules) -> Vec<PathBuf> {
+        let checks = rules.check_columns().map(|column| column.file);
+        rules.marks_files().into_values().chain(checks).collect()
     }
 
     /// Matches the rows that concern an `exercise` with the `students`.

@@ -1,5 +1,4 @@
-//! Computes each student's deadlines from the rules, their extensions and their remaining late
-//! days.
+//! Finds each student's deadlines from the rules and their extensions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +7,13 @@ use gradebook::{Attempt, Directory, Enrolment, Rules, Student, StudentKey};
 use jiff::{Timestamp, ZonedDateTime};
 use platforms::person::IdKind;
 
-/// Tracks the late days that students have used. Visit the exercises in [`Deadlines::order`].
+/// The rules' extensions, matched with the students.
 pub(crate) struct Deadlines<'a> {
     rules: &'a Rules,
     /// How the extensions name each student.
     names: BTreeMap<StudentKey, Vec<&'a str>>,
     /// The groups that the extensions name.
     extended_groups: BTreeSet<&'a str>,
-    late_days_used: BTreeMap<StudentKey, u32>,
 }
 
 impl<'a> Deadlines<'a> {
@@ -34,7 +32,6 @@ impl<'a> Deadlines<'a> {
             rules,
             names,
             extended_groups,
-            late_days_used: BTreeMap::new(),
         }
     }
 
@@ -72,35 +69,20 @@ impl<'a> Deadlines<'a> {
         ids
     }
 
-    /// Returns the conditions for a student, with their extensions and remaining late days.
+    /// Returns the conditions for a student, with all of the term's late days. `extended_until` is
+    /// what the platform has granted.
     pub(crate) fn conditions(
         &self,
         exercise: &str,
-        student: &Student,
-        enrolment: Option<&Enrolment>,
-        attempts: &[Attempt],
+        names: &[&str],
+        extended_until: Option<Timestamp>,
     ) -> Conditions {
-        let names = self.names(student, enrolment, attempts);
-        let mut conditions = self.rules.conditions(exercise, &names);
-        let used = self.late_days_used.get(&student.key).copied();
-        conditions.late_days = conditions
-            .late_days
-            .saturating_sub(used.unwrap_or_default());
+        let mut conditions = self.rules.conditions(exercise, names);
+        if let (Some(due), Some(time)) = (&mut conditions.due, extended_until)
+            && time > due.timestamp()
+        {
+            *due = time.to_zoned_datetime(self.rules.zone());
+        }
         conditions
-    }
-
-    pub(crate) fn take_late_days(&mut self, student: StudentKey, days: u32) {
-        *self.late_days_used.entry(student).or_default() += days;
-    }
-}
-
-/// Applies a student's extension on the platform to all of their `attempts`, also to those that
-/// were graded before it was granted.
-pub(crate) fn share_extension(attempts: &mut [Attempt], enrolment: Option<&Enrolment>) {
-    let current = attempts.iter().filter(|attempt| attempt.is_current);
-    let granted = current.filter_map(|attempt| attempt.extended_until).max();
-    let granted = granted.max(enrolment.and_then(|enrolment| enrolment.extended_until));
-    for attempt in attempts {
-        attempt.extended_until = attempt.extended_until.max(granted);
     }
 }

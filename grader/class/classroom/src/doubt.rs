@@ -25,128 +25,104 @@ pub struct Doubt {
 /// What is wrong. The output lists doubts in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// A name in the rules matches nothing.
-    UnknownName,
-    /// A setting in the rules cannot do what it was written for.
+    /// A name or a setting in the rules cannot do what it was written for.
     Setting,
-    /// The instructor's spec, tests or choice of version differ from what was used.
-    NotApplied,
+    /// The results come from other tests or settings than today's, or from unknown ones.
+    GradeAgain,
     /// A submission needs a decision, or the machine or the course failed.
     NoVerdict,
     /// A push could not be graded, or the log of pushes may lack one.
     UnreadPush,
     /// A submission's authors are not all known.
     Unidentified,
+    /// Two rosters give a submission to different students.
+    OtherOwner,
     /// The roster shows a submission that the download lacks.
     NotInDownload,
     /// Another machine grades the submission.
     OtherShard,
     /// A submission belongs to the version of the exercise that the class does not take.
     OtherVersion,
-    /// The attempt that counts was graded with tests that have been replaced.
-    OldTests,
-    /// The late penalty depends on a time that is unknown.
+    /// The points depend on a time that is unknown.
     UnknownTime,
-    /// Two versions of the code have the same time.
-    ReusedTime,
+    /// The platform and the rules disagree on whether a submission is late.
+    OtherDeadline,
     /// A mark by hand is missing or unclear.
     NotMarked,
-    /// The marks by hand are for another attempt than the one that counts.
-    MarkedOtherCode,
-    /// The markers' table has a row that matches no attempt.
-    UnknownMarks,
     /// A required check has no clear result.
     NotChecked,
-    /// The student has failed a required check since their points were corrected.
-    FailedSinceCorrection,
+    /// A table of marks or results has a row that matches no student or attempt.
+    UnknownRow,
     /// The late penalty depends on the late days that an exercise with a doubt has left.
     LateDays,
     /// The platform shows another grade.
     OnPlatform,
-    /// The student has now earned more than a correction gives, or the points that it was added to
-    /// have changed.
+    /// Something has changed since a correction that the instructor may want to take into account.
     Overtaken,
-    /// The exercise or column has no results for the student's section.
+    /// The exercise or column has no results for the student.
     NotGraded,
     /// A table of results does not say what the student has earned.
     NoResult,
-    /// A table of results has a row that matches no student.
-    UnknownResult,
     /// The platform excuses the student, but the rules do not.
     ExcusedOnPlatform,
     /// Canvas's late policy may still deduct points.
     AwaitsCanvas,
-    /// The student could still submit after the last download.
-    OldDownload,
-    /// A roster shows an extension that the gradebook lacks.
-    NewExtension,
-    /// The gradebook lacks something that the mark depends on.
-    Unrecorded,
-    /// The student can still submit.
-    NotDue,
-    /// The student is excused from everything.
-    NothingCounts,
+    /// The instructor has not closed the exercise with these points.
+    NotClosed,
 }
 
 impl Kind {
     /// Returns the reason in words that suit a table's cell, and that a student may read.
     pub fn reason(self) -> &'static str {
         match self {
-            Self::UnknownName => "a name in the rules matches nothing",
             Self::Setting => "a setting looks mistyped",
-            Self::NotApplied => "the exercise was graded with other settings",
+            Self::GradeAgain => "the work has to be graded again",
             Self::NoVerdict => "a submission has no verdict",
             Self::UnreadPush => "a push may not have been graded",
             Self::Unidentified => "the author of a submission is unknown",
+            Self::OtherOwner => "the rosters disagree on the authors of a submission",
             Self::NotInDownload => "a submission is missing from the download",
             Self::OtherShard => "another shard grades the submission",
             Self::OtherVersion => "a submission belongs to the other version of the exercise",
-            Self::OldTests => "the points come from earlier tests",
             Self::UnknownTime => "the time of a submission is unknown",
-            Self::ReusedTime => "two different submissions have the same time",
+            Self::OtherDeadline => "the platform seems to have another deadline",
             Self::NotMarked => "the marks by hand are not complete",
-            Self::MarkedOtherCode => "the marks by hand are for another version of the code",
-            Self::UnknownMarks => "a row of marks matches no submission",
             Self::NotChecked => "a required check has no result",
-            Self::FailedSinceCorrection => "a required check was failed after a correction",
+            Self::UnknownRow => "a row of marks or results matches no student's work",
             Self::LateDays => "the late days depend on an earlier exercise that is open",
             Self::OnPlatform => "the platform shows another grade",
-            Self::Overtaken => "the student's own points have changed since a correction",
+            Self::Overtaken => "the student's own result has changed since a correction",
             Self::NotGraded => "there are no results yet",
             Self::NoResult => "a result is missing or unclear",
-            Self::UnknownResult => "a result matches no student",
             Self::ExcusedOnPlatform => "the student is excused only on the platform",
             Self::AwaitsCanvas => "Canvas's late policy may deduct points",
-            Self::OldDownload => "a submission after the last download could change the points",
-            Self::NewExtension => "the roster shows an extension that the gradebook lacks",
-            Self::Unrecorded => "the gradebook lacks something that the mark depends on",
-            Self::NotDue => "a submission can still change the points",
-            Self::NothingCounts => "the student is excused from everything that counts",
+            Self::NotClosed => "the exercise is not closed",
         }
+    }
+
+    /// Returns whether such a doubt holds back an exercise's grade. All of them hold back the final
+    /// mark.
+    pub fn holds_back_grade(self) -> bool {
+        !matches!(
+            self,
+            Self::NotGraded | Self::ExcusedOnPlatform | Self::AwaitsCanvas | Self::NotClosed
+        )
     }
 
     /// Returns whether settling such a doubt can change how many late days an exercise uses.
     pub(crate) fn can_change_lateness(self) -> bool {
-        !matches!(
-            self,
-            Self::OnPlatform
-                | Self::Overtaken
-                | Self::OtherShard
-                | Self::NotChecked
-                | Self::FailedSinceCorrection
-        )
+        self.holds_back_grade()
+            && !matches!(
+                self,
+                Self::OnPlatform | Self::Overtaken | Self::OtherShard | Self::NotChecked
+            )
     }
 
     /// Returns whether only the run that merges the shards can settle such a doubt.
     fn is_left_to_the_merge(self) -> bool {
         matches!(
             self,
-            Self::OtherShard
-                | Self::NotMarked
-                | Self::MarkedOtherCode
-                | Self::UnknownMarks
-                | Self::NotChecked
-                | Self::UnknownResult
+            Self::OtherShard | Self::NotMarked | Self::NotChecked | Self::UnknownRow
         )
     }
 
@@ -158,17 +134,13 @@ impl Kind {
         let or_correct =
             |action: &str| format!("{action}. You can also set the points with {set_points}");
         Some(match self {
-            Self::NotApplied
+            Self::Setting
             | Self::LateDays
             | Self::NotGraded
             | Self::NoResult
             | Self::NotMarked
-            | Self::MarkedOtherCode
             | Self::NotChecked => return None,
-            Self::UnknownName => {
-                "correct the name in class.toml, or pass the roster that has it".to_owned()
-            }
-            Self::Setting => "correct the setting in class.toml".to_owned(),
+            Self::GradeAgain => or_correct("grade the download that contains it again"),
             Self::NoVerdict => or_correct("deal with the problem above, and grade again"),
             Self::UnreadPush => or_correct(
                 "collect the repositories and their log again, as docs/git.md describes, or \
@@ -177,45 +149,45 @@ impl Kind {
             Self::Unidentified => "correct the submission's name or the roster, or remove the \
                 submission from the download, and grade again"
                 .to_owned(),
+            Self::OtherOwner => {
+                "grade with the roster that shows who submitted this exercise, and \
+                add --trust-roster"
+                    .to_owned()
+            }
             Self::NotInDownload => or_correct("download all submissions, and grade again"),
             Self::OtherShard => "merge the shards with --results-of".to_owned(),
             Self::OtherVersion => or_correct(
                 "grade its download again if the wrong version was used, or else ask for a new \
                  submission",
             ),
-            Self::OldTests => or_correct("grade the download that contains it again"),
-            Self::UnknownTime | Self::ReusedTime => or_correct(&format!(
-                "grade with a --roster whose column `submitted at` has the time of this code, or \
+            Self::UnknownTime => or_correct(&format!(
+                "grade with a roster whose column `submitted at` has the time of this code, or \
                  with a git server's log of pushes as docs/git.md describes, or write \
                  `assume-on-time = true` under [exercises.{item}] in class.toml"
             )),
+            Self::OtherDeadline => or_correct(
+                "correct `due` in class.toml. If it is right, correct the platform's deadline, \
+                 download the roster again, and grade with --trust-roster",
+            ),
             Self::OnPlatform => format!(
                 "enter the points that should count with {set_points}. If the platform is wrong, \
-                 replace its grade by grading with `--grades FILE --overwrite STUDENT`, or remove \
-                 it there and export again"
+                 replace its grade by adding `--overwrite STUDENT` when you write the upload"
             ),
-            Self::Overtaken | Self::FailedSinceCorrection => format!(
+            Self::Overtaken => format!(
                 "remove the correction with {correct} --withdraw`, or confirm the points with \
                  {set_points}"
             ),
-            Self::UnknownResult => "correct the id, or delete the row".to_owned(),
-            Self::UnknownMarks => "correct the row, or delete it".to_owned(),
+            Self::UnknownRow => "correct the row, or delete it".to_owned(),
             Self::ExcusedOnPlatform => {
                 or_correct("add the student under [[final.excused]] in class.toml")
             }
             Self::AwaitsCanvas => or_correct(
-                "upload the grades, export Canvas's gradebook again, and pass it with --roster",
+                "upload the grades, export Canvas's gradebook again, and use it as the roster",
             ),
-            Self::OldDownload => {
-                or_correct("download all submissions again, and grade them with the roster")
-            }
-            Self::NewExtension | Self::Unrecorded => {
-                or_correct("download the submissions and the roster again, and grade them")
-            }
-            Self::NotDue => "download and grade again after that time".to_owned(),
-            Self::NothingCounts => {
-                "remove an excuse, or take the student off the roster".to_owned()
-            }
+            Self::NotClosed => format!(
+                "grade a complete download, and then run `{} close {item}`",
+                command()
+            ),
         })
     }
 }
@@ -224,8 +196,6 @@ impl Kind {
 #[derive(Debug, Clone, Default)]
 pub struct Doubts {
     students: BTreeMap<Doubt, Vec<StudentKey>>,
-    /// The first kind of doubt about each student, by item.
-    open: BTreeMap<String, BTreeMap<StudentKey, Kind>>,
 }
 
 impl Doubts {
@@ -243,27 +213,13 @@ impl Doubts {
             item: item.to_owned(),
             detail: detail.to_owned(),
         };
-        let named = self.students.entry(doubt).or_default();
-        let open = self.open.entry(item.to_owned()).or_default();
-        for student in students {
-            named.push(student);
-            let first = open.entry(student).or_insert(kind);
-            // `--overwrite` overrules that kind, but must not hide another doubt behind it.
-            if *first == Kind::OnPlatform {
-                *first = kind;
-            }
-        }
+        self.students.entry(doubt).or_default().extend(students);
     }
 
     /// Returns each doubt with its students.
     pub fn iter(&self) -> impl Iterator<Item = (&Doubt, &[StudentKey])> {
         let doubts = self.students.iter();
         doubts.map(|(doubt, students)| (doubt, students.as_slice()))
-    }
-
-    /// Returns why a student's points in `item` are open, if they are.
-    pub fn about(&self, item: &str, student: StudentKey) -> Option<Kind> {
-        self.open.get(item)?.get(&student).copied()
     }
 
     /// Returns whether anything needs the instructor's attention. A shard is not expected to have

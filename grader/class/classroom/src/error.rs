@@ -2,9 +2,13 @@
 
 use course::CourseError;
 use gradebook::GradebookError;
+use gradebook::rules::RulesError;
 use platforms::download::DownloadError;
-use platforms::roster::RosterError;
+use platforms::roster::{RosterError, ScoresError};
+use platforms::table::TableError;
 use sandbox::tools::command;
+
+use crate::setup::SetupError;
 
 /// An error that stops a whole run. A problem with a single submission never does.
 #[derive(Debug, thiserror::Error)]
@@ -18,6 +22,18 @@ pub enum ClassError {
     /// A roster cannot be read.
     #[error(transparent)]
     Roster(#[from] RosterError),
+    /// A platform's file cannot be read.
+    #[error(transparent)]
+    Table(#[from] TableError),
+    /// A table of marks or results cannot be read.
+    #[error(transparent)]
+    Scores(#[from] ScoresError),
+    /// The rules cannot be used.
+    #[error(transparent)]
+    Rules(#[from] RulesError),
+    /// The settings of the term are incomplete, or cannot be written.
+    #[error(transparent)]
+    Setup(#[from] SetupError),
     /// The gradebook cannot be used.
     #[error(transparent)]
     Gradebook(#[from] GradebookError),
@@ -35,14 +51,12 @@ pub enum ClassError {
     )]
     UnknownExercises(String),
     /// The deadlines cannot be compared with the submissions' times without knowing the zone of the
-    /// class. The field is the computer's zone, if it has a name.
+    /// class. The field is the computer's zone.
     #[error(
         "which submissions are late depends on the time zone of the class, but class.toml names \
-         none; write `time-zone = \"{}\"` at its top, {}",
-        .0.as_deref().unwrap_or("Europe/Berlin"),
-        if .0.is_some() { "if this computer's zone is the right one" } else { "with your own zone" }
+         none; write `time-zone = \"{0}\"` at its top, if this computer's zone is the right one"
     )]
-    NeedsZone(Option<String>),
+    NeedsZone(String),
     /// A hook asks about a repository that has no push to the graded branch.
     #[error("the class has no repository `{0}` with a logged push to the graded branch")]
     NoPush(String),
@@ -65,7 +79,9 @@ impl ClassError {
                     | GradebookError::Sqlite { .. }
                     | GradebookError::Damaged { .. }
             ),
-            Self::Scratch(_) | Self::Download(DownloadError::Git(_)) => false,
+            Self::Setup(SetupError::Unwritable { .. })
+            | Self::Scratch(_)
+            | Self::Download(DownloadError::Git(_)) => false,
             _ => true,
         }
     }

@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
-use gradebook::calculation::{Lateness, Step, difference};
+use gradebook::calculation::{Calculation, Lateness, Step, difference};
 use gradebook::check::CheckResult;
-use gradebook::rules::{COURSE_MAXIMUM, end_of_minute};
-use gradebook::{Attempt, Correction, Standing};
+use gradebook::rules::{COURSE_MAXIMUM, Counting, end_of_minute};
+use gradebook::standing::PassedOver;
+use gradebook::{Attempt, Standing};
 use jiff::{SignedDuration, Timestamp};
 use maud::{Html, html};
 use verdict::report::markdown_text;
@@ -13,7 +14,7 @@ use verdict::report::sanitize::{self, Limit};
 use verdict::score::{Outcome, Points};
 
 use crate::message::{count, one_line};
-use crate::standings::{Entry, Standings};
+use crate::results::{Entry, Standings};
 
 /// The CSS for [`table`].
 pub(crate) const STYLE: &str = include_str!("explanation.css");
@@ -62,71 +63,90 @@ impl Line {
     }
 }
 
-/// Explains a student's grade from the submission to the total.
+/// Explains a student's grade from the submission to the total. There is nothing to explain without
+/// an attempt or a correction.
 pub(crate) fn of_entry(standings: &Standings, entry: &Entry) -> Vec<Line> {
-    let standing = &entry.standing;
-    let mut lines = submission(standings, standing);
-    lines.extend(steps(standing));
+    let Some(grade) = standings.grade(entry) else {
+        return Vec::new();
+    };
+    let points = entry.calculation.points();
+    let mut lines = submission(standings, entry);
+    lines.extend(steps(&entry.calculation));
 
-    let is_open = standings.open.contains_key(&entry.student.key);
-    let passing = standing.attempt.verdict.passing_score;
+    let passing = standings.exercise.spec.passing_score;
     let total = |label: &str, text: &str, points: String| Line {
         points,
         is_total: true,
         ..Line::new(label, text)
     };
     lines.push(total(
-        if is_open { "So far" } else { "Total" },
+        if entry.is_open() { "So far" } else { "Total" },
         &format!("out of 100, with {passing} to pass"),
-        standing.points.to_string(),
+        points.to_string(),
     ));
     let scale = standings.scale;
-    let is_scaled = scale.maximum != COURSE_MAXIMUM || Points::from(entry.grade) != standing.points;
-    if is_scaled && !is_open {
+    let is_scaled = scale.maximum != COURSE_MAXIMUM || Points::from(grade) != points;
+    if is_scaled && !entry.is_open() {
         let text = format!(
             "out of {}, rounded down to a multiple of {}",
             scale.maximum, scale.step
         );
-        lines.push(total("Grade", &text, entry.grade.to_string()));
+        lines.push(total("Grade", &text, grade.to_string()));
     }
     lines
 }
 
-/// Explains the grade of a student who has a `correction`, but no submission.
-pub(crate) fn of_correction(correction: &Correction) -> Line {
-    let text = format!(
-        "set to {} of 100 points by the instructor",
-        correction.points
-    );
-    Line {
-        points: correction.points.to_string(),
-        ..Line::new("Correction", &text).with_comment(&correction.reason)
-    }
-}
-
-/// Says which attempt counts, when it was due, and what became of a later one.
-pub(crate) fn submission(standings: &Standings, standing: &Standing) -> Vec<Line> {
+/// Says which attempt counts, when it was due, and why others do not count.
+pub(crate) fn submission(standings: &Standings, entry: &Entry) -> Vec<Line> {
     let mut lines = Vec::new();
+    let Some(standing) = entry.standing() else {
+        return lines;
+    };
     let counts = describe_attempt(standings, &standing.attempt, standing.attempts);
     if !counts.is_empty() {
         lines.push(Line::new("Submission", &counts.join(", ")));
     }
-    if let Some(due) = standing.due {
-        let of_class = standings.due.as_ref().map(end_of_minute);
-        let mut text = format_time(standings, due);
-        if Some(due) > of_class.map(|due| due.timestamp()) {
+    if let Some(due) = &entry.conditions.due {
+        let mut text = format_time(standings, end_of_minute(due).timestamp());
+        if Some(end_of_minute(due)) > standings.due.as_ref().map(end_of_minute) {
             text += ", with an extension";
         }
         lines.push(Line::new("Deadline", &text));
     }
-    if standing.latest.number != standing.attempt.number {
-        let mut facts = describe_attempt(standings, &standing.latest, standing.attempts);
-        facts.extend(describe_delay(standing.latest_lateness));
-        let tests = describe_tests(&standing.latest);
-        let text = format!("{}. Tests: {tests}", facts.join(", "));
-        lines.push(Line::new("Not counted", &text));
+    for other in &standing.passed_over {
+        let mut facts = describe_attempt(standings, &other.attempt, standing.attempts);
+        facts.extend(describe_delay(other.lateness));
+        let tests = describe_tests(&other.attempt);
+        let reason = why_not_counted(other, entry.conditions.attempt);
+        let text = format!("{}. Tests: {tests}. {reason}", facts.join(", "));
+
+        // The markers may have read this attempt too.
+        let marks = other.attempt.marks.iter().filter_map(|mark| {
+            let points = format!(
+                "{}: {} of {} points",
+                mark.criterion.name, mark.points?, mark.criterion.points
+            );
+            Some(format!("{points}\n{}", mark.comment).trim_end().to_owned())
+        });
+        let marks = marks.collect::<Vec<_>>().join("\n");
+        lines.push(Line::new("Not counted", &text).with_comment(&marks));
     }
     lines
+}
+
+fn why_not_counted(other: &PassedOver, counting: Counting) -> String {
+    match (other.lateness, counting) {
+        (Lateness::Closed(_), _) => "It came too late to earn points.".to_owned(),
+        (_, Counting::Last) => "Only the last attempt counts.".to_owned(),
+        _ if !other.attempt.is_marked() => {
+            "The best attempt counts, and this one would not earn more with the same marks by hand."
+                .to_owned()
+        }
+        _ => format!(
+            "The best attempt counts, and this one would earn {} in all.",
+            other.calculation.points()
+        ),
+    }
 }
 
 /// Returns the facts that identify an attempt, as far as they are known and needed.
@@ -167,8 +187,8 @@ fn describe_tests(attempt: &Attempt) -> String {
 }
 
 /// Returns a line for each step of the calculation.
-pub(crate) fn steps(standing: &Standing) -> Vec<Line> {
-    let lines = standing.calculation.steps().map(|(step, before, after)| {
+pub(crate) fn steps(calculation: &Calculation) -> Vec<Line> {
+    let lines = calculation.steps().map(|(step, before, after)| {
         let points = match step {
             Step::Tests { .. } => after.to_string(),
             Step::ByHand(mark) => mark.points.map_or(String::new(), |it| format!("+{it}")),
@@ -178,16 +198,21 @@ pub(crate) fn steps(standing: &Standing) -> Vec<Line> {
         };
         Line {
             points,
-            ..describe_step(standing, step, before, after)
+            ..describe_step(calculation, step, before, after)
         }
     });
     lines.collect()
 }
 
-fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points) -> Line {
-    let attempt = &standing.attempt;
+fn describe_step(calculation: &Calculation, step: &Step, before: Points, after: Points) -> Line {
+    let attempt = calculation.standing.as_ref().map(|it| &it.attempt);
     match step {
-        Step::Tests { .. } if attempt.verdict.outcome != Outcome::Graded => tests(attempt),
+        Step::Tests { .. }
+            if let Some(attempt) = attempt
+                && attempt.verdict.outcome != Outcome::Graded =>
+        {
+            tests(attempt)
+        }
         Step::Tests { score, share: 100 } => Line::new("Tests", &format!("{score} of 100 points")),
         Step::Tests { score, share } => Line::new(
             "Tests",
@@ -208,7 +233,10 @@ fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points
                 cost if cost == Points::whole(1) => "1 point".to_owned(),
                 cost => format!("{cost} points"),
             };
-            let text = format!("{delay}, {cost} deducted{}", late_days(standing));
+            let text = format!(
+                "{delay}, {cost} deducted{}",
+                late_days(calculation.late_days())
+            );
             Line::new("Late penalty", &text)
         }
         Step::Check(check) => {
@@ -227,10 +255,13 @@ fn describe_step(standing: &Standing, step: &Step, before: Points, after: Points
             let label = format!("Required check ({})", check.name);
             Line::new(&label, &format!("{result}{consequence}"))
         }
+        Step::PlatformPenalty => Line::new("Late penalty", "deducted by Canvas"),
         Step::Correction(correction) => {
-            let mut line = of_correction(correction);
-            line.text += &format!(", instead of {before}");
-            line
+            let mut text = format!("set to {after} of 100 points by the instructor");
+            if attempt.is_some() {
+                text += &format!(", instead of {before}");
+            }
+            Line::new("Correction", &text).with_comment(&correction.reason)
         }
     }
 }
@@ -247,8 +278,8 @@ fn describe_delay(lateness: Lateness) -> Option<String> {
 }
 
 /// Returns the end of a sentence about the late days that were used, if any were.
-fn late_days(standing: &Standing) -> String {
-    match standing.late_days {
+fn late_days(used: u32) -> String {
+    match used {
         0 => String::new(),
         days => format!(", {} used", count(days as usize, "late day")),
     }
@@ -263,7 +294,10 @@ pub(crate) fn lateness(standing: &Standing) -> Option<String> {
         Lateness::Late(_, cost) if cost > Points::ZERO => format!("{cost} of 100 points deducted"),
         _ => "no points deducted".to_owned(),
     };
-    Some(format!("{delay}: {penalty}{}", late_days(standing)))
+    Some(format!(
+        "{delay}: {penalty}{}",
+        late_days(standing.late_days)
+    ))
 }
 
 /// Formats a time span in its two largest units.

@@ -19,9 +19,10 @@ use self::earlier::Earlier;
 use self::edits::Edits;
 use self::part::{Part, Reader, markdown, page};
 use self::stamp::Audience;
+use crate::doubt::Kind;
 use crate::people::{display_name, key};
+use crate::results::{Entry, Standings};
 use crate::run::Run;
-use crate::standings::{Absent, Entry, Standings};
 
 const MARKDOWN: &str = "feedback.md";
 const PAGE: &str = "feedback.html";
@@ -43,17 +44,14 @@ pub enum ReportError {
 struct ByStudent<'a> {
     standings: &'a Standings,
     entries: BTreeMap<StudentKey, &'a Entry>,
-    absent: BTreeMap<StudentKey, &'a Absent>,
 }
 
 impl<'a> ByStudent<'a> {
     fn new(standings: &'a Standings) -> Self {
         let entries = standings.entries.iter();
-        let absent = standings.absent.iter();
         Self {
             standings,
             entries: entries.map(|entry| (entry.student.key, entry)).collect(),
-            absent: absent.map(|absent| (absent.student.key, absent)).collect(),
         }
     }
 }
@@ -61,13 +59,13 @@ impl<'a> ByStudent<'a> {
 /// Writes all feedback to the folder or zip `to`, loading only one submission's verdicts at a time.
 pub(crate) fn write(
     run: &Run,
-    standings: &[Standings],
+    standings: &[&Standings],
     gradebook: &Gradebook,
     lists: &[impl AsRef<Path>],
     to: &Path,
 ) -> Result<Vec<Note>, ReportError> {
     let layout = layout(run.platform);
-    let by_student: Vec<ByStudent<'_>> = standings.iter().map(ByStudent::new).collect();
+    let by_student: Vec<ByStudent<'_>> = standings.iter().copied().map(ByStudent::new).collect();
     let is_zip = to
         .extension()
         .is_some_and(|end| end.eq_ignore_ascii_case("zip"));
@@ -120,16 +118,18 @@ pub(crate) fn write(
     }
 
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
-    // A student with a correction gets feedback even without a submission in this download.
-    let corrections = standings.iter().flat_map(Standings::corrections);
-    let corrected: BTreeMap<StudentKey, &Person> = corrections
-        .map(|(student, _)| (student.key, &student.person))
+    // A student gets feedback on a correction, or on a submission that could not be attributed for
+    // certain, even if nothing of theirs was graded in this download.
+    let entries = standings.iter().flat_map(|it| it.current());
+    let others: BTreeMap<StudentKey, &Person> = entries
+        .filter(|entry| entry.calculation.correction().is_some() || awaits_verdict(entry))
+        .map(|entry| (entry.student.key, &entry.student.person))
         .collect();
     // In a team assignment, Moodle would take a student's number for a team's, and deliver the file
     // to the wrong people.
     let is_team_work = run.hand_ins.iter().any(|upload| upload.group.is_some());
     let mut without_folder = Vec::new();
-    for (key, person) in corrected {
+    for (key, person) in others {
         if present.contains(&key) {
             continue;
         }
@@ -146,9 +146,8 @@ pub(crate) fn write(
         }
     }
 
-    let text = "These students have a correction but no submission, and get no feedback file \
-                because Moodle gives files only to whole teams; their comments are in the \
-                grading worksheet";
+    let text = "These students have no graded submission, and get no feedback file because \
+                Moodle gives files only to whole teams; any correction is in the grading worksheet";
     Note::add(&mut notes, text, without_folder);
     let text = "The feedback files of these students show no grade, because a group shares its \
                 files and its members' grades differ; the grades are in the grading worksheet";
@@ -174,7 +173,7 @@ pub(crate) fn write(
 
 fn audience<'a>(parts: impl IntoIterator<Item = &'a Part<'a>>) -> Audience {
     let readers = parts.into_iter();
-    let readers = readers.map(|part| (part.standings().exercise.name.as_str(), part.student()));
+    let readers = readers.map(|part| (part.standings.exercise.name.as_str(), &part.entry.student));
     Audience::new(&readers.collect::<Vec<_>>())
 }
 
@@ -187,7 +186,17 @@ fn layout(platform: Platform) -> Layout {
     }
 }
 
-/// Collects a student's feedback on the submission `label`, or on their corrections if there is no
+/// Returns whether a student has submitted something that has no verdict.
+fn awaits_verdict(entry: &Entry) -> bool {
+    entry.open_because().any(|kind| {
+        matches!(
+            kind,
+            Kind::NoVerdict | Kind::UnreadPush | Kind::OtherVersion
+        )
+    })
+}
+
+/// Collects a student's feedback on the submission `label`, or on what else they have if there is no
 /// submission.
 fn parts<'a>(
     exercises: &[ByStudent<'a>],
@@ -197,18 +206,16 @@ fn parts<'a>(
 ) -> Result<Vec<Part<'a>>, GradebookError> {
     let mut parts = Vec::new();
     for exercise in exercises {
-        let standings = exercise.standings;
-        let tested = exercise.entries.get(&student).filter(|entry| match label {
-            Some(label) => entry.standing.latest.verdict.submission == label,
-            None => entry.standing.correction.is_some(),
-        });
-        if let Some(entry) = tested {
-            let entry = entry.with_details(gradebook, &standings.exercise)?;
-            parts.push(Part::Tested(standings, Box::new(entry)));
-        } else if let Some(absent) = exercise.absent.get(&student)
-            && absent.correction.is_some()
-        {
-            parts.push(Part::Corrected(standings, absent));
+        let Some(&entry) = exercise.entries.get(&student) else {
+            continue;
+        };
+        // A student with several submissions in one download gets feedback on the latest.
+        let has_feedback = match entry.standing().zip(label) {
+            Some((standing, label)) => standing.latest.verdict.submission == label,
+            None => entry.calculation.correction().is_some(),
+        };
+        if has_feedback || awaits_verdict(entry) {
+            parts.push(Part::new(exercise.standings, entry, gradebook)?);
         }
     }
     Ok(parts)
@@ -231,7 +238,7 @@ fn for_members(
     };
     let people = parts_by_member
         .iter()
-        .map(|parts| &parts[0].student().person);
+        .map(|parts| &parts[0].entry.student.person);
     let people: Vec<&Person> = people.collect();
     let for_all = |files: &Vec<(String, Vec<u8>)>| {
         people

@@ -7,7 +7,7 @@ use mutation::diagnosis::story_figure;
 use verdict::score::{Finding, Outcome};
 
 use crate::people::key;
-use crate::standings::Standings;
+use crate::results::Standings;
 
 /// How many mistakes are shown, besides those that are as frequent as the last of them.
 const MAX_SHOWN: usize = 3;
@@ -37,8 +37,8 @@ impl Mistakes {
     pub(crate) fn count(standings: &Standings) -> Self {
         let mut mistakes = Self::default();
         let mut by_title: BTreeMap<&str, (&Finding, Vec<String>)> = BTreeMap::new();
-        for entry in &standings.entries {
-            let verdict = &entry.standing.attempt.verdict;
+        for (entry, standing) in standings.submitted() {
+            let verdict = &standing.attempt.verdict;
             if verdict.outcome != Outcome::Graded || verdict.is_full() {
                 continue;
             }

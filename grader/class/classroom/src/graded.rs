@@ -4,9 +4,11 @@ mod platform;
 
 use std::collections::{BTreeMap, HashMap};
 
-use course::Course;
+use course::Exercise;
+use gradebook::rules::Scale;
 use gradebook::{
-    Attempt, Correction, Download, Enrolment, Gradebook, Pending, Reported, Student, StudentKey,
+    Attempt, Closing, Correction, Details, Enrolment, Gradebook, Pending, Stray, Student,
+    StudentKey,
 };
 use jiff::Timestamp;
 use verdict::score::Outcome;
@@ -14,36 +16,26 @@ use verdict::score::Outcome;
 use self::platform::OnPlatform;
 pub(crate) use self::platform::Penalty;
 use crate::assessments::{Assessed, Assessments};
-use crate::deadlines::{Deadlines, share_extension};
 use crate::error::ClassError;
-use crate::late_days::Work;
-use crate::standings::rescored;
-
-/// What the Moodle worksheets say about one exercise.
-#[derive(Default)]
-pub(crate) struct Shown {
-    /// The group of each student in a worksheet that certainly belongs to the exercise.
-    pub(crate) groups: BTreeMap<StudentKey, Option<String>>,
-    /// The extensions that may be for the exercise, and that the gradebook has not recorded.
-    pub(crate) new_extensions: BTreeMap<StudentKey, Timestamp>,
-}
+use crate::results::rescored;
+use crate::setup::Setup;
 
 /// The submissions for one exercise, and everything else that decides their points.
 pub(crate) struct Graded<'a> {
-    pub(crate) name: &'a str,
-    /// The verdicts in these attempts have the current points, but no details.
+    pub(crate) exercise: Exercise,
+    pub(crate) scale: Scale,
     pub(crate) attempts: BTreeMap<StudentKey, Vec<Attempt>>,
     pub(crate) corrections: BTreeMap<StudentKey, Correction>,
     pub(crate) assessed: Assessed<'a>,
-    pub(crate) ungraded: BTreeMap<StudentKey, Pending>,
-    /// Descriptions of the submissions that match no student.
-    pub(crate) strays: Vec<String>,
+    pub(crate) ungraded: BTreeMap<StudentKey, Vec<Pending>>,
+    pub(crate) strays: Vec<Stray>,
     pub(crate) enrolments: BTreeMap<StudentKey, Enrolment>,
-    pub(crate) reported: BTreeMap<StudentKey, Reported>,
+    pub(crate) closings: BTreeMap<StudentKey, Closing>,
     pub(crate) platform: OnPlatform,
-    pub(crate) shown: Shown,
-    /// The last download that covers the students who have none of their own.
-    download: Download,
+    /// Why all results are out of date, if they are.
+    pub(crate) outdated_because: Option<&'static str>,
+    /// Whether the platform calls any submission late, which shows that it has a deadline.
+    pub(crate) has_platform_deadline: bool,
     /// Whether some attempts belong to students who are known only by a folder or a number.
     has_nameless: bool,
     /// The tests with which the exercise was last graded.
@@ -55,14 +47,21 @@ pub(crate) struct Graded<'a> {
 impl<'a> Graded<'a> {
     pub(crate) fn read(
         gradebook: &Gradebook,
-        course: &Course,
-        name: &'a str,
+        setup: &Setup,
+        name: &str,
         students: &[Student],
         assessments: &'a Assessments,
+        details: Details,
     ) -> Result<Self, ClassError> {
-        let exercise = course.exercise(name)?;
-        let attempts = gradebook
-            .scored_attempts(name, &exercise.spec, |verdict| rescored(&exercise, verdict))?;
+        let exercise = setup.course().exercise(name)?;
+        let attempts = gradebook.attempts(&exercise, details, |it| rescored(&exercise, it))?;
+
+        let mut ungraded = gradebook.ungraded(name)?;
+        for (student, reason) in gradebook.with_other_version(name, exercise.version())? {
+            let pending = Pending::new(reason, reason.outcome());
+            ungraded.entry(student).or_default().push(pending);
+        }
+
         let enrolments = gradebook.enrolments(name)?;
         let mut team_extensions = HashMap::new();
         for enrolment in enrolments.values() {
@@ -71,53 +70,60 @@ impl<'a> Graded<'a> {
                 *latest = time.max(*latest);
             }
         }
+
+        let mut scale = setup.rules().scale(name);
+        if !setup.rules().has_maximum(name) {
+            scale.maximum = gradebook.platform_maximum(name)?.unwrap_or(scale.maximum);
+        }
+
+        // An attempt at the other version is a doubt of its own.
+        let wanted = setup.graded_with(name)?;
+        let outdated_because = match gradebook.graded_with()?.get(name) {
+            _ if attempts.is_empty() => None,
+            None => Some("an early release graded it, and did not record all that a mark needs"),
+            Some(used) if used.files != wanted.files => Some("your spec or overlay has changed"),
+            Some(used) if used.seed != wanted.seed => Some("the seed has changed"),
+            Some(_) => None,
+        };
+
         Ok(Self {
-            name,
             corrections: gradebook.corrections(name)?,
             assessed: assessments.of(name, students),
-            ungraded: gradebook.ungraded(name)?,
             strays: gradebook.strays(name)?,
-            reported: gradebook.reported(name)?,
-            download: gradebook.download(name)?,
+            closings: gradebook.closings(name)?,
+            platform: OnPlatform::read(gradebook, name)?,
+            has_platform_deadline: attempts.values().flatten().any(|it| it.late == Some(true)),
             has_nameless: students
                 .iter()
                 .any(|student| !student.is_named() && attempts.contains_key(&student.key)),
             latest_tests: gradebook.latest_tests(name)?,
-            platform: OnPlatform::read(gradebook, name)?,
-            shown: Shown::default(),
+            exercise,
+            scale,
             attempts,
+            ungraded,
             enrolments,
+            outdated_because,
             team_extensions,
         })
     }
 
-    /// Returns what a student has submitted, with the conditions that apply to them.
-    pub(crate) fn work(&self, student: &Student, deadlines: &Deadlines<'_>) -> Work<'_> {
-        let mut attempts = self.attempts.get(&student.key).cloned().unwrap_or_default();
-        let enrolment = self.enrolments.get(&student.key);
-        share_extension(&mut attempts, enrolment);
-        let mut conditions = deadlines.conditions(self.name, student, enrolment, &attempts);
-        self.assessed
-            .apply(student.key, &mut attempts, &mut conditions);
-        Work {
-            exercise: self.name,
-            conditions,
-            correction: self.corrections.get(&student.key),
-            attempts,
-        }
+    /// Returns the exercise's package.
+    pub(crate) fn name(&self) -> &str {
+        &self.exercise.name
     }
 
-    /// Returns the last download that would have had a submission of this student.
-    pub(crate) fn download(&self, student: &Student) -> Download {
-        let own = self.enrolments.get(&student.key);
-        // Without a roster, the student's work may have been recorded under its folder's name.
-        let may_be_nameless =
-            self.has_nameless && student.is_named() && !self.attempts.contains_key(&student.key);
-        match (own.and_then(|own| own.downloaded_at), self.download) {
-            (Some(own), _) => Download::SavedAt(own),
-            (None, _) if may_be_nameless => Download::Never,
-            (None, common) => common,
-        }
+    /// Returns whether any run or correction of this exercise has concerned the student.
+    pub(crate) fn knows(&self, student: StudentKey) -> bool {
+        self.enrolments.contains_key(&student)
+            || self.attempts.contains_key(&student)
+            || self.corrections.contains_key(&student)
+            || self.ungraded.contains_key(&student)
+    }
+
+    /// Returns whether a student who is unknown to this exercise may be in it as another person,
+    /// because one of the two has only a folder or a number.
+    pub(crate) fn may_hide(&self, student: &Student) -> bool {
+        !self.knows(student.key) && (self.has_nameless || !student.is_named())
     }
 
     /// Returns whether other tests, or another contract, policy or limit, have been used since an
@@ -132,19 +138,15 @@ impl<'a> Graded<'a> {
     }
 
     /// Returns the student's latest extension on the platform. Any member of a team can submit for
-    /// the whole team, so a student without a submission also has the extensions of the other
-    /// members.
+    /// the whole team, so a student who does not work alone also has those of the other members.
     pub(crate) fn extended_until(&self, student: StudentKey) -> Option<Timestamp> {
-        let enrolment = self.enrolments.get(&student);
-        let other = match self.attempts.get(&student) {
-            Some(attempts) => {
-                let current = attempts.iter().filter(|attempt| attempt.is_current);
-                current.filter_map(|attempt| attempt.extended_until).max()
-            }
-            None => {
-                enrolment.and_then(|own| self.team_extensions.get(own.group.as_ref()?).copied())
-            }
+        let own = self.enrolments.get(&student)?;
+        let attempts = self.attempts.get(&student);
+        let is_alone = attempts.is_some_and(|all| all.iter().all(|it| it.group.is_none()));
+        let of_team = match &own.group {
+            Some(team) if !is_alone => self.team_extensions.get(team).copied(),
+            _ => None,
         };
-        enrolment.and_then(|own| own.extended_until).max(other)
+        own.extended_until.max(of_team)
     }
 }

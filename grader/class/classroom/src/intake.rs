@@ -1,14 +1,11 @@
 //! Reads a class's download and rosters.
 
 use std::collections::HashMap;
-use std::path::Path;
 
 use gradebook::{Gradebook, GradebookError, Student, StudentKey, TimeKinds};
-use jiff::Timestamp;
 use platforms::download::{Download, Platform};
 use platforms::person::{Id, Person};
 use platforms::roster::{Roster, attribute};
-use walkdir::WalkDir;
 
 use crate::error::ClassError;
 use crate::order::{Class, check_names};
@@ -19,8 +16,6 @@ use crate::order::{Class, check_names};
 pub struct Intake {
     pub(crate) roster: Option<Roster>,
     pub(crate) download: Download,
-    /// When the download was saved. It may lack any later submission.
-    pub(crate) saved_at: Timestamp,
 }
 
 impl Intake {
@@ -33,14 +28,7 @@ impl Intake {
             class.course.package_of(name)?;
         }
         let (roster, download) = class.open()?;
-        // A log is complete only up to its date, however recently the repositories were fetched. If
-        // it has a later push to one repository, it may still lack an earlier one to another.
-        let saved_at = last_change(download.push_log.as_deref().unwrap_or(class.path));
-        Ok(Self {
-            roster,
-            download,
-            saved_at: saved_at.min(Timestamp::now()),
-        })
+        Ok(Self { roster, download })
     }
 
     /// Returns which kinds of time the submissions have.
@@ -87,14 +75,6 @@ impl Intake {
             Ok(check(gradebook, &keys[..submitters]))
         })?
     }
-}
-
-/// Returns when a download was saved. For a folder, that is the newest change to anything in it.
-fn last_change(download: &Path) -> Timestamp {
-    let entries = WalkDir::new(download).into_iter().flatten();
-    let times = entries.filter_map(|entry| entry.metadata().ok()?.modified().ok());
-    let newest = times.max().and_then(|time| Timestamp::try_from(time).ok());
-    newest.unwrap_or_else(Timestamp::now)
 }
 
 /// An index of the students' keys by their current ids.

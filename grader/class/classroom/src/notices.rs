@@ -3,7 +3,7 @@
 
 use verdict::score::{Outcome, Status, Verdict};
 
-use crate::standings::{Entry, Standings};
+use crate::results::{Entry, Standings};
 
 /// The submissions that have one thing in common.
 pub(crate) struct Notice<'a> {
@@ -19,8 +19,8 @@ pub(crate) fn find<'a>(standings: &[&'a Standings]) -> [Notice<'a>; 6] {
     let notice = |heading, advice, describe: &dyn Fn(&Verdict) -> Option<String>| {
         let mut submissions = Vec::new();
         for &results in standings {
-            for entry in &results.entries {
-                let text = describe(&entry.standing.attempt.verdict);
+            for (entry, standing) in results.submitted() {
+                let text = describe(&standing.attempt.verdict);
                 submissions.extend(text.map(|text| (results, entry, text)));
             }
         }

@@ -1,62 +1,72 @@
 //! Builds the data for the class page from the standings.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
-use gradebook::{Gradebook, GradebookError, Pending, Student, StudentKey, Ungraded};
-use jiff::{Timestamp, ZonedDateTime};
+use gradebook::{Gradebook, GradebookError, Pending, StudentKey, Ungraded};
+use jiff::Timestamp;
 use verdict::score::{Outcome, Row, Status, Verdict};
 
 use crate::doubt::Kind;
 use crate::frequent_mistakes::Mistakes;
+use crate::message::local_time;
 use crate::page::{self, Overview};
 use crate::people::key;
-use crate::review::Review;
+use crate::results::{Entry, Results, Standings};
 use crate::run::Run;
-use crate::standings::{Absent, Entry, Standings};
 use crate::{explanation, notices};
 
-/// Completes an overview from its `exercises`, which must be in the same order as `standings`.
-pub(crate) fn from_exercises(
+/// Builds the overview of all graded exercises. `report` gives the HTML for the attempt that counts,
+/// from the indices of its exercise and its entry.
+pub(crate) fn build(
     title: &str,
     gradebook: &Gradebook,
-    standings: &[Standings],
-    mut exercises: Vec<page::Exercise>,
+    results: &Results,
+    report: impl Fn(usize, usize) -> String,
 ) -> Result<Overview, GradebookError> {
-    let mut students = gradebook.students()?;
-    let elsewhere = add_ungraded(gradebook, standings, &mut exercises)?;
-    let mut leavers = gradebook.leavers()?;
-    for entry in standings.iter().flat_map(|results| &results.entries) {
-        leavers.remove(&entry.student.key);
+    let mut exercises = Vec::new();
+    for (index, standings) in results.exercises.iter().enumerate() {
+        if standings.is_graded {
+            exercises.push(exercise(standings, gradebook, |entry| {
+                report(index, entry)
+            })?);
+        }
     }
-    students.retain(|student| !elsewhere.contains(&student.key) && !leavers.contains(&student.key));
-    students.sort_by_cached_key(|student| student.person.name.to_lowercase());
-    let students = students.into_iter().map(|student| page::Student {
-        key: key(&student.person),
-        ids: student.ids().map(|id| id.text.clone()).collect(),
-        name: student.person.name,
-    });
+
+    // A shard's page leaves out the students all of whose work is in other shards.
+    let is_elsewhere = |index: usize| {
+        let entries = || results.graded().map(|it| &it.entries[index]);
+        entries().all(|it| it.standing().is_none()) && entries().any(is_in_other_shard)
+    };
+    let students = results.students.iter().enumerate();
+    let students = students
+        .filter(|(index, student)| !results.left.contains(&student.key) && !is_elsewhere(*index))
+        .map(|(_, student)| page::Student {
+            key: key(&student.person),
+            ids: student.ids().map(|id| id.text.clone()).collect(),
+            name: student.person.name.clone(),
+        });
+    let now = results
+        .exercises
+        .first()
+        .map(|it| local_time(Timestamp::now(), &it.zone));
     Ok(Overview {
         title: title.to_owned(),
-        made_at: Some(ZonedDateTime::now().strftime("%Y-%m-%d %H:%M").to_string()),
+        made_at: now,
         students: students.collect(),
         exercises,
-        without_names: false,
-        similar: Vec::new(),
-        to_review: Vec::new(),
+        ..Overview::default()
     })
 }
 
-/// Returns what the summary of a `run` lists about the submissions, for an overview of `standings`.
-pub fn to_review(
-    run: &Run,
-    review: &Review,
-    standings: &[Standings],
-    students: &[Student],
-) -> Vec<page::ReviewGroup> {
-    let keys: BTreeMap<_, _> = students
-        .iter()
-        .map(|it| (it.key, key(&it.person)))
-        .collect();
+fn is_in_other_shard(entry: &Entry) -> bool {
+    entry.open_because().any(|kind| kind == Kind::OtherShard)
+}
+
+/// Returns what the summary of these `runs` lists about the submissions, for the overview.
+pub fn to_review(runs: &[Run], results: &Results) -> Vec<page::ReviewGroup> {
+    let standings: Vec<&Standings> = results.graded().collect();
+    let students = results.students.iter();
+    let keys: BTreeMap<_, _> = students.map(|it| (it.key, key(&it.person))).collect();
     let item = |students: &[StudentKey], exercise: &str, text: &str| page::ReviewItem {
         students: students
             .iter()
@@ -77,7 +87,10 @@ pub fn to_review(
         }
     };
 
-    for of_kind in review.doubts.by_kind(run.is_shard) {
+    for of_kind in results
+        .doubts()
+        .by_kind(runs.iter().any(|run| run.is_shard))
+    {
         let doubts = of_kind.doubts.iter();
         add(
             format!("Needs your attention: {}", of_kind.kind.reason()),
@@ -88,98 +101,64 @@ pub fn to_review(
         );
     }
     let information = |heading| format!("For your information: {heading}");
-    for notice in notices::find(&standings.iter().collect::<Vec<_>>()) {
+    for notice in notices::find(&standings) {
         let items = notice
             .submissions
             .iter()
             .map(|(results, entry, text)| item(&[entry.student.key], &results.exercise.name, text));
         add(information(notice.heading), notice.advice, items.collect());
     }
-    let left_aside = run
-        .left_aside
-        .iter()
-        .map(|it| item(&[], "", &it.to_string()));
+    let left_aside = runs.iter().flat_map(|run| &run.left_aside);
+    let left_aside = left_aside.map(|it| item(&[], "", &it.to_string()));
     add(information("not graded"), "", left_aside.collect());
     groups
 }
 
-/// Adds the submissions without a verdict to `exercises`. Returns the students to omit because
-/// other shards grade all of their work.
-fn add_ungraded(
-    gradebook: &Gradebook,
-    standings: &[Standings],
-    exercises: &mut [page::Exercise],
-) -> Result<BTreeSet<StudentKey>, GradebookError> {
-    let entries = standings.iter().flat_map(|results| &results.entries);
-    let graded: BTreeSet<StudentKey> = entries.map(|entry| entry.student.key).collect();
-    let mut elsewhere = BTreeSet::new();
-    for (results, exercise) in standings.iter().zip(exercises) {
-        let ungraded = gradebook.ungraded(&results.exercise.name)?;
-        for absent in results
-            .absent
-            .iter()
-            .filter(|absent| absent.correction.is_none())
-        {
-            let student = &absent.student;
-            let open = results.open.get(&student.key);
-            let remark = match (open, ungraded.get(&student.key)) {
-                (Some(Kind::OtherShard), _) if !graded.contains(&student.key) => {
-                    elsewhere.insert(student.key);
-                    continue;
-                }
-                (Some(&kind), Some(Pending { detail, .. })) if !detail.is_empty() => {
-                    format!("The points are open, because {}: {detail}", kind.reason())
-                }
-                (Some(&kind), _) => open_remark(kind),
-                (
-                    None,
-                    Some(Pending {
-                        reason: Ungraded::LeftAside,
-                        ..
-                    }),
-                ) => "This submission is a draft or contains only text, so it is not graded."
-                    .to_owned(),
-                (None, _) => continue,
-            };
-            exercise.hand_ins.push(page::HandIn {
-                is_open: open.is_some(),
-                remark: Some(remark),
-                ..page::HandIn::without_verdict(key(&student.person))
-            });
-        }
-    }
-    Ok(elsewhere)
-}
-
-/// Summarises one exercise. `entries` yields each entry with its full verdicts and its rendered
-/// report.
-pub(crate) fn exercise(
+/// Summarises one exercise, loading one whole verdict at a time.
+fn exercise(
     standings: &Standings,
-    entries: impl Iterator<Item = Result<(Entry, String), GradebookError>>,
+    gradebook: &Gradebook,
+    report: impl Fn(usize) -> String,
 ) -> Result<page::Exercise, GradebookError> {
     let spec = &standings.exercise.spec;
     let mut submissions = Vec::new();
     let mut tally = Tally::default();
     let mut last: Option<Timestamp> = None;
-    for entry in entries {
-        let (entry, report) = entry?;
-        let verdict = &entry.standing.attempt.verdict;
-        if verdict.outcome == Outcome::Graded {
-            tally.add(verdict);
+    for (index, entry) in standings.entries.iter().enumerate() {
+        let mut submission = page::HandIn {
+            points: standings.grade(entry),
+            passed: standings.has_passed(entry),
+            is_open: entry.is_open(),
+            is_late: entry.is_late(),
+            is_corrected: entry.calculation.correction().is_some(),
+            remark: remark(entry),
+            calculation: explanation::of_entry(standings, entry),
+            ..page::HandIn::without_verdict(key(&entry.student.person))
+        };
+        let has_nothing = submission.points.is_none()
+            && (submission.remark.is_none() || is_in_other_shard(entry));
+        if entry.has_left || has_nothing {
+            continue;
         }
-        let provenance = verdict.provenance.as_ref();
-        last = last.max(provenance.and_then(|provenance| provenance.graded_at.parse().ok()));
-        submissions.push(graded_submission(standings, &entry, report));
+        if let Some(standing) = entry.standing() {
+            let verdict = standings.report(gradebook, &standing.attempt)?;
+            if verdict.outcome == Outcome::Graded {
+                tally.add(&verdict);
+            }
+            let provenance = verdict.provenance.as_ref();
+            last = last.max(provenance.and_then(|provenance| provenance.graded_at.parse().ok()));
+            submission.seconds = Some(verdict.times.total_ms / 1000.0);
+            submission.report = report(index);
+        }
+        submissions.push(submission);
     }
-    let absent = standings.absent.iter();
-    submissions.extend(absent.filter_map(|absent| correction_only(standings, absent)));
 
     Ok(page::Exercise {
         id: spec.id.clone(),
         title: spec.title.clone(),
         scale: page::Scale {
             maximum: standings.scale.maximum,
-            passing: standings.scale.of(f64::from(spec.passing_score)),
+            passing: standings.scale.threshold(f64::from(spec.passing_score)),
         },
         graded_at: last.map(|time| time.strftime("%Y-%m-%d %H:%M:%S UTC").to_string()),
         hand_ins: submissions,
@@ -190,40 +169,22 @@ pub(crate) fn exercise(
     })
 }
 
-fn open_remark(doubt: Kind) -> String {
-    format!("The points are open, because {}.", doubt.reason())
-}
-
-/// Returns the page's entry for a student who has a correction but no submission.
-fn correction_only(standings: &Standings, absent: &Absent) -> Option<page::HandIn> {
-    let correction = absent.correction.as_ref()?;
-    let doubt = standings.open.get(&absent.student.key).copied();
-    Some(page::HandIn {
-        points: absent.grade,
-        passed: absent.passed,
-        is_open: doubt.is_some(),
-        is_corrected: true,
-        remark: doubt.map(open_remark),
-        calculation: vec![explanation::of_correction(correction)],
-        ..page::HandIn::without_verdict(key(&absent.student.person))
+/// Says why a student's points are open or missing.
+fn remark(entry: &Entry) -> Option<String> {
+    let pending = entry
+        .pending
+        .as_ref()
+        .filter(|_| entry.standing().is_none());
+    Some(match (entry.open_because().next(), pending) {
+        (Some(kind), Some(Pending { detail, .. })) if !detail.is_empty() => {
+            format!("The points are open, because {}: {detail}", kind.reason())
+        }
+        (Some(kind), _) => format!("The points are open, because {}.", kind.reason()),
+        (None, Some(pending)) if pending.reason == Ungraded::LeftAside => {
+            "This submission is a draft or contains only text, so it is not graded.".to_owned()
+        }
+        (None, _) => return None,
     })
-}
-
-fn graded_submission(standings: &Standings, entry: &Entry, report: String) -> page::HandIn {
-    let standing = &entry.standing;
-    let doubt = standings.open.get(&entry.student.key).copied();
-    page::HandIn {
-        student: key(&entry.student.person),
-        points: Some(entry.grade),
-        passed: standing.passed,
-        is_open: doubt.is_some(),
-        is_late: entry.is_late(),
-        is_corrected: standing.correction.is_some(),
-        remark: doubt.map(open_remark),
-        calculation: explanation::of_entry(standings, entry),
-        seconds: Some(standing.attempt.verdict.times.total_ms / 1000.0),
-        report,
-    }
 }
 
 /// Accumulates the class's results by criterion and by test. The first verdict determines the rows.

@@ -101,7 +101,7 @@ fn text(raw: &str) -> String {
 mod tests {
     use super::{Exercise, HandIn, Overview, Scale, Student, render};
     use crate::frequent_mistakes::Mistakes;
-    use crate::standings::Totals;
+    use crate::results::Totals;
 
     #[test]
     fn an_unlisted_or_unnamed_student_is_shown_by_their_key() {

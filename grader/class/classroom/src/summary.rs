@@ -1,48 +1,50 @@
-//! Summarises a run for the instructor: a few statistics, the doubts, and then plain information.
+//! Summarises a class run for the instructor: a few statistics, the doubts, plain information, and the
+//! points that were lost through absence or time.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
-use gradebook::{Gradebook, GradebookError, Student};
-use platforms::person::{Id, Person};
+use jiff::Timestamp;
 
+use crate::closing;
+use crate::doubt::{Doubts, Kind};
 use crate::message::{Group, count, information, time};
 use crate::notices;
 use crate::people::display_name;
-use crate::review::Review;
+use crate::results::{Entry, Results, Standings};
 use crate::run::Run;
-use crate::standings::Standings;
 
-/// Formats the summary of a run. `all` covers the whole gradebook, because new rules can change the
-/// points in any exercise.
-pub fn summary(
-    run: &Run,
-    gradebook: &Gradebook,
-    all: &[Standings],
-    review: &Review,
-    took: Duration,
-) -> Result<String, GradebookError> {
-    let known = match run.known {
-        0 => String::new(),
-        known => format!(", {known} of them from earlier runs"),
-    };
-    let mut text = format!(
-        "{} ({}): {} in {}{known}\n\n",
-        count(run.hand_ins.len(), "submission"),
-        run.platform,
-        count(run.verdicts, "verdict"),
-        time(took)
-    );
-    let standings: Vec<&Standings> = all
-        .iter()
-        .filter(|it| run.has_graded(&it.exercise.name))
-        .collect();
-    for results in &standings {
-        text += &statistics_line(results);
+/// The heading for settings that look wrong, but change no points so far.
+pub(crate) const REDUNDANT: &str = "settings that look wrong, but change no points so far";
+
+/// The heading for the points that differ from what an earlier command has reported.
+pub(crate) const CHANGED: &str = "points changed since the last run";
+
+/// Returns everything that needs the instructor's attention after these `runs`.
+pub fn to_do(runs: &[Run], results: &Results) -> Doubts {
+    let mut doubts = results.doubts();
+    for detail in runs.iter().flat_map(|run| &run.ownerless) {
+        doubts.add(Kind::NoVerdict, "", detail, []);
     }
+    doubts
+}
 
-    let mut students = gradebook.students()?;
-    text += &format!("\n{}", review.doubts.text(&students, run.is_shard));
+/// Formats the summary of some `runs`. The doubts and the changes cover the whole gradebook, because
+/// new rules can change the points in any exercise.
+pub fn summary(runs: &[Run], results: &Results, now: Timestamp) -> String {
+    let mut text: String = runs.iter().map(verdicts_line).collect();
+    let standings: Vec<&Standings> = results
+        .graded()
+        .filter(|it| runs.iter().any(|run| run.has_graded(&it.exercise.name)))
+        .collect();
+    if !standings.is_empty() {
+        text += "\n";
+        text.extend(standings.iter().map(|it| statistics_line(it)));
+    }
+    let is_shard = runs.iter().any(|run| run.is_shard);
+    text += &format!(
+        "\n{}",
+        to_do(runs, results).text(&results.students, is_shard)
+    );
 
     let notices = notices::find(&standings).map(|notice| {
         let lines = notice.submissions.iter().map(|(results, entry, detail)| {
@@ -52,35 +54,59 @@ pub fn summary(
         });
         (notice.heading, lines.collect())
     });
-    let submitted_nothing = submitted_nothing(run, &standings, &students);
-    let leavers = gradebook.leavers()?;
-    students.retain(|student| leavers.contains(&student.key));
+    let left_aside = runs.iter().flat_map(|run| &run.left_aside);
+    let omitted: BTreeSet<_> = runs.iter().flat_map(|run| &run.omitted).collect();
+    let omitted = results
+        .students
+        .iter()
+        .filter(|it| omitted.contains(&it.key) && !results.left.contains(&it.key));
     let groups = [
-        ("points changed since the last run", changes(all)),
+        (CHANGED, changes(results)),
+        ("not graded", left_aside.map(ToString::to_string).collect()),
+        (REDUNDANT, results.redundant.clone()),
         (
-            "not graded",
-            run.left_aside.iter().map(ToString::to_string).collect(),
+            "missing from a roster, but still in the class; if they have left, add them to `left` \
+             in class.toml",
+            omitted.map(|it| display_name(&it.person)).collect(),
         ),
-        ("submitted nothing", submitted_nothing),
-        (REDUNDANT, review.redundant.clone()),
         (
-            "no longer on the roster, and left out of the statistics; their records are kept",
-            students.iter().map(|it| display_name(&it.person)).collect(),
+            "kept from an earlier roster; if that was wrong, add --trust-roster",
+            runs.iter().flat_map(|run| run.kept.clone()).collect(),
         ),
     ];
     let groups = notices.into_iter().chain(groups);
     text += &information(groups.map(|(heading, lines)| Group { heading, lines }));
-    if run.in_other_sections > 0 {
-        text += &format!(
-            "\nThe class also has {} in other sections. If they have left, add --trust-roster.\n",
-            count(run.in_other_sections, "student")
-        );
+
+    // A shard knows too little of the class to say who was absent.
+    for standings in standings.into_iter().filter(|_| !is_shard) {
+        let is_overdue = |entry: &Entry| {
+            entry
+                .conditions
+                .due
+                .as_ref()
+                .is_none_or(|due| due.timestamp() < now)
+        };
+        let entries = standings
+            .current()
+            .filter(|it| it.is_listed_for_closing() && !it.is_closed() && is_overdue(it));
+        text += &closing::losses(standings, entries);
     }
-    Ok(text)
+    text
 }
 
-/// The heading for settings that look wrong, but change no points so far.
-pub(crate) const REDUNDANT: &str = "settings that look wrong, but change no points so far";
+fn verdicts_line(run: &Run) -> String {
+    let known = match run.known {
+        0 => String::new(),
+        known => format!(", {known} of them from earlier runs"),
+    };
+    format!(
+        "{} ({}): {} in {}{known}\n",
+        count(run.hand_ins.len(), "submission"),
+        run.platform,
+        count(run.verdicts, "verdict"),
+        time(run.took)
+    )
+}
 
 fn statistics_line(standings: &Standings) -> String {
     let totals = standings.totals();
@@ -101,52 +127,32 @@ fn statistics_line(standings: &Standings) -> String {
     format!("  {:<28} {}\n", standings.exercise.name, parts.join("  "))
 }
 
-/// Lists the students who have no submission in this download or an earlier one, and no doubt.
-fn submitted_nothing(run: &Run, standings: &[&Standings], students: &[Student]) -> Vec<String> {
-    let entries = standings.iter().flat_map(|results| &results.entries);
-    let is_open = |student: &&Student| {
-        standings
-            .iter()
-            .any(|it| it.open.contains_key(&student.key))
-    };
-    let known: BTreeSet<&Id> = entries
-        .map(|entry| &entry.student)
-        .chain(students.iter().filter(is_open))
-        .flat_map(|student| student.person.best_ids())
-        .collect();
-    let is_known = |person: &Person| person.best_ids().iter().any(|id| known.contains(id));
-    let missing = run.missing.iter().filter(|person| !is_known(person));
-    missing.map(display_name).collect()
-}
-
-fn changes(standings: &[Standings]) -> Vec<String> {
+/// Describes each change of points that storing the `results` has found.
+pub(crate) fn changes(results: &Results) -> Vec<String> {
     let mut lines = Vec::new();
-    for results in standings {
-        let absent = results.absent.iter().map(|absent| &absent.student);
-        let students = results
-            .entries
+    for standings in &results.exercises {
+        let changes: BTreeMap<_, _> = standings
+            .changes
             .iter()
-            .map(|entry| &entry.student)
-            .chain(absent);
-        let students: BTreeMap<_, _> = students.map(|student| (student.key, student)).collect();
-        let failed = results
-            .entries
-            .iter()
-            .filter(|entry| !entry.standing.passed);
-        let failed: BTreeSet<_> = failed.map(|entry| entry.student.key).collect();
-        for change in &results.changes {
-            let student = students.get(&change.student);
-            let name = student.map_or(String::new(), |student| display_name(&student.person));
-            let result = if results.open.contains_key(&change.student) {
+            .map(|it| (it.student, it))
+            .collect();
+        for entry in standings.current() {
+            let Some(change) = changes.get(&entry.student.key) else {
+                continue;
+            };
+            let result = if entry.is_open() {
                 " (so far)"
-            } else if failed.contains(&change.student) {
+            } else if !standings.has_passed(entry) {
                 " (not passed)"
             } else {
                 ""
             };
             lines.push(format!(
-                "{name}, {}: {} of 100 before, now {}{result}",
-                results.exercise.name, change.before, change.now
+                "{}, {}: {} of 100 before, now {}{result}",
+                display_name(&entry.student.person),
+                standings.exercise.name,
+                change.before,
+                change.now
             ));
         }
     }

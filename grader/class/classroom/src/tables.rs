@@ -3,18 +3,15 @@
 mod upload;
 
 use gradebook::calculation::{Lateness, Step};
-use gradebook::{Gradebook, GradebookError, Student, Ungraded};
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 use platforms::grades::{self, Flavour, Value};
 use platforms::person::{IdKind, Person};
-use verdict::score::{Points, StudentTests, Verdict};
+use verdict::score::Verdict;
 
-pub(crate) use self::upload::saved_at;
-pub use self::upload::{GradesError, Overwrite, fill_grades, maximum_in, note_exports};
-use crate::explanation::{self, Line};
+pub use self::upload::{GradesError, Overwrite, fill_grades, grades_digest, maximum_in};
+use crate::explanation;
 use crate::message::local_time;
-use crate::standings::{Absent, Entry, Standings};
+use crate::results::{Entry, Results};
 
 /// The id columns of the CSV table.
 pub(crate) const IDS: [(&str, IdKind); 4] = [
@@ -25,127 +22,130 @@ pub(crate) const IDS: [(&str, IdKind); 4] = [
 ];
 
 /// Returns a table with a row for each student and exercise. Times are in UTC, except that the
-/// Excel flavours use `zone`.
+/// Excel flavours use the class's zone.
 ///
 /// Points that are open appear only in the extra column `so far`, so that they cannot be imported
 /// by accident. If any student has left the course, another column says who is on the roster.
 /// With marks by hand or required checks, a column has the steps of the calculation.
-pub fn csv(
-    gradebook: &Gradebook,
-    standings: &[Standings],
-    flavour: Flavour,
-    zone: &TimeZone,
-) -> Result<Vec<u8>, GradebookError> {
-    let leavers = gradebook.leavers()?;
-    let time = |time: Timestamp| match flavour {
-        Flavour::Plain => time.to_string(),
-        Flavour::Excel | Flavour::ExcelInEnglish => local_time(time, zone),
-    };
+pub fn csv(results: &Results, flavour: Flavour) -> Vec<u8> {
+    let entries = || results.graded().flat_map(|it| &it.entries);
+    let has_tests = results
+        .graded()
+        .any(|it| it.exercise.spec.student_tests_percent.is_some());
+    let has_calculation = entries().any(|entry| {
+        let mut steps = entry.calculation.steps();
+        steps.any(|(step, ..)| {
+            matches!(
+                step,
+                Step::ByHand(_) | Step::Check(_) | Step::PlatformPenalty
+            )
+        })
+    });
+    let has_commits = entries()
+        .filter_map(Entry::standing)
+        .any(|it| it.attempt.commit.is_some());
+    let has_open = entries().any(Entry::is_open);
+    let has_leavers = !results.left.is_empty();
 
-    let has_tests = standings
-        .iter()
-        .any(|results| results.exercise.spec.student_tests_percent.is_some());
-    let is_by_people = |entry: &Entry| {
-        let mut steps = entry.standing.calculation.steps();
-        steps.any(|(step, ..)| matches!(step, Step::ByHand(_) | Step::Check(_)))
-    };
-    let has_calculation = standings
-        .iter()
-        .flat_map(|it| &it.entries)
-        .any(is_by_people);
-    let mut entries = standings.iter().flat_map(|it| &it.entries);
-    let has_commits = entries.any(|it| it.standing.attempt.commit.is_some());
-    let has_open = standings.iter().any(|results| !results.open.is_empty());
-    let has_leavers = !leavers.is_empty();
-    let ids = IDS.iter().map(|(name, _)| *name);
-    let columns: Vec<&str> = ["name"]
-        .into_iter()
-        .chain(ids)
-        .chain([
-            "exercise",
-            "grade",
-            "maximum",
-            "points of 100",
-            "passed",
-            "outcome",
-            "attempts",
-            "handed in at",
-            "late",
-            "correction",
-            "hand-in",
-        ])
-        .chain(has_commits.then_some("commit"))
-        .chain(has_tests.then_some("own tests of 100"))
-        .chain(has_calculation.then_some("calculation"))
-        .chain(has_leavers.then_some("on the roster"))
-        .chain(
-            has_open
-                .then_some(["so far", "open because"])
-                .into_iter()
-                .flatten(),
-        )
+    let mut columns = vec!["name"];
+    columns.extend(IDS.map(|(name, _)| name));
+    columns.extend([
+        "exercise",
+        "grade",
+        "maximum",
+        "points of 100",
+        "passed",
+        "outcome",
+        "attempts",
+        "handed in at",
+        "late",
+        "correction",
+        "hand-in",
+    ]);
+    columns.extend(has_commits.then_some("commit"));
+    columns.extend(has_tests.then_some("own tests of 100"));
+    columns.extend(has_calculation.then_some("calculation"));
+    columns.extend(has_leavers.then_some("on the roster"));
+    if has_open {
+        columns.extend(["so far", "open because"]);
+    }
+
+    // The students with an attempt come first.
+    let mut shown: Vec<_> = results
+        .graded()
+        .flat_map(|standings| standings.entries.iter().map(move |it| (standings, it)))
+        .filter(|(_, it)| it.calculation.result().is_some() || !it.has_left && !it.may_be_hidden)
         .collect();
+    shown.sort_by_key(|(_, entry)| entry.standing().is_none());
 
-    let mut rows = Vec::new();
-    let mut add = |results: &Standings, student: &Student, result: Cells| {
-        let open = results.open.get(&student.key);
-        let points = result.points.map(f64::from);
+    let rows = shown.into_iter().map(|(standings, entry)| {
+        let time = |time: Timestamp| match flavour {
+            Flavour::Plain => time.to_string(),
+            Flavour::Excel | Flavour::ExcelInEnglish => local_time(time, &standings.zone),
+        };
         let settled = |value: Value| {
-            if open.is_some() {
+            if entry.is_open() {
                 Value::Nothing
             } else {
                 value
             }
         };
-        let mut row = identity_cells(&student.person);
+        let points = entry.calculation.result().map(f64::from);
+        let standing = entry.standing();
+        let attempt = standing.map(|it| &it.attempt);
+        let outcome = match (attempt, &entry.pending) {
+            (Some(attempt), _) => outcome_name(&attempt.verdict),
+            (None, Some(pending)) => pending.reason.outcome().to_owned(),
+            (None, None) => "nothing handed in".to_owned(),
+        };
+        let late = standing.and_then(|standing| match standing.lateness {
+            Lateness::TimeUnknown => Some("time unknown".to_owned()),
+            _ => explanation::lateness(standing),
+        });
+
+        let mut row = identity_cells(&entry.student.person);
         row.extend([
-            results.exercise.name.as_str().into(),
-            settled(result.grade.into()),
-            results.scale.maximum.into(),
+            standings.exercise.name.as_str().into(),
+            settled(standings.grade(entry).into()),
+            standings.scale.maximum.into(),
             settled(points.into()),
-            settled(yes_or_no(result.passed)),
-            result.outcome.into(),
-            (result.attempts as f64).into(),
-            result.handed_in_at.map(time).into(),
-            result.late.into(),
-            result.correction.into(),
-            result.label.into(),
+            settled(yes_or_no(standings.has_passed(entry))),
+            outcome.into(),
+            (standing.map_or(0, |it| it.attempts) as f64).into(),
+            attempt.and_then(|it| it.handed_in_at).map(time).into(),
+            late.into(),
+            entry
+                .calculation
+                .correction()
+                .map(|it| it.reason.clone())
+                .into(),
+            attempt.map(|it| it.verdict.submission.clone()).into(),
         ]);
         if has_commits {
-            row.push(result.commit.into());
+            row.push(attempt.and_then(|it| it.commit.clone()).into());
         }
         if has_tests {
-            row.push(result.tests.map(|tests| f64::from(tests.score)).into());
+            let tests = attempt.and_then(|it| it.verdict.student_tests);
+            row.push(tests.map(|tests| f64::from(tests.score)).into());
         }
         if has_calculation {
-            let steps = result
-                .steps
-                .iter()
-                .map(|it| format!("{}: {}", it.label, it.text));
-            row.push(steps.collect::<Vec<_>>().join("; ").into());
+            let steps = explanation::steps(&entry.calculation).into_iter();
+            let steps: Vec<String> = steps
+                .map(|it| format!("{}: {}", it.label, it.text))
+                .collect();
+            row.push(steps.join("; ").into());
         }
         if has_leavers {
-            row.push(yes_or_no(!leavers.contains(&student.key)));
+            row.push(yes_or_no(!entry.has_left));
         }
         if has_open {
-            row.push(open.and(points).into());
-            row.push(open.map(|kind| kind.reason()).into());
+            let doubt = entry.open_because().next();
+            row.push(doubt.and(points).into());
+            row.push(doubt.map(|kind| kind.reason()).into());
         }
-        rows.push(row);
-    };
-    for results in standings {
-        for entry in &results.entries {
-            add(results, &entry.student, Cells::of_entry(entry));
-        }
-    }
-    for results in standings {
-        let ungraded = gradebook.ungraded(&results.exercise.name)?;
-        for absent in &results.absent {
-            let reason = ungraded.get(&absent.student.key).map(|it| it.reason);
-            add(results, &absent.student, Cells::of_absent(absent, reason));
-        }
-    }
-    Ok(grades::csv(&columns, rows, flavour))
+        row
+    });
+    grades::csv(&columns, rows, flavour)
 }
 
 fn yes_or_no(is_true: bool) -> Value {
@@ -160,61 +160,6 @@ fn identity_cells(person: &Person) -> Vec<Value> {
         .into_iter()
         .chain(ids)
         .collect()
-}
-
-/// What the CSV table says about one student's result.
-#[derive(Default)]
-struct Cells {
-    grade: Option<f64>,
-    points: Option<Points>,
-    passed: bool,
-    outcome: String,
-    attempts: usize,
-    handed_in_at: Option<Timestamp>,
-    late: Option<String>,
-    correction: Option<String>,
-    label: Option<String>,
-    commit: Option<String>,
-    tests: Option<StudentTests>,
-    steps: Vec<Line>,
-}
-
-impl Cells {
-    fn of_absent(absent: &Absent, reason: Option<Ungraded>) -> Self {
-        let correction = absent.correction.as_ref();
-        Self {
-            grade: absent.grade,
-            points: correction.map(|correction| correction.points),
-            passed: absent.passed,
-            outcome: reason
-                .map_or("nothing handed in", Ungraded::outcome)
-                .to_owned(),
-            correction: correction.map(|correction| correction.reason.clone()),
-            ..Self::default()
-        }
-    }
-
-    fn of_entry(entry: &Entry) -> Self {
-        let standing = &entry.standing;
-        let verdict = &standing.attempt.verdict;
-        Self {
-            grade: Some(entry.grade),
-            points: Some(standing.points),
-            passed: standing.passed,
-            outcome: outcome_name(verdict),
-            attempts: standing.attempts,
-            handed_in_at: standing.attempt.handed_in_at,
-            late: match standing.lateness {
-                Lateness::TimeUnknown => Some("time unknown".to_owned()),
-                _ => explanation::lateness(standing),
-            },
-            correction: standing.correction.as_ref().map(|it| it.reason.clone()),
-            label: Some(verdict.submission.clone()),
-            commit: standing.attempt.commit.clone(),
-            tests: verdict.student_tests,
-            steps: explanation::steps(standing),
-        }
-    }
 }
 
 /// Returns the outcome's name in JSON reports.

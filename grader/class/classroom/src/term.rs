@@ -3,31 +3,26 @@
 mod columns;
 mod exercises;
 mod explanation;
-mod finality;
 mod output;
+mod rosters;
 #[cfg(test)]
 mod tests;
-mod worksheets;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use course::Course;
 use gradebook::scheme::{Exact, Mark, Score, Weighting};
-use gradebook::{Contradiction, Gradebook, GradebookError, Rules, Student};
-use platforms::person::Person;
-use platforms::roster::{Roster, ScoresError};
-use platforms::table::TableError;
+use gradebook::{GradebookError, Student};
+use platforms::roster::ScoresError;
 
 use self::columns::Tables;
-use self::exercises::Exercises;
-use crate::assessments::Assessments;
+pub use self::rosters::enter_rosters;
 use crate::doubt::{Doubts, Kind};
 use crate::error::ClassError;
-use crate::overlays::NotApplied;
-use crate::people::{self, display_name};
-use crate::review::{Records, Review};
-use crate::zone;
+use crate::people::display_name;
+use crate::results::Results;
+use crate::setup::Setup;
+use crate::summary;
 
 /// An error that prevents computing any marks.
 #[derive(Debug, thiserror::Error)]
@@ -38,9 +33,6 @@ pub enum TermError {
     /// A table of results cannot be read.
     #[error(transparent)]
     Scores(#[from] ScoresError),
-    /// A platform's file cannot be read as a table.
-    #[error(transparent)]
-    Table(#[from] TableError),
     /// A file has invalid contents.
     #[error("{}: {fault}", path.display())]
     Input {
@@ -66,7 +58,7 @@ impl TermError {
     }
 }
 
-/// The marks of all students on the roster.
+/// The marks of all students who have not left.
 #[derive(Debug)]
 pub struct Term<'a> {
     weighting: Weighting<'a>,
@@ -106,13 +98,12 @@ impl From<Score> for Cell {
 /// The headings of the information that asks for no action, in the order of the summary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
+    Changed,
     Missing,
     BelowMinimum,
-    LateDaysMoved,
     Left,
     NotInScheme,
     UnknownIds,
-    UndatedDownload,
     Redundant,
 }
 
@@ -127,94 +118,41 @@ impl Notes {
     fn add(&mut self, topic: Topic, line: String) {
         self.information.entry(topic).or_default().push(line);
     }
-
-    /// Adds a line that is the same for many students, unless the topic has it already.
-    fn add_once(&mut self, topic: Topic, line: String) {
-        let lines = self.information.entry(topic).or_default();
-        if !lines.contains(&line) {
-            lines.push(line);
-        }
-    }
-}
-
-/// The inputs of the final marks, besides the gradebook.
-#[derive(Debug, Clone, Copy)]
-pub struct Inputs<'a> {
-    /// The course, with the versions and overlays that the exercises were graded with.
-    pub course: &'a Course,
-    /// The rules, which contain the marking scheme.
-    pub rules: &'a Rules,
-    /// The file of the rules.
-    pub rules_path: &'a Path,
-    /// The paths of the rosters. Without any, the gradebook's students are the class.
-    pub rosters: &'a [PathBuf],
-    /// What to do if a roster contradicts the gradebook.
-    pub contradiction: Contradiction,
-    /// The instructor's specs and overlays that differ from those in `course`.
-    pub not_applied: &'a [NotApplied],
 }
 
 impl<'a> Term<'a> {
-    /// Computes the marks. Nothing is graded, and the rosters are stored only if all input is
-    /// accepted.
+    /// Combines the `results` with the external ones.
     ///
-    /// Fails if the rules have no valid `[final]` section or name an unknown student, or if the
-    /// gradebook, a roster or a table of results cannot be used.
-    pub fn new(gradebook: &mut Gradebook, inputs: Inputs<'a>) -> Result<Self, TermError> {
-        gradebook.all_or_nothing(|gradebook| {
-            Review::check_first_zone(gradebook, inputs.course, inputs.rules)?;
-            zone::remember(gradebook, inputs.rules)?;
-            let rosters = enter_rosters(gradebook, inputs)?;
-            Self::compute(gradebook, inputs, &rosters)
-        })?
-    }
-
-    fn compute(
-        gradebook: &mut Gradebook,
-        inputs: Inputs<'a>,
-        rosters: &[Roster],
-    ) -> Result<Self, TermError> {
-        let Inputs { course, rules, .. } = inputs;
-        let in_rules = |error: String| TermError::input(inputs.rules_path, error);
+    /// Fails if the rules have no valid `[final]` section or name an unknown student, or if a table of
+    /// results cannot be used.
+    pub fn new(setup: &'a Setup, results: &Results) -> Result<Self, TermError> {
+        let rules = setup.rules();
+        let in_rules = |error: String| TermError::input(rules.path(), error);
         let scheme = rules
             .scheme()
             .ok_or_else(|| in_rules(NO_SCHEME.to_owned()))?;
-        let weighting = scheme.resolve(course).map_err(in_rules)?;
-        crate::order::check_names(rules, course)?;
-
-        let assessments = Assessments::read(rules, inputs.rules_path)?;
-        let items: Vec<&str> = weighting.items().map(|item| item.name.as_str()).collect();
-        let mut records = Records::read(
-            gradebook,
-            course,
-            rules,
-            &assessments,
-            &items,
-            rosters,
-            inputs.not_applied,
-        )?;
-        worksheets::apply(rosters, &records.students, &mut records.graded);
-        check_identified(gradebook, &records.students)?;
-        if let Some(error) = records.settings.error_for_final_marks() {
-            return Err(in_rules(error.to_owned()));
+        let weighting = scheme.resolve(setup.course()).map_err(in_rules)?;
+        if let Some(error) = &results.error_for_final_marks {
+            return Err(in_rules(error.clone()));
         }
 
-        let review = records.review(|name| weighting.has_item(name));
-        review.store(gradebook)?;
         let mut notes = Notes {
-            doubts: review.doubts,
-            information: BTreeMap::from([(Topic::Redundant, review.redundant)]),
+            doubts: results.doubts_where(|_, name| weighting.has_item(name)),
+            information: BTreeMap::from([
+                (Topic::Changed, summary::changes(results)),
+                (Topic::Redundant, results.redundant.clone()),
+            ]),
         };
-        let unused = records
-            .graded
+        let (counted, unused): (Vec<_>, Vec<_>) = results
+            .exercises
             .iter()
-            .filter(|it| !weighting.has_item(it.name));
-        for exercise in unused {
-            notes.add(Topic::NotInScheme, exercise.name.to_owned());
+            .partition(|it| weighting.has_item(&it.exercise.name));
+        for standings in unused {
+            notes.add(Topic::NotInScheme, standings.exercise.name.clone());
         }
 
         let mut columns = BTreeMap::new();
-        let mut tables = Tables::new(&records, inputs.rules_path);
+        let mut tables = Tables::new(results, rules.path());
         for group in &weighting.groups {
             for item in &group.items {
                 if let Some(column) = scheme.columns.get(&item.name) {
@@ -225,17 +163,22 @@ impl<'a> Term<'a> {
         }
 
         // Compute each student's mark.
-        let exercises = Exercises::new(&records, &weighting);
         let mut rows = Vec::new();
-        for student in &records.students {
-            if !student.is_listed {
+        for (index, student) in results.students.iter().enumerate() {
+            if results.left.contains(&student.key) {
                 notes.add(Topic::Left, display_name(&student.person));
                 continue;
             }
-            let column_cells = columns
+            let of_columns = columns
                 .iter_mut()
                 .filter_map(|(name, cells)| Some((name.clone(), cells.remove(&student.key)?)));
-            let mut cells = exercises.cells(student, &column_cells.collect(), &mut notes);
+            let of_exercises = counted.iter().map(|it| {
+                (
+                    it.exercise.name.clone(),
+                    exercises::cell(&it.entries[index]),
+                )
+            });
+            let mut cells: BTreeMap<String, Cell> = of_columns.chain(of_exercises).collect();
             for item in weighting.items() {
                 let cell = cells.entry(item.name.clone());
                 cell.or_insert_with(|| Score::Excused.into());
@@ -265,18 +208,6 @@ impl<'a> Term<'a> {
     pub fn doubts(&self) -> &Doubts {
         &self.notes.doubts
     }
-}
-
-/// Fails if the last roster was anonymous, so that it is unknown who is in the class.
-fn check_identified(gradebook: &Gradebook, students: &[Student]) -> Result<(), TermError> {
-    let leavers = gradebook.leavers()?;
-    let is_hidden = |it: &Student| !it.is_listed && it.is_named() && !leavers.contains(&it.key);
-    if students.iter().any(is_hidden) {
-        let error = "the last roster hides the students' names; use --roster to pass a roster \
-                     that shows them";
-        return Err(TermError::input(gradebook.path(), error));
-    }
-    Ok(())
 }
 
 const NO_SCHEME: &str = "there is no scheme for the final mark. To use the scheme of a course \
@@ -325,27 +256,11 @@ impl Row {
         }
         let is_open = self.cells.values().any(|cell| cell.score.is_open());
         if self.mark.exact.is_none() && !is_open {
+            let detail =
+                "excused from everything that counts; remove an excuse, or add them to `left`";
             notes
                 .doubts
-                .add(Kind::NothingCounts, "", "", [self.student.key]);
+                .add(Kind::Setting, "", detail, [self.student.key]);
         }
-    }
-}
-
-/// Reads the `rosters` and, if there are any, stores them as the class's latest roster.
-fn enter_rosters(gradebook: &mut Gradebook, inputs: Inputs<'_>) -> Result<Vec<Roster>, TermError> {
-    let rosters = inputs.rosters;
-    let parsed = people::read(rosters, &inputs.rules.zone()).map_err(ClassError::from)?;
-    let Some(roster) = people::merge(parsed.clone()) else {
-        return Ok(parsed);
-    };
-    let people: Vec<Person> = roster.people.into_iter().map(|row| row.person).collect();
-    let entered = gradebook.enter(&[], Some(&people), inputs.contradiction)?;
-    match entered.unclear.first() {
-        Some((person, why)) => Err(TermError::input(
-            &rosters[0],
-            format!("{}: {why}", display_name(person)),
-        )),
-        None => Ok(parsed),
     }
 }

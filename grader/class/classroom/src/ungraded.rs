@@ -1,7 +1,6 @@
 //! Distinguishes students whose work was not graded from those who submitted nothing.
 
 use gradebook::{Directory, Pending, Student, Ungraded};
-use jiff::Timestamp;
 use platforms::download::{HandIn, LeftAside};
 use platforms::person::IdKind;
 use platforms::roster::Enrolled;
@@ -28,14 +27,6 @@ pub(crate) fn of_missing(
         submitted_at: student.handed_in_at,
         ..Pending::new(reason, "")
     })
-}
-
-/// Describes a submission that only the roster shows.
-pub(crate) fn not_in_download(submitted_at: Option<Timestamp>) -> Pending {
-    Pending {
-        submitted_at,
-        ..Pending::new(Ungraded::NotInDownload, "")
-    }
 }
 
 /// Returns the student whom the name of a `submission` means, although the roster has no match.

@@ -9,7 +9,6 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use course::Exercise;
 use gradebook::{Gradebook, GradebookError, GradedAs, HandedIn};
-use jiff::Timestamp;
 use mutation::diagnosis::Diagnoser;
 use platforms::download::HandIn;
 use source::Files;
@@ -42,8 +41,6 @@ pub(crate) struct Context<'a> {
     pub(crate) scratch: &'a Path,
     /// Whether the submissions' times name their zone.
     pub(crate) has_zone: bool,
-    /// When the download was saved.
-    pub(crate) saved_at: Timestamp,
 }
 
 /// The result of grading one upload.
@@ -234,10 +231,9 @@ impl<'a> Worker<'a> {
             fingerprint,
             tests: self.identify_tests(exercise),
             handed_in_at: upload.handed_in_at,
-            downloaded_at: self.context.saved_at,
+            upload_number: upload.upload_number(),
             has_zone: self.context.has_zone,
             late: upload.late,
-            extended_until: upload.extended_until,
             group: group(upload),
             push: None,
             verdict,

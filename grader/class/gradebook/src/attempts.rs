@@ -2,21 +2,21 @@
 
 mod pushes;
 mod stored;
+mod times;
 mod writing;
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
-use formats::spec::Spec;
+use course::Exercise;
 use jiff::Timestamp;
 use rusqlite::{Row, params};
 use verdict::score::Verdict;
 
 pub(crate) use self::writing::record;
 use crate::error::GradebookError;
-use crate::identity::StudentKey;
-use crate::store::{Gradebook, time_in};
-use crate::versions::COUNTS;
+use crate::identity::{Contradiction, StudentKey};
+use crate::store::Gradebook;
 use crate::worth::{Cap, HandMark};
 
 /// A graded submission for one exercise, ready to be recorded as an [`Attempt`].
@@ -33,14 +33,12 @@ pub struct HandedIn {
     pub tests: Option<String>,
     /// When it was submitted, if the platform says so.
     pub handed_in_at: Option<Timestamp>,
-    /// When the download that contains it was saved.
-    pub downloaded_at: Timestamp,
+    /// Canvas's number for the upload, which is higher for a later one.
+    pub upload_number: Option<i64>,
     /// Whether `handed_in_at` named its zone.
     pub has_zone: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
-    /// The end of the extension that was granted on the platform.
-    pub extended_until: Option<Timestamp>,
     /// The name of the group, for a group submission.
     pub group: Option<String>,
     /// The push that submitted it, if it comes from a git server's log.
@@ -56,6 +54,8 @@ pub struct Pushed {
     pub commit: String,
     /// All commits of the repository that the log accounts for, whether they are attempts or not.
     pub logged: Arc<BTreeSet<String>>,
+    /// The time of the log's last push to the repository.
+    pub log_end: Option<Timestamp>,
 }
 
 /// Abbreviates the id of a commit for people to read.
@@ -78,24 +78,33 @@ pub struct Attempt {
     pub times: Vec<Timestamp>,
     /// The full id of the commit that first brought this code, if it was pushed.
     pub commit: Option<String>,
-    /// Whether its time already belonged to other code of the student, and so may be too early.
+    /// Whether other code of the student has the same time, so that one of them has a wrong one.
     pub is_time_reused: bool,
     /// Whether the platform marks it as late.
     pub late: Option<bool>,
-    /// Whether it was in the last download that had this student.
+    /// Canvas's number for the last upload of this code.
+    pub upload_number: Option<i64>,
+    /// Whether it was in the download that was last read for this student.
     pub is_current: bool,
-    /// The end of the extension that was granted on the platform.
-    pub extended_until: Option<Timestamp>,
     /// The name of the group, for a group submission.
     pub group: Option<String>,
     /// Identifies the tests that ran, if that is known.
     pub tests: Option<String>,
-    /// The verdict, with the weights that applied when it was graded.
+    /// The verdict.
     pub verdict: Verdict,
     /// The cap for an essential rule. It is known only once the verdict has been scored again.
     pub cap: Option<Cap>,
     /// A mark for each criterion that is marked by hand. The gradebook does not store these.
     pub marks: Vec<HandMark>,
+}
+
+/// How much of its verdict an [`Attempt`] needs to have.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Details {
+    /// Only the outcome and the points.
+    Points,
+    /// Also the findings, and the criteria that have lost points.
+    Summaries,
 }
 
 impl Attempt {
@@ -114,47 +123,31 @@ impl Gradebook {
         &mut self,
         submissions: &BTreeMap<StudentKey, Vec<HandedIn>>,
     ) -> Result<(), GradebookError> {
-        self.transaction(|tx| record(tx, submissions))
+        self.transaction(|tx| record(tx, submissions, Contradiction::Ask))
     }
 
-    /// Returns each student's attempts at an exercise, sorted by number.
+    /// Returns each student's attempts at the class's version of an exercise, sorted by number.
+    ///
+    /// `score` applies the current spec to a verdict, or returns `None` to keep its points. The
+    /// verdicts lack some `details`, so that a large class fits in memory.
     pub fn attempts(
         &self,
-        exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
-        self.attempts_between(exercise, StudentKey::MIN, StudentKey::MAX)
-    }
-
-    /// Returns one student's attempts at an exercise, sorted by number.
-    pub fn attempts_of(
-        &self,
-        exercise: &str,
-        student: StudentKey,
-    ) -> Result<Vec<Attempt>, GradebookError> {
-        let mut attempts = self.attempts_between(exercise, student, student)?;
-        Ok(attempts.remove(&student).unwrap_or_default())
-    }
-
-    /// Works like [`attempts`](Self::attempts), but omits the verdicts' criteria and findings.
-    ///
-    /// `score` applies the current `spec` to a verdict, or returns `None` to keep its points.
-    /// Parsing reports is slow, so attempts with identical test outcomes share one scored verdict.
-    pub fn scored_attempts(
-        &self,
-        exercise: &str,
-        spec: &Spec,
+        exercise: &Exercise,
+        details: Details,
         score: impl Fn(&Verdict) -> Option<Verdict>,
     ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
-        // The score for a student's own tests appears only in the report, so such results are never
-        // shared.
-        let sql = format!(
-            "SELECT attempt.*, report, iif(instr(report, '\"student_tests\"'), NULL, outcome || ( \
-             SELECT group_concat(test || ':' || status) FROM test_outcome t WHERE t.fingerprint = \
-             attempt.fingerprint)) AS statuses FROM attempt JOIN result USING (fingerprint) WHERE \
-             +attempt.exercise = ?1 AND {COUNTS} ORDER BY student, number, content"
-        );
+        // Parsing reports is slow. If only the points are needed, attempts with identical test
+        // outcomes share one verdict, unless it has a score for the student's own tests.
+        let sql = "SELECT attempt.*, report, iif(?3 OR instr(report, '\"student_tests\"'), NULL, \
+                   outcome || (SELECT group_concat(test || ':' || status) FROM test_outcome t \
+                   WHERE t.fingerprint = attempt.fingerprint)) AS statuses \
+                   FROM attempt JOIN result USING (fingerprint) \
+                   WHERE +attempt.exercise = ?1 AND is_syllabus = ?2 \
+                   ORDER BY student, number, content";
+        let has_summaries = details == Details::Summaries;
+        let values = params![exercise.name, exercise.is_of_syllabus(), has_summaries];
         let mut shared: HashMap<String, (Verdict, Option<Cap>)> = HashMap::new();
-        let rows = self.select(&sql, [exercise], |row| {
+        let rows: Vec<Result<Attempt, GradebookError>> = self.select(sql, values, |row| {
             let statuses: Option<String> = row.get("statuses")?;
             if let Some((verdict, cap)) = statuses.as_ref().and_then(|it| shared.get(it)) {
                 return read_attempt(row, verdict.clone(), *cap).map(Ok);
@@ -166,45 +159,61 @@ impl Gradebook {
             };
             let scored = score(&stored);
             let is_rescored = scored.is_some();
-            let cap = Cap::of(spec, scored.as_ref().unwrap_or(&stored));
-            let verdict = Verdict {
-                criteria: Vec::new(),
-                findings: Vec::new(),
-                broken_rules: Vec::new(),
-                ..scored.unwrap_or(stored)
-            };
+            let mut verdict = scored.unwrap_or(stored);
+            let cap = Cap::of(&exercise.spec, &verdict);
+            verdict.drop_details();
+            if !has_summaries {
+                verdict.criteria = Vec::new();
+                verdict.findings = Vec::new();
+                verdict.broken_rules = Vec::new();
+            }
             if is_rescored && let Some(statuses) = statuses {
                 shared.insert(statuses, (verdict.clone(), cap));
             }
             read_attempt(row, verdict, cap).map(Ok)
         })?;
-        by_student(rows)
+
+        let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
+        for attempt in rows {
+            let attempt = attempt?;
+            attempts.entry(attempt.student).or_default().push(attempt);
+        }
+        for own in attempts.values_mut() {
+            times::resolve(own);
+        }
+        Ok(attempts)
     }
 
-    fn attempts_between(
+    /// Returns the whole verdict of an `attempt`, with the weights that applied when it was graded.
+    pub fn whole_verdict(&self, attempt: &Attempt) -> Result<Verdict, GradebookError> {
+        let sql = "SELECT report FROM attempt JOIN result USING (fingerprint) \
+                   WHERE student = ? AND attempt.exercise = ? AND content = ?";
+        let key = params![attempt.student, attempt.verdict.exercise, attempt.content];
+        let reports: Vec<String> = self.select(sql, key, |row| row.get(0))?;
+        let report = reports.first();
+        let report = report.ok_or_else(|| self.damaged("another command has removed it"))?;
+        Ok(Verdict {
+            submission: attempt.verdict.submission.clone(),
+            folder: attempt.verdict.folder.clone(),
+            ignored: attempt.verdict.ignored.clone(),
+            ..self.verdict(report)?
+        })
+    }
+
+    /// Returns the students who have submitted an exercise under this `label`, each with their group.
+    pub fn owners(
         &self,
         exercise: &str,
-        first: StudentKey,
-        last: StudentKey,
-    ) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
-        // The `+` makes SQLite use the index on students. The index on exercises may match every
-        // row.
-        let sql = format!(
-            "SELECT * FROM attempt JOIN result USING (fingerprint) WHERE +attempt.exercise = ?1 \
-             AND student BETWEEN ?2 AND ?3 AND {COUNTS} ORDER BY student, number, content"
-        );
-        let rows = self.select(&sql, params![exercise, first, last], |row| {
-            match self.verdict(&row.get::<_, String>("report")?) {
-                Ok(verdict) => read_attempt(row, verdict, None).map(Ok),
-                Err(damaged) => Ok(Err(damaged)),
-            }
-        })?;
-        by_student(rows)
+        label: &str,
+    ) -> Result<BTreeMap<StudentKey, Option<String>>, GradebookError> {
+        let sql = "SELECT student, handed_in_by FROM attempt WHERE exercise = ? AND label = ?";
+        self.select(sql, [exercise, label], |row| row.try_into())
     }
 
-    /// Returns the sorted names of the exercises that have an attempt or a correction.
+    /// Returns the sorted names of the exercises that have been graded, or have a correction.
     pub fn exercises(&self) -> Result<Vec<String>, GradebookError> {
-        let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction ORDER BY 1";
+        let sql = "SELECT exercise FROM attempt UNION SELECT exercise FROM correction \
+                   UNION SELECT exercise FROM graded_with ORDER BY 1";
         self.select(sql, [], |row| row.get(0))
     }
 
@@ -234,21 +243,16 @@ impl Gradebook {
         Ok(times.iter().filter_map(|time| time.parse().ok()).max())
     }
 
+    /// Returns the names in the download of the submissions that were not made by a group.
+    pub fn individual_labels(&self, exercise: &str) -> Result<Vec<String>, GradebookError> {
+        let sql = "SELECT DISTINCT label FROM attempt WHERE exercise = ? AND handed_in_by IS NULL";
+        self.select(sql, [exercise], |row| row.get(0))
+    }
+
     /// Returns whether any attempt had this name in its download.
     pub fn has_submission(&self, label: &str) -> Result<bool, GradebookError> {
         self.exists("SELECT 1 FROM attempt WHERE label = ?", label)
     }
-}
-
-fn by_student(
-    rows: Vec<Result<Attempt, GradebookError>>,
-) -> Result<BTreeMap<StudentKey, Vec<Attempt>>, GradebookError> {
-    let mut attempts: BTreeMap<StudentKey, Vec<Attempt>> = BTreeMap::new();
-    for attempt in rows {
-        let attempt = attempt?;
-        attempts.entry(attempt.student).or_default().push(attempt);
-    }
-    Ok(attempts)
 }
 
 /// Builds an attempt from its row. Identical submissions share a stored `verdict`, so its paths are
@@ -262,14 +266,13 @@ fn read_attempt(
     verdict.folder = row.get("folder")?;
     verdict.ignored = serde_json::from_str(&row.get::<_, String>("ignored")?).unwrap_or_default();
 
-    // If the code came without a time before it was pushed, the push does not say how late it is.
+    // If a platform got the code on time, a later push of it does not make it late.
     let from_downloads = times_in(row)?;
     let pushes = pushes_in(row)?;
     let times = all_times(&from_downloads, &pushes);
     let first = times.first().copied();
     let late: Option<bool> = row.get("late")?;
-    let was_downloaded_first = time_in(row, "timed_by")?.is_some_and(|saved| Some(saved) < first);
-    let is_untimed = from_downloads.is_empty() && (late == Some(false) || was_downloaded_first);
+    let is_untimed = from_downloads.is_empty() && late == Some(false);
     Ok(Attempt {
         student: row.get("student")?,
         number: row.get("number")?,
@@ -277,10 +280,10 @@ fn read_attempt(
         handed_in_at: if is_untimed { None } else { first },
         times,
         commit: pushes.into_iter().next().map(|(_, id)| id),
-        is_time_reused: row.get("is_time_reused")?,
+        is_time_reused: false,
+        upload_number: row.get("upload_number")?,
         late,
         is_current: row.get("is_current")?,
-        extended_until: time_in(row, "extended_until")?,
         group: row.get("handed_in_by")?,
         tests: row.get("tests")?,
         verdict,

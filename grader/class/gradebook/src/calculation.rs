@@ -6,6 +6,7 @@ use verdict::score::Points;
 use crate::attempts::Attempt;
 use crate::check::Check;
 use crate::corrections::Correction;
+use crate::standing::Standing;
 use crate::worth::HandMark;
 
 /// Whether an attempt met its deadline.
@@ -45,13 +46,17 @@ pub enum Step {
     Late(Lateness),
     /// The exercise requires this check.
     Check(Check),
+    /// Canvas's late policy has lowered the points after they were uploaded.
+    PlatformPenalty,
     /// The instructor has replaced the result of the earlier steps.
     Correction(Correction),
 }
 
 /// How a student's points for an exercise came about. It has only the steps that apply.
-#[derive(Debug, Clone, Default, PartialEq)]
+#[derive(Debug, Clone, Default)]
 pub struct Calculation {
+    /// The attempt that counts, or `None` if the student has none.
+    pub standing: Option<Box<Standing>>,
     /// Each step, with the points after it.
     steps: Vec<(Step, Points)>,
 }
@@ -101,6 +106,12 @@ impl Calculation {
         self
     }
 
+    /// Lowers the points to what the platform's late policy has `left` of them.
+    pub fn with_platform_penalty(mut self, left: Points) -> Self {
+        self.add(Step::PlatformPenalty, left.min(self.points()));
+        self
+    }
+
     /// Replaces the points with those of the `correction`, if there is one.
     pub fn with_correction(mut self, correction: Option<&Correction>) -> Self {
         if let Some(correction) = correction {
@@ -117,6 +128,49 @@ impl Calculation {
     pub fn points(&self) -> Points {
         let last = self.steps.last();
         last.map_or(Points::ZERO, |(_, points)| *points)
+    }
+
+    /// Returns the points, or `None` if there is neither an attempt nor a correction.
+    pub fn result(&self) -> Option<Points> {
+        self.steps.last().map(|(_, points)| *points)
+    }
+
+    /// Returns the points without a correction, or `None` if there is no attempt.
+    pub fn earned(&self) -> Option<Points> {
+        self.without(|step| matches!(step, Step::Correction(_)))
+    }
+
+    /// Returns the points to upload. The platform deducts its own penalty from them.
+    pub fn for_upload(&self) -> Option<Points> {
+        self.without(|step| *step == Step::PlatformPenalty)
+    }
+
+    fn without(&self, is_last_step: impl Fn(&Step) -> bool) -> Option<Points> {
+        let step = self.steps.iter().rfind(|(step, _)| !is_last_step(step));
+        step.map(|(_, points)| *points)
+    }
+
+    /// Returns the instructor's correction, if there is one.
+    pub fn correction(&self) -> Option<&Correction> {
+        match self.steps.last() {
+            Some((Step::Correction(correction), _)) => Some(correction),
+            _ => None,
+        }
+    }
+
+    /// Returns the lowest cap on the points, whether or not they reach it.
+    pub fn cap(&self) -> Option<Points> {
+        let of_checks = self.steps.iter().filter_map(|(step, _)| match step {
+            Step::Check(check) if check.is_failed() => Some(Points::whole(check.cap)),
+            _ => None,
+        });
+        let of_tests = self.standing.as_ref().and_then(|it| it.attempt.cap);
+        of_checks.chain(of_tests.map(|cap| cap.at_most)).min()
+    }
+
+    /// Returns how many of the term's late days the attempt that counts has taken.
+    pub fn late_days(&self) -> u32 {
+        self.standing.as_ref().map_or(0, |it| it.late_days)
     }
 
     /// Returns each step with the points before and after it.

@@ -21,11 +21,8 @@ pub struct Correction {
     pub reason: String,
     /// Whether the instructor meant to add to the student's own points, or to deduct from them.
     pub is_relative: bool,
-    /// What the correction has overruled, once a command has recorded that.
-    pub basis: Option<Basis>,
-    /// Without a `basis`, the points that the correction replaced, if they are known. Otherwise they
-    /// are those of the attempts up to `last_attempt`.
-    pub replaced: Option<Points>,
+    /// What the correction has overruled.
+    pub basis: Basis,
     /// The number of the student's last attempt when the correction was made, or 0 if there was
     /// none.
     pub last_attempt: u32,
@@ -61,8 +58,10 @@ pub enum PlatformGrade {
 pub struct Reported {
     /// The points that count, or `None` if there are none or they are in doubt.
     pub points: Option<Points>,
-    /// What a correction would overrule, or `None` if that is unknown.
-    pub basis: Option<Basis>,
+    /// The lowest cap on the points, for an essential rule or a failed check.
+    pub cap: Option<Points>,
+    /// What a correction would overrule.
+    pub basis: Basis,
 }
 
 impl Gradebook {
@@ -161,24 +160,11 @@ impl Gradebook {
                 points: Points::from(row.get::<_, f64>("points")?),
                 reason: row.get("reason")?,
                 is_relative: row.get("is_relative")?,
-                replaced: row.get::<_, Option<f64>>("replaced")?.map(Points::from),
                 last_attempt: row.get("last_attempt")?,
-                basis: row.get("basis")?,
+                basis: row.get::<_, Option<_>>("basis")?.unwrap_or_default(),
             };
             Ok((row.get("student")?, correction))
         })
-    }
-
-    /// Stores what a correction has overruled, once that is known.
-    pub fn keep_basis(
-        &mut self,
-        student: StudentKey,
-        exercise: &str,
-        basis: &Basis,
-    ) -> Result<(), GradebookError> {
-        let sql = "UPDATE correction SET basis = ? WHERE student = ? AND exercise = ?";
-        let values = params![basis, student, exercise];
-        self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 
     /// Returns each student's result in an exercise, as the last command computed it.
@@ -190,7 +176,8 @@ impl Gradebook {
         self.select(sql, [exercise], |row| {
             let reported = Reported {
                 points: row.get::<_, Option<f64>>("points")?.map(Points::from),
-                basis: row.get("basis")?,
+                cap: row.get::<_, Option<f64>>("cap")?.map(Points::from),
+                basis: row.get::<_, Option<_>>("basis")?.unwrap_or_default(),
             };
             Ok((row.get("student")?, reported))
         })
@@ -204,14 +191,15 @@ impl Gradebook {
     ) -> Result<(), GradebookError> {
         self.transaction(|tx| {
             let mut insert = tx.prepare_cached(
-                "INSERT OR REPLACE INTO reported (student, exercise, points, basis) \
-                 VALUES (?, ?, ?, ?)",
+                "INSERT OR REPLACE INTO reported (student, exercise, points, cap, basis) \
+                 VALUES (?, ?, ?, ?, ?)",
             )?;
             for (student, result) in results {
                 insert.execute(params![
                     student,
                     exercise,
                     result.points.map(f64::from),
+                    result.cap.map(f64::from),
                     result.basis,
                 ])?;
             }

@@ -1,4 +1,4 @@
-//! Records a whole download, and reassigns submissions whose owners have changed.
+//! Records a whole download, and notices where its roster contradicts an earlier one.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,6 @@ use crate::attempts::{HandedIn, record};
 use crate::error::GradebookError;
 use crate::identity::{Contradiction, StudentKey};
 use crate::people::enrol;
-use crate::sections::{self, Coverage};
 use crate::store::Gradebook;
 
 /// One submission of a download.
@@ -29,14 +28,29 @@ pub struct Entered {
     /// The people who could not be identified, each with an explanation for the instructor. Nothing
     /// was recorded for them.
     pub unclear: Vec<(Person, String)>,
+    /// The students on the roster who have a submission that it gives to other people.
+    pub disowned: Vec<Disowned>,
+    /// The students whose code keeps an earlier time than the one that it has in this download.
+    pub with_earlier_time: BTreeSet<StudentKey>,
+}
+
+/// A submission that an earlier roster gave to a student, and that the current one does not.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Disowned {
+    /// The student, who still has the submission.
+    pub student: StudentKey,
+    /// The exercise's package.
+    pub exercise: String,
+    /// The submission's name in the download.
+    pub label: String,
 }
 
 impl Gradebook {
     /// Records a download in one transaction. `others` are the remaining people on the roster, if
     /// there is a roster.
     ///
-    /// A submission belongs to the people whom the current download and roster name. If an earlier
-    /// run credited it to anyone else, such as a former group member, they lose it.
+    /// A submission is added for the people whom the download and the roster name. Anyone else who
+    /// has it from an earlier run keeps it, unless the instructor trusts this roster.
     pub fn enter(
         &mut self,
         deliveries: &[Delivery<'_>],
@@ -60,7 +74,6 @@ fn enter(
     let unknown = unknown.filter(|(_, owners)| owners.is_empty());
     let members = unknown.flat_map(|(delivery, _)| delivery.members);
     let people: Vec<&Person> = members.chain(others.unwrap_or_default()).collect();
-    let before = sections::members(tx)?;
     let enrolled = enrol(tx, &people, contradiction)?;
 
     let mut entered = Entered::default();
@@ -75,6 +88,8 @@ fn enter(
 
     // Assign each submission to its owners. `enrolled` has the members in the same order.
     let nameless = nameless_students_json(tx)?;
+    let listed: BTreeSet<StudentKey> = enrolled.iter().flatten().copied().collect();
+    let mut disowned = BTreeSet::new();
     let mut keys = enrolled.iter();
     let mut by_student: BTreeMap<StudentKey, Vec<&HandedIn>> = BTreeMap::new();
     for (delivery, known) in deliveries.iter().zip(known) {
@@ -92,8 +107,15 @@ fn enter(
             let own = by_student.entry(owner).or_default();
             own.extend(delivery.handed_in);
         }
-        if is_settled {
-            take_from_others(tx, delivery, &owners, &nameless)?;
+        if is_settled && is_named(delivery) {
+            let owners_json = serde_json::to_string(&owners).expect("numbers are JSON");
+            for submission in delivery.handed_in {
+                let mut former = former_owners(tx, submission, &owners_json)?;
+                // A roster says nothing about the students whom it omits.
+                former.retain(|it| listed.contains(&it.student));
+                disowned.extend(former);
+                replace_nameless(tx, submission, &owners, &owners_json, &nameless)?;
+            }
         }
         entered.owners.push(owners);
     }
@@ -105,16 +127,62 @@ fn enter(
             )
         });
     }
-    record(tx, &by_student)?;
-
-    // Record who is on the roster now.
-    if others.is_some() {
-        let owners = entered.owners.iter().flatten();
-        let roster = enrolled.iter().flatten().chain(owners).copied().collect();
-        let coverage = Coverage::new(contradiction, !entered.unclear.is_empty());
-        sections::enter(tx, &roster, &(&roster - &before), coverage)?;
+    if contradiction == Contradiction::TrustTheList {
+        for it in std::mem::take(&mut disowned) {
+            let sql = "DELETE FROM attempt WHERE student = ? AND exercise = ? AND label = ?";
+            tx.execute(sql, params![it.student, it.exercise, it.label])?;
+        }
     }
+    record(tx, &by_student, contradiction)?;
+    let submissions = deliveries.iter().flat_map(|delivery| delivery.handed_in);
+    let places: BTreeSet<_> = submissions
+        .map(|it| (&it.exercise, &it.verdict.submission))
+        .collect();
+    for (exercise, label) in places {
+        share_within_team(tx, exercise, label)?;
+    }
+    let mut has_earlier_time = tx.prepare_cached(
+        "SELECT 1 FROM attempt WHERE student = ? AND exercise = ? AND content = ? \
+         AND pushes = '[]' AND handed_in_at <> ?",
+    )?;
+    for (&student, submissions) in &by_student {
+        for it in submissions {
+            let time = it.handed_in_at.map(|time| time.to_string());
+            if has_earlier_time.exists(params![student, it.exercise, it.content, time])? {
+                entered.with_earlier_time.insert(student);
+            }
+        }
+    }
+    entered.disowned = disowned.into_iter().collect();
     Ok(entered)
+}
+
+/// Gives all members of a team each of its submissions under this `label`, including the members
+/// whom a roster has omitted. Students count as one team if they have one of these in common,
+/// because two sections may use the same names.
+fn share_within_team(tx: &Connection, exercise: &str, label: &str) -> rusqlite::Result<()> {
+    const COLUMNS: &str = "exercise, content, fingerprint, label, folder, ignored, handed_in_at, \
+                           late, times, tests, has_zone, pushes, upload_number, was_downloaded, \
+                           is_current";
+    let of_team = COLUMNS.replace(", ", ", team.");
+    let sql = format!(
+        "INSERT INTO attempt (student, handed_in_by, number, {COLUMNS}) \
+         SELECT own.student, own.handed_in_by, team.number, team.{of_team} \
+         FROM attempt own JOIN attempt common USING (exercise, label, content) \
+         JOIN attempt team ON team.student = common.student AND team.exercise = own.exercise \
+         WHERE own.exercise = ?1 AND own.label = ?2 AND team.label = ?2 \
+         AND own.handed_in_by IS NOT NULL AND own.student <> common.student \
+         ON CONFLICT DO UPDATE SET fingerprint = excluded.fingerprint, tests = excluded.tests \
+         WHERE tests IS NOT excluded.tests \
+         AND excluded.tests IN (SELECT tests FROM latest_tests WHERE exercise = ?1)"
+    );
+    tx.prepare_cached(&sql)?.execute([exercise, label])?;
+
+    // A submission that came while the roster had only one member left is the team's too.
+    let sql = "UPDATE attempt SET handed_in_by = (SELECT max(handed_in_by) FROM attempt other \
+               WHERE other.student = attempt.student AND exercise = ?1 AND label = ?2) \
+               WHERE exercise = ?1 AND label = ?2 AND handed_in_by IS NULL";
+    tx.prepare_cached(sql)?.execute([exercise, label]).map(drop)
 }
 
 /// An SQL condition: the student of attempt `a` has an id that is valid beyond one assignment.
@@ -161,33 +229,27 @@ fn is_named(delivery: &Delivery<'_>) -> bool {
     ids.next().is_some()
 }
 
-/// Removes a submission from everyone but its `owners`. Former members of a group also lose the
-/// group's earlier submissions.
-fn take_from_others(
+/// Finds the students besides its owners who have this `submission`, or an earlier one of its group.
+fn former_owners(
     tx: &Connection,
-    delivery: &Delivery<'_>,
-    owners: &[StudentKey],
-    nameless: &str,
-) -> rusqlite::Result<()> {
-    let owners_json = serde_json::to_string(owners).expect("numbers are JSON");
-    for submission in delivery.handed_in {
-        let mut remove = tx.prepare_cached(&format!(
-            "DELETE FROM attempt AS a WHERE exercise = ?1 AND label = ?2 \
-             AND student NOT IN (SELECT value FROM json_each(?3)) AND {IS_NAMED} \
-             AND (content = ?4 OR ?5 AND handed_in_by IS NOT NULL)"
-        ))?;
-        remove.execute(params![
-            submission.exercise,
-            submission.verdict.submission,
-            owners_json,
-            submission.content,
-            is_named(delivery)
-        ])?;
-        if is_named(delivery) {
-            replace_nameless(tx, submission, owners, &owners_json, nameless)?;
-        }
-    }
-    Ok(())
+    submission: &HandedIn,
+    owners_json: &str,
+) -> rusqlite::Result<Vec<Disowned>> {
+    let label = &submission.verdict.submission;
+    let mut query = tx.prepare_cached(
+        "SELECT student FROM attempt WHERE exercise = ?1 AND label = ?2 \
+         AND student NOT IN (SELECT value FROM json_each(?3)) \
+         AND (content = ?4 OR handed_in_by IS NOT NULL)",
+    )?;
+    let values = params![submission.exercise, label, owners_json, submission.content];
+    let former = query.query_map(values, |row| {
+        Ok(Disowned {
+            student: row.get(0)?,
+            exercise: submission.exercise.clone(),
+            label: label.clone(),
+        })
+    })?;
+    former.collect()
 }
 
 /// Removes the attempts that a run without a roster recorded for placeholders of the `owners`. They
@@ -242,8 +304,8 @@ fn transfer_corrections(
     for owner in owners {
         tx.execute(
             "INSERT OR IGNORE INTO correction (student, exercise, points, reason, made_at, \
-             basis, replaced, last_attempt, is_relative) SELECT ?, exercise, points, reason, \
-             made_at, basis, replaced, last_attempt, is_relative FROM correction WHERE student = ?",
+             basis, last_attempt, is_relative) SELECT ?, exercise, points, reason, \
+             made_at, basis, last_attempt, is_relative FROM correction WHERE student = ?",
             params![owner, nameless],
         )?;
     }

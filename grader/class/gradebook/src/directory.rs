@@ -126,7 +126,6 @@ mod tests {
             key,
             person: Person::new(name, [id]),
             former: Vec::new(),
-            is_listed: true,
         }
     }
 

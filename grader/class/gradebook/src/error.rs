@@ -38,7 +38,7 @@ pub enum GradebookError {
     /// No student has this id.
     #[error(
         "no student in the gradebook has the id `{0}`; use an email address, a student number, a \
-         username or the name of a submission"
+         username or the student's name"
     )]
     Unknown(String),
     /// Several people have this id.

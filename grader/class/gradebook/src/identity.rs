@@ -23,8 +23,6 @@ pub struct Student {
     pub person: Person,
     /// The student's ids from earlier rosters, unless another student has taken them over.
     pub former: Vec<Id>,
-    /// Whether they are on the latest roster of their section.
-    pub is_listed: bool,
 }
 
 impl Student {
@@ -44,7 +42,7 @@ impl Student {
 pub enum Contradiction {
     /// Skip the person, and report the conflict.
     Ask,
-    /// Update the gradebook to match the roster.
+    /// Update the gradebook to match the roster, which may erase what earlier ones have shown.
     TrustTheList,
 }
 

@@ -3,24 +3,40 @@
 //! Only this module knows about formats. If an old one lacks a fact that marks depend on, its
 //! migration records that the fact is unknown.
 
+mod remembered;
+
 use rusqlite::Connection;
+
+pub use self::remembered::{Overlay, Remembered};
 
 /// Identifies an SQLite file as a gradebook. It spells `SpBr` in ASCII.
 pub(crate) const APPLICATION_ID: i64 = 0x5370_4272;
 /// The format that this release writes.
 pub(crate) const VERSION: i64 = MIGRATIONS.len() as i64;
 
-/// Runs all pending migrations in one transaction, which it leaves open.
-pub(crate) fn begin(connection: &Connection) -> rusqlite::Result<()> {
+/// The last format that held settings.
+const LAST_WITH_SETTINGS: usize = 8;
+
+/// Runs all pending migrations in one transaction, which it leaves open. Returns what the old format
+/// held that the current one does not.
+pub(crate) fn begin(connection: &Connection) -> rusqlite::Result<Option<Remembered>> {
     connection.execute_batch("BEGIN IMMEDIATE")?;
     // Another program may have migrated the file since the caller read its version.
     let version: i64 = connection.pragma_query_value(None, "user_version", |row| row.get(0))?;
     let applied = usize::try_from(version).unwrap_or_default();
-    for migration in MIGRATIONS.iter().skip(applied) {
+    let mut remembered = None;
+    for (format, migration) in MIGRATIONS.iter().enumerate().skip(applied) {
+        if format == LAST_WITH_SETTINGS && applied > 0 {
+            remembered = Some(Remembered::read(connection)?);
+        }
         connection.execute_batch(migration)?;
     }
+    if let Some(remembered) = &remembered {
+        remembered.record_graded_with(connection)?;
+    }
     connection.pragma_update(None, "application_id", APPLICATION_ID)?;
-    connection.pragma_update(None, "user_version", version.max(VERSION))
+    connection.pragma_update(None, "user_version", version.max(VERSION))?;
+    Ok(remembered)
 }
 
 /// Entry `n` migrates format `n` to the next, where format 0 is an empty file. Never change a
@@ -344,5 +360,104 @@ UPDATE correction SET replaced = (
     AND value <> correction.points
 );
 UPDATE correction SET replaced = NULL WHERE replaced > points;
+",
+    "
+-- The instructor's settings for an exercise's last run: the version, a digest of their own spec and
+-- tests, and the private seed. An exercise with attempts but without a row has to be graded again.
+CREATE TABLE graded_with (
+    exercise    TEXT PRIMARY KEY,
+    is_syllabus INTEGER NOT NULL,
+    files       TEXT,
+    seed        TEXT
+) STRICT, WITHOUT ROWID;
+
+-- A student's result when the instructor closed the exercise (JSON).
+CREATE TABLE closing (
+    student  INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+    exercise TEXT NOT NULL,
+    result   TEXT NOT NULL,
+    PRIMARY KEY (student, exercise)
+) STRICT, WITHOUT ROWID;
+
+-- When each of the platform's files was first read, in seconds since 1970.
+CREATE TABLE export (
+    digest TEXT PRIMARY KEY,
+    second INTEGER NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- The exports from which an upload was made, each with a digest of its grades.
+CREATE TABLE used_export (
+    exercise TEXT NOT NULL,
+    export   TEXT NOT NULL,
+    grades   TEXT NOT NULL
+) STRICT;
+
+-- The maximum grade that the platform has shown.
+CREATE TABLE platform_maximum (
+    exercise TEXT PRIMARY KEY,
+    maximum  REAL NOT NULL
+) STRICT, WITHOUT ROWID;
+
+-- A student has an enrolment if a run of the exercise has covered them, and only it has their
+-- extension.
+INSERT OR IGNORE INTO enrolment (student, exercise)
+    SELECT student, exercise FROM attempt
+    UNION SELECT id, exercise FROM student, download WHERE exercise NOT IN (
+        SELECT exercise FROM attempt WHERE student NOT IN (
+            SELECT student FROM student_id WHERE kind NOT IN ('moodle-participant', 'folder')));
+UPDATE enrolment SET extended_until = (
+    SELECT max(time) FROM (
+        SELECT enrolment.extended_until AS time UNION SELECT extended_until FROM attempt
+        WHERE attempt.student = enrolment.student AND attempt.exercise = enrolment.exercise));
+ALTER TABLE enrolment DROP COLUMN downloaded_at;
+ALTER TABLE attempt DROP COLUMN extended_until;
+
+-- Canvas's number for the upload. Among older attempts, the one from the newest download is the last.
+ALTER TABLE attempt ADD COLUMN upload_number INTEGER;
+UPDATE attempt SET upload_number = number + 10000 * is_current;
+-- Whether a download without a log of pushes has had this code.
+ALTER TABLE attempt ADD COLUMN was_downloaded INTEGER NOT NULL DEFAULT 0;
+UPDATE attempt SET was_downloaded = timed_by IS NOT NULL OR pushes = '[]';
+ALTER TABLE attempt DROP COLUMN downloaded_at;
+ALTER TABLE attempt DROP COLUMN timed_by;
+ALTER TABLE attempt DROP COLUMN is_time_reused;
+
+-- A student may have several submissions without a verdict. `source` names the download.
+CREATE TABLE ungraded_2 (
+    student       INTEGER NOT NULL REFERENCES student ON DELETE CASCADE,
+    exercise      TEXT NOT NULL,
+    reason        TEXT NOT NULL,
+    detail        TEXT NOT NULL,
+    submitted_at  TEXT,
+    upload_number INTEGER,
+    source        TEXT NOT NULL
+) STRICT;
+INSERT INTO ungraded_2
+    SELECT student, exercise, reason, detail, submitted_at, NULL, '' FROM ungraded;
+DROP TABLE ungraded;
+ALTER TABLE ungraded_2 RENAME TO ungraded;
+CREATE INDEX ungraded_student ON ungraded (student);
+
+DELETE FROM stray WHERE section <> 0
+    AND section NOT IN (SELECT section FROM student WHERE section IS NOT NULL);
+ALTER TABLE stray DROP COLUMN section;
+ALTER TABLE stray DROP COLUMN downloaded_at;
+ALTER TABLE stray ADD COLUMN label TEXT NOT NULL DEFAULT '';
+ALTER TABLE stray ADD COLUMN source TEXT NOT NULL DEFAULT '';
+
+-- The lowest cap on the points, which a correction with a sign must not cross.
+ALTER TABLE reported ADD COLUMN cap REAL;
+ALTER TABLE correction DROP COLUMN replaced;
+
+-- Settings and leavers are in class.toml. `time_zone` only says how the stored times were read.
+ALTER TABLE student DROP COLUMN section;
+ALTER TABLE student DROP COLUMN is_listed;
+ALTER TABLE time_zone DROP COLUMN is_settled;
+DROP TABLE version;
+DROP TABLE seed;
+DROP TABLE overlay;
+DROP TABLE unknown_overlay;
+DROP TABLE download;
+DROP TABLE undated_download;
 ",
 ];

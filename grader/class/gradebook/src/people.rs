@@ -1,7 +1,5 @@
 //! Stores students and their ids.
 
-use std::collections::BTreeSet;
-
 use platforms::person::{Id, IdKind, Person};
 use rusqlite::{Connection, params};
 
@@ -28,22 +26,22 @@ impl Gradebook {
         load_students(&self.connection).map_err(|error| self.wrap_error(error))
     }
 
-    /// Returns the students who are no longer on the roster. Their records are kept in case they
-    /// return. The set is empty if the latest roster is anonymous.
-    pub fn leavers(&self) -> Result<BTreeSet<StudentKey>, GradebookError> {
-        let mut named = self.students()?;
-        named.retain(Student::is_named);
-        let has_names = named.iter().any(|student| student.is_listed);
-        let left = named
-            .iter()
-            .filter(|student| has_names && !student.is_listed);
-        Ok(left.map(|student| student.key).collect())
+    /// Removes the students who only stood in for a folder or a participant number, once a roster has
+    /// named the class of these `exercises`. Those who have any work are kept.
+    pub fn remove_placeholders(&mut self, exercises: &[&str]) -> Result<(), GradebookError> {
+        let sql = "DELETE FROM student WHERE id NOT IN ( \
+                   SELECT student FROM student_id WHERE kind NOT IN ('moodle-participant', 'folder') \
+                   UNION SELECT student FROM attempt UNION SELECT student FROM correction \
+                   UNION SELECT student FROM enrolment \
+                   WHERE exercise NOT IN (SELECT value FROM json_each(?)))";
+        let exercises = serde_json::to_string(exercises).expect("texts are JSON");
+        self.transaction(|tx| tx.execute(sql, [exercises]).map(drop))
     }
 }
 
 pub(crate) fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Student>> {
     let mut query = connection.prepare_cached(
-        "SELECT s.id, s.name, s.is_listed, i.kind, i.text, i.is_current \
+        "SELECT s.id, s.name, i.kind, i.text, i.is_current \
          FROM student s LEFT JOIN student_id i ON i.student = s.id \
          ORDER BY s.id, i.kind, i.text",
     )?;
@@ -56,12 +54,11 @@ pub(crate) fn load_students(connection: &Connection) -> rusqlite::Result<Vec<Stu
                 key,
                 person: Person::new(&row.get::<_, String>(1)?, []),
                 former: Vec::new(),
-                is_listed: row.get(2)?,
             });
         }
-        let kind: Option<String> = row.get(3)?;
+        let kind: Option<String> = row.get("kind")?;
         if let Some(kind) = kind.as_deref().and_then(parse_id_kind) {
-            let text: String = row.get(4)?;
+            let text: String = row.get("text")?;
             let student = students.last_mut().expect("one was just added");
             if row.get("is_current")? {
                 student.person.ids.push(Id { kind, text });
@@ -201,6 +198,7 @@ fn merge(tx: &Connection, key: StudentKey, other: StudentKey) -> rusqlite::Resul
         "ungraded",
         "enrolment",
         "reported",
+        "closing",
     ] {
         tx.execute(
             &format!("UPDATE OR IGNORE {table} SET student = ? WHERE student = ?"),

@@ -4,6 +4,7 @@
 mod by_hand;
 mod error;
 mod file;
+mod inputs;
 mod lint;
 mod typos;
 
@@ -21,10 +22,11 @@ use by_hand::RequiredCheck;
 pub use error::RulesError;
 pub use file::{Counting, Git, Late, OnPush};
 use file::{Extension, File, Terms, check};
+pub use inputs::Inputs;
 
 use crate::check::Check;
 use crate::scheme::Scheme;
-use crate::zone::TimeKinds;
+use crate::zone::{self, TimeKinds};
 
 /// The points of every exercise before they are put on the platform's scale.
 pub const COURSE_MAXIMUM: f64 = 100.0;
@@ -35,6 +37,10 @@ const MAX_FILE_MB: u64 = 1;
 /// The rules of a class.
 #[derive(Debug, Clone, Default)]
 pub struct Rules {
+    /// The file, which need not exist.
+    path: PathBuf,
+    /// The ids of the students who have left the course.
+    left: Vec<String>,
     /// The defaults for all exercises.
     common: Terms,
     /// Overrides of the defaults, by package name.
@@ -50,8 +56,6 @@ pub struct Rules {
     late_days: u32,
     /// The zone that the file names for times that have none.
     zone: Option<TimeZone>,
-    /// The zone to use if the file names none. `None` means the computer's.
-    default_zone: Option<TimeZone>,
     git: Option<Git>,
     scheme: Option<Scheme>,
 }
@@ -85,14 +89,18 @@ impl Rules {
     ///
     /// Fails if the file cannot be read, is not valid TOML, or has an unknown or invalid setting.
     pub fn read(path: &Path) -> Result<Self, RulesError> {
+        Self::parse(&Self::read_text(path)?, path)
+    }
+
+    /// Reads the text of the file at `path`, in whatever encoding it was saved.
+    pub fn read_text(path: &Path) -> Result<String, RulesError> {
         let bytes = formats::text::read_at_most(path, MAX_FILE_MB).map_err(|error| {
             RulesError::Unreadable {
                 path: path.to_owned(),
                 fault: error,
             }
         })?;
-        let text = platforms::table::text_of(&bytes);
-        Self::parse(&text, path)
+        Ok(platforms::table::text_of(&bytes).to_string())
     }
 
     /// Parses and validates `text`. `path` is the file that it comes from.
@@ -104,15 +112,15 @@ impl Rules {
         if let Some(git) = &mut file.git {
             git.pushes = path.with_file_name("").join(&git.pushes);
         }
-        Self::of(file).map_err(|error| RulesError::Impossible {
+        Self::of(file, path).map_err(|error| RulesError::Impossible {
             path: path.to_owned(),
             fault: error,
         })
     }
 
-    fn of(file: File) -> Result<Self, String> {
+    fn of(file: File, path: &Path) -> Result<Self, String> {
         let zone = file.time_zone.map(|name| {
-            TimeZone::get(&name).map_err(|_| {
+            zone::named(&name).ok_or_else(|| {
                 // Escaping reveals a non-breaking space in a name that looks correct.
                 let name = name.escape_debug();
                 format!("there is no time zone `{name}`; write it like `Europe/Berlin`")
@@ -124,6 +132,8 @@ impl Rules {
             extensions_of.entry(student).or_default().push(index);
         }
         let rules = Self {
+            path: path.to_owned(),
+            left: file.left,
             extensions_of,
             common: Terms {
                 due: file.due,
@@ -134,6 +144,11 @@ impl Rules {
                 assume_on_time: file.assume_on_time,
                 spec: None,
                 syllabus: file.syllabus,
+                overlay: file.overlay,
+                download: file.download,
+                roster: file.roster,
+                prefix: file.prefix,
+                column: None,
                 by_hand: Vec::new(),
             },
             exercises: file.exercises,
@@ -142,7 +157,6 @@ impl Rules {
             checks: file.checks,
             late_days: file.late_days.unwrap_or_default(),
             zone: zone.transpose()?,
-            default_zone: None,
             git: file.git,
             scheme: file.scheme,
         };
@@ -222,14 +236,33 @@ impl Rules {
             .collect()
     }
 
-    /// Returns the path of each spec that the rules name, by exercise. `path` is the rules' own
-    /// file, since the paths in it start from its folder.
-    pub fn specs(&self, path: &Path) -> BTreeMap<String, PathBuf> {
-        let folder = path.with_file_name("");
+    /// Returns the path of the rules' own file.
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
+    /// Resolves a path from the file, which starts at the file's folder.
+    pub fn beside(&self, path: impl AsRef<Path>) -> PathBuf {
+        self.path.with_file_name("").join(path)
+    }
+
+    /// Returns the path of each spec that the rules name, by exercise.
+    pub fn specs(&self) -> BTreeMap<String, PathBuf> {
         let exercises = self.exercises.iter();
         exercises
-            .filter_map(|(name, terms)| Some((name.clone(), folder.join(terms.spec.as_ref()?))))
+            .filter_map(|(name, terms)| Some((name.clone(), self.beside(terms.spec.as_ref()?))))
             .collect()
+    }
+
+    /// Returns the folder with the instructor's own tests and spec for an exercise.
+    pub fn overlay(&self, exercise: &str) -> Option<PathBuf> {
+        let folder = self.setting(exercise, |terms| terms.overlay.clone())?;
+        Some(self.beside(folder))
+    }
+
+    /// Returns the ids of the students who have left the course.
+    pub fn left(&self) -> &[String] {
+        &self.left
     }
 
     /// Returns the student id or group name of each extension.
@@ -318,37 +351,19 @@ impl Rules {
         own.and_then(&read).or(read(&self.common))
     }
 
-    /// Sets the exercise's maximum to the platform's, unless the rules already have one.
-    #[must_use]
-    pub fn with_maximum(mut self, exercise: &str, maximum: f64) -> Self {
-        if !self.has_maximum(exercise) {
-            let own = self.exercises.entry(exercise.to_owned()).or_default();
-            own.maximum = Some(maximum);
-        }
-        self
-    }
-
     /// Returns the marking scheme, if the file has a `[final]` table.
     pub fn scheme(&self) -> Option<&Scheme> {
         self.scheme.as_ref()
     }
 
-    /// Returns the time zone of the class.
+    /// Returns the time zone of the class or, until the file names one, that of the computer.
     pub fn zone(&self) -> TimeZone {
-        let zone = self.zone.as_ref().or(self.default_zone.as_ref());
-        zone.cloned().unwrap_or_else(TimeZone::system)
+        self.zone.clone().unwrap_or_else(zone::of_computer)
     }
 
     /// Returns whether the file names a time zone.
     pub fn names_zone(&self) -> bool {
         self.zone.is_some()
-    }
-
-    /// Sets the time zone to use if the file names none.
-    #[must_use]
-    pub fn or_zone(mut self, zone: TimeZone) -> Self {
-        self.default_zone = Some(zone);
-        self
     }
 
     /// Resolves a time from the file. A date without a time means the end of that day.
@@ -384,6 +399,17 @@ pub fn end_of_minute(due: &ZonedDateTime) -> ZonedDateTime {
 }
 
 impl Scale {
+    /// Returns the lowest grade that only students with at least these `points` can get.
+    pub fn threshold(self, points: f64) -> f64 {
+        let grade = self.of(points);
+        // Points have two decimals.
+        if points > 0.0 && self.of(points - 0.01) == grade {
+            (((grade + self.step) * 1e9).round() / 1e9).min(self.maximum)
+        } else {
+            grade
+        }
+    }
+
     /// Converts points out of 100 to this scale. It rounds down, so that rounding never turns a
     /// fail into a pass.
     pub fn of(self, points: f64) -> f64 {

@@ -7,78 +7,87 @@ use verdict::score::Points;
 
 use crate::attempts::Attempt;
 use crate::calculation::{Calculation, Lateness};
-use crate::corrections::Correction;
-use crate::rules::{COURSE_MAXIMUM, Conditions, Counting, Late, end_of_minute};
+use crate::rules::{Conditions, Counting, Late, end_of_minute};
 use crate::worth::HandMark;
 
-/// A student's result in one exercise, after the rules of the class have been applied.
+/// The attempt that counts for a student, and how it relates to their others.
 #[derive(Debug, Clone)]
 pub struct Standing {
-    /// The points that count, of 100.
-    pub points: Points,
-    /// Whether they reach the passing score.
-    pub passed: bool,
-    /// How the points came about.
-    pub calculation: Calculation,
     /// The attempt that counts.
     pub attempt: Attempt,
     /// The most recent attempt, which is not always the one that counts.
     pub latest: Attempt,
+    /// The attempts that a student may expect to count instead: the most recent one, and the one with
+    /// the most points from the tests.
+    pub passed_over: Vec<PassedOver>,
     /// How many attempts there are.
     pub attempts: usize,
-    /// The student's deadline, with any extension.
-    pub due: Option<Timestamp>,
     /// Whether and how the deadline changed the points.
     pub lateness: Lateness,
-    /// The lateness of the most recent attempt.
-    pub latest_lateness: Lateness,
     /// How many of the term's late days the attempt took.
     pub late_days: u32,
-    /// The instructor's correction, if there is one.
-    pub correction: Option<Correction>,
 }
 
-/// Chooses the attempt that counts and computes its points. The verdicts must already use the
-/// current weights.
-///
-/// Returns `None` if there are no attempts.
-pub fn standing(
-    attempts: &[Attempt],
-    conditions: &Conditions,
-    correction: Option<&Correction>,
-) -> Option<Standing> {
-    let latest = attempts
-        .iter()
-        .max_by_key(|attempt| recency(attempt, |_| true))?;
-    let attempt = match conditions.attempt {
+/// An attempt that does not count.
+#[derive(Debug, Clone)]
+pub struct PassedOver {
+    /// The attempt.
+    pub attempt: Attempt,
+    /// How late it was.
+    pub lateness: Lateness,
+    /// What it would be worth with the marks that it has, before any checks.
+    pub calculation: Calculation,
+}
+
+/// Chooses the attempt that counts, and calculates its points up to the required checks. The verdicts
+/// must already use the current weights.
+pub fn calculate(attempts: &[Attempt], conditions: &Conditions) -> Calculation {
+    let latest = attempts.iter().max_by_key(|it| recency(it, |_| true));
+    let counts = match conditions.attempt {
         Counting::Best => best(attempts, conditions),
         // An attempt after closing does not replace an accepted one.
         Counting::Last => attempts.iter().max_by_key(|attempt| {
             let is_accepted = !matches!(lateness_of(attempt, conditions), Lateness::Closed(_));
-            let is_open = |time| is_open(time, attempt.extended_until, conditions);
-            (is_accepted, recency(attempt, is_open))
+            (
+                is_accepted,
+                recency(attempt, |time| is_open(time, conditions)),
+            )
         }),
-    }?;
+    };
+    let Some((attempt, latest)) = counts.zip(latest) else {
+        return Calculation::default();
+    };
+
+    let better = attempts
+        .iter()
+        .filter(|it| it.verdict.points > attempt.verdict.points);
+    let mut others: Vec<&Attempt> = better
+        .max_by_key(|it| it.verdict.points)
+        .into_iter()
+        .collect();
+    others.push(latest);
+    others.dedup_by_key(|other| &other.content);
+    others.retain(|other| other.content != attempt.content);
+    let passed_over = others.into_iter().map(|other| {
+        let (lateness, calculation) = judge(other, &other.marks, conditions);
+        PassedOver {
+            attempt: other.clone(),
+            lateness,
+            calculation,
+        }
+    });
 
     let (lateness, calculation) = judge(attempt, &attempt.marks, conditions);
-    let calculation = calculation
-        .with_checks(&conditions.checks)
-        .with_correction(correction);
-    let points = calculation.points();
-    let due = conditions.due.as_ref();
-    Some(Standing {
-        points,
-        passed: points.reaches(attempt.verdict.passing_score),
-        calculation,
-        due: due.map(|due| effective_deadline(due, attempt.extended_until).timestamp()),
+    let mut calculation = calculation.with_checks(&conditions.checks);
+    calculation.standing = Some(Box::new(Standing {
         attempt: attempt.clone(),
         latest: latest.clone(),
-        latest_lateness: lateness_of(latest, conditions),
+        passed_over: passed_over.collect(),
         attempts: attempts.len(),
         lateness,
         late_days: late_days_used(attempt, lateness, conditions),
-        correction: correction.cloned(),
-    })
+    }));
+    calculation
 }
 
 /// Returns the attempt that is worth the most after its late penalty.
@@ -86,7 +95,8 @@ pub fn standing(
 /// Markers should not have to read every attempt. One that they have not marked is therefore
 /// expected to get the same marks as the last that they have, or full marks if there is none.
 fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Attempt> {
-    let expected = match attempts.iter().rfind(|attempt| attempt.is_marked()) {
+    let marked = attempts.iter().filter(|attempt| attempt.is_marked());
+    let expected = match marked.max_by_key(|attempt| recency(attempt, |_| true)) {
         Some(marked) => marked.marks.clone(),
         None => attempts
             .first()?
@@ -96,8 +106,7 @@ fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Atte
             .collect(),
     };
 
-    // `max_by_key` returns the last maximum, so reversing makes the earliest attempt win a tie.
-    attempts.iter().rev().max_by_key(|attempt| {
+    attempts.iter().max_by_key(|attempt| {
         let marks = if attempt.is_marked() {
             &attempt.marks
         } else {
@@ -110,7 +119,8 @@ fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Atte
             let late_days = late_days_used(attempt, lateness, conditions);
             (is_accepted, Reverse(late_days), recency(attempt, |_| true))
         });
-        (calculation.points(), for_markers)
+        let age = Reverse((attempt.handed_in_at, attempt.upload_number, attempt.number));
+        (calculation.points(), for_markers, age)
     })
 }
 
@@ -125,77 +135,38 @@ fn judge(
     (lateness, on_time.with_lateness(lateness))
 }
 
-/// Returns the last moment at which a new submission can change a student's points, or `None` if
-/// there is no deadline or nothing to gain.
-///
-/// `points` are those of the attempt that counts so far, and `extended_until` is what the platform
-/// has granted. Where submissions never close, the time ends when the late penalty stops growing.
-pub fn open_until(
-    conditions: &Conditions,
-    extended_until: Option<Timestamp>,
-    points: Option<Points>,
-) -> Option<Timestamp> {
-    let to_gain = match (conditions.attempt, points) {
-        // A new submission replaces the last one even if it is worse.
-        (Counting::Last, Some(_)) => f64::INFINITY,
-        _ => COURSE_MAXIMUM - f64::from(points.unwrap_or_default()),
-    };
-    if to_gain <= 0.0 {
-        return None;
-    }
-    let Some(due) = &conditions.due else {
-        return extended_until;
-    };
-
+/// Returns when a student's time ends: at their deadline and its grace period or, with `closes-after`,
+/// when that window does.
+pub fn end_of_time(conditions: &Conditions) -> Option<Timestamp> {
     let late = conditions.late.unwrap_or_default();
-    let largest_penalty = late.at_most.unwrap_or(COURSE_MAXIMUM);
-    let while_penalty_is_below = |points: f64| {
-        let days = if late.per_day > 0.0 {
-            // The epsilon keeps a floating-point error from adding a whole day.
-            (points / late.per_day - 1e-9).ceil() - 1.0
-        } else {
-            0.0
-        };
-        let days = days.max(0.0) + f64::from(conditions.late_days);
-        // The cap keeps the date arithmetic from overflowing.
-        SignedDuration::from_hours(days.min(1e6) as i64 * 24)
-    };
-    let span = match late.closes_after {
-        Some(closing) if late.per_day == 0.0 || largest_penalty < to_gain => closing,
-        Some(closing) => closing.min(while_penalty_is_below(to_gain)),
-        None => while_penalty_is_below(to_gain.min(largest_penalty)),
-    };
-    let due = effective_deadline(due, extended_until);
-    Some(add_span(&due, span.max(late.grace)))
+    let window = late.closes_after.unwrap_or_default().max(late.grace);
+    Some(add_span(&end_of_minute(conditions.due.as_ref()?), window))
 }
 
 /// Returns the sort key for finding the last attempt: its latest submission time that `counts`, and
-/// then whether it is in the current download. A current attempt without a time is the last.
-fn recency(
-    attempt: &Attempt,
-    counts: impl Fn(Timestamp) -> bool,
-) -> (Option<Timestamp>, bool, u32) {
+/// then the number of its upload. If neither is known, the attempt that was read last is the last.
+fn recency(attempt: &Attempt, counts: impl Fn(Timestamp) -> bool) -> impl Ord {
     let mut times = attempt.times.iter().rev().copied();
     let last = times.find(|time| counts(*time)).or(attempt.handed_in_at);
-    let last = last.or(attempt.is_current.then_some(Timestamp::MAX));
-    (last, attempt.is_current, attempt.number)
+    let is_unordered = attempt.upload_number.is_none() && attempt.is_current;
+    let last = last.or(is_unordered.then_some(Timestamp::MAX));
+    (
+        last,
+        attempt.upload_number,
+        attempt.is_current,
+        attempt.number,
+    )
 }
 
 /// Returns whether submissions were still accepted at `time`.
-pub fn is_open(
-    time: Timestamp,
-    extended_until: Option<Timestamp>,
-    conditions: &Conditions,
-) -> bool {
+pub fn is_open(time: Timestamp, conditions: &Conditions) -> bool {
     let closes_after = conditions.late.and_then(|late| late.closes_after);
-    conditions
-        .due
-        .as_ref()
-        .zip(closes_after)
-        .is_none_or(|(due, span)| time <= add_span(&effective_deadline(due, extended_until), span))
+    let window = conditions.due.as_ref().zip(closes_after);
+    window.is_none_or(|(due, span)| time <= add_span(&end_of_minute(due), span))
 }
 
-fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
+/// Returns how late an `attempt` is, whether or not it counts.
+pub fn lateness_of(attempt: &Attempt, conditions: &Conditions) -> Lateness {
     judge(attempt, &attempt.marks, conditions).0
 }
 
@@ -216,7 +187,7 @@ fn lateness_with(attempt: &Attempt, earned: Points, conditions: &Conditions) -> 
         };
     };
 
-    let due = &effective_deadline(due, attempt.extended_until);
+    let due = &end_of_minute(due);
     let by = handed_in_at.duration_since(due.timestamp());
     let late = conditions.late.unwrap_or_default();
     let is_after = |span: SignedDuration| handed_in_at > add_span(due, span);
@@ -240,20 +211,10 @@ fn late_days_used(attempt: &Attempt, lateness: Lateness, conditions: &Conditions
     if conditions.late.is_none_or(|late| late.per_day == 0.0) {
         return 0;
     }
-    let days = started_days(&effective_deadline(due, attempt.extended_until), time);
+    let days = started_days(&end_of_minute(due), time);
     u32::try_from(days)
         .unwrap_or(u32::MAX)
         .min(conditions.late_days)
-}
-
-/// Returns the later of `due` and the platform's extension, moved to the end of its minute.
-fn effective_deadline(due: &ZonedDateTime, extension: Option<Timestamp>) -> ZonedDateTime {
-    match extension {
-        Some(time) if time > due.timestamp() => {
-            end_of_minute(&time.to_zoned_datetime(due.time_zone().clone()))
-        }
-        _ => end_of_minute(due),
-    }
 }
 
 /// Adds `span` to `due`. Whole days are calendar days, which may have 23 or 25 hours. A result

@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use verdict::private;
 
 use crate::error::GradebookError;
-use crate::migrate::{self, APPLICATION_ID, VERSION};
+use crate::migrate::{self, APPLICATION_ID, Remembered, VERSION};
 
 /// How long to wait for another program's write lock.
 const BUSY_TIMEOUT: Duration = Duration::from_secs(20);
@@ -25,13 +25,16 @@ pub struct Gradebook {
     pub(crate) distrusted: BTreeSet<String>,
     /// Whether the transaction that converts an older format is still open.
     is_converting: bool,
+    /// What an older format held that this one does not, until it has been written out.
+    pub(crate) remembered: Option<Remembered>,
 }
 
 impl Gradebook {
     /// Opens the gradebook at `path`. A missing file is created.
     ///
-    /// An older format is converted, but the file keeps that format until the first change
-    /// succeeds. A command that is refused, or that only reads, therefore leaves it as it was.
+    /// An older format is converted, but the file keeps that format until the first change after
+    /// [`convert`](Self::convert). A command that is refused, or that only reads, therefore leaves it
+    /// as it was.
     ///
     /// Fails if the file cannot be opened or migrated, is not a gradebook, or has the format of a
     /// newer release.
@@ -66,14 +69,16 @@ impl Gradebook {
         connection
             .pragma_update(None, "foreign_keys", true)
             .map_err(to_error)?;
+        let mut remembered = None;
         if version < VERSION {
-            migrate::begin(&connection).map_err(to_error)?;
+            remembered = migrate::begin(&connection).map_err(to_error)?;
         }
         let mut gradebook = Self {
             connection,
             path: path.to_owned(),
             distrusted: BTreeSet::new(),
             is_converting: version < VERSION,
+            remembered,
         };
         if version == 0 {
             gradebook.finish_conversion()?;
@@ -83,10 +88,35 @@ impl Gradebook {
 
     fn finish_conversion(&mut self) -> Result<(), GradebookError> {
         if self.is_converting {
+            assert!(
+                self.remembered.is_none(),
+                "the settings of an older format would be lost"
+            );
             self.execute("COMMIT")?;
             self.is_converting = false;
         }
         Ok(())
+    }
+
+    /// Returns what an older format held that this one does not, if the file has such a format.
+    pub fn remembered(&self) -> Option<&Remembered> {
+        self.remembered.as_ref()
+    }
+
+    /// Calls `finish` to deal with what is [`remembered`](Self::remembered). Its changes are stored
+    /// together with the conversion, and not before.
+    pub fn convert<E>(
+        &mut self,
+        finish: impl FnOnce(&mut Self, &Remembered) -> Result<(), E>,
+    ) -> Result<(), E> {
+        let Some(remembered) = self.remembered.take() else {
+            return Ok(());
+        };
+        self.is_converting = false;
+        let finished = finish(self, &remembered);
+        self.is_converting = true;
+        self.remembered = finished.is_err().then_some(remembered);
+        finished
     }
 
     /// Returns the path of the file.

@@ -28,6 +28,8 @@ pub enum Ungraded {
     MaybeExcused,
     /// The student has no submission to grade, but the platform has points for them.
     GradedOnPlatform,
+    /// One roster has given the student a submission, and another has given it to other people.
+    OtherOwner,
     /// The submission was graded with the version of the exercise that the class does not take.
     GradedAsOtherVersion,
     /// The submission was written for the version that the class does not take. It has a verdict,
@@ -44,8 +46,10 @@ pub struct Pending {
     pub detail: String,
     /// When the roster says that the student submitted.
     pub submitted_at: Option<Timestamp>,
-    /// When the download was saved that this was found in.
-    pub downloaded_at: Option<Timestamp>,
+    /// Canvas's number for the submission.
+    pub upload_number: Option<i64>,
+    /// The name of the download that this was found in. It is empty if that is unknown.
+    pub source: String,
 }
 
 impl Pending {
@@ -55,14 +59,15 @@ impl Pending {
             reason,
             detail: detail.to_owned(),
             submitted_at: None,
-            downloaded_at: None,
+            upload_number: None,
+            source: String::new(),
         }
     }
 }
 
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 8] = [
+    const STORED: [Self; 9] = [
         Self::OtherShard,
         Self::NoVerdict,
         Self::UnreadPush,
@@ -71,6 +76,7 @@ impl Ungraded {
         Self::MaybeUnidentified,
         Self::MaybeExcused,
         Self::GradedOnPlatform,
+        Self::OtherOwner,
     ];
 
     /// Returns the text for this reason in tables. Gradebooks store it too, so it must not change.
@@ -84,21 +90,32 @@ impl Ungraded {
             Self::MaybeUnidentified => "perhaps unidentified",
             Self::MaybeExcused => "perhaps excused",
             Self::GradedOnPlatform => "graded on the platform",
+            Self::OtherOwner => "perhaps another student's",
             Self::GradedAsOtherVersion => "graded with the other version",
             Self::ForOtherVersion => "written for the other version",
         }
     }
 }
 
+/// A submission that matches no student.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Stray {
+    /// Its name in the download.
+    pub label: String,
+    /// Why it matches no student.
+    pub detail: String,
+    /// The name of the download. It is empty if that is unknown.
+    pub source: String,
+}
+
 impl Gradebook {
-    /// Returns the students without a verdict in an exercise, and those whose submission belongs to
-    /// its other version.
+    /// Returns the submissions without a verdict in an exercise, by student.
     pub fn ungraded(
         &self,
         exercise: &str,
-    ) -> Result<BTreeMap<StudentKey, Pending>, GradebookError> {
-        let sql = "SELECT * FROM ungraded WHERE exercise = ?";
-        let mut ungraded: BTreeMap<_, _> = self.select(sql, [exercise], |row| {
+    ) -> Result<BTreeMap<StudentKey, Vec<Pending>>, GradebookError> {
+        let sql = "SELECT * FROM ungraded WHERE exercise = ? ORDER BY submitted_at DESC, detail";
+        let rows: Vec<(StudentKey, Pending)> = self.select(sql, [exercise], |row| {
             let reason: String = row.get("reason")?;
             let mut stored = Ungraded::STORED.into_iter();
             let known = stored.find(|known| known.outcome() == reason);
@@ -106,54 +123,40 @@ impl Gradebook {
                 reason: known.unwrap_or(Ungraded::NoVerdict),
                 detail: row.get("detail")?,
                 submitted_at: time_in(row, "submitted_at")?,
-                downloaded_at: time_in(row, "downloaded_at")?,
+                upload_number: row.get("upload_number")?,
+                source: row.get("source")?,
             };
             Ok((row.get("student")?, pending))
         })?;
-        for (student, reason) in self.with_other_version(exercise)? {
-            // A newer submission that still awaits its verdict matters more.
-            let stored = ungraded.get(&student).map(|it| it.reason);
-            if !matches!(
-                stored,
-                Some(Ungraded::NoVerdict | Ungraded::UnreadPush | Ungraded::OtherShard)
-            ) {
-                ungraded.insert(student, Pending::new(reason, reason.outcome()));
-            }
+        let mut ungraded: BTreeMap<_, Vec<_>> = BTreeMap::new();
+        for (student, pending) in rows {
+            ungraded.entry(student).or_default().push(pending);
         }
         Ok(ungraded)
     }
 
-    /// Removes the students who only stood in for a folder, once a roster has replaced them.
-    pub fn remove_placeholders(&mut self) -> Result<(), GradebookError> {
-        let sql = "DELETE FROM student WHERE NOT is_listed AND id NOT IN ( \
-                   SELECT student FROM student_id WHERE kind <> 'folder' \
-                   UNION SELECT student FROM attempt UNION SELECT student FROM correction)";
-        self.transaction(|tx| tx.execute(sql, []).map(drop))
-    }
-
-    /// Replaces these students' entries in [`ungraded`](Self::ungraded), or removes them.
+    /// Replaces what [`ungraded`](Self::ungraded) returns.
     pub fn set_ungraded(
         &mut self,
         exercise: &str,
-        students: &BTreeMap<StudentKey, Option<Pending>>,
+        students: &BTreeMap<StudentKey, Vec<Pending>>,
     ) -> Result<(), GradebookError> {
         self.transaction(|tx| {
-            let mut delete =
-                tx.prepare("DELETE FROM ungraded WHERE student = ? AND exercise = ?")?;
+            tx.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert = tx.prepare(
                 "INSERT INTO ungraded (student, exercise, reason, detail, submitted_at, \
-                 downloaded_at) VALUES (?, ?, ?, ?, ?, ?)",
+                 upload_number, source) VALUES (?, ?, ?, ?, ?, ?, ?)",
             )?;
-            for (student, pending) in students {
-                delete.execute(params![student, exercise])?;
-                if let Some(pending) = pending {
+            for (student, all) in students {
+                for pending in all {
                     insert.execute(params![
                         student,
                         exercise,
                         pending.reason.outcome(),
                         pending.detail,
                         pending.submitted_at.map(|time| time.to_string()),
-                        pending.downloaded_at.map(|time| time.to_string()),
+                        pending.upload_number,
+                        pending.source,
                     ])?;
                 }
             }
@@ -161,38 +164,28 @@ impl Gradebook {
         })
     }
 
-    /// Describes the submissions for an exercise that match no student.
-    pub fn strays(&self, exercise: &str) -> Result<Vec<String>, GradebookError> {
-        let sql = "SELECT DISTINCT detail FROM stray WHERE exercise = ? \
-                   AND (section = 0 OR section IN (SELECT section FROM student))";
-        self.select(sql, [exercise], |row| row.get(0))
+    /// Returns the submissions for an exercise that match no student.
+    pub fn strays(&self, exercise: &str) -> Result<Vec<Stray>, GradebookError> {
+        self.select(
+            "SELECT * FROM stray WHERE exercise = ?",
+            [exercise],
+            |row| {
+                Ok(Stray {
+                    label: row.get("label")?,
+                    detail: row.get("detail")?,
+                    source: row.get("source")?,
+                })
+            },
+        )
     }
 
-    /// Stores the `strays` of a download that was `saved_at` that time, and graded with this
-    /// `roster`. If it `is_complete`, they replace those of that roster's older downloads.
-    pub fn set_strays(
-        &mut self,
-        exercise: &str,
-        strays: &[String],
-        roster: &[StudentKey],
-        saved_at: Timestamp,
-        is_complete: bool,
-    ) -> Result<(), GradebookError> {
-        const SECTIONS: &str =
-            "SELECT section FROM student WHERE id IN (SELECT value FROM json_each(?2))";
-        let roster = serde_json::to_string(roster).expect("numbers are JSON");
-        let time = saved_at.to_string();
+    /// Replaces what [`strays`](Self::strays) returns.
+    pub fn set_strays(&mut self, exercise: &str, strays: &[Stray]) -> Result<(), GradebookError> {
         self.transaction(|tx| {
-            if is_complete {
-                let sql = format!(
-                    "DELETE FROM stray WHERE exercise = ?1 AND (section = 0 OR section IN \
-                     ({SECTIONS})) AND julianday(downloaded_at) <= julianday(?3)"
-                );
-                tx.execute(&sql, [exercise, &roster, &time])?;
-            }
-            let sql = format!("INSERT INTO stray VALUES (?1, coalesce(({SECTIONS}), 0), ?4, ?3)");
-            for detail in strays {
-                tx.execute(&sql, [exercise, &roster, &time, detail])?;
+            tx.execute("DELETE FROM stray WHERE exercise = ?", [exercise])?;
+            let sql = "INSERT INTO stray (exercise, label, detail, source) VALUES (?, ?, ?, ?)";
+            for stray in strays {
+                tx.execute(sql, [exercise, &stray.label, &stray.detail, &stray.source])?;
             }
             Ok(())
         })

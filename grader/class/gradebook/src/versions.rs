@@ -1,19 +1,15 @@
-//! Which version of an exercise the class takes. Attempts that were graded with the other version
-//! stay in the file, but do not count.
+//! Keeps the two versions of an exercise apart. Attempts that were graded with the version that the
+//! class does not take stay in the file, but do not count.
 
 use std::collections::BTreeMap;
 
-use formats::version::{Version, Versions};
+use formats::version::Version;
 use rusqlite::params;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 use crate::ungraded::Ungraded;
-
-/// The condition that a `result` was graded with the class's version of the exercise `?1`.
-pub(crate) const COUNTS: &str =
-    "(result.is_syllabus = coalesce((SELECT is_syllabus FROM version WHERE exercise = ?1), 0))";
 
 /// What is stored with a result about the versions of its exercise.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -25,38 +21,27 @@ pub struct GradedAs {
 }
 
 impl Gradebook {
-    /// Returns the version that the class takes, for each exercise whose version was ever chosen.
-    pub fn versions(&self) -> Result<Versions, GradebookError> {
-        self.select("SELECT exercise, is_syllabus FROM version", [], |row| {
-            Ok((row.get(0)?, Version::syllabus_if(row.get(1)?)))
-        })
-    }
-
-    /// Stores the version that an exercise was graded with.
-    pub fn keep_version(&mut self, exercise: &str, version: Version) -> Result<(), GradebookError> {
-        let sql = "INSERT OR REPLACE INTO version (exercise, is_syllabus) VALUES (?, ?)";
-        let is_syllabus = version == Version::Syllabus;
-        self.transaction(|tx| tx.execute(sql, params![exercise, is_syllabus]).map(drop))
-    }
-
-    /// Returns the students with an attempt that was graded with the other version, or whose latest
+    /// Returns the students with an attempt that was graded with another `version`, or whose latest
     /// submission was written for it.
-    pub(crate) fn with_other_version(
+    pub fn with_other_version(
         &self,
         exercise: &str,
+        version: Version,
     ) -> Result<BTreeMap<StudentKey, Ungraded>, GradebookError> {
-        let sql = format!(
-            "SELECT student, NOT min({COUNTS} OR was_replaced) OR NOT max({COUNTS}) \
-             AS is_hidden FROM attempt JOIN result USING (fingerprint) \
-             WHERE attempt.exercise = ?1 \
-             GROUP BY student HAVING is_hidden OR max(is_current AND is_for_other_version)"
-        );
-        self.select(&sql, [exercise], |row| {
-            let reason = match row.get("is_hidden")? {
-                true => Ungraded::GradedAsOtherVersion,
-                false => Ungraded::ForOtherVersion,
-            };
-            Ok((row.get("student")?, reason))
-        })
+        let sql = "SELECT student, NOT min(is_syllabus = ?2 OR was_replaced) \
+                   OR NOT max(is_syllabus = ?2) AS is_hidden \
+                   FROM attempt JOIN result USING (fingerprint) WHERE attempt.exercise = ?1 \
+                   GROUP BY student HAVING is_hidden OR max(is_current AND is_for_other_version)";
+        self.select(
+            sql,
+            params![exercise, version == Version::Syllabus],
+            |row| {
+                let reason = match row.get("is_hidden")? {
+                    true => Ungraded::GradedAsOtherVersion,
+                    false => Ungraded::ForOtherVersion,
+                };
+                Ok((row.get("student")?, reason))
+            },
+        )
     }
 }

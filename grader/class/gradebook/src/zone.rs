@@ -1,7 +1,8 @@
-//! Stores the time zone of a class, so that its marks do not depend on the computer.
+//! Looks up time zones in bundled data, so that marks do not depend on the computer, and keeps the
+//! stored times in the zone of the class.
 
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
+use jiff::tz::{TimeZone, TimeZoneDatabase};
 use rusqlite::{Connection, params};
 
 use crate::attempts::times_in;
@@ -18,54 +19,33 @@ pub struct TimeKinds {
     pub zoned: bool,
 }
 
-/// What a gradebook knows about the time zone of its class.
-#[derive(Debug, Clone, Default)]
-pub struct StoredZone {
-    /// The zone that the last command used.
-    pub zone: Option<TimeZone>,
-    /// Whether there is no need to ask the instructor for the zone.
-    pub is_settled: bool,
-    /// The kinds of time that the stored submissions have.
-    pub times: TimeKinds,
+/// Returns the zone with this name, according to the data that is built into the program.
+pub(crate) fn named(name: &str) -> Option<TimeZone> {
+    TimeZoneDatabase::bundled().get(name).ok()
+}
+
+/// Returns the zone that the computer names, or UTC if it names none.
+pub(crate) fn of_computer() -> TimeZone {
+    let name = TimeZone::system().iana_name().map(str::to_owned);
+    name.and_then(|name| named(&name)).unwrap_or(TimeZone::UTC)
 }
 
 impl Gradebook {
-    /// Returns the remembered time zone.
-    ///
-    /// Fails if the file cannot be read, or this computer does not know the zone.
-    pub fn zone(&self) -> Result<StoredZone, GradebookError> {
-        let sql = "SELECT name, is_settled FROM time_zone";
-        let mut rows: Vec<(Option<String>, bool)> = self.select(sql, [], |row| row.try_into())?;
-        let (name, is_settled) = rows.pop().unwrap_or_default();
-        let zone = name.map(|name| TimeZone::get(&name)).transpose();
-
-        let sql = "SELECT DISTINCT has_zone FROM attempt WHERE handed_in_at IS NOT NULL";
-        let kinds: Vec<bool> = self.select(sql, [], |row| row.get(0))?;
-        Ok(StoredZone {
-            zone: zone.map_err(|error| self.damaged(error))?,
-            is_settled,
-            times: TimeKinds {
-                local: kinds.contains(&false),
-                zoned: kinds.contains(&true),
-            },
-        })
-    }
-
-    /// Remembers the `zone`, if it has a name. Stored times that named no zone move with it, so
-    /// that they still show what the platform showed.
-    pub fn keep_zone(&mut self, zone: &TimeZone, is_chosen: bool) -> Result<(), GradebookError> {
-        let Some(name) = zone.iana_name() else {
+    /// Records that times without a zone are read in `zone`. If the stored ones were read in another,
+    /// they move, so that they still show what the platform showed.
+    pub fn read_times_in(&mut self, zone: &TimeZone) -> Result<(), GradebookError> {
+        let name = zone.iana_name();
+        let earlier: Vec<Option<String>> =
+            self.select("SELECT name FROM time_zone", [], |row| row.get(0))?;
+        let earlier = earlier.into_iter().flatten().next();
+        if earlier.as_deref() == name {
             return Ok(());
-        };
-        let stored = self.zone()?;
+        }
         self.transaction(|tx| {
-            if let Some(old) = stored.zone.filter(|old| old.iana_name() != Some(name)) {
-                move_local_times(tx, &old, zone)?;
+            if let Some(earlier) = earlier.as_deref().and_then(named) {
+                move_local_times(tx, &earlier, zone)?;
             }
-            tx.execute(
-                "INSERT OR REPLACE INTO time_zone (id, name, is_settled) VALUES (1, ?, ?)",
-                params![name, is_chosen || stored.is_settled],
-            )?;
+            tx.execute("REPLACE INTO time_zone (id, name) VALUES (1, ?)", [name])?;
             Ok(())
         })
     }
@@ -89,22 +69,20 @@ fn move_local_times(tx: &Connection, from: &TimeZone, to: &TimeZone) -> rusqlite
         )?;
     }
 
-    let sql = "SELECT student, exercise, content, extended_until, times FROM attempt \
-               WHERE NOT has_zone";
+    let sql = "SELECT student, exercise, content, times FROM attempt WHERE NOT has_zone";
     let mut query = tx.prepare(sql)?;
     let attempts = query.query_map([], |row| {
         let key: (StudentKey, String, String) = row.try_into()?;
-        Ok((key, times_in(row)?, row.get::<_, Option<String>>(3)?))
+        Ok((key, times_in(row)?))
     })?;
-    for ((student, exercise, content), times, until) in attempts.collect::<Result<Vec<_>, _>>()? {
+    for ((student, exercise, content), times) in attempts.collect::<Result<Vec<_>, _>>()? {
         let times: Vec<Timestamp> = times.into_iter().map(moved).collect();
         tx.execute(
-            "UPDATE attempt SET handed_in_at = ?, times = ?, extended_until = ? \
+            "UPDATE attempt SET handed_in_at = ?, times = ? \
              WHERE student = ? AND exercise = ? AND content = ?",
             params![
                 times.first().map(ToString::to_string),
                 serde_json::to_string(&times).expect("times are JSON"),
-                until.map(moved_text),
                 student,
                 exercise,
                 content

@@ -53,7 +53,7 @@ impl Default for Options {
     fn default() -> Self {
         Self {
             prefix: None,
-            time_zone: TimeZone::system(),
+            time_zone: TimeZone::UTC,
             exercises: Vec::new(),
             students: Vec::new(),
             pushes: None,
@@ -189,6 +189,15 @@ impl HandIn {
     /// Returns the label without the extension of an archive or source file.
     pub(crate) fn stem(&self) -> &str {
         naming::stem(&self.label).unwrap_or(&self.label)
+    }
+
+    /// Returns the highest of Canvas's numbers for the files, which grow with each upload.
+    pub fn upload_number(&self) -> Option<i64> {
+        let numbers = self.places.iter().filter_map(|place| {
+            let (_, file) = place.split_once(&self.label)?;
+            file.strip_prefix('_')?.split_once('_')?.0.parse().ok()
+        });
+        numbers.max()
     }
 
     /// Returns the members for whom this submission counts, because they have no later one.

@@ -26,7 +26,7 @@ pub(crate) use moodle::add_participant_numbers;
 pub use moodle::is_worksheet;
 pub use sheet::{Flavour, Value, csv};
 pub use update::canvas_user;
-pub use update::{Kept, Record, Records, Sent, Timing, note_scores, update};
+pub use update::{Kept, Record, Records, Sent, Timing, note_first_scores, note_scores, update};
 
 pub use crate::note::Note;
 use crate::person::Person;
@@ -55,6 +55,8 @@ pub struct Filled {
     pub bytes: Vec<u8>,
     /// The number of students who have a grade or a comment in the file, or whose grade it removes.
     pub filled: usize,
+    /// The number of rows in which the platform would get a new value.
+    pub changed: usize,
     /// Who was not matched, what the platform will skip, and what has to be checked by hand.
     pub notes: Vec<Note>,
 }

@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 /// Arguments of `correct`.
 #[derive(Debug, Clone, Default, Args)]
 pub struct CorrectArgs {
-    /// The student: an e-mail address, a student number or any other id that the gradebook knows
+    /// The student, by an email address, a student number or any other id, or else a team
     pub student: String,
     /// The exercise, by package name or number
     pub exercise: String,
@@ -26,9 +26,30 @@ pub struct CorrectArgs {
     /// Withdraw the correction: the points from the tests count again
     #[arg(long)]
     pub withdraw: bool,
-    /// The gradebook
-    #[arg(long, value_name = "FILE", default_value = "gradebook.db")]
-    pub gradebook: PathBuf,
+    /// Where the term is.
+    #[command(flatten)]
+    pub term: TermArgs,
+}
+
+/// The flags that say where a term is.
+#[derive(Debug, Clone, Default, Args)]
+pub struct TermArgs {
+    /// The term's class.toml [default: the one beside the gradebook, or in the current folder]
+    #[arg(long, alias = "rules", value_name = "TOML")]
+    pub class: Option<PathBuf>,
+    /// The gradebook [default: gradebook.db beside class.toml]
+    #[arg(long, value_name = "FILE")]
+    pub gradebook: Option<PathBuf>,
+}
+
+/// Arguments of `close`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct CloseArgs {
+    /// The exercise, by package name or number
+    pub exercise: String,
+    /// Where the term is.
+    #[command(flatten)]
+    pub term: TermArgs,
 }
 
 /// The points that `correct` gives.
@@ -65,8 +86,8 @@ fn points(text: &str) -> Result<f64, String> {
 pub struct SimilarArgs {
     /// The exercises [default: those that the submissions are named after]
     pub exercises: Vec<String>,
-    /// The submissions, as for `grade`
-    #[arg(long, value_name = "DIR|ZIP")]
+    /// The term's class.toml or one download, as for `grade`
+    #[arg(long, value_name = "TOML|DIR|ZIP")]
     pub class: PathBuf,
     /// The list of participants; may be given more than once
     #[arg(long, value_name = "FILE")]
@@ -75,7 +96,7 @@ pub struct SimilarArgs {
     /// class.toml beside the class, if there is one]
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
-    /// Ignore the starter of the syllabus version [default: as the rules or the gradebook say]
+    /// Ignore the starter of the syllabus version [default: as the rules say]
     #[arg(long)]
     pub syllabus: bool,
     /// The prefix of every folder name that is not part of the student's name, such as hw1-
@@ -99,7 +120,7 @@ pub struct ExamArgs {
     /// The exercise, by package name or number
     pub exercise: String,
     /// The list of participants, as for `grade`; may be given more than once
-    #[arg(long, value_name = "FILE", required = true)]
+    #[arg(long, value_name = "FILE", required_unless_present = "class")]
     pub roster: Vec<PathBuf>,
     /// A secret text from which the questions are drawn [default: the seed of the earlier exam in
     /// the folder, or a random one]
@@ -113,15 +134,15 @@ pub struct ExamArgs {
     /// [default: only the prerequisites]
     #[arg(long, value_name = "NAME")]
     pub plan: Option<String>,
-    /// The submissions, as for `grade`. Each student is then asked what three changes to their own
-    /// code would break
-    #[arg(long, value_name = "DIR|ZIP")]
+    /// The term's class.toml or one download, as for `grade`. Each student is then asked what three
+    /// changes to their own code would break
+    #[arg(long, value_name = "TOML|DIR|ZIP")]
     pub class: Option<PathBuf>,
     /// The file that says which version and which of a student's submissions count [default:
     /// class.toml beside the class or else the first roster, if there is one]
     #[arg(long, value_name = "FILE")]
     pub rules: Option<PathBuf>,
-    /// Ask only about the syllabus version [default: as the rules or the gradebook say]
+    /// Ask only about the syllabus version [default: as the rules say]
     #[arg(long)]
     pub syllabus: bool,
     /// The prefix of every folder name that is not part of the student's name, such as hw1-

@@ -27,16 +27,16 @@ pub struct GradeArgs {
     )]
     pub tests: Option<PathBuf>,
     /// Grade the exercise as the syllabus prints it, without what the course has added. Ten
-    /// exercises have such a version. The gradebook of a class remembers it
+    /// exercises have such a version. For a class, this is written into class.toml
     #[arg(long, conflicts_with = "tests")]
     pub syllabus: bool,
     /// Use your own pass mark or weights. The file needs only what differs from the course's spec,
-    /// as in {"passing_score": 80}. The gradebook of a class remembers it
+    /// as in {"passing_score": 80}. For a class, this is written into class.toml
     #[arg(long, value_name = "FILE", conflicts_with = "overlay")]
     pub spec: Option<PathBuf>,
     /// Also use your own hidden tests and specs from this folder. NAME/*.rs are added to the tests
-    /// of the exercise NAME, and NAME.json changes its spec. The gradebook of a class remembers
-    /// the overlay
+    /// of the exercise NAME, and NAME.json changes its spec. For a class, this is written into
+    /// class.toml
     #[arg(long, value_name = "DIR")]
     pub overlay: Option<PathBuf>,
     /// The report format: terminal, json, markdown, html, junit, gradescope (its results.json) or
@@ -55,8 +55,8 @@ pub struct GradeArgs {
     /// How many tests run in parallel [default: one per processor]
     #[arg(long, short, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=256))]
     pub jobs: Option<u16>,
-    /// The seed for all random choices. The gradebook of a class remembers it [default: the seed in
-    /// spec/course.json]
+    /// The seed for all random choices. For a class, it is written into the private file seed.toml
+    /// [default: the seed in spec/course.json]
     #[arg(long, value_name = "TEXT")]
     pub seed: Option<String>,
     /// Do not name known mistakes in reports and on the class page
@@ -90,24 +90,22 @@ impl GradeArgs {
 /// The arguments of `grade` that apply only to a whole class.
 #[derive(Debug, Clone, Default, Args)]
 #[command(
-    group = ArgGroup::new("class_or_final").args(["class", "final"]).multiple(true),
-    group = ArgGroup::new("table").args(["csv", "final"]).multiple(true)
+    group = ArgGroup::new("class_or_final").args(["class", "final"]).multiple(true)
 )]
 pub struct ClassArgs {
-    /// Grade the submissions of a whole class: the folder or zip downloaded from the learning
-    /// platform, or a folder with one folder per student
+    /// Grade a whole class. Name its class.toml to grade the whole term, or else one download: the
+    /// folder or zip from the learning platform, or a folder with one folder per student
     #[arg(
         long,
-        value_name = "DIR|ZIP",
+        value_name = "TOML|DIR|ZIP",
         conflicts_with_all = ["submission", "output", "format", "max_points", "visibility"]
     )]
     pub class: Option<PathBuf>,
     /// The list of participants, as the platform exports it; may be given more than once
     #[arg(long, value_name = "FILE", requires = "class_or_final")]
     pub roster: Vec<PathBuf>,
-    /// Trust the list of participants where it contradicts the gradebook, and take it for the whole
-    /// class instead of one section
-    #[arg(long, requires = "roster")]
+    /// Let the roster replace what earlier ones have shown, such as ids, teams, times and extensions
+    #[arg(long, requires = "class_or_final")]
     pub trust_roster: bool,
     /// The file that stores all attempts and grades [default: gradebook.db beside the class]
     #[arg(long, value_name = "FILE", requires = "class_or_final")]
@@ -120,10 +118,10 @@ pub struct ClassArgs {
     #[arg(long, value_name = "FILE", requires = "class")]
     pub html: Option<PathBuf>,
     /// Leave all individual students out of the --html page, so that it can be shared
-    #[arg(long, requires = "html")]
+    #[arg(long, requires = "class")]
     pub without_names: bool,
     /// Add the results that the command `similar` wrote to this folder to the --html page
-    #[arg(long, value_name = "DIR", requires = "html")]
+    #[arg(long, value_name = "DIR", requires = "class")]
     pub similar: Option<PathBuf>,
     /// Write a report for every student, in the folder or zip layout that the platform accepts
     #[arg(long, value_name = "DIR|ZIP", requires = "class")]
@@ -139,12 +137,12 @@ pub struct ClassArgs {
     /// Write a table of all grades
     #[arg(long, value_name = "FILE", requires = "class")]
     pub csv: Option<PathBuf>,
-    /// Write the table of --csv or --final so that Excel can open it. It has decimal commas, unless
-    /// you write --excel=point
+    /// Write the tables of grades and marks so that Excel can open them. They have decimal commas,
+    /// unless you write --excel=point
     #[arg(
         long,
         value_name = "DECIMAL",
-        requires = "table",
+        requires = "class_or_final",
         num_args = 0..=1,
         require_equals = true,
         default_missing_value = "comma"
@@ -195,15 +193,15 @@ pub struct ClassArgs {
     pub retest: Vec<String>,
     /// Replace the grade and comment that were entered on the platform for this student, named as
     /// for `correct`; may be given more than once
-    #[arg(long, value_name = "STUDENT", requires = "grades")]
+    #[arg(long, value_name = "STUDENT", requires = "class_or_final")]
     pub overwrite: Vec<String>,
     /// Replace the grades and comments that were entered on the platform for all students
-    #[arg(long, requires = "grades", conflicts_with = "overwrite")]
+    #[arg(long, requires = "class_or_final", conflicts_with = "overwrite")]
     pub overwrite_all: bool,
-    /// Compute the final marks as class.toml defines them, without grading anything. By default,
-    /// the gradebook and class.toml are read from the current folder
+    /// Compute the final marks as class.toml defines them, without grading anything [default:
+    /// results/marks.csv beside class.toml]
     #[arg(id = "final", long, value_name = "FILE", conflicts_with_all = ONLY_FOR_GRADING)]
-    pub final_marks: Option<PathBuf>,
+    pub final_marks: Option<Option<PathBuf>>,
 }
 
 /// The arguments that only make sense when submissions are graded, and so conflict with `--final`.
@@ -216,7 +214,6 @@ const ONLY_FOR_GRADING: &[&str] = &[
     "overlay",
     "format",
     "output",
-    "class",
     "html",
     "feedback",
     "csv",

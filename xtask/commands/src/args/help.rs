@@ -18,6 +18,7 @@ pub(super) const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
             "export",
             "grade",
             "correct",
+            "close",
             "similar",
             "exam",
             "simulate-class",

@@ -16,6 +16,7 @@ use crate::{rules_file, specs};
 
 /// What a `class.toml` says about each exercise's rubric.
 struct ClassSpecs {
+    overlays: BTreeMap<String, PathBuf>,
     /// The versions that the class takes.
     versions: Versions,
     /// The path of the instructor's spec, by exercise.
@@ -52,7 +53,13 @@ pub(super) fn apply(
             None => Ok(course),
         }
     })?;
-    let session = session.with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
+    let of_class = match &rules {
+        Some((_, chosen)) if arguments.overlay.is_none() => overlay_for(chosen, affected)?,
+        _ => None,
+    };
+    let session = session
+        .with_overlay_or_spec(of_class, exercises)?
+        .with_overlay_or_spec(arguments.overlay_or_spec(), exercises)?;
     let course = session.course().clone();
     let Some((
         path,
@@ -75,6 +82,34 @@ pub(super) fn apply(
         .map_err(Failure::usage)?;
     refuse_unused_specs(&course, &path, affected, workspace)?;
     Ok(course)
+}
+
+/// Returns the overlay that the rules name for the `exercises`. A workspace can have only one.
+fn overlay_for<'a>(
+    chosen: &'a ClassSpecs,
+    exercises: &[String],
+) -> Result<Option<&'a Path>, Failure> {
+    let mut folders = Vec::new();
+    for name in exercises {
+        if let Some(folder) = chosen.overlays.get(name)
+            && !overlay_files(folder, name)
+                .map_err(Failure::usage)?
+                .is_empty()
+            && !folders.contains(&folder)
+        {
+            folders.push(folder);
+        }
+    }
+    match folders[..] {
+        [] => Ok(None),
+        [only] => Ok(Some(only)),
+        [one, other, ..] => Err(Failure::usage(format!(
+            "the rules name the overlays {} and {}, but an export takes only one; move their files \
+             into one folder, and name that in class.toml",
+            one.display(),
+            other.display()
+        ))),
+    }
 }
 
 /// Fails if a spec for one of the `exercises` lies beside the `rules`, but the export would use the
@@ -135,15 +170,22 @@ fn read_rules(
     }
     // A workspace need not remember a file that nobody has named, and that changes nothing.
     let chosen = class_specs(path, course)?;
-    let has_effect =
-        !chosen.specs.is_empty() || !chosen.versions.is_empty() || !chosen.besides_tests.is_empty();
+    let has_effect = !chosen.specs.is_empty()
+        || !chosen.overlays.is_empty()
+        || !chosen.versions.is_empty()
+        || !chosen.besides_tests.is_empty();
     Ok(has_effect.then(|| (path.to_owned(), chosen)))
 }
 
 fn class_specs(path: &Path, course: &Course) -> Result<ClassSpecs, Failure> {
     let rules = gradebook::Rules::read(path).map_err(Failure::usage)?;
+    classroom::check_names(&rules, course).map_err(Failure::usage)?;
+    let overlays = course.written().into_iter();
     Ok(ClassSpecs {
-        specs: specs::named_in(&rules, path, course)?,
+        overlays: overlays
+            .filter_map(|name| Some((name.to_owned(), rules.overlay(name)?)))
+            .collect(),
+        specs: rules.specs(),
         versions: rules.versions(course),
         besides_tests: specs::besides_tests(&rules, course),
     })

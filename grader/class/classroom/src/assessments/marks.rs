@@ -250,11 +250,11 @@ impl<'a> Marks<'a> {
         let has_entries = |attempt: &Attempt| attempt.marks.iter().any(is_entered);
         if !has_entries(counts) && all.iter().any(has_entries) {
             let detail = format!(
-                "attempt {} counts now; fill in its row in {file}, which has `{}`",
+                "the marks are for other code, and attempt {} counts now; fill in its row in {file}, which has `{}`",
                 counts.number,
                 code_of(counts)
             );
-            return Some((Kind::MarkedOtherCode, detail));
+            return Some((Kind::NotMarked, detail));
         }
         let empty = counts.marks.iter().filter(|mark| mark.points.is_none());
         let empty: Vec<String> = empty.map(|it| headers(&it.criterion)[0].clone()).collect();

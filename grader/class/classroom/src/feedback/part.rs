@@ -1,20 +1,21 @@
 //! Renders a student's feedback as Markdown and as HTML, with one part for each exercise.
 
-use gradebook::{Attempt, Standing, Student};
+use std::collections::BTreeSet;
+
+use gradebook::{Gradebook, GradebookError};
 use maud::{DOCTYPE, Html, html};
 use verdict::report::{self, html};
 use verdict::score::Verdict;
 
-use crate::doubt::Kind;
 use crate::explanation::{self, Line};
-use crate::standings::{Absent, Entry, Standings};
+use crate::results::{Entry, Standings};
 
 /// The part of a student's feedback that covers one exercise.
-pub(super) enum Part<'a> {
-    /// The results of the tests.
-    Tested(&'a Standings, Box<Entry>),
-    /// A correction without a submission.
-    Corrected(&'a Standings, &'a Absent),
+pub(super) struct Part<'a> {
+    pub(super) standings: &'a Standings,
+    pub(super) entry: &'a Entry,
+    /// The number and the whole verdict of the attempt that counts, and of the latest if it is another.
+    verdicts: Vec<(u32, Verdict)>,
 }
 
 /// The readers of a feedback file.
@@ -27,87 +28,79 @@ pub(super) enum Reader {
     Group,
 }
 
-impl Part<'_> {
-    pub(super) fn standings(&self) -> &Standings {
-        match self {
-            Self::Tested(standings, _) | Self::Corrected(standings, _) => standings,
+impl<'a> Part<'a> {
+    pub(super) fn new(
+        standings: &'a Standings,
+        entry: &'a Entry,
+        gradebook: &Gradebook,
+    ) -> Result<Self, GradebookError> {
+        let mut verdicts = Vec::new();
+        if let Some(standing) = entry.standing() {
+            let mut attempts = vec![&standing.attempt, &standing.latest];
+            attempts.dedup_by_key(|attempt| &attempt.content);
+            for attempt in attempts {
+                verdicts.push((attempt.number, standings.report(gradebook, attempt)?));
+            }
         }
-    }
-
-    pub(super) fn student(&self) -> &Student {
-        match self {
-            Self::Tested(_, entry) => &entry.student,
-            Self::Corrected(_, absent) => &absent.student,
-        }
+        Ok(Self {
+            standings,
+            entry,
+            verdicts,
+        })
     }
 
     /// Returns the test results to show, each with its heading.
     fn reports(&self, reader: Reader) -> Vec<(String, &Verdict)> {
-        let Self::Tested(_, entry) = self else {
-            return Vec::new();
-        };
-        let Standing {
-            attempt, latest, ..
-        } = &entry.standing;
-        if reader != Reader::Student {
-            let heading = "Test results of your group's latest submission";
-            return vec![(heading.to_owned(), &latest.verdict)];
+        match &self.verdicts[..] {
+            [] => Vec::new(),
+            [.., (_, latest)] if reader != Reader::Student => {
+                let heading = "Test results of your group's latest submission";
+                vec![(heading.to_owned(), latest)]
+            }
+            [(_, only)] => vec![("Test results".to_owned(), only)],
+            both => {
+                let roles = both.iter().zip(["counts", "does not count"]);
+                let reports = roles.map(|((number, verdict), role)| {
+                    (
+                        format!("Test results of attempt {number}, which {role}"),
+                        verdict,
+                    )
+                });
+                reports.collect()
+            }
         }
-        if attempt.number == latest.number {
-            return vec![("Test results".to_owned(), &attempt.verdict)];
-        }
-        let heading = |attempt: &Attempt, role| {
-            format!("Test results of attempt {}, which {role}", attempt.number)
-        };
-        vec![
-            (heading(attempt, "counts"), &attempt.verdict),
-            (heading(latest, "does not count"), &latest.verdict),
-        ]
-    }
-
-    /// Returns why the student's points are open, if they are.
-    fn doubt(&self) -> Option<Kind> {
-        self.standings().open.get(&self.student().key).copied()
     }
 
     /// Returns the grade on the platform's scale, as in "17.5 of 20 points: passed", and the CSS
     /// class for its colour.
     pub(super) fn grade(&self) -> (String, &'static str) {
-        if let Some(doubt) = self.doubt() {
-            return (format!("not final yet, because {}", doubt.reason()), "half");
+        let doubts: BTreeSet<_> = self.entry.open_because().collect();
+        if !doubts.is_empty() {
+            let reasons: Vec<&str> = doubts.iter().map(|kind| kind.reason()).collect();
+            return (
+                format!("not final yet, because {}", reasons.join(", and ")),
+                "half",
+            );
         }
-        let (grade, passed) = match self {
-            Self::Tested(_, entry) => (entry.grade, entry.standing.passed),
-            Self::Corrected(_, absent) => (absent.grade.unwrap_or_default(), absent.passed),
-        };
-        let (passed, colour) = if passed {
+        let (passed, colour) = if self.standings.has_passed(self.entry) {
             ("passed", "good")
         } else {
             ("not passed", "bad")
         };
-        let maximum = self.standings().scale.maximum;
+        let grade = self.standings.grade(self.entry).unwrap_or_default();
+        let maximum = self.standings.scale.maximum;
         (format!("{grade} of {maximum} points: {passed}"), colour)
     }
 
-    /// Explains the grade. While it is open, only the facts that no decision can change are shown.
+    /// Explains the grade. The members of a group see only what they have in common.
     fn calculation(&self, reader: Reader) -> Vec<Line> {
-        match self {
-            Self::Tested(_, entry) if reader != Reader::Student => {
-                vec![explanation::tests(&entry.standing.latest)]
-            }
-            Self::Tested(standings, entry) if self.doubt().is_some() => {
-                let mut lines = explanation::submission(standings, &entry.standing);
-                lines.push(explanation::tests(&entry.standing.attempt));
-                lines
-            }
-            Self::Tested(standings, entry) => explanation::of_entry(standings, entry),
-            Self::Corrected(..) if reader != Reader::Student || self.doubt().is_some() => {
-                Vec::new()
-            }
-            Self::Corrected(_, absent) => absent
-                .correction
-                .iter()
-                .map(explanation::of_correction)
+        match reader {
+            Reader::Student => explanation::of_entry(self.standings, self.entry),
+            _ => self
+                .entry
+                .standing()
+                .map(|it| explanation::tests(&it.latest))
+                .into_iter()
                 .collect(),
         }
     }
@@ -116,7 +109,7 @@ impl Part<'_> {
 pub(super) fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
     let mut blocks = Vec::new();
     for part in parts {
-        let spec = &part.standings().exercise.spec;
+        let spec = &part.standings.exercise.spec;
         let title = report::markdown_text(&format!("{} {}", spec.id, spec.title));
         if parts.len() > 1 {
             blocks.push(format!("# {title}"));
@@ -138,7 +131,7 @@ pub(super) fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
 
 pub(super) fn page(parts: &[Part<'_>], reader: Reader) -> Html {
     let title = match parts {
-        [part] => part.standings().exercise.spec.title.as_str(),
+        [part] => part.standings.exercise.spec.title.as_str(),
         _ => "Your grades",
     };
     html! {
@@ -160,7 +153,7 @@ pub(super) fn page(parts: &[Part<'_>], reader: Reader) -> Html {
                     } @else {
                         @for part in parts {
                             section {
-                                h2 { (part.standings().exercise.spec.title) }
+                                h2 { (part.standings.exercise.spec.title) }
                                 (section(part, reader))
                             }
                         }

@@ -88,6 +88,9 @@ impl OnPlatform {
         if let Some(sent) = record.sent() {
             return Some(Penalty::infer(sent, points, rules, exercise));
         }
+        if !record.is_written() {
+            return None;
+        }
         // Only a score that differed from the grade is known, but not which grade that was.
         let percent = record.kept().and_then(|kept| kept.percent);
         let mut reported = self.reported.get(&student.key).into_iter().flatten();
@@ -100,7 +103,7 @@ impl OnPlatform {
         })
     }
 
-    /// Returns whether grades were written for the platform, so that its assignment is known.
+    /// Returns whether the exercise's assignment on the platform is known.
     pub(crate) fn is_known(&self) -> bool {
         self.has_records
     }

@@ -7,7 +7,7 @@ use maud::{Html, html};
 use super::text;
 use crate::explanation::Line;
 use crate::frequent_mistakes::Mistakes;
-use crate::standings::Totals;
+use crate::results::Totals;
 
 /// A class and its submissions.
 #[derive(Debug, Clone, Default, PartialEq)]
@@ -164,6 +164,8 @@ pub(super) struct StudentIndex<'a> {
     /// Keys and names in the page's order.
     pub students: Vec<(&'a str, &'a str)>,
     by_key: BTreeMap<&'a str, usize>,
+    /// How many students have each name.
+    namesakes: BTreeMap<&'a str, usize>,
     /// The submissions, indexed by exercise and then by student.
     submissions: Vec<Vec<Option<&'a HandIn>>>,
 }
@@ -194,8 +196,13 @@ impl<'a> StudentIndex<'a> {
             row
         });
         let submissions = submissions.collect();
+        let mut namesakes = BTreeMap::new();
+        for (_, name) in &students {
+            *namesakes.entry(*name).or_default() += 1;
+        }
         Self {
             students,
+            namesakes,
             by_key,
             submissions,
         }
@@ -218,7 +225,9 @@ impl<'a> StudentIndex<'a> {
                     _ => anchor(student),
                 };
                 @if nth > 0 { ", " }
-                a href={ "#" (target) } { (text(self.students[student].1)) }
+                @let (key, name) = self.students[student];
+                a href={ "#" (target) } { (text(name)) }
+                @if self.namesakes[name] > 1 { " (" (text(key)) ")" }
             }
         }
     }

@@ -1,117 +1,207 @@
-//! Works out whose submissions a download covers, and who may have one that was not graded.
+//! Records what a download and its roster show besides the attempts: who is in the class, and who may
+//! have a submission that was not graded.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use gradebook::{Directory, Gradebook, GradebookError, Pending, Student, StudentKey, Ungraded};
-use jiff::Timestamp;
-use platforms::download::LeftAside;
+use course::Exercise;
+use gradebook::{
+    Directory, Disowned, Gradebook, GradebookError, Pending, Stray, Student, StudentKey, Ungraded,
+};
+use jiff::tz::TimeZone;
+use platforms::download::Download;
 use platforms::person::{IdKind, Person};
-use platforms::roster::{Attribution, Roster, Unclear};
+use platforms::roster::{Attribution, Enrolled, Roster, Unclear, attribute};
 
 use super::Run;
 use crate::intake::Keys;
-use crate::message::truncate;
+use crate::message::{local_time, truncate};
 use crate::people::display_name;
 use crate::ungraded;
 use crate::worker::Gap;
 
 /// What a run has found out about a download, besides its attempts.
 pub(crate) struct Findings<'a> {
-    pub(crate) roster: Option<&'a Roster>,
-    pub(crate) saved_at: Timestamp,
+    roster: Option<&'a Roster>,
+    /// The name of the download.
+    source: String,
+    /// Whether the instructor wants this to replace what earlier runs have found.
+    is_trusted: bool,
     /// The students who have a submission in the download, whether or not it was graded.
-    pub(crate) present: BTreeSet<StudentKey>,
+    present: BTreeSet<StudentKey>,
+    /// The names of the submissions whose authors are known.
+    attributed: BTreeSet<String>,
     pub(crate) pending: BTreeMap<StudentKey, Pending>,
-    /// Descriptions of the submissions that match no student.
-    pub(crate) strays: Vec<String>,
+    pub(crate) disowned: Vec<Disowned>,
+    pub(crate) strays: Vec<Stray>,
 }
 
-impl Findings<'_> {
-    /// Stores the findings for an `exercise`, along with the extensions and groups of the roster.
-    ///
-    /// A download settles nothing about the students of other sections, or about what a newer
-    /// download has shown. If it is only a selection, it covers only those who are in it.
+impl<'a> Findings<'a> {
+    pub(crate) fn new(roster: Option<&'a Roster>, source: &str, is_trusted: bool) -> Self {
+        Self {
+            roster,
+            source: source.to_owned(),
+            is_trusted,
+            present: BTreeSet::new(),
+            attributed: BTreeSet::new(),
+            pending: BTreeMap::new(),
+            disowned: Vec::new(),
+            strays: Vec::new(),
+        }
+    }
+
+    /// Adds the findings to the records of an `exercise`. Returns a description of each extension that
+    /// was kept although the roster no longer shows it.
     pub(crate) fn record(
         &self,
         gradebook: &mut Gradebook,
         exercise: &str,
-    ) -> Result<(), GradebookError> {
+        zone: &TimeZone,
+    ) -> Result<Vec<String>, GradebookError> {
+        let mut strays = gradebook.strays(exercise)?;
+        strays.retain(|it| {
+            !self.is_trusted && !self.is_from(&it.source) && !self.attributed.contains(&it.label)
+        });
+        strays.extend(self.strays.iter().cloned());
+        gradebook.set_strays(exercise, &strays)?;
+
         let students = gradebook.students()?;
         let keys = Keys::new(&students);
         let rows = self.roster.iter().flat_map(|roster| &roster.people);
         let rows: BTreeMap<_, _> = rows
             .filter_map(|row| Some((keys.find(&row.person)?, row)))
             .collect();
-        let is_addressed = |key: &StudentKey| self.roster.is_none() || rows.contains_key(key);
+        // Without a roster, a download that names its students would have had any of the class.
+        let mut present = students.iter().filter(|it| self.present.contains(&it.key));
+        let covers_all = self.roster.is_none() && present.all(Student::is_named);
 
-        let mut submitters = gradebook.submitters(exercise)?;
-        submitters.retain(is_addressed);
-        let absent = submitters.difference(&self.present).count();
-        let is_complete = absent == 0 || absent * 2 < submitters.len();
-
-        let saved_at = Some(self.saved_at);
-        let common_download = gradebook.downloaded_at(exercise)?;
         let mut enrolments = gradebook.enrolments(exercise)?;
-        let earlier = gradebook.ungraded(exercise)?;
-        let mut ungraded = BTreeMap::new();
-        for key in students.iter().map(|student| student.key) {
-            let mut enrolment = enrolments.remove(&key).unwrap_or_default();
-            let last_download = enrolment.downloaded_at.or(common_download);
-            let is_named = self.present.contains(&key) || is_complete && rows.contains_key(&key);
-            let is_implied =
-                is_complete && self.roster.is_none() && enrolment.downloaded_at.is_none();
-
-            let pending = self.pending.get(&key).cloned();
-            let is_replaced = match earlier.get(&key) {
-                Some(earlier) => {
-                    (is_named || is_implied) && earlier.downloaded_at <= saved_at
-                        || pending.as_ref().is_some_and(|it| outweighs(it, earlier))
-                }
-                None => pending.is_some(),
-            };
-            if is_replaced {
-                ungraded.insert(
-                    key,
-                    pending.map(|it| Pending {
-                        downloaded_at: saved_at,
-                        ..it
-                    }),
-                );
+        let mut ungraded = gradebook.ungraded(exercise)?;
+        let mut kept = Vec::new();
+        for student in &students {
+            let key = student.key;
+            let row = rows.get(&key);
+            if row.is_none() && !self.present.contains(&key) && !(covers_all && student.is_named())
+            {
+                continue;
             }
 
-            if let Some(row) = rows.get(&key) {
-                // Only Moodle's worksheet shows extensions, so no other roster can withdraw one,
-                // and neither can an old download. The same goes for the group, through which a
-                // student can have an extension.
-                if last_download <= saved_at && row.person.id(IdKind::MoodleParticipant).is_some() {
-                    enrolment.group = None;
-                    enrolment.extended_until = None;
+            let enrolment = enrolments.entry(key).or_default();
+            if let Some(row) = row {
+                if self.is_trusted {
+                    *enrolment = Default::default();
                 }
-                enrolment.group = row.group.clone().or(enrolment.group);
+                enrolment.group = row.group.clone().or(enrolment.group.take());
+                // Only Moodle's worksheet shows extensions.
+                if let Some(time) = enrolment.extended_until
+                    && row.extended_until < Some(time)
+                    && row.person.id(IdKind::MoodleParticipant).is_some()
+                {
+                    let name = display_name(&student.person);
+                    kept.push(format!(
+                        "{name}, {exercise}: an extension until {}",
+                        local_time(time, zone)
+                    ));
+                }
                 enrolment.extended_until = row.extended_until.max(enrolment.extended_until);
             }
-            if is_named {
-                enrolment.downloaded_at = last_download.max(saved_at);
-            }
-            if is_named || rows.contains_key(&key) {
-                enrolments.insert(key, enrolment);
+
+            let own = ungraded.entry(key).or_default();
+            own.retain(|earlier| !self.settles(earlier, key, row.copied(), strays.is_empty()));
+            let disowned = self
+                .disowned
+                .iter()
+                .filter(|it| it.student == key && it.exercise == exercise);
+            let disowned = disowned.map(|it| {
+                let detail = format!("only an earlier roster gave them `{}`", truncate(&it.label));
+                Pending::new(Ungraded::OtherOwner, &detail)
+            });
+            for mut pending in self.pending.get(&key).cloned().into_iter().chain(disowned) {
+                pending.source.clone_from(&self.source);
+                if !own.contains(&pending) {
+                    own.push(pending);
+                }
             }
         }
-
         gradebook.set_ungraded(exercise, &ungraded)?;
         gradebook.keep_enrolments(exercise, &enrolments)?;
-        if self.roster.is_none() && is_complete {
-            gradebook.keep_download(exercise, self.saved_at)?;
+        Ok(kept)
+    }
+
+    /// Returns whether a record with this `source` may be from an earlier copy of the same download.
+    fn is_from(&self, source: &str) -> bool {
+        !self.source.is_empty() && (source.is_empty() || source == self.source)
+    }
+
+    /// Returns whether these findings replace an `earlier` one about a `student`, who has this `row`
+    /// on the roster. Another download, or an older copy of this one, settles nothing.
+    fn settles(
+        &self,
+        earlier: &Pending,
+        student: StudentKey,
+        row: Option<&Enrolled>,
+        are_all_identified: bool,
+    ) -> bool {
+        let is_present = self.present.contains(&student);
+        let is_older = row
+            .and_then(|row| row.handed_in_at)
+            .zip(earlier.submitted_at);
+        let is_older = is_older.is_some_and(|(now, earlier)| now < earlier);
+        match earlier.reason {
+            _ if self.is_trusted => true,
+            // Only the attempts can show that the submission has arrived.
+            Ungraded::NotInDownload => is_present && earlier.submitted_at.is_none(),
+            Ungraded::NoVerdict => {
+                let is_same = earlier.submitted_at.is_some()
+                    && row.is_some_and(|row| row.handed_in_at == earlier.submitted_at);
+                is_present && (is_same || self.is_from(&earlier.source) && !is_older)
+            }
+            Ungraded::MaybeUnidentified => are_all_identified || self.is_from(&earlier.source),
+            Ungraded::OtherOwner => row.is_some() && self.is_from(&earlier.source),
+            Ungraded::OtherShard | Ungraded::UnreadPush => is_present,
+            _ => is_present || self.is_from(&earlier.source),
         }
-        let roster: Vec<StudentKey> = rows.into_keys().collect();
-        gradebook.set_strays(exercise, &self.strays, &roster, self.saved_at, is_complete)
     }
 }
 
-/// Returns whether a `new` entry matters more than an `earlier` one, whichever download it is from.
-fn outweighs(new: &Pending, earlier: &Pending) -> bool {
-    earlier.reason != Ungraded::NoVerdict
-        && (new.reason == Ungraded::NoVerdict || new.submitted_at > earlier.submitted_at)
+/// Matches the submissions with the `roster`. One that it cannot explain goes to the students whom the
+/// gradebook knows as its authors, because being missing from a roster does not end a student's term.
+pub(super) fn attribute_with_known(
+    download: Download,
+    roster: Option<&Roster>,
+    exercises: &[Exercise],
+    gradebook: &Gradebook,
+) -> Result<Attribution, GradebookError> {
+    let found = attribute(download.clone(), roster);
+    let Some(roster) = roster.filter(|_| !found.unclear.is_empty()) else {
+        return Ok(found);
+    };
+    let students = gradebook.students()?;
+    let directory = Directory::new(&students);
+    let mut authors = BTreeMap::new();
+    for Unclear { hand_in, .. } in found.unclear.iter().filter(|it| !it.has_known_authors) {
+        authors.extend(ungraded::find_author(hand_in, &directory).map(|it| (it.key, None)));
+        for exercise in exercises {
+            authors.extend(gradebook.owners(&exercise.name, &hand_in.label)?);
+        }
+    }
+
+    let keys = Keys::new(&students);
+    let mut completed = roster.clone();
+    for row in &roster.people {
+        if let Some(key) = keys.find(&row.person) {
+            authors.remove(&key);
+        }
+    }
+    for student in students.iter().filter(|it| it.is_named()) {
+        if let Some(group) = authors.remove(&student.key) {
+            completed.people.push(Enrolled {
+                person: student.person.clone(),
+                group,
+                ..Enrolled::default()
+            });
+        }
+    }
+    Ok(attribute(download, Some(&completed)))
 }
 
 /// Adds the submissions that match no student, and what may explain why students have none.
@@ -124,27 +214,18 @@ pub(super) fn find_absent(
     let keys = Keys::new(students);
     let rows = findings.roster.iter().flat_map(|roster| &roster.people);
     let on_roster: BTreeSet<StudentKey> = rows.filter_map(|row| keys.find(&row.person)).collect();
-    if findings.roster.is_some() {
-        let listed = students.iter().filter(|it| it.is_listed && it.is_named());
-        run.in_other_sections = listed.filter(|it| !on_roster.contains(&it.key)).count();
+    // An anonymous roster may list any of them.
+    let named = || students.iter().filter(|it| it.is_named()).map(|it| it.key);
+    if named().any(|key| on_roster.contains(&key)) {
+        run.omitted = named().filter(|key| !on_roster.contains(key)).collect();
     }
 
-    let directory = Directory::new(students);
     for Unclear { hand_in, why, .. } in &found.unclear {
-        match ungraded::find_author(hand_in, &directory) {
-            Some(author) if findings.roster.is_some() && !on_roster.contains(&author.key) => {
-                run.left_aside.push(LeftAside {
-                    path: hand_in.label.clone(),
-                    why: format!(
-                        "is by {}, who is not on this roster",
-                        display_name(&author.person)
-                    ),
-                });
-            }
-            _ => findings
-                .strays
-                .push(format!("`{}`: {why}", truncate(&hand_in.label))),
-        }
+        findings.strays.push(Stray {
+            label: hand_in.label.clone(),
+            detail: format!("`{}`: {why}", truncate(&hand_in.label)),
+            source: findings.source.clone(),
+        });
     }
 
     let hidden = "is anonymous; show the names on the platform, and download again";
@@ -155,15 +236,14 @@ pub(super) fn find_absent(
     let incomplete = hidden
         .chain(of_group)
         .map(|(label, problem)| format!("`{}` {problem}", truncate(label)));
-    let unidentified = findings.strays.iter().cloned().chain(incomplete).next();
+    let unidentified = findings
+        .strays
+        .iter()
+        .map(|it| it.detail.clone())
+        .chain(incomplete)
+        .next();
     for enrolled in &found.missing {
         let pending = ungraded::of_missing(enrolled, &run.left_aside, unidentified.as_deref());
-        if pending
-            .as_ref()
-            .is_none_or(|it| it.reason != Ungraded::LeftAside)
-        {
-            run.missing.push(enrolled.person.clone());
-        }
         findings
             .pending
             .extend(keys.find(&enrolled.person).zip(pending));
@@ -202,25 +282,19 @@ pub(super) fn find_present(
 ) {
     for (upload, owners) in run.hand_ins.iter().zip(&run.owners) {
         findings.present.extend(owners);
-        // A download cannot contain what was submitted after it was saved.
-        if upload.history.is_none() && upload.handed_in_at > Some(findings.saved_at) {
-            let pending = ungraded::not_in_download(upload.handed_in_at);
-            findings
-                .pending
-                .extend(owners.iter().map(|&key| (key, pending.clone())));
-        }
+        findings.attributed.insert(upload.label.clone());
     }
 
     let keys = Keys::new(students);
-    let mut add = |people: &[Person], reason, detail: &str| {
+    let mut add = |people: &[Person], pending: Pending| {
         let found: Vec<StudentKey> = people.iter().filter_map(|it| keys.find(it)).collect();
         findings.present.extend(&found);
         findings
             .pending
-            .extend(found.iter().map(|&key| (key, Pending::new(reason, detail))));
+            .extend(found.iter().map(|&key| (key, pending.clone())));
         !found.is_empty()
     };
-    add(in_other_shards, Ungraded::OtherShard, "");
+    add(in_other_shards, Pending::new(Ungraded::OtherShard, ""));
     let questions = run.questions.iter().map(|question| {
         let label = truncate(&question.label);
         (question, format!("`{label}`: {}", question.text))
@@ -228,7 +302,12 @@ pub(super) fn find_present(
     // Many submissions may share a fault, and the summary shows equal texts only once.
     let faults = run.faults.iter().map(|fault| (fault, fault.text.clone()));
     for (question, detail) in questions.chain(faults) {
-        if !add(&question.people, Ungraded::NoVerdict, &detail) || run.exercises.is_empty() {
+        let pending = Pending {
+            submitted_at: question.submitted_at,
+            upload_number: question.upload_number,
+            ..Pending::new(Ungraded::NoVerdict, &detail)
+        };
+        if !add(&question.people, pending) || run.exercises.is_empty() {
             run.ownerless.push(detail);
         }
     }

@@ -11,8 +11,8 @@ use crate::error::ClassError;
 use crate::in_flight::InFlight;
 use crate::intake::Intake;
 use crate::order::Order;
+use crate::results::current_verdict;
 use crate::sandbox::{Refused, Sandbox};
-use crate::standings::current_verdict;
 use crate::worker::Context;
 
 /// The result of one push.
@@ -55,7 +55,6 @@ pub fn grade_push(
         provenance: grade::provenance(order.course),
         scratch: scratch.path(),
         has_zone: true,
-        saved_at: intake.saved_at,
     };
     let examined = examine(&context, std::slice::from_ref(upload), &drop)?.remove(0);
     if !examined.refused.is_empty() {

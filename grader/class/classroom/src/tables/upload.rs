@@ -1,22 +1,22 @@
 //! Fills grades into a platform's file without overwriting what an instructor entered there.
 
-use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use gradebook::StudentKey;
 use gradebook::calculation::Lateness;
-use gradebook::rules::Scale;
-use gradebook::{Gradebook, GradebookError, Rules, Standing, Student, StudentKey};
-use jiff::Timestamp;
 use platforms::grades::{self, Assignment, FillError, Filled, Grade, Records, Timing};
 use platforms::note::Note;
 use platforms::table::{Table, TableError};
+use source::Files;
+use verdict::grade::digest_of;
 use verdict::score::{Outcome, Points};
 
 use crate::doubt::Kind;
 use crate::explanation::{self, Line};
+use crate::exports::Export;
 use crate::message::one_line;
-use crate::standings::{Entry, Standings};
+use crate::results::{Entry, Standings};
 
 /// The maximum number of findings in a comment on the platform.
 const MAX_FINDINGS: usize = 3;
@@ -91,124 +91,100 @@ impl Overwrite {
     }
 }
 
-/// Returns when `file` was downloaded, judging by its modification time.
+/// Fills the grades into a platform's file, replacing only values that `records` shows to be ours and
+/// leaving out the students whose points are open. The new values are added to `records`, which the
+/// caller must store in the gradebook before writing the file.
 ///
-/// Callers have just read the file, so this time is missing only if the system does not provide a
-/// usable one. The file then counts as downloaded now.
-pub(crate) fn saved_at(file: &Path) -> Timestamp {
-    let time = file.metadata().and_then(|file| file.modified()).ok();
-    let time = time.and_then(|time| Timestamp::try_from(time).ok());
-    time.unwrap_or_else(Timestamp::now)
-}
-
-/// Fills the grades into a platform's `file`, replacing only values that `records` shows to be ours
-/// and leaving out the students whose points are open. The new values are added to `records`, which
-/// the caller must store in the gradebook before writing the file.
-///
-/// Fails if the file cannot be read or does not accept these grades, or if `standings` covers
-/// several exercises.
+/// Fails if the file does not accept these grades.
 pub fn fill_grades(
-    file: &Path,
+    export: &Export,
     column: Option<&str>,
-    standings: &[Standings],
-    rules: &Rules,
+    standings: &Standings,
     overwrite: &Overwrite,
     records: &mut Records,
 ) -> Result<Filled, GradesError> {
-    let [results] = standings else {
-        let names = standings.iter().map(|it| it.exercise.name.as_str());
-        return Err(GradesError::SeveralExercises {
-            path: file.to_owned(),
-            exercises: names.collect::<Vec<_>>().join(", "),
-        });
-    };
     let in_file = |fault| GradesError::Fill {
-        path: file.to_owned(),
+        path: export.path.clone(),
         fault,
     };
-    let table = Table::read(file)?;
     let column = column.map(Assignment::new);
+    let in_table = grades::maximum(&export.table, column.as_ref()).map_err(in_file)?;
+    let ours = standings.scale.maximum;
 
-    // The file's maximum applies unless the rules have one.
-    let exercise = &results.exercise.name;
-    let in_table = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
-    let mut scale = results.scale;
-    if !rules.has_maximum(exercise) {
-        scale.maximum = in_table.ok_or_else(|| in_file(FillError::NoMaximum))?;
-    }
-
-    let (students, grades): (Vec<_>, Vec<_>) = grades_of(results, scale).into_iter().unzip();
+    let (students, grades): (Vec<_>, Vec<_>) = grades_of(standings).unzip();
     let is_overwritten = |index: usize| overwrite.includes(students[index]);
     let updated = grades::update(
-        table,
+        export.table.clone(),
         column.as_ref(),
-        saved_at(file),
+        export.first_read,
         &grades,
-        scale.maximum,
+        ours,
         &is_overwritten,
         records,
     );
     let mut filled = updated.map_err(in_file)?;
-    if let Some(maximum) = in_table.filter(|maximum| *maximum != scale.maximum) {
+    if let Some(theirs) = in_table.filter(|theirs| *theirs != ours) {
         filled.notes.push(Note::on_file(format!(
-            "The platform gives {maximum} points for `{exercise}`, but the rules say {}",
-            scale.maximum
+            "The platform gives {theirs} points for `{}`, but the rules say {ours}",
+            standings.exercise.name
         )));
     }
     Ok(filled)
 }
 
-/// Returns each student's grade on this `scale`. It has no points if there is neither a submission
-/// nor a correction.
-fn grades_of(results: &Standings, scale: Scale) -> Vec<(StudentKey, Grade)> {
-    let grade = |student: &Student, points: Option<Points>, comment: Option<String>, timing| {
-        let doubt = results.open.get(&student.key);
-        let grade = Grade {
-            person: student.person.clone(),
-            points: points.map(|points| scale.of(f64::from(points))),
-            timing,
-            // `update` itself compares a grade with the platform's, and may be told to replace it.
-            is_open: doubt.is_some_and(|kind| *kind != Kind::OnPlatform),
-            comment,
-        };
-        (student.key, grade)
-    };
+/// Returns a text that changes whenever a grade or a comment for [`fill_grades`] does.
+pub fn grades_digest(standings: &Standings) -> String {
+    let settled =
+        grades_of(standings).filter(|(_, grade)| !grade.is_open && grade.points.is_some());
+    let rows = settled.map(|(student, grade)| {
+        let row = (grade.points, grade.comment);
+        (
+            student.to_string(),
+            serde_json::to_string(&row).expect("a grade is JSON"),
+        )
+    });
+    digest_of(&rows.collect::<Files>())
+}
 
-    let mut all = Vec::new();
-    for entry in &results.entries {
-        let points = Some(entry.standing.points);
-        let text = Some(comment(results, entry));
-        all.push(grade(&entry.student, points, text, timing(&entry.standing)));
-    }
-    for absent in &results.absent {
-        let correction = absent.correction.as_ref();
-        let points = correction.map(|correction| correction.points);
-        let text = correction.map(|it| explanation::of_correction(it).plain());
-        all.push(grade(&absent.student, points, text, Timing::NotLate));
-    }
-    all
+/// Returns each student's grade. It has no points if there is neither a submission nor a correction.
+fn grades_of(standings: &Standings) -> impl Iterator<Item = (StudentKey, Grade)> {
+    standings.current().map(|entry| {
+        let points = entry.calculation.for_upload();
+        let grade = Grade {
+            person: entry.student.person.clone(),
+            points: points.map(|points| standings.scale.of(f64::from(points))),
+            timing: timing(entry),
+            // `update` itself compares a grade with the platform's, and may be told to replace it.
+            is_open: entry.open_because().any(|kind| kind != Kind::OnPlatform),
+            comment: points.map(|_| comment(standings, entry)),
+        };
+        (entry.student.key, grade)
+    })
 }
 
 /// Writes the short feedback for the platform's comment field.
 fn comment(standings: &Standings, entry: &Entry) -> String {
-    let standing = &entry.standing;
+    let steps = explanation::steps(&entry.calculation);
+    let Some(standing) = entry.standing() else {
+        return steps.iter().map(Line::plain).collect();
+    };
     let verdict = &standing.attempt.verdict;
-    let steps = explanation::steps(standing);
     let mut lines = Vec::new();
     // The first line has the points that count.
-    if steps.len() == 1 && standing.attempt.number == standing.latest.number {
+    if steps.len() == 1 && standing.passed_over.is_empty() {
         lines.push(verdict.summary.clone());
     } else {
-        let passed = if standing.passed {
+        let passed = if standings.has_passed(entry) {
             "passed"
         } else {
             "not passed"
         };
         lines.push(format!(
             "{} of 100 points: {passed} (from {})",
-            standing.points, verdict.passing_score
+            entry.calculation.points(),
+            standings.exercise.spec.passing_score
         ));
-        let submission = explanation::submission(standings, standing);
+        let submission = explanation::submission(standings, entry);
         lines.extend(submission.iter().chain(&steps).map(Line::plain));
     }
 
@@ -231,45 +207,15 @@ fn comment(standings: &Standings, entry: &Entry) -> String {
     lines.join("\n")
 }
 
-/// Stores what these `files` show for the grades that earlier runs have written into a platform's
-/// files: changes by hand, excuses, and Canvas's late penalties. Other files are ignored.
-pub fn note_exports<'a>(
-    gradebook: &mut Gradebook,
-    files: impl IntoIterator<Item = &'a PathBuf>,
-) -> Result<(), GradebookError> {
-    let exercises = gradebook.exercises()?;
-    // A pipe can be read only once, and is needed as the roster.
-    for file in files.into_iter().filter(|file| file.is_file()) {
-        let table = LazyCell::new(|| Table::read(file));
-        let mut changed = Vec::new();
-        for exercise in &exercises {
-            let before = gradebook.upload_records(exercise)?;
-            let mut records = before.clone();
-            if !before.is_empty()
-                && let Ok(table) = &*table
-                && grades::note_scores(table, saved_at(file), &mut records)
-            {
-                records.retain(|key, record| before[key] != *record);
-                changed.push((exercise, records));
-            }
-        }
-        // A worksheet holds one assignment, which only its participant numbers identify.
-        if changed.len() > 1 && table.as_ref().is_ok_and(grades::is_worksheet) {
-            continue;
-        }
-        for (exercise, records) in changed {
-            gradebook.keep_upload_records(exercise, &records)?;
-        }
-    }
-    Ok(())
-}
-
 /// Returns whether the student was late, and if so, whether our grade already includes a penalty.
 ///
 /// The platform judges the latest submission by its own deadline, whichever attempt counts here.
-fn timing(standing: &Standing) -> Timing {
+fn timing(entry: &Entry) -> Timing {
+    let Some(standing) = entry.standing() else {
+        return Timing::NotLate;
+    };
     let is_penalized = match standing.lateness {
-        Lateness::Late(_, cost) => cost > Points::ZERO && standing.correction.is_none(),
+        Lateness::Late(_, cost) => cost > Points::ZERO && entry.calculation.correction().is_none(),
         _ => false,
     };
     match standing.latest.late {

@@ -1,6 +1,6 @@
 //! Reads external results, such as an exam's, from the tables that the scheme names.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 
 use gradebook::scheme::{Column, Exact, Score};
@@ -12,7 +12,7 @@ use platforms::roster::{ScoreRow, ScoreTable};
 use super::{Cell, Notes, TermError, Topic};
 use crate::doubt::Kind;
 use crate::people::{IdLookup, display_name};
-use crate::review::Records;
+use crate::results::Results;
 
 /// The parsed contents of a cell.
 #[derive(Debug, Clone, PartialEq)]
@@ -26,7 +26,7 @@ enum Value {
 
 /// The files of the columns. Each is read once, however many columns it has.
 pub(super) struct Tables<'a> {
-    records: &'a Records<'a>,
+    class: &'a Results,
     rules_path: &'a Path,
     students: IdLookup<'a>,
     files: HashMap<PathBuf, File<'a>>,
@@ -39,11 +39,11 @@ struct File<'a> {
 }
 
 impl<'a> Tables<'a> {
-    pub(super) fn new(records: &'a Records<'a>, rules_path: &'a Path) -> Self {
+    pub(super) fn new(class: &'a Results, rules_path: &'a Path) -> Self {
         Self {
-            records,
+            class,
             rules_path,
-            students: IdLookup::new(&records.students),
+            students: IdLookup::new(&class.students),
             files: HashMap::new(),
         }
     }
@@ -56,10 +56,10 @@ impl<'a> Tables<'a> {
         is_bonus: bool,
         notes: &mut Notes,
     ) -> Result<BTreeMap<StudentKey, Cell>, TermError> {
-        let records = self.records;
-        let is_excused = |key| records.excused.contains(&(key, name.to_owned()));
-        let students = records.students.iter();
-        let concerned = students.filter(|it| it.is_listed && !is_excused(it.key));
+        let class = self.class;
+        let is_excused = |key| class.excused.contains(&(key, name.to_owned()));
+        let students = class.students.iter();
+        let concerned = students.filter(|it| !class.left.contains(&it.key) && !is_excused(it.key));
         let concerned: Vec<StudentKey> = concerned.map(|student| student.key).collect();
         let mut all_open = |why: String| {
             notes
@@ -83,7 +83,7 @@ impl<'a> Tables<'a> {
             ));
         }
 
-        let Parsed { values, unmatched } = parse_rows(&path, &rows, owners, column)?;
+        let Parsed { values, unmatched } = parse_rows(&path, &rows, owners, &class.left, column)?;
         let file = file.display();
         // A row with a mistyped id may belong to any student without a result.
         let lacking = concerned
@@ -94,7 +94,7 @@ impl<'a> Tables<'a> {
             if lacking.clone().next().is_some() {
                 notes
                     .doubts
-                    .add(Kind::UnknownResult, name, row, lacking.clone());
+                    .add(Kind::UnknownRow, name, row, lacking.clone());
             } else {
                 notes.add(Topic::UnknownIds, row.clone());
             }
@@ -189,6 +189,7 @@ fn parse_rows(
     path: &Path,
     rows: &[ScoreRow],
     owners: &[Option<&Student>],
+    left: &BTreeSet<StudentKey>,
     column: &Column,
 ) -> Result<Parsed, TermError> {
     let mut values = BTreeMap::<_, Vec<_>>::new();
@@ -197,7 +198,7 @@ fn parse_rows(
         let line = row.line;
         let value = parse_cell(row, column);
         match owner {
-            Some(student) if student.is_listed => {
+            Some(student) if !left.contains(&student.key) => {
                 let value = value
                     .map_err(|error| TermError::input(path, format!("line {line}: {error}")))?;
                 if let Some(value) = value {

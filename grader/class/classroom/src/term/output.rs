@@ -1,19 +1,17 @@
 //! Writes the final marks as a table, into a platform's file, and as a summary for the instructor.
 
-use std::path::Path;
-
 use gradebook::scheme::{self, Exact, Item, Score, Weighting};
 use platforms::grades::{self, Assignment, Filled, Flavour, Grade, Note, Records, Value};
 use platforms::person::IdKind;
-use platforms::table::Table;
 
 use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
+use crate::exports::Export;
 use crate::message::{Group, count, information};
 use crate::people::display_name;
 use crate::stats::median;
-use crate::summary::REDUNDANT;
-use crate::tables::{IDS, Overwrite, saved_at};
+use crate::summary::{CHANGED, REDUNDANT};
+use crate::tables::{IDS, Overwrite};
 
 const PLATFORM_MARK: &str = "platform mark";
 
@@ -186,13 +184,14 @@ impl Term<'_> {
     /// are never rescaled, since that would round them twice.
     pub fn fill(
         &self,
-        file: &Path,
+        export: &Export,
         column: Option<&str>,
         overwrite: &Overwrite,
         records: &mut Records,
     ) -> Result<Filled, TermError> {
+        let file = &export.path;
         let in_file = |error: grades::FillError| TermError::input(file, error.to_string());
-        let table = Table::read(file)?;
+        let table = export.table.clone();
         let column = column.map(Assignment::new);
         let ours = &self.weighting.scheme.maximum;
         let theirs = grades::maximum(&table, column.as_ref()).map_err(in_file)?;
@@ -218,7 +217,7 @@ impl Term<'_> {
         let updated = grades::update(
             table,
             column.as_ref(),
-            saved_at(file),
+            export.first_read,
             &grades,
             theirs,
             &is_overwritten,
@@ -268,15 +267,7 @@ impl Term<'_> {
 impl Topic {
     fn heading(self) -> &'static str {
         match self {
-            Self::UndatedDownload => {
-                "the gradebook does not know when you downloaded these exercises, so the time of \
-                 grading counts; if students could still submit after a download, download and \
-                 grade it again"
-            }
-            Self::LateDaysMoved => {
-                "these exercises count with other points than their grades show, because the \
-                 student's late days give a better mark that way"
-            }
+            Self::Changed => CHANGED,
             Self::Redundant => REDUNDANT,
             Self::UnknownIds => {
                 "results whose id matches no student, although every student has one"
@@ -285,10 +276,7 @@ impl Topic {
             Self::BelowMinimum => {
                 "these students are below a group's `at-least`, so they get the lowest letter"
             }
-            Self::Left => {
-                "these students are not on the last roster, so they were left out; if any is \
-                 still enrolled, pass a current roster with --roster"
-            }
+            Self::Left => "these students have left, and get no mark",
             Self::NotInScheme => {
                 "these exercises are graded, but do not count because they are in no group of \
                  the scheme"

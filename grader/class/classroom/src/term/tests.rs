@@ -4,7 +4,6 @@
 
 mod by_hand;
 mod extensions;
-mod more_work;
 mod settings;
 
 use std::collections::BTreeSet;

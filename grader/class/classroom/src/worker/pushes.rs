@@ -89,6 +89,7 @@ impl Worker<'_> {
             attempt.push = Some(Pushed {
                 commit: commit.to_owned(),
                 logged: Arc::clone(&logged),
+                log_end: history.end(),
             });
         }
         if let Err(text) = history.check() {

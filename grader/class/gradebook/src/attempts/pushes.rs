@@ -23,9 +23,8 @@ pub(super) fn record(
         return Ok(());
     };
     let mut attempts = Stored::read_all(tx, student, &last.exercise)?;
-    let is_newest = !attempts.iter().any(|it| it.supersedes(last));
     let logs = || pushed.iter().filter_map(|it| it.push.as_ref());
-    let end = last.handed_in_at.max(Some(last.downloaded_at));
+    let end = logs().filter_map(|push| push.log_end).max();
     let is_logged = |(time, commit): &(Timestamp, String)| {
         Some(*time) <= end && logs().any(|push| push.logged.contains(commit))
     };
@@ -52,13 +51,8 @@ pub(super) fn record(
         attempt.pushes.dedup();
 
         if let Some(submission) = graded.get(&attempt.content) {
-            if attempt.is_time_reused {
-                attempt.times.clear();
-                attempt.is_time_reused = false;
-            }
             attempt.has_zone |= attempt.times.is_empty();
-            attempt.is_current |= is_newest && attempt.content == last.content;
-            attempt.downloaded_at = attempt.downloaded_at.max(Some(submission.downloaded_at));
+            attempt.is_current |= attempt.content == last.content;
             attempt.write(tx, student, submission)?;
         } else if changed.contains(&attempt.content) {
             keep_or_remove(tx, student, &last.exercise, &attempt)?;
@@ -77,7 +71,7 @@ fn keep_or_remove(
 ) -> rusqlite::Result<()> {
     const WHICH: &str = "WHERE student = ?1 AND exercise = ?2 AND content = ?3";
     let first = attempt.all_times().first().map(ToString::to_string);
-    if first.is_none() && attempt.timed_by.is_none() {
+    if first.is_none() && !attempt.was_downloaded {
         let sql = format!("DELETE FROM attempt {WHICH}");
         let key = params![student, exercise, attempt.content];
         return tx.execute(&sql, key).map(drop);

@@ -1,7 +1,7 @@
 //! The settings for what people assess: criteria that are marked by hand, and required checks.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use platforms::note::excerpt;
 use serde::de::Error as _;
@@ -108,29 +108,22 @@ impl Rules {
             .collect()
     }
 
-    /// Returns the path of the markers' table for each exercise that has one. `path` is the rules'
-    /// own file.
-    pub fn marks_files(&self, path: &Path) -> BTreeMap<&str, PathBuf> {
+    /// Returns the path of the markers' table for each exercise that has one.
+    pub fn marks_files(&self) -> BTreeMap<&str, PathBuf> {
         let exercises = self.exercises.iter();
         exercises
             .filter(|(_, terms)| !terms.by_hand.is_empty())
-            .map(|(name, _)| {
-                (
-                    name.as_str(),
-                    path.with_file_name(format!("{name}-marks.csv")),
-                )
-            })
+            .map(|(name, _)| (name.as_str(), self.beside(format!("{name}-marks.csv"))))
             .collect()
     }
 
-    /// Returns where the results of each check are. `path` is the rules' own file.
-    pub fn check_columns(&self, path: &Path) -> impl Iterator<Item = CheckColumn<'_>> {
-        let folder = path.with_file_name("");
+    /// Returns where the results of each check are.
+    pub fn check_columns(&self) -> impl Iterator<Item = CheckColumn<'_>> {
         self.checks.iter().map(move |(name, check)| CheckColumn {
             name,
             file: match &check.file {
-                Some(file) => folder.join(file),
-                None => folder.join(format!("{name}.csv")),
+                Some(file) => self.beside(file),
+                None => self.beside(format!("{name}.csv")),
             },
             header: check.header.as_deref().unwrap_or(name),
         })

@@ -26,6 +26,12 @@ pub(super) struct File {
     pub(super) late: Option<Late>,
     pub(super) assume_on_time: Option<bool>,
     pub(super) syllabus: Option<bool>,
+    pub(super) download: Option<PathBuf>,
+    pub(super) roster: Option<Paths>,
+    pub(super) prefix: Option<String>,
+    pub(super) overlay: Option<PathBuf>,
+    #[serde(default)]
+    pub(super) left: Vec<String>,
     #[serde(default, deserialize_with = "whole_number::deserialize")]
     pub(super) late_days: Option<u32>,
     #[serde(default)]
@@ -56,9 +62,26 @@ pub(super) struct Terms {
     pub(super) spec: Option<PathBuf>,
     /// Whether the class takes the exercise's syllabus version.
     pub(super) syllabus: Option<bool>,
+    /// The folder with the instructor's own tests and specs.
+    pub(super) overlay: Option<PathBuf>,
+    /// The folder or zip with the submissions.
+    pub(super) download: Option<PathBuf>,
+    pub(super) roster: Option<Paths>,
+    /// What precedes the student's name in the name of each submission.
+    pub(super) prefix: Option<String>,
+    /// The assignment in a platform's exported gradebook. It has no default.
+    pub(super) column: Option<String>,
     /// The criteria that are marked by hand. They have no default.
     #[serde(default, deserialize_with = "by_hand::criteria")]
     pub(super) by_hand: Vec<HandCriterion>,
+}
+
+/// One path, or a list of them.
+#[derive(Debug, Clone, Deserialize)]
+#[serde(untagged, expecting = "expected a path in quotes, or a list of paths")]
+pub(super) enum Paths {
+    One(PathBuf),
+    Several(Vec<PathBuf>),
 }
 
 /// How the students' git repositories are graded.

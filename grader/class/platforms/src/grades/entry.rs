@@ -92,6 +92,7 @@ impl Entry {
         Filled {
             bytes: table.to_bytes_without(&left_out),
             filled: changed.len(),
+            changed: 0,
             notes,
         }
     }

@@ -115,6 +115,7 @@ pub(super) fn fill(
         filled: Filled {
             bytes: table.to_bytes_without(left_out),
             filled,
+            changed: 0,
             notes,
         },
         has_stale_rows,

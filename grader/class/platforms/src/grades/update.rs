@@ -21,7 +21,7 @@ use self::messages::{describe, explain, repeated_download};
 pub use self::policy::Timing;
 use self::record::{Change, Plan, Remark, Wanted};
 pub use self::record::{Kept, Record, Sent};
-pub use self::sent::note_scores;
+pub use self::sent::{note_first_scores, note_scores};
 use self::shown::Shown;
 use super::matching::{Rows, Unmatched};
 use super::{Assignment, FillError, Filled, Grade, number};
@@ -55,6 +55,7 @@ pub fn update(
     let (grade_of_student, mut to_fill) = match_rows(&form, grades);
 
     let mut is_repeated = false;
+    let mut changed = 0;
     let mut remarks: BTreeMap<Remark, Vec<String>> = BTreeMap::new();
     let namesakes = Namesakes::among(grades.iter().map(|grade| &grade.person));
     for (student, shown) in shown.iter().enumerate() {
@@ -117,6 +118,8 @@ pub fn update(
             remarks.entry(remark).or_default().push(line);
         }
         is_repeated |= plan.is_repeated;
+        let is_change = |change| matches!(change, Change::Write | Change::Clear);
+        changed += usize::from(is_change(plan.grade) || is_change(plan.comment));
 
         to_fill.extend(apply_plan(&mut form, student, shown, &plan, grade));
     }
@@ -125,6 +128,7 @@ pub fn update(
     let platform = form.platform().name();
     let is_worksheet = form.conventions.is_worksheet;
     let mut filled = form.fill(&to_fill)?;
+    filled.changed = changed;
     if is_repeated {
         let warning = repeated_download(platform, is_worksheet);
         filled.notes.push(Note::on_file(warning));

@@ -3,15 +3,15 @@
 use std::collections::{HashMap, HashSet};
 use std::path::Path;
 
-use gradebook::Student;
 use gradebook::worth::HandCriterion;
+use gradebook::{Attempt, Student};
 use platforms::grades::{self, Flavour, Value};
 use platforms::roster::{ScoreTable, ScoresError};
 
 use super::{CODE, Marks, MarksTable, SUBMISSION, code_of, headers, submission_of};
 use crate::message::local_time;
 use crate::people::IdLookup;
-use crate::standings::{Entry, Standings};
+use crate::results::{Entry, Standings};
 use crate::tables::IDS;
 
 const NAME: &str = "name";
@@ -49,12 +49,12 @@ pub fn updated_table(
 
     let mut groups = HashSet::new();
     let mut rows = Vec::new();
-    for entry in standings.entries.iter().filter(|it| it.student.is_listed) {
-        let attempt = &entry.standing.attempt;
+    for (entry, standing) in standings.submitted() {
+        let attempt = &standing.attempt;
         let has_row = marks.rows_for(attempt).iter().any(|rows| !rows.is_empty());
         let group = attempt.group.as_ref();
         if !has_row && group.is_none_or(|group| groups.insert((group, &attempt.content))) {
-            rows.push(describe(entry, standings));
+            rows.push(describe(entry, attempt, standings));
         }
     }
 
@@ -75,7 +75,10 @@ pub fn updated_table(
             new_columns: Vec::new(),
         }));
     };
-    let counting = standings.entries.iter().map(|it| &it.standing.attempt);
+    let counting = standings
+        .entries
+        .iter()
+        .filter_map(|it| Some(&it.standing()?.attempt));
     let needed = marks.lines_for(counting);
     let mut obsolete = file.lines_with_only(&describing_headers());
     obsolete.retain(|line| !needed.contains(line));
@@ -113,8 +116,7 @@ fn describing_columns(rows: &[Description], file: Option<&ScoreTable>) -> Vec<St
     headers.into_iter().map(str::to_owned).collect()
 }
 
-fn describe(entry: &Entry, standings: &Standings) -> Description {
-    let attempt = &entry.standing.attempt;
+fn describe(entry: &Entry, attempt: &Attempt, standings: &Standings) -> Description {
     let person = &entry.student.person;
     let mut cells = Description::from([
         (NAME, attempt.group.as_ref().unwrap_or(&person.name).clone()),

@@ -5,10 +5,29 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 
-use super::super::{Assignment, maximum};
+use super::super::{Assignment, FillError, maximum};
 use super::form::Form;
 use super::{Kept, Records, key};
 use crate::table::Table;
+
+/// Works like [`note_scores`] for a file whose assignment is known, and so also covers the rows that
+/// we have never written. Returns the keys of the file's rows.
+///
+/// Fails if the file does not accept grades, or the assignment is missing or ambiguous.
+pub fn note_first_scores(
+    export: &Table,
+    column: Option<&Assignment>,
+    saved_at: Timestamp,
+    records: &mut Records,
+) -> Result<Vec<String>, FillError> {
+    let form = Form::read(export.clone(), column)?;
+    let keys: Vec<String> = (0..form.people.len()).map(|row| form.key(row)).collect();
+    for key in &keys {
+        records.entry(key.clone()).or_default();
+    }
+    note_scores(export, saved_at, records);
+    Ok(keys)
+}
 
 /// Updates `records` with what a platform's file, downloaded at `saved_at`, shows for their rows.
 /// Returns whether the file has any of those rows.

@@ -1,19 +1,19 @@
-//! Finds the doubts that the instructor's own settings cause: mistyped names, settings without an
-//! effect, and specs or versions that differ from those that an exercise was graded with.
+//! Finds the doubts that the instructor's own settings cause: mistyped names, and settings or specs
+//! without an effect.
 
 use std::collections::BTreeSet;
 
 use course::Course;
-use formats::version::Version;
 use gradebook::rules::end_of_minute;
 use gradebook::{Attempt, Directory, Gradebook, GradebookError, Reach, Rules, Ungraded};
 use jiff::ZonedDateTime;
 
+use super::Standings;
 use super::case::Case;
 use crate::deadlines::Deadlines;
-use crate::doubt::{Doubts, Kind};
+use crate::doubt::Kind;
 use crate::message::truncate;
-use crate::overlays::NotApplied;
+use crate::setup::Setup;
 
 /// Everything that looks wrong in the settings of a class.
 #[derive(Default)]
@@ -22,7 +22,9 @@ pub(crate) struct Settings {
 }
 
 struct Concern {
-    kind: Kind,
+    /// Whether this is a name that matches nothing, which needs attention even if it reaches no
+    /// student.
+    is_unknown_name: bool,
     detail: String,
     reach: Reach,
 }
@@ -30,16 +32,23 @@ struct Concern {
 impl Settings {
     pub(super) fn check(
         gradebook: &Gradebook,
-        rules: &Rules,
-        course: &Course,
+        setup: &Setup,
         directory: &Directory<'_>,
-        not_applied: &[NotApplied],
     ) -> Result<Self, GradebookError> {
+        let rules = setup.rules();
+        let course = setup.course();
         let mut settings = Self::default();
         let graded = gradebook.exercises()?;
-        let versions = mixed_versions(gradebook, rules, course, &graded)?;
-        for NotApplied { exercise, advice } in not_applied.iter().cloned().chain(versions) {
-            settings.add(Kind::NotApplied, advice, Reach::AllWork(Some(exercise)));
+        for name in &graded {
+            let problems = [unused_spec(setup, name), forgotten_version(course, name)];
+            for detail in problems.into_iter().flatten() {
+                settings.add(detail, Reach::AllWork(Some(name.clone())));
+            }
+        }
+        for id in rules.left() {
+            if let Err(error) = directory.find(id) {
+                settings.add(format!("`left`: {error}"), Reach::Nothing);
+            }
         }
         settings.check_extensions(rules, directory, &graded);
         settings.check_choices(gradebook, rules, &graded)?;
@@ -47,9 +56,17 @@ impl Settings {
         Ok(settings)
     }
 
-    fn add(&mut self, kind: Kind, detail: String, reach: Reach) {
+    fn add(&mut self, detail: String, reach: Reach) {
         self.concerns.push(Concern {
-            kind,
+            is_unknown_name: false,
+            detail,
+            reach,
+        });
+    }
+
+    fn add_unknown_name(&mut self, detail: String, reach: Reach) {
+        self.concerns.push(Concern {
+            is_unknown_name: true,
             detail,
             reach,
         });
@@ -69,15 +86,15 @@ impl Settings {
                 .collect();
             if extended.is_empty() {
                 // The name may be that of a group in a later exercise.
-                self.add(Kind::Setting, detail, Reach::Nothing);
+                self.add(detail, Reach::Nothing);
                 continue;
             }
             for exercise in extended {
                 let reach = Reach::LateWork(Some(exercise.clone()));
-                self.add(Kind::UnknownName, detail.clone(), reach);
+                self.add_unknown_name(detail.clone(), reach);
             }
             // The late days that the extension would save could go to any later exercise.
-            self.add(Kind::UnknownName, detail, Reach::LateDays);
+            self.add_unknown_name(detail, Reach::LateDays);
         }
     }
 
@@ -89,7 +106,7 @@ impl Settings {
     ) -> Result<(), GradebookError> {
         // A shard lacks the submissions that other machines grade.
         for exercise in graded {
-            let mut pending = gradebook.ungraded(exercise)?.into_values();
+            let mut pending = gradebook.ungraded(exercise)?.into_values().flatten();
             if pending.any(|it| it.reason == Ungraded::OtherShard) {
                 return Ok(());
             }
@@ -101,7 +118,7 @@ impl Settings {
                      download",
                     truncate(name)
                 );
-                self.add(Kind::UnknownName, detail, Reach::Nothing);
+                self.add_unknown_name(detail, Reach::Nothing);
             }
         }
         Ok(())
@@ -134,7 +151,7 @@ impl Settings {
         };
         match weighting {
             None => {}
-            Some(Err(error)) => self.add(Kind::Setting, format!("[final]: {error}"), reach),
+            Some(Err(error)) => self.add(format!("[final]: {error}"), reach),
             Some(Ok(weighting)) => {
                 let students = gradebook.students()?;
                 let directory = Directory::new(&students);
@@ -142,13 +159,13 @@ impl Settings {
                 for excuse in &weighting.scheme.excused {
                     if let Err(error) = directory.find(&excuse.student) {
                         let detail = format!("[[final.excused]]: {error}");
-                        self.add(Kind::UnknownName, detail, reach.clone());
+                        self.add_unknown_name(detail, reach.clone());
                     }
                 }
             }
         }
         for setting in ineffective {
-            self.add(Kind::Setting, setting.to_string(), setting.reach());
+            self.add(setting.to_string(), setting.reach());
         }
         Ok(())
     }
@@ -158,7 +175,7 @@ impl Settings {
     pub(crate) fn error_for_final_marks(&self) -> Option<&str> {
         let concern = self.concerns.iter().find(|concern| match concern.reach {
             Reach::FinalMarks => true,
-            Reach::LateDays => concern.kind == Kind::UnknownName,
+            Reach::LateDays => concern.is_unknown_name,
             _ => false,
         })?;
         Some(&concern.detail)
@@ -166,21 +183,20 @@ impl Settings {
 
     /// Returns the kind and the detail of each doubt that the settings cause in a `case`.
     pub(super) fn doubts(&self, case: &Case<'_>, deadlines: &Deadlines<'_>) -> Vec<(Kind, String)> {
-        if case.work.correction.is_some() {
+        if case.correction.is_some() {
             return Vec::new();
         }
-        let name = case.graded.name;
-        let attempts = &case.work.attempts;
+        let name = case.graded.name();
+        let attempts = &case.attempts;
         let covers = |exercise: &Option<String>| exercise.as_ref().is_none_or(|it| it == name);
         let is_reached = |reach: &Reach| match reach {
             Reach::Nothing | Reach::FinalMarks => false,
             Reach::LateDays => {
-                case.counted.conditions.late_days < case.work.conditions.late_days
-                    && has_work_after(case, case.work.conditions.due.as_ref())
+                case.has_fewer_late_days && has_work_after(case, case.conditions.due.as_ref())
             }
             Reach::AllWork(exercise) => covers(exercise) && !attempts.is_empty(),
             Reach::LateWork(exercise) => {
-                covers(exercise) && has_work_after(case, case.work.conditions.due.as_ref())
+                covers(exercise) && has_work_after(case, case.conditions.due.as_ref())
             }
             Reach::Holder {
                 name: holder,
@@ -189,29 +205,40 @@ impl Settings {
                 let enrolment = case.graded.enrolments.get(&case.student.key);
                 let names = deadlines.names(case.student, enrolment, attempts);
                 let holder = holder.trim().to_lowercase();
-                let due = deadlines
-                    .of_class(name)
-                    .or(case.work.conditions.due.clone());
+                let due = deadlines.of_class(name).or(case.conditions.due.clone());
                 covers(exercise)
                     && names.iter().any(|it| it.trim().to_lowercase() == holder)
                     && (attempts.is_empty() || has_work_after(case, due.as_ref()))
             }
         };
         let reached = self.concerns.iter().filter(|it| is_reached(&it.reach));
-        let mut doubts: Vec<_> = reached.map(|it| (it.kind, it.detail.clone())).collect();
+        let mut doubts: Vec<_> = reached
+            .map(|it| (Kind::Setting, it.detail.clone()))
+            .collect();
         doubts.dedup();
         doubts
     }
 
     /// Handles the concerns that have reached no student. A name that matches nothing is added to
-    /// the `doubts` all the same, and the other settings are returned as redundant.
-    pub(super) fn finish(&self, doubts: &mut Doubts) -> Vec<String> {
+    /// the `general` doubts all the same, and the other settings are returned as redundant.
+    pub(super) fn finish(
+        &self,
+        exercises: &[Standings],
+        general: &mut Vec<(Kind, String, String)>,
+    ) -> Vec<String> {
+        let entries = exercises.iter().flat_map(|it| &it.entries);
+        let doubts = entries.flat_map(|entry| &entry.doubts);
+        let mut reported: BTreeSet<&String> = doubts.map(|(_, detail)| detail).collect();
         let mut redundant = Vec::new();
-        for Concern { kind, detail, .. } in &self.concerns {
-            match kind {
-                _ if doubts.iter().any(|(doubt, _)| doubt.detail == *detail) => {}
-                Kind::UnknownName => doubts.add(*kind, "", detail, []),
-                _ => redundant.push(detail.clone()),
+        for concern in self
+            .concerns
+            .iter()
+            .filter(|it| reported.insert(&it.detail))
+        {
+            if concern.is_unknown_name {
+                general.push((Kind::Setting, String::new(), concern.detail.clone()));
+            } else {
+                redundant.push(concern.detail.clone());
             }
         }
         redundant
@@ -220,43 +247,42 @@ impl Settings {
 
 /// Returns whether a submission after `due` counts, or could count under other rules.
 fn has_work_after(case: &Case<'_>, due: Option<&ZonedDateTime>) -> bool {
-    let (Some(due), Some(standing)) = (due, &case.counted.standing) else {
+    let (Some(due), Some(standing)) = (due, case.standing()) else {
         return false;
     };
-    let due = end_of_minute(due).timestamp();
-    let is_after = |attempt: &Attempt| attempt.handed_in_at > Some(due).max(attempt.extended_until);
-    is_after(&standing.attempt) || case.can_change() && case.work.attempts.iter().any(is_after)
+    let due = Some(end_of_minute(due).timestamp());
+    let due = due.max(case.graded.extended_until(case.student.key));
+    let is_after = |attempt: &Attempt| attempt.handed_in_at > due;
+    is_after(&standing.attempt) || case.can_change() && case.attempts.iter().any(is_after)
 }
 
-/// Finds the `graded` exercises whose version looks wrong.
-fn mixed_versions(
-    gradebook: &Gradebook,
-    rules: &Rules,
-    course: &Course,
-    graded: &[String],
-) -> Result<Vec<NotApplied>, GradebookError> {
-    let stored = gradebook.versions()?;
-    let wanted = rules.versions(course);
-    let as_printed = stored.iter().find(|(_, it)| **it == Version::Syllabus);
+/// Describes a spec beside the rules that is meant for the exercise `name`, but that they do not name.
+fn unused_spec(setup: &Setup, name: &str) -> Option<String> {
+    let rules = setup.rules();
+    let folder = rules.beside("");
+    let file = setup.course().unused_spec_in(&folder, name)?;
+    Some(format!(
+        "`{name}` is graded with the course's spec, and not with {}. To use that file, add \
+         `spec = {:?}` under [exercises.{name}] in {}, and grade `{name}` again. Otherwise, move \
+         it to another folder.",
+        file.display(),
+        file.strip_prefix(&folder).unwrap_or(&file),
+        rules.path().display()
+    ))
+}
 
-    let mut found = Vec::new();
-    for name in graded.iter().filter(|it| course.version_of(it).is_some()) {
-        let version = stored.get(name).copied().unwrap_or_default();
-        let advice = match (wanted.get(name), as_printed) {
-            (Some(&wanted), _) if wanted != version => format!(
-                "The rules choose the {wanted} version of `{name}`, but it was graded with the \
-                 {version} version. To apply the rules, grade `{name}` again."
-            ),
-            (None, Some((other, _))) if !stored.contains_key(name) => format!(
-                "`{name}` is graded as the full exercise, but `{other}` as the syllabus prints it. \
-                 To use the syllabus for the whole class, write `syllabus = true` at the top of \
-                 class.toml, and grade `{name}` again. Otherwise, write `syllabus = false` under \
-                 [exercises.{name}]."
-            ),
-            _ => continue,
-        };
-        let exercise = name.clone();
-        found.push(NotApplied { exercise, advice });
+/// Describes an exercise for which no version was chosen, although another takes the syllabus's.
+fn forgotten_version(course: &Course, name: &str) -> Option<String> {
+    if course.version_of(name).is_none() || course.chosen_version(name).is_some() {
+        return None;
     }
-    Ok(found)
+    let other = course
+        .written()
+        .into_iter()
+        .find(|it| course.uses_syllabus(it))?;
+    Some(format!(
+        "`{name}` is graded as the full exercise, but `{other}` as the syllabus prints it. To use \
+         the syllabus for the whole class, write `syllabus = true` at the top of class.toml, and \
+         grade `{name}` again. Otherwise, write `syllabus = false` under [exercises.{name}]."
+    ))
 }

@@ -1,0 +1,76 @@
+//! Stores who was on the rosters of an exercise, with their groups and extensions.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use rusqlite::params;
+
+use crate::error::GradebookError;
+use crate::identity::StudentKey;
+use crate::store::{Gradebook, time_in};
+
+/// What the rosters of an exercise have said about one student.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Enrolment {
+    /// The student's group, which may have an extension.
+    pub group: Option<String>,
+    /// The end of the latest extension that was granted on the platform.
+    pub extended_until: Option<Timestamp>,
+}
+
+impl Gradebook {
+    /// Returns the students' enrolments in an exercise. A student without one was in none of the
+    /// runs that have graded it.
+    pub fn enrolments(
+        &self,
+        exercise: &str,
+    ) -> Result<BTreeMap<StudentKey, Enrolment>, GradebookError> {
+        let sql = "SELECT * FROM enrolment WHERE exercise = ?";
+        self.select(sql, [exercise], |row| {
+            let enrolment = Enrolment {
+                group: row.get("group_name")?,
+                extended_until: time_in(row, "extended_until")?,
+            };
+            Ok((row.get("student")?, enrolment))
+        })
+    }
+
+    /// Returns the names of all groups that appear in a submission or a roster.
+    pub fn groups(&self) -> Result<Vec<String>, GradebookError> {
+        let sql = "SELECT handed_in_by FROM attempt WHERE handed_in_by IS NOT NULL \
+             UNION SELECT group_name FROM enrolment WHERE group_name IS NOT NULL";
+        self.select(sql, [], |row| row.get(0))
+    }
+
+    /// Returns the members of a team in an exercise. `name` is the team's, or its submission's.
+    pub fn team(&self, exercise: &str, name: &str) -> Result<Vec<StudentKey>, GradebookError> {
+        let sql = "SELECT student FROM attempt WHERE exercise = ?1 AND (lower(?2) IN \
+                   (lower(handed_in_by), lower(label)) OR lower(label) = lower(?2 || '.git')) \
+                   UNION SELECT student FROM enrolment \
+                   WHERE exercise = ?1 AND lower(group_name) = lower(?2)";
+        self.select(sql, [exercise, name.trim()], |row| row.get(0))
+    }
+
+    /// Replaces the given students' `enrolments` in an exercise.
+    pub fn keep_enrolments(
+        &mut self,
+        exercise: &str,
+        enrolments: &BTreeMap<StudentKey, Enrolment>,
+    ) -> Result<(), GradebookError> {
+        self.transaction(|tx| {
+            let mut insert = tx.prepare(
+                "REPLACE INTO enrolment (student, exercise, group_name, extended_until) \
+                 VALUES (?, ?, ?, ?)",
+            )?;
+            for (student, enrolment) in enrolments {
+                insert.execute(params![
+                    student,
+                    exercise,
+                    enrolment.group,
+                    enrolment.extended_until.map(|time| time.to_string()),
+                ])?;
+            }
+            Ok(())
+        })
+    }
+}
