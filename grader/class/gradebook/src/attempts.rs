@@ -206,7 +206,8 @@ impl Gradebook {
         exercise: &str,
         label: &str,
     ) -> Result<BTreeMap<StudentKey, Option<String>>, GradebookError> {
-        let sql = "SELECT student, handed_in_by FROM attempt WHERE exercise = ? AND label = ?";
+        let sql = "SELECT student, coalesce(handed_in_by, group_name) FROM attempt \
+                   LEFT JOIN enrolment USING (student, exercise) WHERE exercise = ? AND label = ?";
         self.select(sql, [exercise, label], |row| row.try_into())
     }
 

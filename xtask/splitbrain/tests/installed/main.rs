@@ -5,11 +5,17 @@ mod assignment;
 #[cfg(target_os = "linux")]
 mod by_hand;
 #[cfg(target_os = "linux")]
+mod closing;
+#[cfg(target_os = "linux")]
 mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;
 #[cfg(target_os = "linux")]
 mod doubts;
+#[cfg(target_os = "linux")]
+mod downloads;
+#[cfg(target_os = "linux")]
+mod evidence;
 #[cfg(target_os = "linux")]
 mod exams;
 #[cfg(target_os = "linux")]
@@ -24,6 +30,8 @@ mod marks;
 mod overlays;
 #[cfg(target_os = "linux")]
 mod privacy;
+#[cfg(target_os = "linux")]
+mod random_terms;
 mod real_course;
 #[cfg(target_os = "linux")]
 mod refusals;
@@ -45,6 +53,8 @@ mod syllabus;
 mod term;
 #[cfg(target_os = "linux")]
 mod verify;
+#[cfg(target_os = "linux")]
+mod whole_term;
 
 use std::fs;
 use std::path::{Path, PathBuf};

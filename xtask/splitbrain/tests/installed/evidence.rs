@@ -1,0 +1,114 @@
+//! No later roster or download erases what an earlier one has shown.
+
+use crate::downloads::{GRADE, Participant, rules};
+use crate::school::{RIGHT, School, WRONG};
+
+fn school() -> School {
+    let school = School::with_exercises(&[]);
+    school.write("class.toml", &rules());
+    school
+}
+
+/// Grades the term, checks the exit code and the output, and returns each name and its points.
+#[track_caller]
+fn grade(school: &School, flags: &str, code: i32, says: &str) -> Vec<String> {
+    school.check(format!("{GRADE} {flags}").trim_end(), code, says);
+    school.points("results/grades.csv")
+}
+
+#[test]
+fn a_student_stays_in_the_class_and_the_team_until_the_instructor_says_otherwise() {
+    let school = school();
+    let others: (&str, &[&str], _) = ("red", &["cy"], Some((RIGHT, 9)));
+    school.teams("hw", &[("blue", &["ada", "bo"], Some((WRONG, 8))), others]);
+    assert_eq!(grade(&school, "", 0, ""), ["ada 60", "bo 60", "cy 100"]);
+
+    school.teams("hw", &[("blue", &["ada"], Some((RIGHT, 9))), others]);
+    school.edit("hw.csv", "cy,cy@example.org,red,2026-03-09 20:00\n", "");
+    let points = grade(
+        &school,
+        "",
+        0,
+        "missing from a roster, but still in the class",
+    );
+    assert_eq!(points, ["ada 100", "bo 100", "cy 100"]);
+
+    school.check(
+        "correct blue quorum -5 --reason copied",
+        0,
+        "bo (bo@example.org) now has 95",
+    );
+    school.edit("class.toml", "[late]", "left = ['cy@example.org']\n[late]");
+    school.succeed("close quorum");
+    assert_eq!(school.final_marks(0, "have left"), ["ada,95", "bo,95"]);
+}
+
+#[test]
+fn a_roster_that_changes_a_team_is_a_doubt_until_it_is_trusted() {
+    let school = school();
+    let teams = |blue: &[&str], red: &[&str]| {
+        school.teams(
+            "hw",
+            &[
+                ("blue", blue, Some((RIGHT, 9))),
+                ("red", red, Some((WRONG, 9))),
+            ],
+        );
+    };
+    teams(&["ada", "bo"], &["cy"]);
+    assert_eq!(grade(&school, "", 0, ""), ["ada 100", "bo 100", "cy 60"]);
+
+    teams(&["ada"], &["bo", "cy"]);
+    let says = "only an earlier roster gave them `blue`";
+    assert_eq!(grade(&school, "", 1, says), ["ada 100", "bo ", "cy 60"]);
+    assert_eq!(
+        grade(&school, "--trust-roster", 0, ""),
+        ["ada 100", "bo 60", "cy 60"]
+    );
+    assert_eq!(grade(&school, "", 0, ""), ["ada 100", "bo 60", "cy 60"]);
+}
+
+#[test]
+fn a_wrong_time_or_extension_is_kept_until_the_roster_is_trusted() {
+    let school = school();
+    let class = |day| {
+        [
+            Participant::new("ada", (RIGHT, day)),
+            Participant::new("bo", (RIGHT, 12)),
+        ]
+    };
+    school.moodle("hw", 10, &class(9));
+    let extension =
+        "\"Submitted for grading - Extension granted until: Friday, 13 March 2026, 8:00 PM\"";
+    school.edit("hw.csv", "Submitted for grading - 1 day late", extension);
+    assert_eq!(grade(&school, "", 0, ""), ["ada 100", "bo 100"]);
+
+    school.moodle("hw", 10, &class(11));
+    school.check(GRADE, 0, "the same code has an earlier time");
+    let points = grade(&school, "", 0, "an extension until 2026-03-13 20:00");
+    assert_eq!(points, ["ada 100", "bo 100"]);
+    assert_eq!(grade(&school, "--trust-roster", 0, ""), ["ada 90", "bo 80"]);
+}
+
+#[test]
+fn a_worksheet_of_another_age_lends_its_download_no_time() {
+    let school = school();
+    school.moodle("hw", 10, &[Participant::new("ada", (WRONG, 9))]);
+    let old = school.read("hw.csv");
+    school.succeed(GRADE);
+
+    school.moodle("hw", 10, &[Participant::new("ada", (RIGHT, 12))]);
+    let new = school.read("hw.csv");
+    school.write("hw.csv", &old);
+    assert_eq!(
+        grade(
+            &school,
+            "",
+            1,
+            "two versions of the code have the same time"
+        ),
+        ["ada "]
+    );
+    school.write("hw.csv", &new);
+    assert_eq!(grade(&school, "", 0, ""), ["ada 80"]);
+}

@@ -1,0 +1,372 @@
+//! Draws small terms, and compares every output with points that are worked out here.
+//!
+//! `quorum` is done in teams and has a mark by hand. `leases` is done alone, in Moodle. Each has an
+//! older download, and a newer one in which some students have submitted again.
+
+use std::collections::BTreeMap;
+use std::io::Read;
+use std::ops::Range;
+
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::seq::SliceRandom;
+use rand::{RngExt, SeedableRng};
+
+use crate::downloads::{Participant, Work};
+use crate::school::{RIGHT, School, WRONG};
+
+const NAMES: [&str; 6] = ["ada", "bo", "cy", "di", "ed", "fay"];
+const TEAMS: [&str; 3] = ["blue", "green", "red"];
+const EXERCISES: [&str; 2] = ["quorum", "leases"];
+const DUE: [i8; 2] = [10, 20];
+
+/// The points by student and exercise. Absent students have none.
+type Points = BTreeMap<(String, String), i32>;
+
+#[derive(Debug)]
+struct Term {
+    late_days: i8,
+    counts_last: bool,
+    /// The first and the second attempt of each team at `quorum`, and of each student at `leases`.
+    work: [Vec<Vec<Work>>; 2],
+    /// Each team's mark for design, out of 20.
+    marks: Vec<i32>,
+    /// A student who has two more days for both exercises.
+    extended: usize,
+    /// A student whom the newer rosters lack.
+    omitted: usize,
+    has_left: bool,
+    /// A student whose points for `leases` are corrected, and those points.
+    corrected: (usize, i32),
+}
+
+impl Term {
+    fn draw(rng: &mut Xoshiro256PlusPlus) -> Self {
+        let mut attempts = |due: i8, owner: usize| {
+            let mut codes = [RIGHT, WRONG];
+            codes.shuffle(rng);
+            let first = due + rng.random_range(-2..=2);
+            let mut attempts = vec![
+                (codes[0], first),
+                (codes[1], first + rng.random_range(1..=3)),
+            ];
+            // A download is never empty.
+            attempts.truncate(rng.random_range(usize::from(owner < 2)..=2));
+            attempts
+        };
+        let of_teams = (0..TEAMS.len())
+            .map(|team| attempts(DUE[0], team))
+            .collect();
+        let of_students = (0..NAMES.len())
+            .map(|student| attempts(DUE[1], student))
+            .collect();
+        let mut term = Self {
+            work: [of_teams, of_students],
+            late_days: rng.random_range(0..=3),
+            counts_last: rng.random(),
+            marks: TEAMS.iter().map(|_| rng.random_range(0..=20)).collect(),
+            extended: rng.random_range(0..NAMES.len()),
+            omitted: rng.random_range(0..NAMES.len()),
+            has_left: rng.random(),
+            corrected: (rng.random_range(0..NAMES.len()), rng.random_range(0..=100)),
+        };
+        // Moodle's newer download has nothing of a student who is no longer in it.
+        term.work[1][term.omitted].truncate(1);
+        term
+    }
+
+    fn rules(&self, per_day: i32) -> String {
+        let email = |student: usize| format!("'{}@example.org'", NAMES[student]);
+        let mut text = format!(
+            "time-zone = 'UTC'\nlate-days = {}\nattempt = '{}'\nleft = [{}]\n[late]\n\
+             per-day = {per_day}\n[[final.groups]]\nname = 'labs'\nitems = {EXERCISES:?}\n\
+             [exercises.quorum]\ndue = 2026-03-{}\nby-hand = {{ design = 20 }}\n\
+             download = 'quorum-new'\nroster = 'quorum-new.csv'\n\
+             [exercises.leases]\ndue = 2026-03-{}\ndownload = 'leases-new'\nroster = 'leases-new.csv'\n",
+            self.late_days,
+            if self.counts_last { "last" } else { "best" },
+            if self.has_left {
+                email(self.omitted)
+            } else {
+                String::new()
+            },
+            DUE[0],
+            DUE[1],
+        );
+        for (name, due) in EXERCISES.iter().zip(DUE) {
+            let student = email(self.extended);
+            text += &format!(
+                "[[extensions]]\nstudent = {student}\nexercise = '{name}'\ndue = 2026-03-{}\n",
+                due + 2
+            );
+        }
+        text
+    }
+
+    fn write(&self, school: &School, folder: &str) {
+        school.write(&format!("{folder}/class.toml"), &self.rules(10));
+        for (age, is_new) in [("old", false), ("new", true)] {
+            let shown = |attempts: &[Work]| {
+                if is_new {
+                    attempts.last()
+                } else {
+                    attempts.first()
+                }
+                .copied()
+            };
+            let listed: Vec<usize> = (0..NAMES.len())
+                .filter(|it| !is_new || *it != self.omitted)
+                .collect();
+            let members = |team| {
+                listed
+                    .iter()
+                    .filter(|it| *it / 2 == team)
+                    .map(|it| NAMES[*it])
+                    .collect()
+            };
+            let members: Vec<Vec<&str>> = (0..TEAMS.len()).map(members).collect();
+            let teams =
+                (0..TEAMS.len()).map(|it| (TEAMS[it], &members[it][..], shown(&self.work[0][it])));
+            school.teams(
+                &format!("{folder}/quorum-{age}"),
+                &teams.collect::<Vec<_>>(),
+            );
+            let class = listed
+                .iter()
+                .map(|&it| Participant::new(NAMES[it], shown(&self.work[1][it])));
+            school.moodle(
+                &format!("{folder}/leases-{age}"),
+                DUE[1],
+                &class.collect::<Vec<_>>(),
+            );
+        }
+    }
+
+    /// Works out the points of the students who have not left.
+    fn expected(&self, per_day: i32) -> Points {
+        let mut expected = Points::new();
+        for student in (0..NAMES.len()).filter(|it| !self.has_left || *it != self.omitted) {
+            let mut days_left = self.late_days;
+            for (exercise, attempts) in [&self.work[0][student / 2], &self.work[1][student]]
+                .into_iter()
+                .enumerate()
+            {
+                let due = DUE[exercise] + if student == self.extended { 2 } else { 0 };
+                let worth = attempts.iter().map(|&(code, day)| {
+                    let tests = if code == RIGHT { 100 } else { 60 };
+                    let earned = if exercise == 0 {
+                        tests * 8 / 10 + self.marks[student / 2]
+                    } else {
+                        tests
+                    };
+                    let late = (day - due).max(0);
+                    let free = late.min(days_left);
+                    ((earned - per_day * i32::from(late - free)).max(0), free)
+                });
+                let worth: Vec<(i32, i8)> = worth.collect();
+                let counts = if self.counts_last {
+                    worth.last()
+                } else {
+                    worth.iter().max_by_key(|(points, free)| (*points, -free))
+                };
+                days_left -= counts.map_or(0, |(_, free)| *free);
+                let is_corrected = exercise == 1 && student == self.corrected.0;
+                let points = if is_corrected {
+                    Some(self.corrected.1)
+                } else {
+                    counts.map(|it| it.0)
+                };
+                let key = (NAMES[student].to_owned(), EXERCISES[exercise].to_owned());
+                expected.extend(points.map(|points| (key, points)));
+            }
+        }
+        expected
+    }
+
+    /// Gives each row of the markers' table its team's mark.
+    fn mark(&self, school: &School, folder: &str) {
+        let file = format!("{folder}/quorum-marks.csv");
+        let rows = school.rows(&file, &["submission", "code"]);
+        let mut table = "email,submission,code,design (of 20)\n".to_owned();
+        for row in rows {
+            let team = TEAMS.iter().position(|team| row.starts_with(team)).unwrap();
+            table += &format!(",{row},{}\n", self.marks[team]);
+        }
+        school.write(&file, &table);
+    }
+
+    /// Reads the downloads in this `order`, and then settles and closes everything.
+    fn run(&self, school: &School, folder: &str, order: &[(&str, &str)]) {
+        self.write(school, folder);
+        let term = format!("--class {folder}/class.toml");
+        let grade = |words: &str| {
+            let output = school.run(&format!("grade {words}"));
+            assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+        };
+        for (exercise, age) in order {
+            let download = format!("{folder}/{exercise}-{age}");
+            grade(&format!(
+                "{exercise} --class {download} --roster {download}.csv --results-of cache.db"
+            ));
+        }
+        std::fs::copy(
+            school.path(&format!("{folder}/gradebook.db")),
+            school.path("cache.db"),
+        )
+        .unwrap();
+        let (student, points) = self.corrected;
+        school.succeed(&format!(
+            "correct {}@example.org leases {points} --reason appeal {term}",
+            NAMES[student]
+        ));
+        // With the real marks, another attempt may come to count, which needs its own.
+        for _ in 0..2 {
+            self.mark(school, folder);
+            grade(&format!("quorum {term}"));
+        }
+        for exercise in EXERCISES {
+            school.succeed(&format!("close {exercise} {term}"));
+        }
+    }
+}
+
+/// Computes the final marks, and returns the points of the students whose mark is final.
+fn final_points(school: &School, folder: &str) -> Points {
+    let output = school.run(&format!("grade --class {folder}/class.toml --final"));
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{output:?}");
+    let columns = ["name", "mark", "quorum (of 100)", "leases (of 100)"];
+    let mut points = Points::new();
+    for row in school.rows(&format!("{folder}/results/marks.csv"), &columns) {
+        let cells: Vec<&str> = row.split(',').collect();
+        let Ok(mark) = cells[1].parse::<f64>() else {
+            continue;
+        };
+        let own = EXERCISES
+            .iter()
+            .zip(&cells[2..])
+            .filter(|(_, cell)| **cell != "missing");
+        let own: Points = own
+            .map(|(name, cell)| ((cells[0].into(), name.to_string()), cell.parse().unwrap()))
+            .collect();
+        assert_eq!(mark, f64::from(own.values().sum::<i32>()) / 2.0, "{row}");
+        points.extend(own);
+    }
+    points
+}
+
+/// Checks that the table, the overview, the upload and the feedback all have the `expected` points.
+fn check_outputs(school: &School, folder: &str, term: &Term, expected: &Points) {
+    school.succeed(&format!("grade --class {folder}/class.toml"));
+    let file = |name: &str| format!("{folder}/results/{name}");
+    let table = school.rows(&file("grades.csv"), &["name", "exercise", "points of 100"]);
+    let upload = school.rows(&file("leases-upload.csv"), &["Full name", "Grade"]);
+    let overview = school.read(&file("overview.html"));
+    let zip = std::fs::File::open(school.path(&file("leases-feedback.zip"))).unwrap();
+    let mut zip = zip::ZipArchive::new(zip).unwrap();
+    let mut of_moodle = BTreeMap::new();
+    for index in 0..zip.len() {
+        let mut entry = zip.by_index(index).unwrap();
+        let name = entry.name().unwrap().to_string();
+        if name.ends_with(".md") {
+            let text = of_moodle.entry(name.split('_').next().unwrap().to_owned());
+            entry.read_to_string(text.or_default()).unwrap();
+        }
+    }
+
+    for ((name, exercise), points) in expected {
+        assert!(
+            table.contains(&format!("{name},{exercise},{points}")),
+            "{name} has {points}: {table:?}"
+        );
+        let student = NAMES.iter().position(|it| it == name).unwrap();
+        if student == term.omitted {
+            continue;
+        }
+        let feedback = if exercise == "leases" {
+            let grade = f64::from(*points) / 5.0;
+            assert!(
+                upload.contains(&format!("{name},{grade}")),
+                "{name} has {grade}: {upload:?}"
+            );
+            of_moodle[name].clone()
+        } else {
+            // The members of a team get separate folders if their feedback differs.
+            let team = TEAMS[student / 2];
+            let paths = [format!("{team} ({name})"), team.to_owned()]
+                .map(|it| file(&format!("quorum-feedback/{it}/feedback.md")));
+            school.read(paths.iter().find(|it| school.path(it).exists()).unwrap())
+        };
+        let total = format!("| Total | out of 100, with 70 to pass | {points} |");
+        assert!(feedback.contains(&total), "{name} has {points}: {feedback}");
+    }
+
+    // The overview has the calculations in the order of the students, and then of the exercises.
+    let totals = overview.split("to pass</td><td class=\"points\">").skip(1);
+    let totals: Vec<i32> = totals
+        .map(|it| it.split('<').next().unwrap().parse().unwrap())
+        .collect();
+    let in_order = NAMES
+        .iter()
+        .flat_map(|name| EXERCISES.map(|it| (name.to_string(), it.to_owned())));
+    let in_order: Vec<i32> = in_order
+        .filter_map(|key| expected.get(&key).copied())
+        .collect();
+    assert_eq!(totals, in_order);
+}
+
+fn check_terms(seeds: Range<u64>) {
+    let school = School::with_exercises(&["leases"]);
+    school.write("cache.db", "");
+    for seed in seeds {
+        let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
+        let term = Term::draw(&mut rng);
+        println!("seed {seed}: {term:?}");
+        let expected = term.expected(10);
+
+        let mut order = vec![
+            ("quorum", "old"),
+            ("quorum", "new"),
+            ("leases", "old"),
+            ("leases", "new"),
+        ];
+        let usual = format!("usual-{seed}");
+        term.run(&school, &usual, &order);
+        check_outputs(&school, &usual, &term, &expected);
+        assert_eq!(final_points(&school, &usual), expected);
+
+        // Neither another order nor a repetition changes a mark.
+        order.push(order[rng.random_range(0..order.len())]);
+        order.shuffle(&mut rng);
+        println!("order: {order:?}");
+        let shuffled = format!("shuffled-{seed}");
+        term.run(&school, &shuffled, &order);
+        assert_eq!(final_points(&school, &shuffled), expected);
+
+        // After a change of the rules, each mark is either as it was closed, or open.
+        school.write(&format!("{usual}/class.toml"), &term.rules(7));
+        let changed = term.expected(7);
+        let mut still_final = expected.clone();
+        still_final.retain(|(name, _), _| {
+            expected
+                .iter()
+                .all(|(key, points)| key.0 != *name || changed[key] == *points)
+        });
+        let actual = final_points(&school, &usual);
+        assert!(
+            actual
+                .iter()
+                .all(|(key, points)| still_final.get(key) == Some(points)),
+            "{actual:?}"
+        );
+    }
+}
+
+#[test]
+fn every_output_has_the_same_points_in_any_order_of_reading() {
+    check_terms(0..2);
+}
+
+#[test]
+#[ignore = "needs a few minutes"]
+fn every_output_has_the_same_points_in_many_terms() {
+    check_terms(2..40);
+}
