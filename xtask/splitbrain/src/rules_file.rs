@@ -38,10 +38,11 @@ fn is_misnamed(path: &Path) -> bool {
     };
     let is_toml = |ending: &&str| ["toml", "tml", "tom", "tmol"].contains(ending);
     let is_added = |ending: &&str| ["txt", "text", "rtf", "doc", "docx"].contains(ending);
-    // `class.txt` may just as well be a roster.
+    // `class.txt` may just as well be a roster, or the saved output of a run.
     let has_setting = || {
         let text = formats::text::read(path).unwrap_or_default();
-        text.contains(" = ") || text.contains("due=")
+        let mut keys = text.lines().filter_map(|line| line.split_once('='));
+        keys.any(|(key, _)| !key.trim().contains([' ', ',', ';', '\t']))
     };
     name != NAME
         && path.is_file()

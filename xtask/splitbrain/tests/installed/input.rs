@@ -10,6 +10,7 @@ fn rules_under_a_wrong_name_are_refused() {
     school.write("hw/ada/notes.txt", "");
     let grade = "grade quorum --class hw";
     school.write("class.txt", "username\nada\n");
+    school.write("class", "Wrote `time-zone = \"UTC\"` into class.toml\n");
     school.write("class.toml.bak", "due = 2026-10-05\n");
     school.write("class-2025.toml", "due = 2025-10-05\n");
     school.succeed(grade);
