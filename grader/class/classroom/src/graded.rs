@@ -34,7 +34,7 @@ pub(crate) struct Graded<'a> {
     pub(crate) platform: OnPlatform,
     /// Why all results are out of date, if they are.
     pub(crate) outdated_because: Option<&'static str>,
-    /// Whether the platform calls any submission late, which shows that it has a deadline.
+    /// Whether the platform is known to have a deadline.
     pub(crate) has_platform_deadline: bool,
     /// Whether some attempts belong to students who are known only by a folder or a number.
     has_nameless: bool,
@@ -92,7 +92,7 @@ impl<'a> Graded<'a> {
             strays: gradebook.strays(name)?,
             closings: gradebook.closings(name)?,
             platform: OnPlatform::read(gradebook, name)?,
-            has_platform_deadline: attempts.values().flatten().any(|it| it.late == Some(true)),
+            has_platform_deadline: gradebook.has_platform_deadline(name)?,
             has_nameless: students
                 .iter()
                 .any(|student| !student.is_named() && attempts.contains_key(&student.key)),

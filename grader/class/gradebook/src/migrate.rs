@@ -445,6 +445,9 @@ ALTER TABLE stray DROP COLUMN downloaded_at;
 ALTER TABLE stray ADD COLUMN label TEXT NOT NULL DEFAULT '';
 ALTER TABLE stray ADD COLUMN source TEXT NOT NULL DEFAULT '';
 
+-- The exercises for which a roster has shown that the platform has a deadline.
+CREATE TABLE platform_deadline (exercise TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
+
 -- The lowest cap on the points, which a correction with a sign must not cross.
 ALTER TABLE reported ADD COLUMN cap REAL;
 ALTER TABLE correction DROP COLUMN replaced;

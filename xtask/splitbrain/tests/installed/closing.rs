@@ -135,3 +135,19 @@ fn closing_settles_nothing_that_the_platform_contradicts() {
     school.succeed(CLOSE);
     assert_eq!(school.final_marks(0, ""), ["ada,90", "bo,100", "cy,90"]);
 }
+
+#[test]
+fn an_overdue_student_shows_that_the_platform_has_a_deadline() {
+    let school = class("");
+    let class = [
+        Participant::new("bo", (RIGHT, 12)),
+        Participant::new("cy", None),
+    ];
+    // Moodle calls all work on time if it has no deadline.
+    school.moodle("hw", 12, &class);
+    school.check(GRADE, 0, "lost 20 of 100 points");
+
+    let overdue = "No submission - Assignment is overdue by: 2 days";
+    school.edit("hw.csv", "No submission", overdue);
+    school.check(GRADE, 1, "which the platform calls on time");
+}

@@ -70,6 +70,9 @@ impl<'a> Findings<'a> {
         let rows: BTreeMap<_, _> = rows
             .filter_map(|row| Some((keys.find(&row.person)?, row)))
             .collect();
+        if rows.values().any(|row| row.is_overdue) {
+            gradebook.keep_platform_deadline(exercise)?;
+        }
         // Without a roster, a download that names its students would have had any of the class.
         let mut present = students.iter().filter(|it| self.present.contains(&it.key));
         let covers_all = self.roster.is_none() && present.all(Student::is_named);
