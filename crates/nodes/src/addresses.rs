@@ -12,8 +12,7 @@ const LOOPBACK: &str = "127.0.0.1";
 
 /// Checks the addresses that were given with `flag` to a node that listens on `own_port`.
 ///
-/// Host names are not resolved, because a peer need not exist yet. Mistakes that only show once it
-/// answers are left to [`crate::identity`].
+/// Host names are not resolved, because a peer need not exist yet. Other mistakes show once it answers.
 pub(crate) fn check<'a>(
     flag: &str,
     addresses: impl IntoIterator<Item = &'a String>,

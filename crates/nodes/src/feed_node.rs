@@ -1,9 +1,9 @@
 //! A leader that accepts orders, or a follower that replicates them.
 
-mod ancestry;
+mod follower;
+mod history;
+mod leader;
 mod order;
-mod position;
-mod rescue;
 mod snapshot;
 
 use std::path::PathBuf;
@@ -15,10 +15,9 @@ use clap::Parser;
 use node_kit::real::HttpPeers;
 use tokio::sync::Notify;
 
+use self::follower::CheckedLeader;
 pub use self::order::Order;
-use self::rescue::RescuingPeers;
 use crate::folder::{Folder, Owner};
-use crate::identity::Identity;
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -85,9 +84,9 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         data_dir,
     } = arguments;
     addresses::check("--leader", &leader, port)?;
-    let (identity, recovery) = match leader {
-        Some(_) => (Identity::FeedFollower, FOLLOWER_RECOVERY),
-        None => (Identity::FeedLeader, LEADER_RECOVERY),
+    let recovery = match leader {
+        Some(_) => FOLLOWER_RECOVERY,
+        None => LEADER_RECOVERY,
     };
 
     let listener = program::listen(port).await?;
@@ -114,9 +113,6 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         data_dir.display()
     );
 
-    if let Some(address) = &leader {
-        Identity::FeedLeader.expect_at(address.clone());
-    }
     let expected = followers.into_iter().map(|id| ReplicaNode {
         id,
         address: String::new(),
@@ -130,42 +126,31 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         followers: expected.collect(),
         timing: ReplicationTiming::default(),
     };
-    let peers = RescuingPeers {
+    let peers = CheckedLeader {
         peers: HttpPeers::new(),
         config: config.clone(),
         folder: data_dir.clone(),
         store: store.clone(),
         disk,
-        last_warning: Arc::default(),
+        verdict: Arc::default(),
     };
     let manager = ReplicationManager::new(Arc::new(db), config);
     let manager = Arc::new(manager.with_peers(Arc::new(peers)));
-    // A promotion starts a new feed, so the old one has to be recorded before that.
-    if let Some(position) = manager.get_state().await.last_change_id {
-        ancestry::record(&*store, [position::feed(&position)])
-            .map_err(|error| format!("{}: {error}", data_dir.display()))?;
-    }
     let emptied = Arc::new(Notify::new());
-    let router = match identity {
-        Identity::FeedFollower => position::router(manager.clone(), store),
-        _ => ancestry::leader_router(manager.router(), &*store, emptied.clone())
-            .map_err(|error| format!("{}: {error}", data_dir.display()))?,
+    let router = if manager.is_leader() {
+        leader::start(manager.clone(), &*store, emptied.clone()).await
+    } else {
+        follower::start(manager.clone(), store).await
     };
+    let router = router.map_err(|error| format!("{}: {error}", data_dir.display()))?;
 
     if let Some(port) = metrics_port {
         let listener = program::listen(port).await?;
         let router = router.clone();
         tokio::spawn(async move { axum::serve(listener, router).await });
     }
-    let router = identity.publish(router);
-    let server = program::serve(listener, router, move || async move {
-        match manager.start().await {
-            Ok(()) => std::future::pending().await,
-            Err(error) => eprintln!("error: {error}"),
-        }
-    });
     tokio::select! {
-        result = server => result,
+        served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
         () = emptied.notified() => Err(format!("{} {EMPTIED}\n{LEADER_RECOVERY}", data_dir.display())),
     }
 }

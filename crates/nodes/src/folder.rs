@@ -153,11 +153,6 @@ impl Folder {
         self.recorded.is_some()
     }
 
-    /// Whether the folder has data without an owner, as those of release 0.3.0 and earlier do.
-    pub(crate) fn has_unclaimed_data(&self) -> bool {
-        self.had_data && !self.has_owner()
-    }
-
     /// Records the node as the owner. Call this once the data is open, but before the node runs.
     pub(crate) fn claim(self) -> Result<(), String> {
         if self.recorded.as_ref() == Some(&self.node) {
@@ -167,7 +162,7 @@ impl Folder {
         let json = serde_json::to_string(&self.node).expect("an owner is plain data") + "\n";
         storage::write_atomically(&self.owner_file, json.as_bytes())
             .map_err(|error| format!("cannot write {file}: {error}"))?;
-        if self.has_unclaimed_data() {
+        if self.had_data && !self.has_owner() {
             eprintln!(
                 "note: the data had no recorded owner, so {file} now assigns it to {}",
                 self.node

@@ -1,17 +1,20 @@
-//! Lets only the right folders take part in a cluster: no emptied or replaced one, and none from
-//! another cluster that uses the same addresses.
+//! Lets only the right folders take part in a cluster: no emptied or replaced one, no older copy,
+//! and none from another cluster that uses the same addresses.
 //!
-//! Students design the messages between their nodes, so the server adds a header with the sender's
-//! [`Card`] to each request and response. The card is stored beside the data, such as in
-//! `raft.cluster` for `raft.redb`. A node with an empty folder answers nothing, and does not run,
-//! until it has passed [`admission`].
+//! Each node stores a [`Card`] beside its data, such as `raft.cluster` for `raft.redb`. After a
+//! start, it greets its peers, and they compare their cards. Students design the messages between
+//! their nodes, so the server adds a [`Stamp`] to each, and delivers only those between nodes that
+//! have greeted each other. A node with an empty folder first has to pass [`admission`].
 
 mod admission;
 mod card;
 mod file;
 mod founders;
+mod migrate;
+mod refusal;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use axum::extract::{Request, State};
@@ -25,27 +28,31 @@ use http::header::CONTENT_TYPE;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use node_kit::real::HttpPeers;
 use node_kit::{PeerError, Peers, Reply};
-use serde_json::json;
+use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
-use tokio::sync::watch;
+use tokio::sync::{Notify, watch};
+use tokio::task::spawn_blocking;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
 pub(crate) use self::admission::Server;
-use self::admission::{Admission, Answer, Obstacle, Round, Step};
-use self::card::{Card, EarlierCard, Stage};
+use self::admission::{Admission, Greeting, Obstacle, Round, Step};
+use self::card::{Card, Progress, Stage};
 use self::file::CardFile;
+use self::refusal::{NO_PEER, OTHER_CLUSTER, Refusal, WRONG_PEER};
 use crate::folder::Folder;
-use crate::program;
+use crate::{program, space};
 
+/// The header with the [`Stamp`]. Under another name, a peer that runs an earlier release would be
+/// taken for a client.
 const HEADER: &str = "splitbrain-founders";
 const STRONG_READ: &str = "/api/products?consistency=strong";
-const ANSWER_TIMEOUT: Duration = Duration::from_secs(1);
+const GREETING_TIMEOUT: Duration = Duration::from_secs(3);
 const READ_TIMEOUT: Duration = Duration::from_secs(30);
 const RETRY_DELAY: Duration = Duration::from_millis(50);
+/// The peers' progress changes with every write, so it is stored at most this often.
+const SAVE_INTERVAL: Duration = Duration::from_millis(100);
 /// An obstacle is printed once it has lasted this long, since most pass while the nodes start.
 const REPORT_DELAY: Duration = Duration::from_secs(1);
-
-const GUIDE: &str = "See \"Recover a damaged node\" in crates/nodes/README.md.";
 
 /// The flags with which an operator asks for a recovery.
 #[derive(Debug, Clone, Copy, clap::Args)]
@@ -59,6 +66,13 @@ pub(crate) struct Recovery {
     accept_loss: bool,
 }
 
+/// A node as the command line describes it.
+pub(crate) struct Peer {
+    pub(crate) address: String,
+    /// A description such as "raft_node 2 of 3".
+    pub(crate) name: String,
+}
+
 /// A node's connection to the other nodes of its cluster. Clones refer to the same node.
 #[derive(Clone)]
 pub(crate) struct Membership(Arc<Shared>);
@@ -66,52 +80,78 @@ pub(crate) struct Membership(Arc<Shared>);
 struct Shared {
     admission: Admission,
     client: HttpPeers,
-    /// The address of each other node.
-    peers: BTreeMap<usize, String>,
+    name: String,
+    peers: BTreeMap<usize, Peer>,
+    /// See [`Progress`].
+    run: u64,
+    writes: Arc<AtomicU64>,
+    /// Locked before `knowledge`, and on its own while it is written.
+    file: Mutex<CardFile>,
     knowledge: Mutex<Knowledge>,
-    /// The reason why this node has to stop, once there is one.
-    error: watch::Sender<Option<String>>,
+    status: watch::Sender<Status>,
+    needs_greeting: Notify,
+    needs_saving: Notify,
 }
 
 struct Knowledge {
     card: Card,
-    file: CardFile,
-    /// See [`Answer::contacts`].
+    /// The run of each peer whose greeting was accepted.
+    greeted: BTreeMap<usize, u64>,
+    /// See [`Greeting::contacts`].
     contacts: BTreeSet<usize>,
-    /// The addresses of peers whose latest response came from another cluster. Requests do not
-    /// count, since their senders need not be this node's peers.
-    strangers: BTreeSet<String>,
-    obstacle: Obstacle,
+    /// The addresses of servers that know no greeting, and would take a peer for a client.
+    ignored: BTreeSet<String>,
+    warnings: BTreeSet<String>,
 }
 
-/// What a node has concluded from the card in a message.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Sender {
-    Member,
-    /// The sender has not been admitted, or has been replaced.
-    Outsider,
-    /// The sender belongs to another cluster.
-    Stranger,
+#[derive(Clone, PartialEq)]
+enum Status {
+    /// The first round of greetings is under way.
+    Starting,
+    Waiting(Obstacle),
+    Running,
+    Stopped(Refusal),
+}
+
+impl Status {
+    fn refusal(&self) -> Option<Refusal> {
+        match self {
+            Self::Stopped(refusal) => Some(*refusal),
+            _ => None,
+        }
+    }
+}
+
+/// The sender of a request or a response.
+#[derive(Serialize, Deserialize)]
+struct Stamp {
+    node: usize,
+    folder: u64,
+    progress: Progress,
+    /// The runs of the sender's peers, as they have greeted it.
+    greeted: Vec<u64>,
 }
 
 impl Membership {
-    /// Reads the card of `node`, or gives one to a new folder. Call this before creating any data,
-    /// because data without a card counts as that of an earlier release.
+    /// Reads the card of `node`, which is one of `nodes`, or gives one to a new folder. Call this
+    /// before creating any data, because data without a card counts as intact.
     pub(crate) fn open(
         server: Server,
         folder: &Folder,
         node: usize,
-        peers: BTreeMap<usize, String>,
+        mut nodes: BTreeMap<usize, Peer>,
         recovery: Recovery,
     ) -> Result<Self, String> {
-        let (mut file, card) = CardFile::read(folder, node, peers.len() + 1)?;
+        let size = nodes.len();
+        let name = nodes.remove(&node).expect("the node is listed").name;
+        let (mut file, card) = CardFile::read(folder, node, size)?;
         let card = match card {
-            Some(card) if card.is_member() || !recovery.rejoin => card,
-            _ if recovery.rejoin => Card::new(node, peers.len() + 1, Stage::Rejoining),
-            _ => Card::new(node, peers.len() + 1, Stage::New),
+            Some(card) if card.takes_part() || !recovery.rejoin => card,
+            _ if recovery.rejoin => Card::new(node, size, Stage::Rejoining),
+            _ => Card::new(node, size, Stage::New),
         };
-        if card.is_replaced() {
-            return Err(replaced(&file));
+        if let Some(refusal) = Refusal::of(&card) {
+            return Err(refusal.explain(file.folder()));
         }
         if !folder.had_data() {
             file.save(&card)?;
@@ -122,132 +162,234 @@ impl Membership {
                 accepts_loss: recovery.accept_loss,
             },
             client: HttpPeers::new(),
-            peers,
+            name,
+            peers: nodes,
+            run: crate::random_id(),
+            writes: Arc::default(),
+            file: Mutex::new(file),
             knowledge: Mutex::new(Knowledge {
                 card,
-                file,
+                greeted: BTreeMap::new(),
                 contacts: BTreeSet::new(),
-                strangers: BTreeSet::new(),
-                obstacle: Obstacle::NoMajority,
+                ignored: BTreeSet::new(),
+                warnings: BTreeSet::new(),
             }),
-            error: watch::Sender::default(),
+            status: watch::Sender::new(Status::Starting),
+            needs_greeting: Notify::new(),
+            needs_saving: Notify::new(),
         })))
     }
 
-    /// Stores the card if it has changed. Call this once the data is locked.
-    pub(crate) fn save(&self) -> Result<(), String> {
-        self.knowledge().save()
+    /// The number of durable writes to the node's data, which its storage must keep up to date.
+    pub(crate) fn writes(&self) -> Arc<AtomicU64> {
+        self.0.writes.clone()
     }
 
-    /// Makes `router` answer only while this node is a member, and only clients and other members.
-    pub(crate) fn guard(&self, router: Router) -> Router {
-        router
-            .layer(from_fn_with_state(self.clone(), check_request))
-            .route(self.path(), post(answer).with_state(self.clone()))
+    /// Records this start. Call it once the data is locked, but before the node has written to it.
+    pub(crate) fn begin_run(&self) {
+        self.knowledge().card.begin_run(self.progress());
     }
 
-    /// Like [`program::serve`], but starts `node` only once this node is a member, and fails as
-    /// soon as it turns out to have the wrong folder.
+    pub(crate) fn is_refilling(&self) -> bool {
+        self.knowledge().card.stage == Stage::Refilling
+    }
+
+    /// Stops a member from counting as intact, because it may have lost some of its data.
+    pub(crate) fn require_refill(&self) -> Result<(), String> {
+        if self.knowledge().card.takes_part() {
+            self.knowledge().card.stage = Stage::Refilling;
+        }
+        self.save()
+    }
+
+    /// Records that the node has all of its data, and counts as intact.
+    pub(crate) async fn complete(&self) {
+        self.knowledge().card.stage = Stage::Member;
+        space::retry(|| self.save()).await;
+        println!("this node has joined its cluster");
+    }
+
+    /// Serves `router` like [`program::serve`], but only to clients and other members. It starts
+    /// `node` once this node may take part, and fails as soon as it has the wrong folder.
     pub(crate) async fn serve<F: Future<Output = ()>>(
-        self,
+        &self,
         listener: TcpListener,
         router: Router,
         node: impl FnOnce() -> F + Send + 'static,
     ) -> Result<(), String> {
-        let mut errors = self.0.error.subscribe();
+        space::retry(|| self.save()).await;
+        let router = router
+            .layer(from_fn_with_state(self.clone(), check_request))
+            .route(self.path(), post(answer).with_state(self.clone()));
+        let this = self.clone();
         let server = program::serve(listener, router, move || async move {
-            if let Err(error) = self.seek_admission().await {
-                self.stop(error);
-                std::future::pending::<()>().await;
-            }
+            this.seek_admission().await;
+            // The node's runtime has one thread, so requests wait until the node first yields.
+            tokio::spawn(async move { this.set_status(Status::Running) });
             node().await;
         });
+        let mut status = self.0.status.subscribe();
+        let refusal = async {
+            status
+                .wait_for(|it| it.refusal().is_some())
+                .await
+                .ok()?
+                .refusal()
+        };
+        tokio::spawn(self.clone().greet_on_demand());
+        tokio::spawn(self.clone().save_on_demand());
         tokio::select! {
             result = server => result,
-            Ok(error) = errors.wait_for(Option::is_some) => Err(error.clone().unwrap_or_default()),
+            Some(refusal) = refusal => {
+                // The folder stays refused even if the peer that knows better is down next time.
+                let _ = self.save();
+                Err(refusal.explain(self.file().folder()))
+            }
         }
     }
 
-    /// Returns once this node is a member, or fails if it is refused.
-    async fn seek_admission(&self) -> Result<(), String> {
-        if self.knowledge().card.is_member() {
-            return Ok(());
-        }
+    /// Returns once this node may take part, and never if it is refused.
+    async fn seek_admission(&self) {
         let peers: Vec<_> = self.0.peers.keys().copied().collect();
-        let mut report_at = Some(Instant::now() + REPORT_DELAY);
+        let mut report_at = None;
         loop {
-            let (round, addresses) = self.ask_peers().await;
-            let step = {
-                let mut knowledge = self.knowledge();
-                let step = self
-                    .0
-                    .admission
-                    .advance(&mut knowledge.card, &peers, &round);
-                knowledge.save()?;
-                if knowledge.card.is_replaced() {
-                    return Err(replaced(&knowledge.file));
-                }
-                step
-            };
-            let obstacle = match step {
-                Step::Announce => {
-                    sleep(RETRY_DELAY).await;
+            let (round, addresses) = self.greet_peers().await;
+            if self.0.status.borrow().refusal().is_some() {
+                return std::future::pending().await;
+            }
+            let admission = self.0.admission;
+            let step = admission.advance(&mut self.knowledge().card, &peers, &round);
+            space::retry(|| self.save()).await;
+            let obstacle = match &step {
+                Step::Enter => break,
+                Step::EnterAfterRead(_) => Obstacle::NoStrongRead,
+                Step::Wait(obstacle) => obstacle.clone(),
+                Step::Refuse(peer) => {
+                    self.set_status(Status::Stopped(Refusal::Emptied(*peer)));
                     continue;
                 }
-                Step::Enter => break,
-                Step::EnterAfterRead(node) if self.reads(addresses[&node]).await => break,
-                Step::EnterAfterRead(_) => Obstacle::NoStrongRead,
-                Step::Wait(obstacle) => obstacle,
-                Step::Refuse(peer) => return Err(emptied(&self.knowledge().file, peer)),
             };
 
-            if self.knowledge().obstacle != obstacle {
-                self.knowledge().obstacle = obstacle;
+            if self.set_status(Status::Waiting(obstacle.clone())) {
                 report_at = Some(Instant::now() + REPORT_DELAY);
             } else if report_at.take_if(|time| *time <= Instant::now()).is_some() {
-                eprintln!("note: {}", waiting(&obstacle));
+                eprintln!("note: {obstacle}");
+            }
+            if let Step::EnterAfterRead(node) = step
+                && self.reads(addresses[&node]).await
+            {
+                break;
             }
             sleep(RETRY_DELAY).await;
         }
 
-        let mut knowledge = self.knowledge();
-        let mut member = knowledge.card.clone();
-        member.stage = Stage::Member;
-        knowledge.file.save(&member)?;
-        knowledge.card = member;
-        println!("this node has joined its cluster");
-        Ok(())
+        let stage = self.knowledge().card.stage;
+        match (stage, self.0.admission.server) {
+            (Stage::Rejoining, Server::Orders) => {
+                self.knowledge().card.stage = Stage::Refilling;
+                space::retry(|| self.save()).await;
+            }
+            (Stage::New | Stage::Rejoining, _) => self.complete().await,
+            (Stage::Refilling | Stage::Member, _) => {}
+        }
     }
 
-    /// Shows this node's card to all peers. Also returns the address at which each has answered.
-    async fn ask_peers(&self) -> (Round, BTreeMap<usize, &String>) {
-        let own = self.knowledge().card.clone();
-        let ask = async |address| {
-            let request = http::Request::post(self.path())
-                .header(CONTENT_TYPE, "application/json")
-                .body(Bytes::from(file::to_json(&own)))
-                .expect("the request is valid");
-            let response = timeout(ANSWER_TIMEOUT, self.0.client.call(address, request)).await;
-            response.ok()?.ok()
-        };
-        let responses = join_all(self.0.peers.values().map(|address| ask(address))).await;
+    /// Greets the peers again after a message has failed, for example once a partition has healed.
+    async fn greet_on_demand(self) {
+        loop {
+            self.0.needs_greeting.notified().await;
+            self.greet_peers().await;
+            sleep(RETRY_DELAY).await;
+        }
+    }
+
+    async fn save_on_demand(self) {
+        loop {
+            self.0.needs_saving.notified().await;
+            let this = self.clone();
+            // A full disk must not silence the node. The next message tries again.
+            let _ = spawn_blocking(move || this.save()).await;
+            sleep(SAVE_INTERVAL).await;
+        }
+    }
+
+    /// Exchanges greetings with all peers. Also returns the address at which each has answered.
+    async fn greet_peers(&self) -> (Round, BTreeMap<usize, &String>) {
+        let own = self.greeting();
+        let answers = join_all(self.0.peers.values().map(|peer| self.greet(peer, &own))).await;
 
         let mut round = Round::default();
         let mut addresses = BTreeMap::new();
-        for (address, response) in self.0.peers.values().zip(responses) {
-            let Some(response) = response else { continue };
-            match serde_json::from_slice::<Answer>(response.body()) {
-                Ok(answer)
-                    if answer.card.size == own.size
-                        && answer.card.node != own.node
-                        && addresses.insert(answer.card.node, address).is_none() =>
-                {
-                    round.answers.push(answer);
-                }
-                _ => round.outsider = Some(address.clone()),
+        for (peer, answer) in self.0.peers.values().zip(answers) {
+            if let Some(answer) = answer
+                && addresses.insert(answer.card.node, &peer.address).is_none()
+            {
+                round.0.push(answer);
             }
         }
+        if round.cards(|peer| own.card.is_stranger(peer)).len() > own.card.size / 2 {
+            self.set_status(Status::Stopped(Refusal::Outnumbered));
+        }
         (round, addresses)
+    }
+
+    /// Returns the answer of `peer`, unless it is silent or cannot be one of this node's peers.
+    async fn greet(&self, peer: &Peer, own: &Greeting) -> Option<Greeting> {
+        let Peer { address, name } = peer;
+        let request = http::Request::post(self.path())
+            .header(CONTENT_TYPE, "application/json")
+            .body(Bytes::from(to_json(own)))
+            .expect("the request is valid");
+        let response = timeout(GREETING_TIMEOUT, self.0.client.call(address, request)).await;
+        let answer = serde_json::from_slice::<Greeting>(response.ok()?.ok()?.body()).ok();
+
+        let warning = match &answer {
+            None => Some(format!("the server at {address} {NO_PEER}")),
+            Some(it) if own.card.is_stranger(&it.card) && it.name == *name => {
+                Some(format!("the node at {address} {OTHER_CLUSTER}"))
+            }
+            Some(Greeting { name: found, .. }) => (found != name)
+                .then(|| format!("expected {name} at {address}, found {found}; {WRONG_PEER}")),
+        };
+        if let Some(warning) = warning
+            && self.knowledge().warnings.insert(warning.clone())
+        {
+            eprintln!("warning: {warning}");
+        }
+        if answer.is_some() {
+            self.knowledge().ignored.remove(address);
+        } else {
+            self.knowledge().ignored.insert(address.clone());
+        }
+        answer.filter(|answer| self.meet(answer))
+    }
+
+    /// This node's greeting. Peers rely on its card, so that is the one on disk.
+    fn greeting(&self) -> Greeting {
+        let _ = self.save();
+        let card = self.file().stored().cloned();
+        Greeting {
+            card: card.expect("the card is stored before the node serves"),
+            name: self.0.name.clone(),
+            run: self.0.run,
+            contacts: self.knowledge().contacts.clone(),
+        }
+    }
+
+    /// Learns from a greeting, or returns `false` if its sender cannot be one of this node's peers.
+    fn meet(&self, other: &Greeting) -> bool {
+        let knowledge = &mut *self.knowledge();
+        if other.card.size != knowledge.card.size || other.card.node == knowledge.card.node {
+            return false;
+        }
+        let is_accepted = knowledge.card.meet(&other.card);
+        if let Some(refusal) = Refusal::of(&knowledge.card) {
+            knowledge.greeted.clear();
+            self.set_status(Status::Stopped(refusal));
+        } else if is_accepted {
+            knowledge.greeted.insert(other.card.node, other.run);
+        }
+        true
     }
 
     /// Whether the Raft node at `address` answers a strong read.
@@ -258,11 +400,11 @@ impl Membership {
         matches!(response, Ok(Ok(response)) if response.status().is_success())
     }
 
-    /// The route at which nodes ask for admission.
+    /// The route at which nodes greet each other.
     fn path(&self) -> &'static str {
         match self.0.admission.server {
-            Server::Raft => "/splitbrain/raft/admission",
-            Server::Orders => "/splitbrain/orders/admission",
+            Server::Raft => "/splitbrain/raft/greeting",
+            Server::Orders => "/splitbrain/orders/greeting",
         }
     }
 
@@ -271,93 +413,73 @@ impl Membership {
         knowledge.unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn stop(&self, error: String) {
-        self.0.error.send_modify(|first| {
-            first.get_or_insert(error);
-        });
+    fn file(&self) -> MutexGuard<'_, CardFile> {
+        self.0.file.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn sign(&self, headers: &mut HeaderMap) {
-        let json = file::to_json(&self.knowledge().card);
+    /// Stores the card if it has changed.
+    fn save(&self) -> Result<(), String> {
+        let mut file = self.file();
+        let card = self.knowledge().card.clone();
+        file.save(&card)
+    }
+
+    /// Returns whether the status has changed. That of a stopped node never does.
+    fn set_status(&self, new: Status) -> bool {
+        self.0.status.send_if_modified(|status| {
+            let changes = *status != new && status.refusal().is_none();
+            if changes {
+                *status = new;
+            }
+            changes
+        })
+    }
+
+    fn progress(&self) -> Progress {
+        Progress {
+            run: self.0.run,
+            writes: self.0.writes.load(Ordering::SeqCst),
+        }
+    }
+
+    fn stamp(&self, headers: &mut HeaderMap) {
+        let knowledge = self.knowledge();
+        let json = to_json(&Stamp {
+            node: knowledge.card.node,
+            folder: knowledge.card.folder,
+            progress: self.progress(),
+            greeted: knowledge.greeted.values().copied().collect(),
+        });
         headers.insert(HEADER, HeaderValue::try_from(json).expect("it is ASCII"));
     }
 
-    /// Learns from the `header` of a peer's message. Releases before 0.5.0 send none.
-    fn meet(&self, header: Option<&HeaderValue>) -> Sender {
-        let header = header.map_or(&[][..], HeaderValue::as_bytes);
-        let knowledge = &mut *self.knowledge();
-        let card = &mut knowledge.card;
-
-        let Ok(other) = serde_json::from_slice::<Card>(header) else {
-            if let Ok(EarlierCard { founders }) = serde_json::from_slice(header) {
-                if founders.is_unsettled(card.size) {
-                    return Sender::Outsider;
-                }
-                if founders.is_foreign(&card.founders, card.size) {
-                    return Sender::Stranger;
-                }
-            }
-            // An earlier release does not say which node it is.
-            knowledge.contacts.extend(self.0.peers.keys());
-            return Sender::Member;
+    /// Whether a message with this `header` may be delivered. If so, its progress is recorded.
+    fn accepts(&self, header: &HeaderValue) -> bool {
+        let Ok(stamp) = serde_json::from_slice::<Stamp>(header.as_bytes()) else {
+            return false;
         };
-        if !other.is_member() {
-            return Sender::Outsider;
-        }
-        if card.is_foreign(&other) {
-            return Sender::Stranger;
-        }
-
-        card.learn(&other);
-        let is_known = card.knows(&other);
-        // A full disk must not silence the node. The next message tries again.
-        let _ = knowledge.save();
-        if knowledge.card.is_replaced() {
-            self.stop(replaced(&knowledge.file));
-            return Sender::Outsider;
-        }
-        if !is_known {
-            return Sender::Outsider;
-        }
-        knowledge.contacts.insert(other.node);
-        Sender::Member
-    }
-
-    /// Notes whether the peer at `address` belongs to another cluster, and stops if most do.
-    fn count_stranger(&self, address: &str, is_stranger: bool) {
         let mut knowledge = self.knowledge();
-        if !is_stranger {
-            knowledge.strangers.remove(address);
-        } else if knowledge.strangers.insert(address.to_owned()) {
-            eprintln!(
-                "warning: the node at {address} belongs to another cluster, and is ignored; stop \
-                 whichever node is left over from an earlier cluster, or has the wrong --data-dir"
-            );
-            if knowledge.strangers.len() > knowledge.card.size / 2 {
-                self.stop(outnumbered(&knowledge.file));
-            }
+        if knowledge.greeted.get(&stamp.node) != Some(&stamp.progress.run)
+            || !stamp.greeted.contains(&self.0.run)
+            || !knowledge.card.is_seated(stamp.node, stamp.folder)
+        {
+            return false;
         }
+        knowledge.contacts.insert(stamp.node);
+        let is_new_run = knowledge.card.witness(stamp.folder, stamp.progress);
+        drop(knowledge);
+        if is_new_run {
+            let _ = self.save();
+        }
+        self.0.needs_saving.notify_one();
+        true
     }
 }
 
-impl Knowledge {
-    fn save(&mut self) -> Result<(), String> {
-        self.file.save(&self.card)
-    }
-}
-
-/// Answers a node that asks for admission, once its seat is on disk.
-async fn answer(State(this): State<Membership>, Json(other): Json<Card>) -> Json<Answer> {
-    let mut knowledge = this.knowledge();
-    let mut card = knowledge.card.clone();
-    card.learn(&other);
-    if knowledge.file.save(&card).is_ok() {
-        knowledge.card = card;
-    }
-    Json(Answer {
-        card: knowledge.file.stored().unwrap_or(&knowledge.card).clone(),
-        contacts: knowledge.contacts.clone(),
-    })
+/// Answers a peer's greeting.
+async fn answer(State(this): State<Membership>, Json(other): Json<Greeting>) -> Json<Greeting> {
+    this.meet(&other);
+    Json(this.greeting())
 }
 
 async fn check_request(
@@ -365,76 +487,45 @@ async fn check_request(
     mut request: Request,
     next: Next,
 ) -> Response {
-    let header = request.headers_mut().remove(HEADER);
-    let reason_to_wait = {
-        let knowledge = this.knowledge();
-        (!knowledge.card.is_member()).then(|| waiting(&knowledge.obstacle))
-    };
-    let mut response = if let Some(reason) = reason_to_wait {
-        let body = Json(json!({ "error": reason }));
-        (StatusCode::SERVICE_UNAVAILABLE, body).into_response()
-    } else if header.is_some() && this.meet(header.as_ref()) != Sender::Member {
-        StatusCode::MISDIRECTED_REQUEST.into_response()
-    } else {
-        next.run(request).await
-    };
-    if header.is_some() {
-        this.sign(response.headers_mut());
+    let mut status = this.0.status.subscribe();
+    let _ = status.wait_for(|it| *it != Status::Starting).await;
+    match &*status.borrow() {
+        Status::Running => {}
+        Status::Waiting(obstacle) => return program::unavailable(obstacle),
+        Status::Starting | Status::Stopped(_) => return program::unavailable("this node stops"),
     }
-    response
+    match request.headers_mut().remove(HEADER) {
+        None => next.run(request).await,
+        Some(header) if this.accepts(&header) => {
+            let mut response = next.run(request).await;
+            this.stamp(response.headers_mut());
+            response
+        }
+        Some(_) => StatusCode::MISDIRECTED_REQUEST.into_response(),
+    }
 }
 
 impl Peers for Membership {
     fn call(&self, to: &str, mut request: http::Request<Bytes>) -> Reply {
-        self.sign(request.headers_mut());
+        self.stamp(request.headers_mut());
         let this = self.clone();
         let to = to.to_owned();
         Box::pin(async move {
-            let mut response = this.0.client.call(&to, request).await?;
-            let sender = this.meet(response.headers_mut().remove(HEADER).as_ref());
-            this.count_stranger(&to, sender == Sender::Stranger);
-            if sender == Sender::Member {
-                return Ok(response);
+            if !this.knowledge().ignored.contains(&to) {
+                let response = this.0.client.call(&to, request).await;
+                let mut response = response.inspect_err(|_| this.0.needs_greeting.notify_one())?;
+                let header = response.headers_mut().remove(HEADER);
+                if header.is_some_and(|header| this.accepts(&header)) {
+                    return Ok(response);
+                }
             }
-            let why = "it is not a member of this cluster".to_owned();
+            this.0.needs_greeting.notify_one();
+            let why = "it does not take part in this cluster".to_owned();
             Err(PeerError::Unknown { to, why })
         })
     }
 }
 
-fn waiting(obstacle: &Obstacle) -> String {
-    format!("this node is waiting to join its cluster: {obstacle}")
-}
-
-fn emptied(file: &CardFile, peer: usize) -> String {
-    format!(
-        "\
-{} has none of this node's data, but node {peer} belongs to a cluster in which it may have had some
-Check --data-dir, and the directory from which you have started the node.
-If its data is really lost, add --rejoin, which refills this folder from the other nodes.
-For a new cluster, stop all the old nodes first. {GUIDE}",
-        file.folder().display()
-    )
-}
-
-fn replaced(file: &CardFile) -> String {
-    format!(
-        "\
-{} is out of date, because this node has since rejoined its cluster with another folder
-Start it with that folder. If that one is lost too, use an empty folder and --rejoin.",
-        file.folder().display()
-    )
-}
-
-/// This node cannot tell whether it is left over, or the only one that still has its data.
-fn outnumbered(file: &CardFile) -> String {
-    format!(
-        "\
-{}: this node belongs to another cluster than most of its peers, so it has stopped
-If those peers were started with empty folders, this folder may hold the last copy of the data.
-Keep it. Stop those peers, and move their folders aside, with any writes that they have accepted.
-Then start this node again, and the peers with their old folders, or with empty ones and --rejoin.
-If it is the peers that have the right data, check --data-dir and --peers. {GUIDE}",
-        file.folder().display()
-    )
+fn to_json(value: &impl Serialize) -> String {
+    serde_json::to_string(value).expect("it is plain data")
 }

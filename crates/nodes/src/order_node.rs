@@ -15,8 +15,7 @@ use order_store::{Member, OrderConfig, ResilientOrderSystem};
 
 use self::seal::SealedDisk;
 use crate::folder::{Folder, Owner};
-use crate::identity::Identity;
-use crate::membership::{Membership, Recovery, Server};
+use crate::membership::{Membership, Peer, Recovery, Server};
 use crate::space::WatchedDisk;
 use crate::storage::KEEP_FOLDER;
 use crate::{addresses, program, storage};
@@ -28,7 +27,6 @@ const EXAMPLE: &str = r#"Example, with each command in its own terminal:
 
 There is a guide in crates/nodes/README.md."#;
 
-/// The other nodes recognise a new disk and refill it, but cannot tell a backup from the original.
 const RECOVERY: &str = "\
 If no other node is intact, copy this folder to a safe place, delete orders.owner and orders.seal,
 and start this node again. Unless the log is unreadable, it keeps the orders that are left in it.
@@ -90,8 +88,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
             nodes.len()
         ));
     }
-    let peers: Vec<String> = nodes.iter().map(|peer| peer.address.clone()).collect();
-    addresses::check("--peers", &peers, port)?;
+    addresses::check("--peers", nodes.iter().map(|peer| &peer.address), port)?;
 
     let address = format!("127.0.0.1:{port}");
     let place = format!("node {node_id} in {region} answers at http://{address}");
@@ -101,46 +98,39 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         nodes: nodes.clone(),
         ..OrderConfig::default()
     };
-    let identity = |id: usize| Identity::Orders {
-        id,
-        nodes: nodes.len(),
-        region: nodes[id].region.clone(),
-    };
     let owner = Owner::Orders {
         id: node_id,
         nodes: nodes.len(),
     };
     let folder = Folder::check(&data_dir, owner, RECOVERY)?;
-    if folder.has_unclaimed_data() {
-        identity(node_id).confirm_size(&peers).await?;
-    }
 
     let listener = program::listen(port).await?;
-    let peer_ids = (0..nodes.len()).filter(|&id| id != node_id);
-    let addresses = peer_ids.clone().zip(peers).collect();
-    let membership = Membership::open(Server::Orders, &folder, node_id, addresses, recovery)?;
+    let described = nodes.iter().enumerate().map(|(id, node)| {
+        let address = node.address.clone();
+        let name = format!("order_node {id} of {} in {}", nodes.len(), node.region);
+        (id, Peer { address, name })
+    });
+    let membership = Membership::open(
+        Server::Orders,
+        &folder,
+        node_id,
+        described.collect(),
+        recovery,
+    )?;
     let path = folder.data_file().display();
-    let (system, log) =
-        open(&folder, &config, &membership).map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => format!("{path}: {error}\n{KEEP_FOLDER}\n{RECOVERY}"),
-            _ => format!("{path}: {error}"),
-        })?;
-    membership.save()?;
+    let system = open(&folder, &config, &membership).map_err(|error| match error.kind() {
+        ErrorKind::InvalidData => format!("{path}: {error}\n{KEEP_FOLDER}\n{RECOVERY}"),
+        _ => format!("{path}: {error}"),
+    })?;
     folder.claim()?;
     println!("{place}, data in {}", data_dir.display());
 
-    for id in peer_ids {
-        identity(id).expect_at(nodes[id].address.clone());
-    }
-    let router = if log.needs_refill() {
-        refill::start(system.clone(), config, log)
-    } else {
-        system.router()
+    let router = refill::guard(system.router(), membership.clone());
+    let refill = refill::run(system.clone(), config, membership.clone());
+    let run = move || async move {
+        tokio::join!(system.run(), refill);
     };
-    let router = identity(node_id).publish(membership.guard(router));
-    membership
-        .serve(listener, router, move || async move { system.run().await })
-        .await
+    membership.serve(listener, router, run).await
 }
 
 /// Checks the log in `folder` against its seal, and opens the node on it.
@@ -148,14 +138,15 @@ fn open(
     folder: &Folder,
     config: &OrderConfig,
     membership: &Membership,
-) -> io::Result<(ResilientOrderSystem, Arc<SealedDisk<FileDisk>>)> {
+) -> io::Result<ResilientOrderSystem> {
     let open_on = |disk: Arc<dyn Disk>| {
         ResilientOrderSystem::open(config.clone(), disk, Arc::new(membership.clone()))
     };
     let path = folder.data_file();
     let log = FileDisk::open(path)?;
     let seal = FileDisk::open(&path.with_extension("seal"))?;
-    let log = match SealedDisk::open(log, seal, config.node_id as u32, folder.has_owner()) {
+    let node = config.node_id as u32;
+    let log = match SealedDisk::open(log, seal, node, folder.has_owner(), membership.writes()) {
         Ok(log) => Arc::new(log),
         Err(error) if error.kind() == ErrorKind::InvalidData => {
             // If the library finds the damage too, prefer its error, which names the byte.
@@ -165,7 +156,11 @@ fn open(
         }
         Err(error) => return Err(error),
     };
+    if log.is_unverified() {
+        membership.require_refill().map_err(io::Error::other)?;
+    }
+    membership.begin_run();
     let system = open_on(Arc::new(WatchedDisk::new(log.clone(), path)))?;
     log.finish_opening()?;
-    Ok((system, log))
+    Ok(system)
 }

@@ -4,12 +4,13 @@ use std::fmt::Display;
 use std::io::{self, ErrorKind};
 use std::process::ExitCode;
 
-use axum::Router;
+use axum::response::{IntoResponse, Response};
+use axum::{Json, Router};
+use http::StatusCode;
+use serde_json::json;
 use tokio::net::TcpListener;
-use tokio::time::{Duration, Instant, sleep, timeout};
+use tokio::time::{Duration, Instant, sleep};
 
-/// How long requests are held back for a node that blocks its thread instead of yielding.
-const START_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long to wait for another process to release a port.
 const PORT_RELEASE_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -44,20 +45,12 @@ pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
 }
 
 /// Serves `router`, and runs `node` on its own thread so that its blocking disk writes do not delay
-/// the request handlers. Requests wait until `node` first yields, but for at most five seconds.
-///
-/// # Errors
-///
-/// Fails if `node` returns or panics, since it is meant to run forever.
-pub async fn serve<F>(
+/// the request handlers. Fails if `node` returns or panics, since it is meant to run forever.
+pub(crate) async fn serve<F: Future<Output = ()>>(
     listener: TcpListener,
     router: Router,
     node: impl FnOnce() -> F + Send + 'static,
-) -> Result<(), String>
-where
-    F: Future<Output = ()>,
-{
-    let (started, start) = tokio::sync::oneshot::channel();
+) -> Result<(), String> {
     let (ended, end) = tokio::sync::oneshot::channel::<()>();
     std::thread::spawn(move || {
         let _ended = ended;
@@ -65,18 +58,18 @@ where
             .enable_all()
             .build()
             .expect("a Tokio runtime can be created");
-        runtime.block_on(async {
-            // The runtime has only one thread, so this task cannot run before the node yields.
-            tokio::spawn(async { started.send(()) });
-            node().await;
-        });
+        runtime.block_on(node());
     });
-    // If the node has stopped instead, `end` reports that below.
-    let _ = timeout(START_TIMEOUT, start).await;
     tokio::select! {
         served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
         _ = end => Err("the node has stopped; see its messages above".to_owned()),
     }
+}
+
+/// Returns a response with the status 503 that gives this `reason`.
+pub(crate) fn unavailable(reason: impl Display) -> Response {
+    let body = Json(json!({ "error": reason.to_string() }));
+    (StatusCode::SERVICE_UNAVAILABLE, body).into_response()
 }
 
 /// Prints the error, if there is one, and returns the program's exit code.
@@ -87,38 +80,5 @@ pub fn finish(result: Result<(), impl Display>) -> ExitCode {
             eprintln!("error: {error}");
             ExitCode::FAILURE
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::sync::atomic::{AtomicBool, Ordering};
-    use std::time::Duration;
-
-    use axum::Router;
-    use axum::routing::get;
-    use bytes::Bytes;
-    use http::Request;
-    use node_kit::Peers;
-    use node_kit::real::HttpPeers;
-    use tokio::net::TcpListener;
-
-    #[tokio::test]
-    async fn a_request_waits_until_the_node_has_started() {
-        static STARTED: AtomicBool = AtomicBool::new(false);
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let address = listener.local_addr().unwrap().to_string();
-        let has_started = get(async || STARTED.load(Ordering::SeqCst).to_string());
-        let router = Router::new().route("/", has_started);
-        tokio::spawn(super::serve(listener, router, || async {
-            // Imitate a thread that the operating system is slow to start.
-            std::thread::sleep(Duration::from_millis(200));
-            STARTED.store(true, Ordering::SeqCst);
-            std::future::pending().await
-        }));
-
-        let request = Request::new(Bytes::new());
-        let response = HttpPeers::new().call(&address, request).await.unwrap();
-        assert_eq!(response.body(), "true");
     }
 }

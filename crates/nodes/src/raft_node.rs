@@ -1,16 +1,17 @@
 //! One node of a cluster that keeps a product catalogue.
 
+mod store;
+
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 
 use clap::Parser;
-use node_kit::{Store, StoreError, Writes};
 use raft_node::{RaftConfig, RaftNode, ReadConsistency};
 
+use self::store::OwnedStore;
 use crate::folder::{Folder, Owner};
-use crate::identity::Identity;
-use crate::membership::{Membership, Recovery, Server};
+use crate::membership::{Membership, Peer, Recovery, Server};
 use crate::{addresses, program, storage};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
@@ -77,8 +78,14 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     }
     addresses::check("--peers", &peers, port)?;
 
-    let mut cluster_nodes = peers.clone();
+    let mut cluster_nodes = peers;
     cluster_nodes.insert(node_id as usize - 1, format!("127.0.0.1:{port}"));
+    let described = (1..).zip(&cluster_nodes).map(|(id, address)| {
+        let address = address.clone();
+        let name = format!("raft_node {id} of {nodes}");
+        (id, Peer { address, name })
+    });
+    let described = described.collect();
     let config = RaftConfig {
         node_id,
         cluster_nodes,
@@ -91,58 +98,24 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         },
         ..RaftConfig::default()
     };
-    let identity = |id| Identity::Raft { id, nodes };
     let folder = Folder::check(&data_dir, Owner::Raft { id: node_id, nodes }, RECOVERY)?;
-    if folder.has_unclaimed_data() {
-        identity(node_id).confirm_size(&peers).await?;
-    }
 
     let listener = program::listen(port).await?;
-    let peer_ids = (1..=nodes).filter(|&id| id != node_id);
-    let addresses = peer_ids.clone().map(|id| id as usize).zip(peers.clone());
-    let membership = Membership::open(
-        Server::Raft,
-        &folder,
-        node_id as usize,
-        addresses.collect(),
-        recovery,
-    )?;
+    let membership =
+        Membership::open(Server::Raft, &folder, node_id as usize, described, recovery)?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
     let (store, _) = storage::open_with_disk(folder.data_file()).map_err(explain)?;
-    claim_store(&*store, node_id).map_err(explain)?;
-    let node = RaftNode::open(config, store, Arc::new(membership.clone())).map_err(explain)?;
-    membership.save()?;
+    let store = OwnedStore::open(store, node_id, membership.writes()).map_err(explain)?;
+    membership.begin_run();
+    let node = RaftNode::open(config, Arc::new(store), Arc::new(membership.clone()));
+    let node = node.map_err(explain)?;
     folder.claim()?;
     println!(
         "node {node_id} of {nodes} answers at http://127.0.0.1:{port}, data in {}",
         data_dir.display()
     );
 
-    for (id, address) in peer_ids.zip(peers) {
-        identity(id).expect_at(address);
-    }
-    let router = identity(node_id).publish(membership.guard(node.router()));
-    membership
-        .serve(listener, router, move || async move { node.run().await })
-        .await
-}
-
-/// Records the node's id in the store itself, which may have been copied without its folder. With
-/// another node's store, this one would forget its own votes and entries.
-fn claim_store(store: &dyn Store, node_id: u32) -> Result<(), StoreError> {
-    const TABLE: &str = "splitbrain/owner";
-    const KEY: &[u8] = b"id";
-    let id = node_id.to_string();
-    match store.get(TABLE, KEY)? {
-        Some(owner) if owner == id.as_bytes() => Ok(()),
-        Some(owner) => Err(StoreError::Damaged(format!(
-            "the file belongs to node {}, but this is node {id}",
-            String::from_utf8_lossy(&owner)
-        ))),
-        None => {
-            let mut writes = Writes::new();
-            writes.put(TABLE, KEY, id);
-            store.commit(writes)
-        }
-    }
+    let router = node.router();
+    let run = move || async move { node.run().await };
+    membership.serve(listener, router, run).await
 }

@@ -3,6 +3,7 @@
 //! A successful write does not show that there is room, because a full disk still accepts writes
 //! into space that a file already owns. So the server probes the disk with a temporary file.
 
+use std::fmt::Display;
 use std::io::{self, ErrorKind, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -58,6 +59,17 @@ impl WatchedDisk {
             });
         }
         result
+    }
+}
+
+/// Repeats a write that the node cannot go on without, and warns if the first attempt fails.
+pub(crate) async fn retry<E: Display>(write: impl Fn() -> Result<(), E>) {
+    match write() {
+        Ok(()) => return,
+        Err(error) => report(&format!("warning: {error}; this node will try again")),
+    }
+    while write().is_err() {
+        tokio::time::sleep(PROBE_INTERVAL).await;
     }
 }
 

@@ -9,6 +9,7 @@ use http::Request;
 use serde::Deserialize;
 use tower::ServiceExt;
 
+use super::history::Position;
 use super::order::Order;
 
 pub(super) const SNAPSHOT_PATH: &str = "/replication/copy";
@@ -17,7 +18,7 @@ pub(super) type Result<T> = std::result::Result<T, Box<dyn Error + Send + Sync>>
 
 pub(super) struct Snapshot {
     pub(super) orders: BTreeMap<u64, Order>,
-    pub(super) position: Option<String>,
+    pub(super) position: Position,
 }
 
 impl Snapshot {
@@ -35,7 +36,14 @@ impl Snapshot {
             orders.extend(line.value.map(|order| (order.id, order)));
             position = line.position;
         }
+        let position = position.as_deref().and_then(Position::parse);
+        let position = position.ok_or("the snapshot does not end with a position")?;
         Ok(Self { orders, position })
+    }
+
+    /// Whether the leader has no orders, and has made no change.
+    pub(super) fn is_unused(&self) -> bool {
+        self.orders.is_empty() && self.position.number == 0
     }
 
     /// Takes a snapshot of the leader that has these routes.
@@ -44,7 +52,7 @@ impl Snapshot {
         let response = leader.oneshot(request).await?;
         let status = response.status();
         if !status.is_success() {
-            return Err(format!("listing them failed with {status}").into());
+            return Err(format!("taking a snapshot failed with {status}").into());
         }
         Self::parse(&to_bytes(response.into_body(), usize::MAX).await?)
     }

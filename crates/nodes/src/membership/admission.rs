@@ -1,13 +1,7 @@
 //! Decides when a node that started with an empty folder may take part in its cluster.
 //!
-//! An empty folder does not show whether its node is new or has lost its data. Only the peers can
-//! tell, and only those that have recorded its earlier folder. So a node becomes a member once
-//! `size / 2` peers have recorded its seat, and claims that seat only after `size.div_ceil(2)`
-//! peers have found it vacant. Together those are more than the `size - 1` peers, so an emptied
-//! node always meets one that knows it, or has to wait for one.
-//!
-//! Only a majority of empty nodes that reach no other node can get past this. They found a new
-//! cluster, which the intact nodes refuse.
+//! An empty folder does not show whether its node is new or has lost its data. So a cluster is
+//! founded only by all of its nodes together, and any later empty folder needs `--rejoin`.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -23,42 +17,37 @@ pub(crate) enum Server {
     Orders,
 }
 
-/// A peer's answer to a node that asks for admission.
+/// What two nodes tell each other before they work together.
 #[derive(Debug, Clone, Serialize, Deserialize)]
-pub(super) struct Answer {
+pub(super) struct Greeting {
     pub(super) card: Card,
-    /// The nodes that the peer has worked with since its process started.
+    /// See [`super::Peer::name`].
+    pub(super) name: String,
+    /// The id of the sender's current run.
+    pub(super) run: u64,
+    /// The nodes that the sender has worked with in this run.
     pub(super) contacts: BTreeSet<usize>,
 }
 
-/// What one round of questions has found out.
+/// The answers to one round of greetings, with at most one from each peer.
 #[derive(Debug, Default)]
-pub(super) struct Round {
-    /// At most one answer from each peer.
-    pub(super) answers: Vec<Answer>,
-    /// The address of a server that runs, but has no card that fits this cluster.
-    pub(super) outsider: Option<String>,
-}
+pub(super) struct Round(pub(super) Vec<Greeting>);
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Step {
     Wait(Obstacle),
-    /// The node has claimed a seat, which its peers have yet to record.
-    Announce,
     /// The node may take part once this member has answered a strong read.
     EnterAfterRead(usize),
     Enter,
-    /// This peer knows the node by another folder.
+    /// This peer belongs to a cluster that has no seat for the node's folder.
     Refuse(usize),
 }
 
 /// The reason why a node cannot take part yet.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Obstacle {
-    NoMajority,
-    Outsider(String),
-    /// One of these nodes may know an earlier folder.
-    TooFewWitnesses(Vec<usize>),
+    Founders(Vec<usize>),
+    Unconfirmed,
     Absent(Vec<usize>),
     NoMember,
     TwoClusters,
@@ -79,23 +68,20 @@ impl Admission {
     /// Decides what the node of `card`, which has these `peers`, does after a `round`.
     pub(super) fn advance(self, card: &mut Card, peers: &[usize], round: &Round) -> Step {
         match card.stage {
-            Stage::New => admit_new(card, peers, round),
+            Stage::New => found(card, peers, round),
             Stage::Rejoining => self.readmit(card, peers, round),
-            Stage::Member => Step::Enter,
+            Stage::Refilling | Stage::Member => Step::Enter,
         }
     }
 
     /// Replaces a node's folder. Every peer has to answer, since any of them may still count on
     /// what the earlier folder has told it.
     fn readmit(self, card: &mut Card, peers: &[usize], round: &Round) -> Step {
-        if let Some(address) = &round.outsider {
-            return Step::Wait(Obstacle::Outsider(address.clone()));
-        }
         let absent = without(peers, &round.cards(|peer| peer.stage != Stage::New));
         if !absent.is_empty() {
             return Step::Wait(Obstacle::Absent(absent));
         }
-        let members = round.cards(Card::is_member);
+        let members = round.cards(Card::takes_part);
         let Some(first) = members.first() else {
             return Step::Wait(Obstacle::NoMember);
         };
@@ -104,7 +90,7 @@ impl Admission {
             return Step::Wait(Obstacle::TwoClusters);
         }
 
-        let mut emptied = without(peers, &members);
+        let mut emptied = without(peers, &round.cards(|peer| peer.stage == Stage::Member));
         emptied.push(card.node);
         emptied.sort_unstable();
         let copies_of_a_write = match self.server {
@@ -116,9 +102,8 @@ impl Admission {
         }
 
         // A Raft node keeps the votes and acknowledgements of others in memory until it restarts.
-        let has_worked_with_it = |answer: &&Answer| answer.contacts.contains(&card.node);
-        let unrestarted = round.answers.iter().filter(has_worked_with_it);
-        let unrestarted: Vec<_> = unrestarted.map(|answer| answer.card.node).collect();
+        let unrestarted = round.0.iter().filter(|it| it.contacts.contains(&card.node));
+        let unrestarted: Vec<_> = unrestarted.map(|it| it.card.node).collect();
         if self.server == Server::Raft && !unrestarted.is_empty() {
             return Step::Wait(Obstacle::NotRestarted(unrestarted));
         }
@@ -127,10 +112,10 @@ impl Admission {
             card.join(&round.cards(|peer| peer.has_cluster() && !is_foreign(peer)));
         }
         if !members.iter().all(|peer| peer.knows(card)) {
-            return Step::Announce;
+            return Step::Wait(Obstacle::Unconfirmed);
         }
         match self.server {
-            // The order store refills a new disk by itself.
+            // The node has to take part in order to be refilled.
             Server::Orders => Step::Enter,
             // The read proves that a majority without this node has every committed entry, and a
             // newer term than any leader that it helped to elect.
@@ -143,51 +128,40 @@ impl Admission {
     }
 }
 
-fn admit_new(card: &mut Card, peers: &[usize], round: &Round) -> Step {
-    if card.has_cluster() {
-        let related = round.cards(|peer| peer.has_cluster() && !peer.is_foreign(card));
-        let witnesses = related.iter().filter(|peer| peer.knows(card));
-        return if witnesses.count() >= card.size / 2 {
-            Step::Enter
-        } else {
-            Step::Wait(Obstacle::NoMajority)
-        };
-    }
-
-    if let Some(peer) = round.cards(|peer| peer.objects_to(card)).first() {
+/// Each node proposes the folders that it has found, and enters once all proposals are the same.
+fn found(card: &mut Card, peers: &[usize], round: &Round) -> Step {
+    let settled = round.cards(|peer| peer.stage != Stage::New && peer.has_cluster());
+    if let Some(peer) = settled.iter().find(|peer| !peer.knows(card)) {
         return Step::Refuse(peer.node);
     }
-    if let Some(cofounder) = round.cards(|peer| peer.knows(card)).first() {
-        card.join(&[cofounder]);
-        return Step::Announce;
-    }
-    if let Some(address) = &round.outsider {
-        return Step::Wait(Obstacle::Outsider(address.clone()));
-    }
+    let agrees = |card: &Card, peer: &Card| peer.knows(card) && !peer.is_foreign(card);
 
-    let is_empty = |peer: &Card| peer.stage == Stage::New && !peer.has_cluster();
-    if round.answers.iter().all(|answer| is_empty(&answer.card)) {
-        if round.answers.len() < card.size / 2 {
-            return Step::Wait(Obstacle::NoMajority);
+    // A peer that has already entered proves that all nodes have agreed.
+    if let Some(peer) = settled.first() {
+        if card.has_cluster() && agrees(card, peer) {
+            return Step::Enter;
         }
-        card.found(&round.cards(is_empty));
-        return Step::Announce;
+        card.join(&[peer]);
+        return Step::Wait(Obstacle::Unconfirmed);
     }
 
-    let witnesses = round.cards(Card::has_cluster);
-    if witnesses.iter().any(|peer| peer.is_foreign(witnesses[0])) {
-        return Step::Wait(Obstacle::TwoClusters);
+    let founders = round.cards(|peer| peer.stage == Stage::New);
+    let absent = without(peers, &founders);
+    if !absent.is_empty() {
+        return Step::Wait(Obstacle::Founders(absent));
     }
-    if witnesses.len() < card.size.div_ceil(2) {
-        return Step::Wait(Obstacle::TooFewWitnesses(without(peers, &witnesses)));
+    let announced = card.clone();
+    card.propose(&founders);
+    if *card == announced && founders.iter().all(|peer| agrees(card, peer)) {
+        Step::Enter
+    } else {
+        Step::Wait(Obstacle::Unconfirmed)
     }
-    card.join(&witnesses);
-    Step::Announce
 }
 
 impl Round {
-    fn cards(&self, keep: impl Fn(&Card) -> bool) -> Vec<&Card> {
-        let cards = self.answers.iter().map(|answer| &answer.card);
+    pub(super) fn cards(&self, keep: impl Fn(&Card) -> bool) -> Vec<&Card> {
+        let cards = self.0.iter().map(|greeting| &greeting.card);
         cards.filter(|card| keep(card)).collect()
     }
 }
@@ -206,19 +180,15 @@ fn name(nodes: &[usize]) -> String {
 
 impl fmt::Display for Obstacle {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("this node is waiting to join its cluster: ")?;
         match self {
-            Self::NoMajority => f.write_str("a majority of the nodes must be running"),
-            Self::Outsider(address) => write!(
+            Self::Founders(nodes) => write!(
                 f,
-                "the server at {address} cannot tell whether this node has had data; upgrade it \
-                 if it runs release 0.6.0 or earlier, and otherwise check --peers"
-            ),
-            Self::TooFewWitnesses(nodes) => write!(
-                f,
-                "it may have had data, and too few nodes are running to rule that out; start {}, \
-                 or check --data-dir",
+                "its folder is empty, and a new cluster needs all nodes; start {}, or check \
+                 --data-dir",
                 name(nodes)
             ),
+            Self::Unconfirmed => f.write_str("the other nodes have yet to record its folder"),
             Self::Absent(nodes) => write!(
                 f,
                 "all nodes must be running; start {}, and give --rejoin to any node without data",
@@ -242,8 +212,8 @@ impl fmt::Display for Obstacle {
                 };
                 write!(
                     f,
-                    "{} have no data, so going on loses {loss}; put their folders back, or \
-                     restart them with --rejoin --accept-loss",
+                    "{} are without their data, so going on loses {loss}; put this node's folder \
+                     back, or restart it with --rejoin --accept-loss",
                     name(nodes)
                 )
             }

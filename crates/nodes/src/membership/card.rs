@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use uuid::Uuid;
 
 use super::founders::Founders;
 
@@ -15,6 +14,15 @@ struct Seat {
     generation: u64,
 }
 
+/// How far a folder has got. The count alone would not do, because an older copy can catch up.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Progress {
+    /// The random id that the node drew when it started.
+    pub(super) run: u64,
+    /// The number of durable writes to the folder's data, in all runs together.
+    pub(super) writes: u64,
+}
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub(super) enum Stage {
@@ -22,7 +30,9 @@ pub(super) enum Stage {
     New,
     /// The operator has asked for the folder to replace an earlier one.
     Rejoining,
-    /// The node takes part in its cluster.
+    /// The node works with its peers, but may still lack orders that it once had.
+    Refilling,
+    /// The node counts as intact.
     Member,
 }
 
@@ -32,68 +42,63 @@ pub(super) struct Card {
     /// The number of nodes in the cluster.
     pub(super) size: usize,
     /// The folder's random id.
-    folder: u64,
+    pub(super) folder: u64,
     pub(super) stage: Stage,
     pub(super) founders: Founders,
     /// The seats by node. There are none until this node has claimed its own.
     seats: BTreeMap<usize, Seat>,
-    /// Whether the cluster is older than its seats, so that a node without one may have had data.
-    is_upgraded: bool,
-}
-
-/// The card of releases 0.5.0 and 0.6.0. Those releases read the same field from a [`Card`].
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct EarlierCard {
-    pub(super) founders: Founders,
+    /// The number of writes at the end of each run of this folder. The last run has `u64::MAX`.
+    #[serde(default)]
+    runs: BTreeMap<u64, u64>,
+    /// The progress in the latest message from each other folder.
+    #[serde(default)]
+    seen: BTreeMap<u64, Progress>,
+    /// Whether a peer has seen progress that this copy of the folder lacks.
+    #[serde(default)]
+    pub(super) is_older_copy: bool,
 }
 
 impl Card {
     /// The card of an empty folder.
     pub(super) fn new(node: usize, size: usize, stage: Stage) -> Self {
-        let (_, folder) = Uuid::new_v4().as_u64_pair();
         Self {
             node,
             size,
-            folder,
+            folder: crate::random_id(),
             stage,
             founders: Founders::default(),
             seats: BTreeMap::new(),
-            is_upgraded: false,
+            runs: BTreeMap::new(),
+            seen: BTreeMap::new(),
+            is_older_copy: false,
         }
     }
 
-    /// The card of a folder that an earlier release has used, with any card that it left there.
-    pub(super) fn upgraded(node: usize, size: usize, earlier: Option<EarlierCard>) -> Self {
-        let mut card = Self::new(node, size, Stage::New);
-        card.founders = match earlier {
-            Some(earlier) if earlier.founders.is_unsettled(size) => return card,
-            Some(earlier) => earlier.founders,
-            None => Founders::upgraded(node, card.folder),
-        };
-        card.take_seat();
-        card.stage = Stage::Member;
-        card.is_upgraded = true;
-        card
+    /// Records a start of the node, which ends all earlier runs.
+    pub(super) fn begin_run(&mut self, start: Progress) {
+        for end in self.runs.values_mut() {
+            *end = start.writes.min(*end);
+        }
+        self.runs.insert(start.run, u64::MAX);
     }
 
-    pub(super) fn is_member(&self) -> bool {
-        self.stage == Stage::Member
+    /// Whether the node has been admitted to its cluster.
+    pub(super) fn takes_part(&self) -> bool {
+        matches!(self.stage, Stage::Refilling | Stage::Member)
     }
 
     pub(super) fn has_cluster(&self) -> bool {
         !self.seats.is_empty()
     }
 
-    /// Whether this card gives the seat of `other`'s node to `other`'s folder.
-    pub(super) fn knows(&self, other: &Self) -> bool {
-        let seat = self.seats.get(&other.node);
-        seat.is_some_and(|seat| seat.folder == other.folder)
+    pub(super) fn is_seated(&self, node: usize, folder: u64) -> bool {
+        let seat = self.seats.get(&node);
+        seat.is_some_and(|seat| seat.folder == folder)
     }
 
-    /// Whether this card shows that `other`'s node has had another folder, or cannot rule it out.
-    pub(super) fn objects_to(&self, other: &Self) -> bool {
-        !self.knows(other) && (self.is_upgraded || self.seats.contains_key(&other.node))
+    /// Whether this card gives the seat of `other`'s node to `other`'s folder.
+    pub(super) fn knows(&self, other: &Self) -> bool {
+        self.is_seated(other.node, other.folder)
     }
 
     /// Whether a newer folder has taken this one's seat.
@@ -113,8 +118,13 @@ impl Card {
             || self.seats.iter().any(is_disputed)
     }
 
-    /// Starts a cluster together with the new folders of `others`.
-    pub(super) fn found(&mut self, others: &[&Self]) {
+    /// Whether the two nodes take part in different clusters.
+    pub(super) fn is_stranger(&self, other: &Self) -> bool {
+        self.takes_part() && other.takes_part() && self.is_foreign(other)
+    }
+
+    /// Proposes a new cluster with the empty folders of all `others`.
+    pub(super) fn propose(&mut self, others: &[&Self]) {
         let mut folders: Vec<_> = others.iter().map(|it| (it.node, it.folder)).collect();
         folders.push((self.node, self.folder));
         for &(node, folder) in &folders {
@@ -127,6 +137,7 @@ impl Card {
     /// Claims a seat in the cluster of `peers`, of which there must be at least one.
     pub(super) fn join(&mut self, peers: &[&Self]) {
         self.founders = peers[0].founders.clone();
+        self.seats.clear();
         for peer in peers {
             self.merge(peer);
         }
@@ -135,7 +146,7 @@ impl Card {
         }
     }
 
-    fn take_seat(&mut self) {
+    pub(super) fn take_seat(&mut self) {
         let earlier = self.seats.get(&self.node).map_or(0, |seat| seat.generation);
         let seat = Seat {
             folder: self.folder,
@@ -144,15 +155,34 @@ impl Card {
         self.seats.insert(self.node, seat);
     }
 
-    /// Learns the seats that `other` knows, if the two belong to one cluster.
-    pub(super) fn learn(&mut self, other: &Self) {
-        if self.has_cluster() && other.has_cluster() && !self.is_foreign(other) {
-            self.merge(other);
+    /// Learns from the card of a peer, and returns whether the two may work together.
+    pub(super) fn meet(&mut self, other: &Self) -> bool {
+        self.is_older_copy |= other.has_seen_more_of(self);
+        if !self.has_cluster() || !other.has_cluster() || self.is_foreign(other) {
+            return false;
         }
+        self.merge(other);
+        self.knows(other) && !self.has_seen_more_of(other)
+    }
+
+    fn has_seen_more_of(&self, other: &Self) -> bool {
+        self.seen.get(&other.folder).is_some_and(|seen| {
+            let end = other.runs.get(&seen.run);
+            end.is_none_or(|&end| end < seen.writes)
+        })
+    }
+
+    /// Records the progress in a message from `folder`, and returns whether it is from a new run.
+    pub(super) fn witness(&mut self, folder: u64, progress: Progress) -> bool {
+        let earlier = self.seen.get(&folder).filter(|it| it.run == progress.run);
+        let is_new_run = earlier.is_none();
+        if earlier.is_none_or(|earlier| earlier.writes < progress.writes) {
+            self.seen.insert(folder, progress);
+        }
+        is_new_run
     }
 
     fn merge(&mut self, other: &Self) {
-        self.is_upgraded |= other.is_upgraded;
         for (&node, &theirs) in &other.seats {
             let ours = self.seats.entry(node).or_insert(theirs);
             if theirs.generation > ours.generation {

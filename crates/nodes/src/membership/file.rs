@@ -5,6 +5,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use super::card::Card;
+use super::migrate;
 use crate::folder::Folder;
 use crate::storage;
 
@@ -40,13 +41,12 @@ impl CardFile {
                 }
                 Ok(card) => Some(stored.insert(card).clone()),
                 Err(error) => {
-                    let earlier = serde_json::from_slice(&bytes);
-                    let earlier = earlier.map_err(|_| damaged(&error.to_string()))?;
-                    Some(Card::upgraded(node, size, Some(earlier)))
+                    let card = migrate::from_founders(&bytes, node, size);
+                    Some(card.ok_or_else(|| damaged(&error.to_string()))?)
                 }
             },
             Err(error) if error.kind() == ErrorKind::NotFound => {
-                Some(Card::upgraded(node, size, None))
+                Some(migrate::from_nothing(node, size))
             }
             Err(error) => return Err(format!("{}: {error}", path.display())),
         };
@@ -64,14 +64,11 @@ impl CardFile {
     /// Stores `card`, unless the file already holds it.
     pub(super) fn save(&mut self, card: &Card) -> Result<(), String> {
         if self.stored() != Some(card) {
-            storage::write_atomically(&self.path, (to_json(card) + "\n").as_bytes())
+            let json = serde_json::to_string(card).expect("a card is plain data") + "\n";
+            storage::write_atomically(&self.path, json.as_bytes())
                 .map_err(|error| format!("cannot write {}: {error}", self.path.display()))?;
             self.stored = Some(card.clone());
         }
         Ok(())
     }
-}
-
-pub(super) fn to_json(card: &Card) -> String {
-    serde_json::to_string(card).expect("a card is plain data")
 }

@@ -1,9 +1,7 @@
 //! Names a cluster by the data folders that started it.
 //!
-//! Nodes cannot simply agree on an id, since that would take a consensus of its own. Instead, a
-//! new node that finds a majority of new folders takes their ids as the name. The nodes of one
-//! cluster may end up with different sets, but any two majorities overlap. So two sets without a
-//! common folder are two clusters.
+//! A stored set may name only a majority of the nodes, and differ between them. But any two
+//! majorities overlap, so two sets without a common folder are two clusters.
 
 use std::collections::BTreeSet;
 

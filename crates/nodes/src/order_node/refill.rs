@@ -1,81 +1,85 @@
-//! Gets a node's orders back after a cut of its log that may have removed confirmed records.
+//! Gets a node's orders back after it has rejoined, or if its log had no seal to vouch for it.
 //!
-//! This happens to a log that has no seal yet. Refusing it would be wrong, since a power failure
-//! can tear the logs of all nodes at once. But the node may have forgotten its latest ids, so it
-//! accepts no order until every other node has sent it its copies again.
+//! The library refills a new disk by itself, but does not say when it has finished. So the server
+//! asks for a refill through the handout's routes. Until then, the node does not count as intact,
+//! and accepts no order, since it may have forgotten its latest ids.
 
-use std::sync::Arc;
-
+use axum::Router;
 use axum::extract::{Request, State};
 use axum::middleware::{Next, from_fn_with_state};
-use axum::response::{IntoResponse, Response};
-use axum::{Json, Router};
+use axum::response::Response;
 use bytes::Bytes;
-use http::{Method, StatusCode};
+use http::Method;
 use node_kit::Peers;
-use node_kit::real::{FileDisk, HttpPeers};
-use order_store::{OrderConfig, ReplicaStatus, ResilientOrderSystem};
-use serde_json::json;
+use node_kit::real::HttpPeers;
+use order_store::{NodeStatus, OrderConfig, ReplicaStatus, ResilientOrderSystem};
 use tokio::time::{Duration, sleep, timeout};
 
-use super::seal::SealedDisk;
+use crate::membership::Membership;
+use crate::program;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(60);
-const RETRY_DELAY: Duration = Duration::from_millis(200);
-const REASON: &str = "the log may have lost confirmed records, so this node accepts no order \
-                      until all other nodes are running and have sent it their copies";
+const RETRY_DELAY: Duration = Duration::from_millis(50);
+const REASON: &str = "this node is being refilled, and accepts no order until all other nodes are \
+                      running and have sent their copies";
 
-type Log = Arc<SealedDisk<FileDisk>>;
-
-/// Starts the refill, and returns the node's routes, which refuse new orders until it is complete.
-pub(super) fn start(system: ResilientOrderSystem, config: OrderConfig, log: Log) -> Router {
-    eprintln!("warning: {REASON}");
-    let router = system
-        .router()
-        .layer(from_fn_with_state(log.clone(), refuse_orders));
-    tokio::spawn(async move {
-        for peer in (0..config.nodes.len()).filter(|&peer| peer != config.node_id) {
-            while refill_from(&system, &config, peer).await.is_none() {
-                sleep(RETRY_DELAY).await;
-            }
-        }
-        match log.mark_refilled() {
-            Ok(()) => println!("all other nodes have sent their copies"),
-            Err(error) => eprintln!("warning: cannot update the log's seal: {error}"),
-        }
-    });
-    router
+/// Makes a node's routes refuse new orders during a refill.
+pub(super) fn guard(router: Router, membership: Membership) -> Router {
+    router.layer(from_fn_with_state(membership, refuse_orders))
 }
 
-async fn refuse_orders(State(log): State<Log>, request: Request, next: Next) -> Response {
-    if request.method() == Method::POST && request.uri().path() == "/orders" && log.needs_refill() {
-        return (
-            StatusCode::SERVICE_UNAVAILABLE,
-            Json(json!({ "error": REASON })),
-        )
-            .into_response();
+async fn refuse_orders(State(node): State<Membership>, request: Request, next: Next) -> Response {
+    if request.method() == Method::POST && request.uri().path() == "/orders" && node.is_refilling()
+    {
+        return program::unavailable(REASON);
     }
     next.run(request).await
 }
 
-/// Asks `peer` for everything that this node should have. Returns `None` if that must be repeated.
-async fn refill_from(
+/// Returns once the node counts as intact.
+pub(super) async fn run(system: ResilientOrderSystem, config: OrderConfig, membership: Membership) {
+    if !membership.is_refilling() {
+        return;
+    }
+    eprintln!("note: {REASON}");
+    for peer in (0..config.nodes.len()).filter(|&peer| peer != config.node_id) {
+        // The lost data may have held the second copy of an order whose homes are other nodes.
+        for target in (0..config.nodes.len()).filter(|&target| target != peer) {
+            while resend(&system, &config, peer, target).await.is_none() {
+                sleep(RETRY_DELAY).await;
+            }
+        }
+    }
+    membership.complete().await;
+}
+
+/// Has `peer` send `target` everything that it should have. Returns `None` if that has failed.
+async fn resend(
     system: &ResilientOrderSystem,
     config: &OrderConfig,
     peer: usize,
+    target: usize,
 ) -> Option<()> {
     let address = &config.nodes[peer].address;
+    let report = call(address, Method::GET, "/replication").await?;
+    let report: Vec<ReplicaStatus> = serde_json::from_slice(&report).ok()?;
 
     // A node is not a home of all its own orders, and learns those ids from its peers' reports.
     // The count of a peer's orders shows that such a report has arrived.
     let has_orders =
-        |nodes: Vec<ReplicaStatus>| nodes.iter().any(|it| it.node == peer && it.orders > 0);
-    let actual = serde_json::from_slice(&call(address, Method::GET, "/replication").await?).ok()?;
-    if has_orders(actual) && !has_orders(system.get_replication_status()) {
+        |nodes: &[ReplicaStatus]| nodes.iter().any(|it| it.node == peer && it.orders > 0);
+    if has_orders(&report) && !has_orders(&system.get_replication_status()) {
         return None;
     }
 
-    let path = format!("/replication/{}", config.node_id);
+    // A failed node is the home of no order, so it would be sent nothing. One that has only just
+    // returned may still be missing from the peer's ring.
+    let is_healthy = |it: &ReplicaStatus| it.node == target && it.status == NodeStatus::Healthy;
+    if !report.iter().any(is_healthy) {
+        return None;
+    }
+    sleep(config.sync_interval * 2).await;
+    let path = format!("/replication/{target}");
     call(address, Method::POST, &path).await.map(drop)
 }
 

@@ -5,12 +5,15 @@
 //! harm bytes that were not synced, so a log that no longer matches its seal is damaged.
 
 use std::io::{self, ErrorKind};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use node_kit::Disk;
 
 /// A seal is overwritten in place. It is far smaller than a sector, so a crash cannot tear it.
-const SEAL_LEN: usize = 17;
+const SEAL_LEN: usize = 29;
+/// The length of a seal whose second part, the number of syncs, has not been written yet.
+const SHORT_SEAL_LEN: usize = 17;
 
 #[derive(Debug, Clone, Copy)]
 struct Seal {
@@ -18,15 +21,19 @@ struct Seal {
     /// The CRC-32 of the first `len` bytes. It starts from the node's id, so that another node's
     /// log does not match even with that node's seal.
     checksum: u32,
-    /// Opening the log removed bytes that may have been confirmed.
-    needs_refill: bool,
+    /// The log was sealed as it was found, so it may have lost confirmed records before.
+    is_unverified: bool,
+    /// How often the log has been synced. Unlike its length, this never goes back.
+    syncs: u64,
 }
 
 impl Seal {
     fn encode(self) -> Vec<u8> {
         let mut bytes = self.len.to_le_bytes().to_vec();
         bytes.extend(self.checksum.to_le_bytes());
-        bytes.push(self.needs_refill.into());
+        bytes.push(self.is_unverified.into());
+        bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
+        bytes.extend(self.syncs.to_le_bytes());
         bytes.extend(crc32fast::hash(&bytes).to_le_bytes());
         bytes
     }
@@ -34,19 +41,19 @@ impl Seal {
     fn decode(bytes: &[u8]) -> Option<Self> {
         let (len, rest) = bytes.split_first_chunk()?;
         let (checksum, rest) = rest.split_first_chunk()?;
+        let syncs = bytes.get(SHORT_SEAL_LEN..)?.first_chunk();
         let seal = Self {
             len: u64::from_le_bytes(*len),
             checksum: u32::from_le_bytes(*checksum),
-            needs_refill: *rest.first()? != 0,
+            is_unverified: *rest.first()? != 0,
+            syncs: syncs.copied().map_or(0, u64::from_le_bytes),
         };
-        (seal.encode() == bytes).then_some(seal)
+        let is_whole = [SHORT_SEAL_LEN, SEAL_LEN].contains(&bytes.len());
+        (is_whole && seal.encode().starts_with(bytes)).then_some(seal)
     }
 
     fn read(disk: &dyn Disk) -> io::Result<Option<Self>> {
-        let mut bytes = [0; SEAL_LEN];
-        if disk.len()? < SEAL_LEN as u64 {
-            return Ok(None);
-        }
+        let mut bytes = vec![0; disk.len()?.min(SEAL_LEN as u64) as usize];
         disk.read(0, &mut bytes)?;
         Ok(Self::decode(&bytes))
     }
@@ -58,6 +65,8 @@ pub(super) struct SealedDisk<D> {
     log: D,
     seal_file: D,
     node: u32,
+    /// The number of syncs in the stored seal.
+    syncs: Arc<AtomicU64>,
     state: Mutex<State>,
 }
 
@@ -70,8 +79,14 @@ struct State {
 
 impl<D: Disk> SealedDisk<D> {
     /// Checks a log against its seal, without writing anything. Damage is an error of the kind
-    /// `InvalidData`. If the seal is missing and not required, the whole log counts as confirmed.
-    pub(super) fn open(log: D, seal_file: D, node: u32, requires_seal: bool) -> io::Result<Self> {
+    /// `InvalidData`. If the seal is missing and not required, the log is taken as it is.
+    pub(super) fn open(
+        log: D,
+        seal_file: D,
+        node: u32,
+        requires_seal: bool,
+        syncs: Arc<AtomicU64>,
+    ) -> io::Result<Self> {
         let damaged = |why: &str| {
             io::Error::new(ErrorKind::InvalidData, format!("the log is damaged: {why}"))
         };
@@ -95,9 +110,11 @@ impl<D: Disk> SealedDisk<D> {
             None => Seal {
                 len,
                 checksum: checksum(&log, node, 0, len)?,
-                needs_refill: false,
+                is_unverified: true,
+                syncs: 0,
             },
         };
+        syncs.store(seal.syncs, Ordering::SeqCst);
         let state = Mutex::new(State {
             seal,
             is_opening: true,
@@ -106,26 +123,21 @@ impl<D: Disk> SealedDisk<D> {
             log,
             seal_file,
             node,
+            syncs,
             state,
         })
+    }
+
+    /// Whether the log may have lost confirmed records. Ask before the node opens it.
+    pub(super) fn is_unverified(&self) -> bool {
+        self.state().seal.is_unverified
     }
 
     /// Seals the log once the node has opened it. Later cuts are the node's own compactions.
     pub(super) fn finish_opening(&self) -> io::Result<()> {
         self.state().is_opening = false;
+        self.state().seal.is_unverified = false;
         self.sync()
-    }
-
-    /// Whether this start or an earlier one has cut off bytes that may have been confirmed.
-    pub(super) fn needs_refill(&self) -> bool {
-        self.state().seal.needs_refill
-    }
-
-    /// Records that the other nodes have replaced whatever was cut off.
-    pub(super) fn mark_refilled(&self) -> io::Result<()> {
-        let mut state = self.state();
-        state.seal.needs_refill = false;
-        self.store(state.seal)
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -175,7 +187,6 @@ impl<D: Disk> Disk for SealedDisk<D> {
                 "warning: the log ends in an incomplete record, and is cut from {} to {len} bytes",
                 self.log.len()?
             );
-            state.seal.needs_refill |= len < state.seal.len;
         }
         self.unseal_from(len, &mut state.seal)?;
         self.log.set_len(len)
@@ -187,7 +198,10 @@ impl<D: Disk> Disk for SealedDisk<D> {
         let len = self.log.len()?;
         seal.checksum = checksum(&self.log, seal.checksum, seal.len, len)?;
         seal.len = len;
-        self.store(*seal)
+        seal.syncs += 1;
+        self.store(*seal)?;
+        self.syncs.store(seal.syncs, Ordering::SeqCst);
+        Ok(())
     }
 }
 
@@ -212,18 +226,13 @@ mod tests {
 
     /// Opens a log that has no seal yet.
     fn unsealed(log: &[u8]) -> SealedDisk<MemoryDisk> {
-        SealedDisk::open(
-            MemoryDisk::with(log.to_vec()),
-            MemoryDisk::new(),
-            NODE,
-            false,
-        )
-        .unwrap()
+        let log = MemoryDisk::with(log.to_vec());
+        SealedDisk::open(log, MemoryDisk::new(), NODE, false, Arc::default()).unwrap()
     }
 
     fn reopen(log: &[u8], seal: &[u8], node: u32) -> io::Result<SealedDisk<MemoryDisk>> {
         let [log, seal] = [log, seal].map(|bytes| MemoryDisk::with(bytes.to_vec()));
-        SealedDisk::open(log, seal, node, true)
+        SealedDisk::open(log, seal, node, true, Arc::default())
     }
 
     #[test]
@@ -244,7 +253,9 @@ mod tests {
                 damaged[file][at] ^= 1;
                 assert_eq!(error(&damaged, NODE), damage, "file {file} changed at {at}");
                 damaged[file].truncate(at);
-                assert_eq!(error(&damaged, NODE), damage, "file {file} cut at {at}");
+                let is_short_seal = (file, at) == (1, SHORT_SEAL_LEN);
+                let expected = if is_short_seal { None } else { damage };
+                assert_eq!(error(&damaged, NODE), expected, "file {file} cut at {at}");
             }
         }
     }
@@ -270,7 +281,7 @@ mod tests {
 
                     let log = disk.log.crash(seed).bytes();
                     let reopened = reopen(&log, &disk.seal_file.bytes(), NODE);
-                    let is_intact = reopened.is_ok_and(|disk| !disk.needs_refill());
+                    let is_intact = reopened.is_ok_and(|disk| !disk.is_unverified());
                     assert!(is_intact, "seed {seed}, step {step} of file {file}");
                     if result.is_ok() {
                         break;
@@ -278,23 +289,5 @@ mod tests {
                 }
             }
         }
-    }
-
-    #[test]
-    fn a_cut_of_an_unsealed_log_is_remembered_until_the_refill() {
-        let restart = |disk: SealedDisk<MemoryDisk>| {
-            reopen(&disk.log.bytes(), &disk.seal_file.bytes(), NODE).unwrap()
-        };
-        let disk = unsealed(b"first\0\0\0");
-        disk.set_len(5).unwrap();
-        let disk = restart(disk);
-        assert!(disk.needs_refill());
-        disk.mark_refilled().unwrap();
-
-        // The seal now proves that a torn record was never confirmed.
-        disk.write(5, b"sec").unwrap();
-        let disk = restart(disk);
-        disk.set_len(5).unwrap();
-        assert!(!disk.needs_refill());
     }
 }

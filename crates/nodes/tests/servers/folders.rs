@@ -4,7 +4,7 @@ use std::fs;
 
 use nodes::chaos::free_ports;
 
-use crate::trio::{KINDS, Kind, Trio};
+use crate::trio::{KINDS, Kind, Trio, others};
 
 /// Returns stopped servers, of which the first two have a folder.
 async fn with_folders(kind: Kind) -> Trio {
@@ -71,17 +71,6 @@ async fn another_number_of_nodes_is_refused() {
             trio.ports = ports[..size].to_vec();
             trio.expect_refusal(0, "original --peers").await;
         }
-
-        // Without a recorded owner, a running peer gives the mistake away.
-        trio.ports = ports[..3].to_vec();
-        trio.start(1).await;
-        trio.expect_read(1, "/splitbrain/identity").await;
-        fs::remove_file(trio.data_file(0).with_extension("owner")).unwrap();
-        trio.ports = ports;
-        trio.expect_refusal(0, "original --peers").await;
-        trio.ports.truncate(3);
-        trio.start(0).await;
-        trio.process(0).expect_output("had no recorded owner").await;
     }
 }
 
@@ -98,5 +87,53 @@ async fn a_foreign_or_missing_file_is_damage() {
         trio.expect_refusal(0, "an empty folder").await;
         fs::remove_file(trio.data_file(0)).unwrap();
         trio.expect_refusal(0, "the file is missing").await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_folder_that_was_replaced_stays_refused() {
+    let mut trio = Trio::running(Kind::Raft).await;
+    trio.stop(1);
+    let old_folder = trio.move_aside(1);
+    trio.recover(&[1], "--rejoin").await;
+
+    trio.put_back(1, old_folder);
+    trio.expect_stop(1, "is out of date").await;
+    trio.stop_all();
+    trio.expect_refusal(1, "is out of date").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
+    let only_this = "this file";
+    let both = "delete orders.owner and orders.seal";
+    for (kind, damaged, advice, deleted) in [
+        (Kind::Raft, "owner", only_this, &["owner"][..]),
+        (Kind::Raft, "cluster", only_this, &["cluster"]),
+        (Kind::Feed, "owner", only_this, &["owner"]),
+        (Kind::Orders, "cluster", only_this, &["cluster"]),
+        (Kind::Orders, "seal", both, &["owner", "seal"]),
+    ] {
+        println!("{kind:?}, {damaged}");
+        let mut trio = Trio::running(kind).await;
+        trio.create(0).await;
+        trio.expect_all_writes().await;
+        trio.stop_all();
+        for node in others(0) {
+            fs::remove_dir_all(trio.data(node)).unwrap();
+        }
+        fs::write(trio.data_file(0).with_extension(damaged), "?").unwrap();
+
+        trio.expect_refusal(0, advice).await;
+        for extension in deleted {
+            fs::remove_file(trio.data_file(0).with_extension(extension)).unwrap();
+        }
+        if kind == Kind::Feed {
+            trio.start_all().await;
+        } else {
+            trio.recover(&others(0), "--rejoin --accept-loss").await;
+        }
+        trio.create(0).await;
+        trio.expect_all_writes().await;
     }
 }

@@ -1,14 +1,13 @@
 //! Tests of the servers as real processes, with real files, on loopback.
 #![cfg(unix)]
 
-mod emptied;
 mod feed;
 mod folders;
 mod guide;
 mod metrics;
+mod operator;
 mod orders;
 mod raft;
-mod recovery;
 mod space;
 mod startup;
 mod support;

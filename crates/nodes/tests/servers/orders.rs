@@ -56,27 +56,6 @@ async fn orders_of_both_sides_survive_a_cut_and_kill_9_of_all_nodes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn the_advice_for_a_damaged_log_keeps_all_orders_and_reuses_no_id() {
-    let mut trio = Trio::running(Kind::Orders).await;
-    trio.create(0).await;
-    trio.create(0).await;
-    trio.stop(0);
-    let mut log = fs::read(trio.data_file(0)).unwrap();
-    log[0] ^= 1;
-    fs::write(trio.data_file(0), log).unwrap();
-    trio.expect_refusal(0, "damaged at byte").await;
-
-    trio.move_aside(0);
-    trio.recover(&[0], "--rejoin").await;
-    trio.create(0).await;
-
-    // With the others down, the node can answer only from its own copies.
-    trio.stop(1);
-    trio.stop(2);
-    trio.expect_all_writes().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_torn_record_is_reported_and_the_node_does_not_wait_for_all_others() {
     let mut trio = Trio::running(Kind::Orders).await;
     trio.create(0).await;
@@ -108,11 +87,13 @@ async fn a_zeroed_tail_is_refused_or_without_a_seal_refilled_before_the_next_ord
     trio.expect_refusal(0, "an empty folder").await;
     assert_eq!(fs::read(trio.data_file(0)).unwrap(), log);
 
-    // The folder now looks as if release 0.3.0 had written it.
-    for file in ["orders.owner", "orders.seal"] {
-        fs::remove_file(trio.data(0).join(file)).unwrap();
+    // The folders now look as if release 0.3.0 had written them.
+    for node in 0..3 {
+        for extension in ["owner", "seal", "cluster"] {
+            fs::remove_file(trio.data_file(node).with_extension(extension)).unwrap();
+        }
     }
-    for warning in ["cut from", "may have lost confirmed records"] {
+    for warning in ["cut from", "being refilled"] {
         trio.stop(0);
         trio.start(0).await;
         trio.process(0).expect_output(warning).await;

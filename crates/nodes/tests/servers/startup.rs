@@ -4,9 +4,12 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::Path;
 
-use nodes::chaos::free_ports;
+use axum::Router;
+use axum::routing::get;
+use nodes::chaos::{Load, free_ports};
 
 use crate::support::{FEED_NODE, ORDER_NODE, Process, RAFT_NODE, silent_peers};
+use crate::wait::response_with;
 
 async fn expect_refusal(program: &str, flags: &str, data: &Path, reason: &str) {
     let mut server = Process::server(program, flags, data);
@@ -104,7 +107,39 @@ async fn a_peer_that_is_another_node_is_reported() {
         FEED_NODE,
         &format!("--id=follower-1 --leader={a}"),
         "--id=follower-2 --leader=PEER",
-        "expected a feed_node leader at PEER, found a feed_node follower",
+        "does not follow PEER, because that node is not a leader",
     )
     .await;
+}
+
+#[tokio::test]
+async fn a_peer_of_an_earlier_release_is_refused() {
+    // Like those releases, this peer has only the library's routes, and adds no header.
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let earlier = listener.local_addr().unwrap();
+    let changes = get(async || r#"{"changes": [], "more": false}"#);
+    let router = Router::new().route("/replication/changes", changes);
+    tokio::spawn(async { axum::serve(listener, router).await });
+
+    let folder = tempfile::tempdir().unwrap();
+    for (program, flags) in [
+        (RAFT_NODE, format!("--node-id=1 --peers={earlier}")),
+        (
+            ORDER_NODE,
+            format!("--node-id=0 --region=eu --peers=us={earlier}"),
+        ),
+        (FEED_NODE, format!("--id=follower-1 --leader={earlier}")),
+    ] {
+        let data = tempfile::tempdir_in(&folder).unwrap();
+        let server = Process::server(program, &format!("--port=0 {flags}"), data.path());
+        server.expect_output("runs an earlier release").await;
+    }
+
+    let port = free_ports(1).unwrap()[0];
+    let flags = format!("--id=leader-1 --port={port}");
+    let _leader = Process::server(FEED_NODE, &flags, &folder.path().join("leader"));
+    let client = Load::new(vec![format!("127.0.0.1:{port}")]);
+    let poll = async || client.get(0, "/replication/changes?follower=one").await;
+    let (_, body) = response_with(&[503], poll).await.unwrap();
+    assert!(body.to_string().contains("an earlier release"), "{body}");
 }

@@ -6,6 +6,9 @@ use std::path::Path;
 use std::process::{Child, Command};
 use std::sync::{Arc, LazyLock};
 
+use nix::sys::signal::{Signal, kill};
+use nix::sys::wait::{WaitPidFlag, waitpid};
+use nix::unistd::Pid;
 use nodes::chaos::{Cluster, Launch, Limits, Load, free_ports};
 use tempfile::NamedTempFile;
 
@@ -40,6 +43,20 @@ impl Process {
                 .arg("--data-dir")
                 .arg(data),
         )
+    }
+
+    /// Suspends the process, and returns once it has stopped.
+    pub fn pause(&self) {
+        kill(self.pid(), Signal::SIGSTOP).unwrap();
+        waitpid(self.pid(), Some(WaitPidFlag::WUNTRACED)).unwrap();
+    }
+
+    pub fn resume(&self) {
+        kill(self.pid(), Signal::SIGCONT).unwrap();
+    }
+
+    fn pid(&self) -> Pid {
+        Pid::from_raw(self.child.id().try_into().unwrap())
     }
 
     pub fn output(&self) -> String {

@@ -3,15 +3,16 @@
 use std::fs;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
 use http::Method;
-use nodes::chaos::{Load, free_ports};
+use nodes::chaos::{Load, Proxy, free_ports};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use uuid::Uuid;
 
 use crate::support::{FEED_NODE, ORDER_NODE, Process, RAFT_NODE};
-use crate::wait::{eventually, response_with};
+use crate::wait::{eventually, response_with, retry};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Kind {
@@ -22,10 +23,31 @@ pub enum Kind {
 
 pub const KINDS: [Kind; 3] = [Kind::Raft, Kind::Feed, Kind::Orders];
 
+/// Longer than half of the time that an order node waits for an answer.
+const SLOW_LINK: Duration = Duration::from_millis(200);
+
 /// An acknowledged product or order.
 struct Record {
     path: String,
-    fields: Value,
+    /// Its fields when all nodes last agreed, and after each write since. `None` stands for a
+    /// record that does not exist.
+    versions: Vec<Option<Value>>,
+}
+
+impl Record {
+    fn latest(&self) -> &Option<Value> {
+        self.versions.last().expect("a record has a version")
+    }
+}
+
+/// Whether `actual` has all the `expected` fields, or both are missing.
+fn matches(actual: &Option<Value>, expected: &Option<Value>) -> bool {
+    match (actual, expected) {
+        (Some(actual), Some(Value::Object(fields))) => {
+            fields.iter().all(|(field, value)| actual[field] == *value)
+        }
+        _ => actual == expected,
+    }
 }
 
 pub struct Trio {
@@ -39,6 +61,11 @@ pub struct Trio {
     client: Arc<Load>,
     records: Vec<Record>,
     attempts: u64,
+    /// Whether the writes since all nodes last agreed may be gone.
+    is_loss_accepted: bool,
+    /// The proxy in front of each node, if its peers use one.
+    links: Vec<Proxy>,
+    has_slow_links: bool,
 }
 
 /// Returns the two nodes other than `node`.
@@ -58,7 +85,31 @@ impl Trio {
             folder: tempfile::tempdir().unwrap(),
             records: Vec::new(),
             attempts: 0,
+            is_loss_accepted: false,
+            links: Vec::new(),
+            has_slow_links: false,
         }
+    }
+
+    /// Returns stopped nodes whose links can be slowed down.
+    pub async fn with_links(kind: Kind) -> Self {
+        let mut trio = Self::stopped(kind);
+        for port in &trio.ports {
+            let link = Proxy::to(format!("127.0.0.1:{port}")).await;
+            trio.links.push(link.unwrap());
+        }
+        trio
+    }
+
+    pub fn slow_links(&mut self, is_slow: bool) {
+        self.has_slow_links = is_slow;
+        for link in &self.links {
+            link.delay(if is_slow { SLOW_LINK } else { Duration::ZERO });
+        }
+    }
+
+    pub fn has_slow_links(&self) -> bool {
+        self.has_slow_links
     }
 
     pub async fn running(kind: Kind) -> Self {
@@ -109,8 +160,29 @@ impl Trio {
         self.processes[node].as_ref().expect("the node is running")
     }
 
+    pub fn running_nodes(&mut self) -> Vec<usize> {
+        let is_running = |&node: &usize| {
+            let process = self.processes[node].as_mut();
+            process.is_some_and(|it| it.child.try_wait().unwrap().is_none())
+        };
+        (0..3).filter(is_running).collect()
+    }
+
+    /// What each node has printed since it was last started.
+    pub fn outputs(&self) -> String {
+        let processes = self.processes.iter().enumerate();
+        let outputs = processes.map(|(node, process)| match process {
+            Some(process) => format!("node {node} printed:\n{}", process.output()),
+            None => format!("node {node} is down\n"),
+        });
+        outputs.collect()
+    }
+
     fn spawn(&self, node: usize, extra_flags: &str) -> Process {
-        let address = |node: usize| format!("127.0.0.1:{}", self.ports[node]);
+        let address = |node: usize| match self.links.get(node) {
+            Some(link) => link.address().to_string(),
+            None => format!("127.0.0.1:{}", self.ports[node]),
+        };
         let peers = |prefix: &str| {
             let peers = (0..self.ports.len()).filter(|&peer| peer != node);
             let peers: Vec<_> = peers.map(|it| format!("{prefix}{}", address(it))).collect();
@@ -135,7 +207,8 @@ impl Trio {
         Process::server(program, flags.trim_end(), &self.data(node))
     }
 
-    /// Starts a node unless it is running. Returns its output if it refuses to start.
+    /// Starts a node unless it is running. Returns its output if it refuses to start, or has stopped
+    /// by itself since the last call.
     pub async fn try_start(&mut self, node: usize) -> Result<(), String> {
         let running = self.processes[node].take();
         let mut process = running.unwrap_or_else(|| self.spawn(node, ""));
@@ -224,9 +297,10 @@ impl Trio {
         for node in others(self.leader) {
             let request = async || self.client.get(node, "/health").await;
             let (_, health) = response_with(&[200, 503], request).await.unwrap();
-            let position = health["position"]
-                .as_str()
-                .expect("a follower shows its position");
+            // A follower without any data has no position.
+            let Some(position) = health["position"].as_str() else {
+                continue;
+            };
             let (feed, number) = position.rsplit_once('-').unwrap();
             let joined = health["joined_ms"].as_u64().unwrap();
             candidates.push((joined, feed.to_owned(), number.to_owned(), node));
@@ -239,27 +313,11 @@ impl Trio {
         *best
     }
 
-    /// Restarts a feed's running nodes with a new leader.
-    pub async fn promote(&mut self, leader: usize) {
-        self.leader = leader;
-        for node in [leader].into_iter().chain(others(leader)) {
-            if self.processes[node].is_some() {
-                self.stop(node);
-                self.start(node).await;
-            }
-        }
-    }
-
-    /// Repeats a GET request until it succeeds.
-    pub async fn expect_read(&self, node: usize, path: &str) {
-        self.insist(node, Method::GET, path, &Value::Null).await;
-    }
-
     /// Repeats a request until it succeeds.
     pub async fn insist(&self, node: usize, method: Method, path: &str, body: &Value) {
         let key = Some(Uuid::new_v4());
         let request = async || self.client.ask(node, method.clone(), path, key, body).await;
-        if let Err(why) = response_with(&[200, 201], request).await {
+        if let Err(why) = response_with(&[200, 201, 202, 204], request).await {
             panic!("{method} {path} at node {node}: {why}");
         }
     }
@@ -287,7 +345,8 @@ impl Trio {
             let path = format!("{path}/{}", body["id"].to_string().trim_matches('"'));
             let is_new = self.records.iter().all(|record| record.path != path);
             assert!(is_new, "node {node} gave out the id of {path} again");
-            self.records.push(Record { path, fields });
+            let versions = vec![None, Some(fields)];
+            self.records.push(Record { path, versions });
         }
         status == 201
     }
@@ -303,7 +362,8 @@ impl Trio {
 
     /// Changes one of the acknowledged records, which are numbered from 0.
     pub async fn update(&mut self, node: usize, record: usize) {
-        let Record { path, fields } = &mut self.records[record];
+        let path = self.records[record].path.clone();
+        let mut fields = self.records[record].latest().clone().unwrap();
         let (method, path, body) = match self.kind {
             Kind::Raft => {
                 fields["price"] = json!(2.5);
@@ -321,31 +381,135 @@ impl Trio {
             }
         };
         self.insist(node, method, &path, &body).await;
+        self.records[record].versions.push(Some(fields));
     }
 
-    /// Checks that `node` lacks the latest acknowledged record, and stops expecting it.
-    pub async fn expect_last_write_lost(&mut self, node: usize) {
-        let Record { path, .. } = self.records.pop().unwrap();
-        let response = response_with(&[404], async || self.client.get(node, &path).await);
-        response.await.expect(&path);
+    /// Deletes one of a feed's orders.
+    pub async fn delete(&mut self, node: usize, record: usize) {
+        let path = &self.records[record].path;
+        self.insist(node, Method::DELETE, path, &Value::Null).await;
+        self.records[record].versions.push(None);
+    }
+
+    /// The numbers of the records that have not been deleted.
+    pub fn changeable(&self) -> Vec<usize> {
+        let exists = |&record: &usize| self.records[record].latest().is_some();
+        (0..self.records.len()).filter(exists).collect()
+    }
+
+    pub fn last_path(&self) -> String {
+        self.records.last().unwrap().path.clone()
+    }
+
+    /// Allows the writes since all nodes last agreed to be gone.
+    pub fn accept_loss(&mut self) {
+        self.is_loss_accepted = true;
+    }
+
+    async fn status(&self, node: usize) -> (u16, Value) {
+        let path = match self.kind {
+            Kind::Raft => "/raft/metrics",
+            Kind::Feed => "/health",
+            Kind::Orders => "/replication",
+        };
+        self.client.get(node, path).await
+    }
+
+    pub async fn answers(&self, node: usize) -> bool {
+        self.status(node).await.0 == 200
+    }
+
+    /// Returns the error in the response of a node that is waiting, and otherwise an empty text.
+    pub async fn reason_to_wait(&self, node: usize) -> String {
+        let (_, body) = self.status(node).await;
+        body["error"].as_str().unwrap_or_default().to_owned()
+    }
+
+    /// Checks that a node takes part. An order node must also have been refilled, and have given
+    /// its peers all their copies.
+    pub async fn check_health(&self, node: usize) -> Result<(), String> {
+        let (status, body) = self.status(node).await;
+        let mut is_healthy = status == 200;
+        if is_healthy && self.kind == Kind::Orders {
+            let output = self.process(node).output();
+            let is_level = |it: &Value| it["lag_ms"] == 0 && it["orders"] == body[node]["orders"];
+            is_healthy = body.as_array().unwrap().iter().all(is_level)
+                && (!output.contains("being refilled") || output.contains("has joined"));
+        }
+        match is_healthy {
+            true => Ok(()),
+            false => Err(format!("node {node} is not healthy: {status} {body}")),
+        }
+    }
+
+    async fn try_read(&self, node: usize, path: &str) -> Result<Option<Value>, String> {
+        match self.client.get(node, path).await {
+            (200, body) => Ok(Some(body)),
+            (404, _) => Ok(None),
+            (status, body) => Err(format!("node {node} answers {path} with {status} {body}")),
+        }
+    }
+
+    /// Reads a record, or returns `None` if the node says that it does not exist.
+    pub async fn read(&self, node: usize, path: &str) -> Option<Value> {
+        let record = retry(async || self.try_read(node, path).await).await;
+        record.unwrap()
+    }
+
+    /// Checks that all running nodes show the same version of each record, and that it is the
+    /// latest unless a loss was accepted. Returns those versions.
+    async fn check_records(&self) -> Result<Vec<Option<Value>>, String> {
+        let mut shown = Vec::new();
+        // The newest record comes first, since a node may lose older ones while it catches up.
+        for Record { path, versions } in self.records.iter().rev() {
+            let mut allowed = match self.is_loss_accepted {
+                true => &versions[..],
+                false => &versions[versions.len() - 1..],
+            };
+            for node in (0..3).filter(|&node| self.processes[node].is_some()) {
+                let actual = self.try_read(node, path).await?;
+                let Some(index) = allowed.iter().position(|it| matches(&actual, it)) else {
+                    let allowed = json!(allowed);
+                    let actual = json!(actual);
+                    return Err(format!(
+                        "expected one of {allowed} for {path} at node {node}, got {actual}"
+                    ));
+                };
+                allowed = &allowed[index..=index];
+            }
+            shown.push(allowed[0].clone());
+        }
+        shown.reverse();
+        Ok(shown)
+    }
+
+    /// Checks the records once. What all nodes show must from now on survive any accepted loss.
+    pub async fn check_agreement(&mut self) -> Result<(), String> {
+        if self.is_loss_accepted && self.kind == Kind::Raft {
+            // Each node's plain reads must include all that the survivor could save.
+            let path = "/api/products?consistency=strong";
+            let products = self.try_read(0, path).await?;
+            for node in 0..3 {
+                if self.try_read(node, "/api/products").await? != products {
+                    return Err(format!("node {node} has not caught up"));
+                }
+            }
+        }
+        let shown = self.check_records().await?;
+        for (record, version) in self.records.iter_mut().zip(shown) {
+            record.versions = vec![version];
+        }
+        if std::mem::take(&mut self.is_loss_accepted) {
+            // The id of a lost order may be given out again.
+            self.records.retain(|record| record.latest().is_some());
+        }
+        Ok(())
     }
 
     /// Waits until every running node shows every acknowledged write.
     pub async fn expect_all_writes(&self) {
-        for node in (0..3).filter(|&node| self.processes[node].is_some()) {
-            // The newest record comes first, since a node may lose older ones while it catches up.
-            for Record { path, fields } in self.records.iter().rev() {
-                let mut actual = Value::Null;
-                let is_shown = eventually(async || {
-                    (_, actual) = self.client.get(node, path).await;
-                    let mut expected = fields.as_object().unwrap().iter();
-                    expected.all(|(field, value)| actual[field] == *value)
-                });
-                assert!(
-                    is_shown.await,
-                    "expected {fields} for {path} at node {node}, got {actual}"
-                );
-            }
+        if let Err(why) = retry(async || self.check_records().await).await {
+            panic!("{why}\n{}", self.outputs());
         }
     }
 }

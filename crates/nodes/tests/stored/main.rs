@@ -7,11 +7,8 @@
 #[path = "../servers/wait.rs"]
 mod wait;
 
-use bytes::Bytes;
-use node_kit::Peers;
-use node_kit::real::HttpPeers;
 use nodes::chaos::{Cluster, Feed, Launch, Limits, Load, Regions, free_ports};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::wait::{eventually, response_with};
 
@@ -23,8 +20,10 @@ const FEED_NODE: &str = env!("CARGO_BIN_EXE_feed_node");
 /// logs of orders. The third was written by the last servers of version 0.2.0. The fourth was
 /// written by 0.3.0, and then got its owners, its seals and the times at which followers joined.
 /// The fifth is the fourth after 0.5.0 has recorded the founders of its clusters. The sixth was
-/// founded by 0.6.0, and the seventh is the sixth after its folders have got their seats.
-const FORMATS: [&[u8]; 7] = [
+/// founded by 0.6.0, and the seventh is the sixth after its folders have got their seats. The
+/// eighth was founded by 0.7.0, and has been through rejoins and a promotion. The ninth has the same
+/// history, but also records its nodes' progress and its feeds' branches.
+const FORMATS: [&[u8]; 9] = [
     include_bytes!("format-1.tar.gz"),
     include_bytes!("format-2.tar.gz"),
     include_bytes!("format-3.tar.gz"),
@@ -32,6 +31,8 @@ const FORMATS: [&[u8]; 7] = [
     include_bytes!("format-5.tar.gz"),
     include_bytes!("format-6.tar.gz"),
     include_bytes!("format-7.tar.gz"),
+    include_bytes!("format-8.tar.gz"),
+    include_bytes!("format-9.tar.gz"),
 ];
 
 /// Unpacks each archive. Its folders `raft`, `orders` and `feed` each hold the data of one cluster.
@@ -85,33 +86,6 @@ async fn a_node_that_is_emptied_during_the_upgrade_is_refused() {
         let cluster = cluster.expect("the nodes start");
         let is_refused = eventually(async || cluster.log(2).contains("add --rejoin")).await;
         assert!(is_refused, "node 3 printed: {}", cluster.log(2));
-    }
-}
-
-/// Release 0.6.0 sends the contents of its `.cluster` file in a header, and expects them back.
-#[tokio::test(flavor = "multi_thread", worker_threads = 4)]
-async fn an_upgraded_node_works_with_the_earlier_release_but_only_of_its_own_cluster() {
-    const HEADER: &str = "splitbrain-founders";
-    let folder = folders().nth(5).unwrap();
-    let data = folder.path().join("raft");
-    let file = std::fs::read(data.join("node1/raft.cluster")).unwrap();
-    let own: Value = serde_json::from_slice(&file).unwrap();
-    let launch = Launch::raft_node(&[RAFT_NODE]);
-    let cluster = Cluster::start(launch, &data, &free_ports(3).unwrap(), Limits::default()).await;
-    let cluster = cluster.expect("the nodes start");
-    read(&cluster, 0, "/raft/metrics").await;
-
-    let founder = |node| json!({ "node": node, "folder": node, "is_upgraded": false });
-    let emptied = json!({ "founders": [founder(2)] });
-    let foreign = json!({ "founders": [founder(2), founder(3)] });
-    for (sender, expected) in [(&own, 200), (&emptied, 421), (&foreign, 421)] {
-        let request = http::Request::get("/raft/metrics").header(HEADER, sender.to_string());
-        let request = request.body(Bytes::new()).unwrap();
-        let response = HttpPeers::new().call(&cluster.address(0), request).await;
-        let response = response.unwrap();
-        assert_eq!(response.status(), expected, "{sender}");
-        let card: Value = serde_json::from_slice(response.headers()[HEADER].as_bytes()).unwrap();
-        assert_eq!(card["founders"], own["founders"]);
     }
 }
 

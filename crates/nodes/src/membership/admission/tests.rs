@@ -1,3 +1,5 @@
+//! Clusters of other sizes than three, which the tests with real servers do not cover.
+
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
@@ -11,19 +13,19 @@ const RAFT: Admission = Admission {
 struct Cluster(Vec<Card>);
 
 impl Cluster {
-    fn empty(size: usize) -> Self {
+    /// Founds a cluster whose nodes meet in a random order. Until the first has entered, they
+    /// may lose their folders.
+    fn founded(size: usize, seed: u64) -> Self {
+        let rng = &mut SmallRng::seed_from_u64(seed);
         let cards = (0..size).map(|node| Card::new(node, size, Stage::New));
-        Self(cards.collect())
-    }
-
-    fn founded(size: usize) -> Self {
-        let mut cluster = Self::empty(size);
-        for _ in 0..3 {
-            for node in 0..size {
-                cluster.step(node, RAFT, |_| true);
+        let mut cluster = Self(cards.collect());
+        for step in 0..1000 {
+            let node = rng.random_range(0..size);
+            if step < 20 && rng.random_ratio(1, 4) && !cluster.0.iter().any(Card::takes_part) {
+                cluster.empty_folder(node, Stage::New);
             }
+            cluster.step(node, RAFT, |_| rng.random_ratio(4, 5));
         }
-        assert!(cluster.0.iter().all(Card::is_member));
         cluster
     }
 
@@ -31,7 +33,7 @@ impl Cluster {
         self.0[node] = Card::new(node, self.0.len(), stage);
     }
 
-    /// Lets `node` ask the peers that it `reaches`. A strong read never succeeds.
+    /// Lets `node` greet the peers that it `reaches`. A strong read never succeeds.
     fn step(
         &mut self,
         node: usize,
@@ -42,9 +44,11 @@ impl Cluster {
         let peers: Vec<_> = (0..card.size).filter(|&peer| peer != node).collect();
         let mut round = Round::default();
         for &peer in peers.iter().filter(|&&peer| reaches(peer)) {
-            self.0[peer].learn(&card);
-            round.answers.push(Answer {
+            self.0[peer].meet(&card);
+            round.0.push(Greeting {
                 card: self.0[peer].clone(),
+                name: String::new(),
+                run: 0,
                 contacts: BTreeSet::new(),
             });
         }
@@ -56,19 +60,10 @@ impl Cluster {
         step
     }
 
-    /// Takes a random node through one round, in which it reaches random peers.
-    fn random_step(&mut self, rng: &mut SmallRng) -> Step {
-        let node = rng.random_range(0..self.0.len());
-        if self.0[node].is_member() {
-            return Step::Enter;
-        }
-        self.step(node, RAFT, |_| rng.random())
-    }
-
     /// Takes `node` through the two rounds of a recovery, and returns the last decision.
     fn rejoin(&mut self, node: usize, admission: Admission) -> Step {
         match self.step(node, admission, |_| true) {
-            Step::Announce => self.step(node, admission, |_| true),
+            Step::Wait(Obstacle::Unconfirmed) => self.step(node, admission, |_| true),
             step => step,
         }
     }
@@ -76,80 +71,16 @@ impl Cluster {
 
 #[test]
 fn new_nodes_form_one_cluster_in_whatever_order_they_meet() {
-    for seed in 0..300 {
-        let rng = &mut SmallRng::seed_from_u64(seed);
-        let mut cluster = Cluster::empty(rng.random_range(2..=6));
-        for _ in 0..1000 {
-            let step = cluster.random_step(rng);
-            assert!(!matches!(step, Step::Refuse(_)), "seed {seed}");
-        }
-        let stranger = &Cluster::founded(cluster.0.len()).0[0];
+    for seed in 0..50 {
+        let size = 2 + seed as usize % 5;
+        let cluster = Cluster::founded(size, seed);
+        let stranger = &Cluster::founded(size, seed).0[0];
         for card in &cluster.0 {
-            assert!(card.is_member(), "seed {seed}: {card:?}");
-            assert!(!card.is_foreign(&cluster.0[0]), "seed {seed}: {card:?}");
+            assert_eq!(card.stage, Stage::Member, "seed {seed}: {card:?}");
+            assert!(cluster.0.iter().all(|it| it.knows(card)), "seed {seed}");
             assert!(card.is_foreign(stranger), "seed {seed}: {card:?}");
         }
     }
-}
-
-#[test]
-fn an_emptied_member_never_returns_to_its_cluster_unasked() {
-    for seed in 0..2000 {
-        let rng = &mut SmallRng::seed_from_u64(seed);
-        let mut cluster = Cluster::empty(rng.random_range(2..=6));
-        // The victim is emptied as soon as it is a member, when the fewest peers know it.
-        let victim = rng.random_range(0..cluster.0.len());
-        while !cluster.0[victim].is_member() {
-            cluster.random_step(rng);
-        }
-        let earlier = cluster.0[victim].clone();
-        cluster.empty_folder(victim, Stage::New);
-        for _ in 0..200 {
-            cluster.random_step(rng);
-        }
-
-        // It may be in a new cluster, which must have no dealings with the old one.
-        let later = &cluster.0[victim];
-        let old: Vec<_> = cluster.0.iter().filter(|it| it.knows(&earlier)).collect();
-        assert!(old.len() >= later.size / 2, "seed {seed}: {old:?}");
-        if later.is_member() {
-            for new in cluster.0.iter().filter(|it| it.knows(later)) {
-                let is_apart = old.iter().all(|old| old.is_foreign(new));
-                assert!(is_apart, "seed {seed}: {new:?} and {old:?}");
-            }
-        }
-    }
-}
-
-#[test]
-fn any_one_member_refuses_an_emptied_node() {
-    for size in 2..=5 {
-        let mut cluster = Cluster::founded(size);
-        for member in 1..size {
-            cluster.empty_folder(0, Stage::New);
-            let step = cluster.step(0, RAFT, |peer| peer == member);
-            assert_eq!(step, Step::Refuse(member));
-        }
-    }
-}
-
-#[test]
-fn a_late_node_waits_while_a_peer_that_could_know_it_is_down() {
-    let mut cluster = Cluster::empty(3);
-    for node in [0, 1, 0, 1] {
-        cluster.step(node, RAFT, |peer| peer != 2);
-    }
-    let expected = Step::Wait(Obstacle::TooFewWitnesses(vec![1]));
-    assert_eq!(cluster.step(2, RAFT, |peer| peer == 0), expected);
-    assert_eq!(cluster.step(2, RAFT, |_| true), Step::Announce);
-    assert_eq!(cluster.step(2, RAFT, |_| true), Step::Enter);
-}
-
-#[test]
-fn an_upgraded_node_refuses_every_empty_one() {
-    let mut cluster = Cluster::empty(3);
-    cluster.0[0] = Card::upgraded(0, 3, None);
-    assert_eq!(cluster.step(1, RAFT, |_| true), Step::Refuse(0));
 }
 
 #[test]
@@ -162,7 +93,7 @@ fn a_recovery_needs_consent_exactly_if_the_emptied_nodes_could_hold_every_copy()
         (Server::Orders, 5, 1),
     ] {
         for emptied in 1..size {
-            let mut cluster = Cluster::founded(size);
+            let mut cluster = Cluster::founded(size, 0);
             for node in 0..emptied {
                 cluster.empty_folder(node, Stage::Rejoining);
             }
@@ -174,9 +105,18 @@ fn a_recovery_needs_consent_exactly_if_the_emptied_nodes_could_hold_every_copy()
 }
 
 #[test]
+fn an_order_node_counts_as_emptied_until_it_has_been_refilled() {
+    let mut cluster = Cluster::founded(5, 0);
+    cluster.0[1].stage = Stage::Refilling;
+    cluster.empty_folder(0, Stage::Rejoining);
+    let server = Server::Orders;
+    let step = cluster.rejoin(0, Admission { server, ..RAFT });
+    assert_eq!(step, Step::Wait(Obstacle::Loss(server, vec![0, 1])));
+}
+
+#[test]
 fn empty_raft_nodes_never_outvote_the_last_intact_one() {
-    let mut cluster = Cluster::founded(5);
-    let mut earlier = cluster.0[3].clone();
+    let mut cluster = Cluster::founded(5, 0);
     for node in 0..4 {
         cluster.empty_folder(node, Stage::Rejoining);
     }
@@ -189,7 +129,4 @@ fn empty_raft_nodes_never_outvote_the_last_intact_one() {
     assert_eq!(cluster.rejoin(1, lossy), Step::Enter);
     assert_eq!(cluster.rejoin(2, lossy), Step::EnterAfterRead(0));
     assert_eq!(cluster.rejoin(3, lossy), Step::EnterAfterRead(0));
-
-    earlier.learn(&cluster.0[0]);
-    assert!(earlier.is_replaced());
 }
