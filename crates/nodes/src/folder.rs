@@ -24,7 +24,7 @@ are those that this folder was used with. Then delete only this file, and start 
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "server", rename_all = "snake_case")]
 pub(crate) enum Owner {
-    Raft { id: u32, nodes: u32 },
+    Raft { id: usize, nodes: usize },
     Orders { id: usize, nodes: usize },
     Feed { id: String, port: u16 },
 }
@@ -50,10 +50,10 @@ If this is the same node, change only one of --id and --port at a time.";
 
         match (self, node) {
             _ if self == node => None,
-            (Self::Raft { nodes: old, .. }, Self::Raft { nodes, .. }) if old != nodes => {
-                Some(RESIZED)
-            }
-            (Self::Orders { nodes: old, .. }, Self::Orders { nodes, .. }) if old != nodes => {
+            (Self::Raft { nodes: old, .. }, Self::Raft { nodes, .. })
+            | (Self::Orders { nodes: old, .. }, Self::Orders { nodes, .. })
+                if old != nodes =>
+            {
                 Some(RESIZED)
             }
             // A promoted follower may get a new name, and any node may move.

@@ -23,14 +23,16 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Json, Router};
 use bytes::Bytes;
-use futures_util::future::join_all;
+use futures_util::future::{TryFutureExt, join_all};
 use http::header::CONTENT_TYPE;
 use http::{HeaderMap, HeaderValue, StatusCode};
 use node_kit::real::HttpPeers;
 use node_kit::{PeerError, Peers, Reply};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 use tokio::net::TcpListener;
-use tokio::sync::{Notify, watch};
+use tokio::runtime;
+use tokio::sync::{Notify, oneshot, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::{Duration, Instant, sleep, timeout};
 
@@ -99,8 +101,7 @@ struct Knowledge {
     greeted: BTreeMap<usize, u64>,
     /// See [`Greeting::contacts`].
     contacts: BTreeSet<usize>,
-    /// The addresses of servers that know no greeting, and would take a peer for a client.
-    ignored: BTreeSet<String>,
+    /// The warnings that have been printed.
     warnings: BTreeSet<String>,
 }
 
@@ -114,11 +115,8 @@ enum Status {
 }
 
 impl Status {
-    fn refusal(&self) -> Option<Refusal> {
-        match self {
-            Self::Stopped(refusal) => Some(*refusal),
-            _ => None,
-        }
+    fn is_stopped(&self) -> bool {
+        matches!(self, Self::Stopped(_))
     }
 }
 
@@ -171,7 +169,6 @@ impl Membership {
                 card,
                 greeted: BTreeMap::new(),
                 contacts: BTreeSet::new(),
-                ignored: BTreeSet::new(),
                 warnings: BTreeSet::new(),
             }),
             status: watch::Sender::new(Status::Starting),
@@ -209,8 +206,9 @@ impl Membership {
         println!("this node has joined its cluster");
     }
 
-    /// Serves `router` like [`program::serve`], but only to clients and other members. It starts
-    /// `node` once this node may take part, and fails as soon as it has the wrong folder.
+    /// Serves `router` to clients and other members, and fails as soon as this node turns out to
+    /// have the wrong folder. Once it may take part, `node` runs on a thread of its own, so that
+    /// its blocking disk writes do not delay the request handlers.
     pub(crate) async fn serve<F: Future<Output = ()>>(
         &self,
         listener: TcpListener,
@@ -222,25 +220,27 @@ impl Membership {
             .layer(from_fn_with_state(self.clone(), check_request))
             .route(self.path(), post(answer).with_state(self.clone()));
         let this = self.clone();
-        let server = program::serve(listener, router, move || async move {
-            this.seek_admission().await;
-            // The node's runtime has one thread, so requests wait until the node first yields.
-            tokio::spawn(async move { this.set_status(Status::Running) });
-            node().await;
+        let (ended, end) = oneshot::channel::<()>();
+        std::thread::spawn(move || {
+            let _ended = ended;
+            let runtime = runtime::Builder::new_current_thread().enable_all().build();
+            let runtime = runtime.expect("a Tokio runtime can be created");
+            runtime.block_on(async move {
+                this.seek_admission().await;
+                // This runtime has one thread, so requests wait until the node first yields.
+                tokio::spawn(async move { this.set_status(Status::Running) });
+                node().await;
+            });
         });
+
         let mut status = self.0.status.subscribe();
-        let refusal = async {
-            status
-                .wait_for(|it| it.refusal().is_some())
-                .await
-                .ok()?
-                .refusal()
-        };
+        let stopped = status.wait_for(Status::is_stopped).map_ok(|it| it.clone());
         tokio::spawn(self.clone().greet_on_demand());
         tokio::spawn(self.clone().save_on_demand());
         tokio::select! {
-            result = server => result,
-            Some(refusal) = refusal => {
+            served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
+            _ = end => Err("the node has stopped; see its messages above".to_owned()),
+            Ok(Status::Stopped(refusal)) = stopped => {
                 // The folder stays refused even if the peer that knows better is down next time.
                 let _ = self.save();
                 Err(refusal.explain(self.file().folder()))
@@ -253,8 +253,8 @@ impl Membership {
         let peers: Vec<_> = self.0.peers.keys().copied().collect();
         let mut report_at = None;
         loop {
-            let (round, addresses) = self.greet_peers().await;
-            if self.0.status.borrow().refusal().is_some() {
+            let round = self.greet_peers().await;
+            if self.0.status.borrow().is_stopped() {
                 return std::future::pending().await;
             }
             let admission = self.0.admission;
@@ -276,7 +276,7 @@ impl Membership {
                 eprintln!("note: {obstacle}");
             }
             if let Step::EnterAfterRead(node) = step
-                && self.reads(addresses[&node]).await
+                && self.reads(&self.0.peers[&node].address).await
             {
                 break;
             }
@@ -313,24 +313,15 @@ impl Membership {
         }
     }
 
-    /// Exchanges greetings with all peers. Also returns the address at which each has answered.
-    async fn greet_peers(&self) -> (Round, BTreeMap<usize, &String>) {
+    /// Exchanges greetings with all peers.
+    async fn greet_peers(&self) -> Round {
         let own = self.greeting();
         let answers = join_all(self.0.peers.values().map(|peer| self.greet(peer, &own))).await;
-
-        let mut round = Round::default();
-        let mut addresses = BTreeMap::new();
-        for (peer, answer) in self.0.peers.values().zip(answers) {
-            if let Some(answer) = answer
-                && addresses.insert(answer.card.node, &peer.address).is_none()
-            {
-                round.0.push(answer);
-            }
-        }
+        let round = Round(answers.into_iter().flatten().collect());
         if round.cards(|peer| own.card.is_stranger(peer)).len() > own.card.size / 2 {
             self.set_status(Status::Stopped(Refusal::Outnumbered));
         }
-        (round, addresses)
+        round
     }
 
     /// Returns the answer of `peer`, unless it is silent or cannot be one of this node's peers.
@@ -338,30 +329,28 @@ impl Membership {
         let Peer { address, name } = peer;
         let request = http::Request::post(self.path())
             .header(CONTENT_TYPE, "application/json")
-            .body(Bytes::from(to_json(own)))
+            .body(Bytes::from(json!(own).to_string()))
             .expect("the request is valid");
         let response = timeout(GREETING_TIMEOUT, self.0.client.call(address, request)).await;
-        let answer = serde_json::from_slice::<Greeting>(response.ok()?.ok()?.body()).ok();
-
-        let warning = match &answer {
-            None => Some(format!("the server at {address} {NO_PEER}")),
-            Some(it) if own.card.is_stranger(&it.card) && it.name == *name => {
-                Some(format!("the node at {address} {OTHER_CLUSTER}"))
-            }
-            Some(Greeting { name: found, .. }) => (found != name)
-                .then(|| format!("expected {name} at {address}, found {found}; {WRONG_PEER}")),
+        let Ok(answer) = serde_json::from_slice::<Greeting>(response.ok()?.ok()?.body()) else {
+            self.warn(format!("the server at {address} {NO_PEER}"));
+            return None;
         };
-        if let Some(warning) = warning
-            && self.knowledge().warnings.insert(warning.clone())
-        {
+        if answer.name != *name {
+            let found = &answer.name;
+            self.warn(format!(
+                "expected {name} at {address}, found {found}; {WRONG_PEER}"
+            ));
+        } else if own.card.is_stranger(&answer.card) {
+            self.warn(format!("the node at {address} {OTHER_CLUSTER}"));
+        }
+        self.meet(&answer).then_some(answer)
+    }
+
+    fn warn(&self, warning: String) {
+        if self.knowledge().warnings.insert(warning.clone()) {
             eprintln!("warning: {warning}");
         }
-        if answer.is_some() {
-            self.knowledge().ignored.remove(address);
-        } else {
-            self.knowledge().ignored.insert(address.clone());
-        }
-        answer.filter(|answer| self.meet(answer))
     }
 
     /// This node's greeting. Peers rely on its card, so that is the one on disk.
@@ -379,7 +368,7 @@ impl Membership {
     /// Learns from a greeting, or returns `false` if its sender cannot be one of this node's peers.
     fn meet(&self, other: &Greeting) -> bool {
         let knowledge = &mut *self.knowledge();
-        if other.card.size != knowledge.card.size || other.card.node == knowledge.card.node {
+        if other.card.size != knowledge.card.size || !self.0.peers.contains_key(&other.card.node) {
             return false;
         }
         let is_accepted = knowledge.card.meet(&other.card);
@@ -427,7 +416,7 @@ impl Membership {
     /// Returns whether the status has changed. That of a stopped node never does.
     fn set_status(&self, new: Status) -> bool {
         self.0.status.send_if_modified(|status| {
-            let changes = *status != new && status.refusal().is_none();
+            let changes = *status != new && !status.is_stopped();
             if changes {
                 *status = new;
             }
@@ -444,13 +433,13 @@ impl Membership {
 
     fn stamp(&self, headers: &mut HeaderMap) {
         let knowledge = self.knowledge();
-        let json = to_json(&Stamp {
+        let stamp = json!(Stamp {
             node: knowledge.card.node,
             folder: knowledge.card.folder,
             progress: self.progress(),
             greeted: knowledge.greeted.values().copied().collect(),
         });
-        headers.insert(HEADER, HeaderValue::try_from(json).expect("it is ASCII"));
+        headers.insert(HEADER, stamp.to_string().parse().expect("it is ASCII"));
     }
 
     /// Whether a message with this `header` may be delivered. If so, its progress is recorded.
@@ -511,9 +500,10 @@ impl Peers for Membership {
         let this = self.clone();
         let to = to.to_owned();
         Box::pin(async move {
-            if !this.knowledge().ignored.contains(&to) {
-                let response = this.0.client.call(&to, request).await;
-                let mut response = response.inspect_err(|_| this.0.needs_greeting.notify_one())?;
+            // A server that knows no greeting would take the message for a client's.
+            let is_callee = |node: &usize| this.0.peers[node].address == to;
+            if this.knowledge().greeted.keys().any(is_callee) {
+                let mut response = this.0.client.call(&to, request).await?;
                 let header = response.headers_mut().remove(HEADER);
                 if header.is_some_and(|header| this.accepts(&header)) {
                     return Ok(response);
@@ -524,8 +514,4 @@ impl Peers for Membership {
             Err(PeerError::Unknown { to, why })
         })
     }
-}
-
-fn to_json(value: &impl Serialize) -> String {
-    serde_json::to_string(value).expect("it is plain data")
 }

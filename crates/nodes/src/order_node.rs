@@ -18,7 +18,7 @@ use crate::folder::{Folder, Owner};
 use crate::membership::{Membership, Peer, Recovery, Server};
 use crate::space::WatchedDisk;
 use crate::storage::KEEP_FOLDER;
-use crate::{addresses, program, storage};
+use crate::{addresses, program};
 
 const EXAMPLE: &str = r#"Example, with each command in its own terminal:
   order_node --node-id 0 --region eu --port 8280 --peers us=127.0.0.1:8281 --data-dir data/eu
@@ -110,13 +110,8 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         let name = format!("order_node {id} of {} in {}", nodes.len(), node.region);
         (id, Peer { address, name })
     });
-    let membership = Membership::open(
-        Server::Orders,
-        &folder,
-        node_id,
-        described.collect(),
-        recovery,
-    )?;
+    let described = described.collect();
+    let membership = Membership::open(Server::Orders, &folder, node_id, described, recovery)?;
     let path = folder.data_file().display();
     let system = open(&folder, &config, &membership).map_err(|error| match error.kind() {
         ErrorKind::InvalidData => format!("{path}: {error}\n{KEEP_FOLDER}\n{RECOVERY}"),
@@ -139,28 +134,23 @@ fn open(
     config: &OrderConfig,
     membership: &Membership,
 ) -> io::Result<ResilientOrderSystem> {
-    let open_on = |disk: Arc<dyn Disk>| {
-        ResilientOrderSystem::open(config.clone(), disk, Arc::new(membership.clone()))
-    };
     let path = folder.data_file();
     let log = FileDisk::open(path)?;
     let seal = FileDisk::open(&path.with_extension("seal"))?;
     let node = config.node_id as u32;
-    let log = match SealedDisk::open(log, seal, node, folder.has_owner(), membership.writes()) {
-        Ok(log) => Arc::new(log),
-        Err(error) if error.kind() == ErrorKind::InvalidData => {
-            // If the library finds the damage too, prefer its error, which names the byte.
-            let copy = storage::copy_to_memory(&FileDisk::open(path)?)?;
-            let found = open_on(Arc::new(copy)).err();
-            return Err(io::Error::new(error.kind(), found.unwrap_or(error)));
-        }
-        Err(error) => return Err(error),
-    };
+    let log = SealedDisk::open(log, seal, node, folder.has_owner(), membership.writes())?;
+    let log = Arc::new(log);
     if log.is_unverified() {
         membership.require_refill().map_err(io::Error::other)?;
     }
     membership.begin_run();
-    let system = open_on(Arc::new(WatchedDisk::new(log.clone(), path)))?;
+    let len = log.len()?;
+    let disk = Arc::new(WatchedDisk::new(log.clone(), path));
+    let system = ResilientOrderSystem::open(config.clone(), disk, Arc::new(membership.clone()))?;
+    let rest = log.len()?;
+    if rest < len {
+        eprintln!("warning: the log ends in a torn record, and is cut from {len} to {rest} bytes");
+    }
     log.finish_opening()?;
     Ok(system)
 }

@@ -1,11 +1,11 @@
-//! The steps that every server takes: binding its port, serving requests and reporting errors.
+//! The steps that every server takes: binding its port and reporting errors.
 
 use std::fmt::Display;
 use std::io::{self, ErrorKind};
 use std::process::ExitCode;
 
+use axum::Json;
 use axum::response::{IntoResponse, Response};
-use axum::{Json, Router};
 use http::StatusCode;
 use serde_json::json;
 use tokio::net::TcpListener;
@@ -41,28 +41,6 @@ pub(crate) async fn bind(port: u16) -> io::Result<TcpListener> {
             }
             bound => return bound,
         }
-    }
-}
-
-/// Serves `router`, and runs `node` on its own thread so that its blocking disk writes do not delay
-/// the request handlers. Fails if `node` returns or panics, since it is meant to run forever.
-pub(crate) async fn serve<F: Future<Output = ()>>(
-    listener: TcpListener,
-    router: Router,
-    node: impl FnOnce() -> F + Send + 'static,
-) -> Result<(), String> {
-    let (ended, end) = tokio::sync::oneshot::channel::<()>();
-    std::thread::spawn(move || {
-        let _ended = ended;
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .enable_all()
-            .build()
-            .expect("a Tokio runtime can be created");
-        runtime.block_on(node());
-    });
-    tokio::select! {
-        served = axum::serve(listener, router) => served.map_err(|error| error.to_string()),
-        _ = end => Err("the node has stopped; see its messages above".to_owned()),
     }
 }
 

@@ -69,8 +69,9 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         recovery,
         ..
     } = arguments;
-    let nodes = u32::try_from(peers.len() + 1).unwrap_or(u32::MAX);
-    if !(1..=nodes).contains(&node_id) {
+    let nodes = peers.len() + 1;
+    let id = node_id as usize;
+    if !(1..=nodes).contains(&id) {
         return Err(format!(
             "--node-id {node_id} and {} peers: the ids are 1 to {nodes}",
             peers.len()
@@ -79,7 +80,7 @@ async fn run(arguments: Arguments) -> Result<(), String> {
     addresses::check("--peers", &peers, port)?;
 
     let mut cluster_nodes = peers;
-    cluster_nodes.insert(node_id as usize - 1, format!("127.0.0.1:{port}"));
+    cluster_nodes.insert(id - 1, format!("127.0.0.1:{port}"));
     let described = (1..).zip(&cluster_nodes).map(|(id, address)| {
         let address = address.clone();
         let name = format!("raft_node {id} of {nodes}");
@@ -98,11 +99,10 @@ async fn run(arguments: Arguments) -> Result<(), String> {
         },
         ..RaftConfig::default()
     };
-    let folder = Folder::check(&data_dir, Owner::Raft { id: node_id, nodes }, RECOVERY)?;
+    let folder = Folder::check(&data_dir, Owner::Raft { id, nodes }, RECOVERY)?;
 
     let listener = program::listen(port).await?;
-    let membership =
-        Membership::open(Server::Raft, &folder, node_id as usize, described, recovery)?;
+    let membership = Membership::open(Server::Raft, &folder, id, described, recovery)?;
     let explain = |error| storage::explain(folder.data_file(), &error, RECOVERY);
     let (store, _) = storage::open_with_disk(folder.data_file()).map_err(explain)?;
     let store = OwnedStore::open(store, node_id, membership.writes()).map_err(explain)?;

@@ -15,7 +15,7 @@ use bytes::Bytes;
 use change_feed::{PrkDb, ReplicationConfig, ReplicationManager};
 use http::{HeaderValue, Request};
 use node_kit::real::{FileDisk, FileStore, HttpPeers};
-use node_kit::{PeerError, Peers, Reply, Store};
+use node_kit::{Disk, MemoryDisk, PeerError, Peers, Reply, Store};
 use serde_json::{Map, Value};
 
 use super::history::{self, History, Position};
@@ -168,7 +168,9 @@ impl CheckedLeader {
     /// is up to the student, and only a leader lists its records, so this promotes a copy in
     /// memory. The follower is waiting for our response, and commits nothing meanwhile.
     async fn own_data(&self) -> Result<(Snapshot, Option<Position>)> {
-        let copy = FileStore::on(Arc::new(storage::copy_to_memory(&*self.disk)?))?;
+        let mut bytes = vec![0; self.disk.len()?.try_into()?];
+        self.disk.read(0, &mut bytes)?;
+        let copy = FileStore::on(Arc::new(MemoryDisk::with(bytes)))?;
         let db = PrkDb::builder()
             .with_storage(copy)
             .register_collection::<Order>()

@@ -29,7 +29,7 @@ pub(super) struct Greeting {
     pub(super) contacts: BTreeSet<usize>,
 }
 
-/// The answers to one round of greetings, with at most one from each peer.
+/// The answers to one round of greetings.
 #[derive(Debug, Default)]
 pub(super) struct Round(pub(super) Vec<Greeting>);
 

@@ -9,6 +9,7 @@ use axum::extract::{Request, State};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
 use bytes::Bytes;
+use futures_util::future::join_all;
 use http::Method;
 use node_kit::Peers;
 use node_kit::real::HttpPeers;
@@ -42,14 +43,18 @@ pub(super) async fn run(system: ResilientOrderSystem, config: OrderConfig, membe
         return;
     }
     eprintln!("note: {REASON}");
-    for peer in (0..config.nodes.len()).filter(|&peer| peer != config.node_id) {
-        // The lost data may have held the second copy of an order whose homes are other nodes.
-        for target in (0..config.nodes.len()).filter(|&target| target != peer) {
+    // The lost data may have held the second copy of an order whose homes are other nodes, so each
+    // peer sends to every node.
+    let nodes = 0..config.nodes.len();
+    let refill_from = async |peer| {
+        for target in nodes.clone().filter(|&target| target != peer) {
             while resend(&system, &config, peer, target).await.is_none() {
                 sleep(RETRY_DELAY).await;
             }
         }
-    }
+    };
+    let peers = nodes.clone().filter(|&peer| peer != config.node_id);
+    join_all(peers.map(refill_from)).await;
     membership.complete().await;
 }
 

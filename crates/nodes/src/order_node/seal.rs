@@ -67,14 +67,8 @@ pub(super) struct SealedDisk<D> {
     node: u32,
     /// The number of syncs in the stored seal.
     syncs: Arc<AtomicU64>,
-    state: Mutex<State>,
-}
-
-#[derive(Debug)]
-struct State {
     /// Always covers at least as much as the stored seal, even after a failed write.
-    seal: Seal,
-    is_opening: bool,
+    seal: Mutex<Seal>,
 }
 
 impl<D: Disk> SealedDisk<D> {
@@ -115,33 +109,28 @@ impl<D: Disk> SealedDisk<D> {
             },
         };
         syncs.store(seal.syncs, Ordering::SeqCst);
-        let state = Mutex::new(State {
-            seal,
-            is_opening: true,
-        });
         Ok(Self {
             log,
             seal_file,
             node,
             syncs,
-            state,
+            seal: Mutex::new(seal),
         })
     }
 
     /// Whether the log may have lost confirmed records. Ask before the node opens it.
     pub(super) fn is_unverified(&self) -> bool {
-        self.state().seal.is_unverified
+        self.seal().is_unverified
     }
 
-    /// Seals the log once the node has opened it. Later cuts are the node's own compactions.
+    /// Seals the log once the node has opened it.
     pub(super) fn finish_opening(&self) -> io::Result<()> {
-        self.state().is_opening = false;
-        self.state().seal.is_unverified = false;
+        self.seal().is_unverified = false;
         self.sync()
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    fn seal(&self) -> MutexGuard<'_, Seal> {
+        self.seal.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn store(&self, seal: Seal) -> io::Result<()> {
@@ -175,25 +164,19 @@ impl<D: Disk> Disk for SealedDisk<D> {
     }
 
     fn write(&self, offset: u64, bytes: &[u8]) -> io::Result<()> {
-        let mut state = self.state();
-        self.unseal_from(offset, &mut state.seal)?;
+        let mut seal = self.seal();
+        self.unseal_from(offset, &mut seal)?;
         self.log.write(offset, bytes)
     }
 
     fn set_len(&self, len: u64) -> io::Result<()> {
-        let mut state = self.state();
-        if state.is_opening && len < self.log.len()? {
-            eprintln!(
-                "warning: the log ends in an incomplete record, and is cut from {} to {len} bytes",
-                self.log.len()?
-            );
-        }
-        self.unseal_from(len, &mut state.seal)?;
+        let mut seal = self.seal();
+        self.unseal_from(len, &mut seal)?;
         self.log.set_len(len)
     }
 
     fn sync(&self) -> io::Result<()> {
-        let seal = &mut self.state().seal;
+        let seal = &mut *self.seal();
         self.log.sync()?;
         let len = self.log.len()?;
         seal.checksum = checksum(&self.log, seal.checksum, seal.len, len)?;

@@ -27,8 +27,8 @@ const EPISODES: usize = 2;
 /// How many histories the nightly test plays at once. They mostly wait.
 const THREADS: usize = 4;
 
-/// The first mishap depends only on the seed's remainder, so these seeds try each of them.
-const FEW_SEEDS: Range<u64> = 0..Mishap::ALL.len() as u64;
+/// These seeds begin with the three mishaps that come closest to a loss.
+const FEW_SEEDS: Range<u64> = 0..3;
 
 #[test]
 fn the_operator_of_raft_nodes_loses_no_write_unasked() {

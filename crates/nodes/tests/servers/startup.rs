@@ -35,9 +35,39 @@ async fn wrong_flags_are_refused_before_any_data_is_written() {
         (4, format!("{a},{b}"), "the ids are 1 to 3"),
         (1, format!("{a},{b},"), "extra comma"),
         (1, format!("{own},{a},{b}"), "own address"),
+        (1, format!("LocalHost:{port}"), "own address"),
+        (
+            1,
+            format!("{a},{}", a.replace("127.0.0.1", "localhost")),
+            "listed twice",
+        ),
     ] {
         refuse(RAFT_NODE, format!("--node-id={id} --peers={peers}"), reason).await;
     }
+    for peer in [
+        "http://a:1",
+        "a:1/",
+        "8081",
+        ":8081",
+        "a:0",
+        "a:80811",
+        "a:1,\tb:1",
+    ] {
+        refuse(
+            RAFT_NODE,
+            format!("--node-id=1 --peers={peer}"),
+            "not HOST:PORT",
+        )
+        .await;
+    }
+    // The addresses are checked in order, so all but the last of these are valid.
+    let peers = "localhost:8082,node_2:8080,node-3.example:8080,[::1]:8080,node4,";
+    refuse(
+        RAFT_NODE,
+        format!("--node-id=1 --peers={peers}"),
+        "extra comma",
+    )
+    .await;
     let flags = format!("--node-id=0 --region=eu --peers=eu={a},us={a}");
     refuse(ORDER_NODE, flags, "listed twice").await;
     let flags = format!("--id=follower-1 --leader=http://{a}");

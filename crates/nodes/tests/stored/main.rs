@@ -37,13 +37,15 @@ const FORMATS: [&[u8]; 9] = [
 
 /// Unpacks each archive. Its folders `raft`, `orders` and `feed` each hold the data of one cluster.
 fn folders() -> impl Iterator<Item = tempfile::TempDir> {
-    FORMATS.into_iter().zip(1..).map(|(archive, format)| {
-        println!("format {format}");
-        let folder = tempfile::tempdir().expect("a folder");
-        let mut archive = tar::Archive::new(flate2::read::GzDecoder::new(archive));
-        archive.unpack(folder.path()).expect("it is an archive");
-        folder
-    })
+    (1..=FORMATS.len()).map(unpack)
+}
+
+fn unpack(format: usize) -> tempfile::TempDir {
+    println!("format {format}");
+    let folder = tempfile::tempdir().expect("a folder");
+    let mut archive = tar::Archive::new(flate2::read::GzDecoder::new(FORMATS[format - 1]));
+    archive.unpack(folder.path()).expect("it is an archive");
+    folder
 }
 
 /// Repeats a read at a node until it says either 200 or 404, and returns the body of a 200.
@@ -77,7 +79,8 @@ async fn data_folders_of_each_format_open_with_their_snapshot_and_log() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 4)]
 async fn a_node_that_is_emptied_during_the_upgrade_is_refused() {
-    for folder in folders() {
+    // These have no record of their cluster, only its founders, and its seats.
+    for folder in [4, 6, 8].map(unpack) {
         let data = folder.path().join("raft");
         std::fs::remove_dir_all(data.join("node3")).unwrap();
         let launch = Launch::raft_node(&[RAFT_NODE]);

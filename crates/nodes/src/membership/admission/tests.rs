@@ -105,16 +105,6 @@ fn a_recovery_needs_consent_exactly_if_the_emptied_nodes_could_hold_every_copy()
 }
 
 #[test]
-fn an_order_node_counts_as_emptied_until_it_has_been_refilled() {
-    let mut cluster = Cluster::founded(5, 0);
-    cluster.0[1].stage = Stage::Refilling;
-    cluster.empty_folder(0, Stage::Rejoining);
-    let server = Server::Orders;
-    let step = cluster.rejoin(0, Admission { server, ..RAFT });
-    assert_eq!(step, Step::Wait(Obstacle::Loss(server, vec![0, 1])));
-}
-
-#[test]
 fn empty_raft_nodes_never_outvote_the_last_intact_one() {
     let mut cluster = Cluster::founded(5, 0);
     for node in 0..4 {

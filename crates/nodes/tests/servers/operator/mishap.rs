@@ -24,12 +24,13 @@ pub(super) enum Mishap {
     DamagedFile,
     /// Random nodes are killed, and two of them may get each other's folders.
     Crash,
-    /// The operator gives each node a new disk in turn, over slow links. In a feed, she promotes a
-    /// follower without looking at its position instead.
+    /// The operator gives each node a new disk in turn, over slow links. In a feed, a follower is
+    /// promoted instead, whatever its position.
     Maintenance,
 }
 
 impl Mishap {
+    /// A history begins with the mishap at the remainder of its seed.
     pub(super) const ALL: [Self; 6] = [
         Self::Maintenance,
         Self::TwoEmptyFolders,
@@ -163,7 +164,7 @@ impl Operator {
         if self.trio.kind == Kind::Feed {
             // The leader overtakes its followers before they are back.
             self.trio.stop_all();
-            for _ in 0..4 {
+            for _ in 0..8 {
                 self.expose(&[roles.victim]).await;
             }
             return;
@@ -227,7 +228,8 @@ impl Operator {
         }
         if self.trio.kind == Kind::Feed {
             let leader = self.trio.leader;
-            if nodes.contains(&leader) && self.trio.try_create(leader).await {
+            let is_reached = nodes.contains(&leader) && self.rng.random_ratio(2, 3);
+            if is_reached && self.trio.try_create(leader).await {
                 self.stray_orders.push(self.trio.last_path());
             }
             return;
