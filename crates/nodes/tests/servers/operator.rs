@@ -100,8 +100,8 @@ async fn play(kind: Kind, seed: u64, episodes: usize) {
     operator.recover().await;
 
     let mut mishap = Mishap::ALL[seed as usize % Mishap::ALL.len()];
-    for _ in 0..episodes {
-        operator.episode(mishap).await;
+    for episode in 0..episodes {
+        operator.episode(mishap, episode == 0).await;
         mishap = *Mishap::ALL.choose(&mut operator.rng).unwrap();
     }
     operator.log("passed");
@@ -137,11 +137,12 @@ impl Operator {
         println!("{:?}, seed {}: {step}", self.trio.kind, self.seed);
     }
 
-    async fn episode(&mut self, mishap: Mishap) {
-        let roles = self.draw_roles();
+    /// In a harsh episode, one node always misses the writes, and a feed's victim is its leader.
+    async fn episode(&mut self, mishap: Mishap, is_harsh: bool) {
+        let roles = self.draw_roles(is_harsh);
         self.log(&format!("{mishap:?} with {roles:?}"));
         let backup = self.back_up(mishap, roles.victim).await;
-        if self.rng.random_ratio(3, 4) {
+        if is_harsh || self.rng.random() {
             self.trio.stop(roles.straggler);
         }
         self.write(1..4).await;
@@ -156,13 +157,13 @@ impl Operator {
         self.recover().await;
     }
 
-    fn draw_roles(&mut self) -> Roles {
+    fn draw_roles(&mut self, is_harsh: bool) -> Roles {
         let (victim, straggler) = match self.trio.kind {
             Kind::Feed => {
-                // The leader has to run for the writes, and is the more interesting victim.
+                // The leader has to run for the writes, so it is never the straggler.
                 let mut followers = others(self.trio.leader);
                 followers.rotate_left(self.rng.random_range(0..2));
-                let victim = match self.rng.random_ratio(3, 4) {
+                let victim = match is_harsh || self.rng.random() {
                     true => self.trio.leader,
                     false => followers[1],
                 };

@@ -65,7 +65,6 @@ pub struct Trio {
     is_loss_accepted: bool,
     /// The proxy in front of each node, if its peers use one.
     links: Vec<Proxy>,
-    has_slow_links: bool,
 }
 
 /// Returns the two nodes other than `node`.
@@ -87,7 +86,6 @@ impl Trio {
             attempts: 0,
             is_loss_accepted: false,
             links: Vec::new(),
-            has_slow_links: false,
         }
     }
 
@@ -101,15 +99,10 @@ impl Trio {
         trio
     }
 
-    pub fn slow_links(&mut self, is_slow: bool) {
-        self.has_slow_links = is_slow;
+    pub fn slow_links(&self, is_slow: bool) {
         for link in &self.links {
             link.delay(if is_slow { SLOW_LINK } else { Duration::ZERO });
         }
-    }
-
-    pub fn has_slow_links(&self) -> bool {
-        self.has_slow_links
     }
 
     pub async fn running(kind: Kind) -> Self {
@@ -362,16 +355,18 @@ impl Trio {
 
     /// Changes one of the acknowledged records, which are numbered from 0.
     pub async fn update(&mut self, node: usize, record: usize) {
+        self.attempts += 1;
+        let price = self.attempts as f64 + 0.25;
         let path = self.records[record].path.clone();
         let mut fields = self.records[record].latest().clone().unwrap();
         let (method, path, body) = match self.kind {
             Kind::Raft => {
-                fields["price"] = json!(2.5);
-                let body = json!({ "price": 2.5 });
+                fields["price"] = json!(price);
+                let body = json!({ "price": price });
                 (Method::PUT, format!("{path}/price"), body)
             }
             Kind::Feed => {
-                fields["amount"] = json!(2.5);
+                fields["amount"] = json!(price);
                 let path = "/collections/orders".to_owned();
                 (Method::POST, path, fields.clone())
             }
@@ -413,10 +408,6 @@ impl Trio {
             Kind::Orders => "/replication",
         };
         self.client.get(node, path).await
-    }
-
-    pub async fn answers(&self, node: usize) -> bool {
-        self.status(node).await.0 == 200
     }
 
     /// Returns the error in the response of a node that is waiting, and otherwise an empty text.

@@ -145,6 +145,11 @@ impl Operator {
     }
 
     async fn restore(&mut self, backup: Backup, roles: Roles) {
+        if self.trio.kind != Kind::Feed {
+            // This write needs the victim, so the witness has seen it get further than the backup.
+            self.trio.stop(roles.straggler);
+            self.trio.create(roles.witness).await;
+        }
         self.trio.stop(roles.victim);
         if self.rng.random_ratio(1, 3) {
             let latest = self.trio.move_aside(roles.victim);
@@ -175,10 +180,8 @@ impl Operator {
         self.trio.slow_links(self.rng.random());
         self.expose(&[roles.straggler, roles.victim]).await;
         self.trio.slow_links(false);
-        if self.trio.running_nodes().contains(&roles.victim) {
-            self.trio.stop(roles.witness);
-            self.expose(&[roles.victim]).await;
-        }
+        let is_refused = !self.trio.running_nodes().contains(&roles.victim);
+        assert!(is_refused, "the older copy runs: {}", self.trio.outputs());
     }
 
     fn damage(&mut self, node: usize) {
@@ -239,7 +242,6 @@ impl Operator {
             !self.trio.running_nodes().contains(&node)
                 || self.trio.process(node).output().contains("note: ")
                 || self.trio.try_create(node).await
-                || self.trio.has_slow_links() && self.trio.answers(node).await
         });
         assert!(has_decided.await, "{}", self.trio.outputs());
     }
