@@ -88,7 +88,10 @@ impl Folder {
     /// Creates the folder if necessary, and checks that `node` may use it. The advice on `recovery`
     /// is added to the error if the data is missing.
     pub(crate) fn check(folder: &Path, node: Owner, recovery: &str) -> Result<Self, String> {
-        storage::make_folder(folder)?;
+        fs::create_dir_all(folder).map_err(|error| {
+            let folder = folder.display();
+            format!("cannot make the folder {folder}: {error}; choose another with --data-dir")
+        })?;
         let data_file = folder.join(node.data_file());
         let owner_file = data_file.with_extension("owner");
         let had_data = data_file.exists();

@@ -162,7 +162,7 @@ impl Membership {
             client: HttpPeers::new(),
             name,
             peers: nodes,
-            run: crate::random_id(),
+            run: rand::random(),
             writes: Arc::default(),
             file: Mutex::new(file),
             knowledge: Mutex::new(Knowledge {
@@ -276,21 +276,32 @@ impl Membership {
                 eprintln!("note: {obstacle}");
             }
             if let Step::EnterAfterRead(node) = step
-                && self.reads(&self.0.peers[&node].address).await
+                && self.reads(node).await
             {
-                break;
+                return self.complete().await;
             }
             sleep(RETRY_DELAY).await;
         }
 
         let stage = self.knowledge().card.stage;
-        match (stage, self.0.admission.server) {
-            (Stage::Rejoining, Server::Orders) => {
-                self.knowledge().card.stage = Stage::Refilling;
-                space::retry(|| self.save()).await;
+        if stage == Stage::New {
+            self.complete().await;
+        } else if stage == Stage::Rejoining {
+            self.knowledge().card.stage = Stage::Refilling;
+            space::retry(|| self.save()).await;
+        }
+        if self.is_refilling() && self.0.admission.server == Server::Raft {
+            tokio::spawn(self.clone().complete_after_read());
+        }
+    }
+
+    /// A strong read proves that a majority has every committed entry again.
+    async fn complete_after_read(self) {
+        for &peer in self.0.peers.keys().cycle() {
+            if self.reads(peer).await {
+                return self.complete().await;
             }
-            (Stage::New | Stage::Rejoining, _) => self.complete().await,
-            (Stage::Refilling | Stage::Member, _) => {}
+            sleep(RETRY_DELAY).await;
         }
     }
 
@@ -381,8 +392,9 @@ impl Membership {
         true
     }
 
-    /// Whether the Raft node at `address` answers a strong read.
-    async fn reads(&self, address: &str) -> bool {
+    /// Whether a Raft node answers a strong read.
+    async fn reads(&self, node: usize) -> bool {
+        let address = &self.0.peers[&node].address;
         let request = http::Request::get(STRONG_READ).body(Bytes::new());
         let request = request.expect("the request is valid");
         let response = timeout(READ_TIMEOUT, self.0.client.call(address, request)).await;

@@ -30,8 +30,8 @@ const NO_LEADER: &str = "that node is not a leader, or runs an earlier release; 
 
 const PROMOTE_OR_FOLLOW: &str = "\
 Check the leader's --data-dir. If that is right, promote this node instead, as \"Recover a damaged
-node\" in crates/nodes/README.md describes. To accept the loss, and get back any orders that were
-deleted here, move this node's folder aside, and start it with an empty one.";
+node\" in crates/nodes/README.md describes. To give up those writes and deletes, move this node's
+folder aside, and start it with an empty one.";
 
 /// A follower's connection to its leader.
 #[derive(Clone)]

@@ -90,7 +90,7 @@ impl History {
     /// Begins the branch of a leader that starts at `position`.
     pub(super) fn branch(&mut self, position: Position) {
         self.0.push(Branch {
-            id: format!("{:016x}", crate::random_id()),
+            id: format!("{:016x}", rand::random::<u64>()),
             feed: position.feed,
             first: position.number + 1,
             last: u64::MAX,

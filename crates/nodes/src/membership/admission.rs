@@ -114,16 +114,14 @@ impl Admission {
         if !members.iter().all(|peer| peer.knows(card)) {
             return Step::Wait(Obstacle::Unconfirmed);
         }
-        match self.server {
-            // The node has to take part in order to be refilled.
-            Server::Orders => Step::Enter,
+        match (self.server, without(peers, &members).first()) {
             // The read proves that a majority without this node has every committed entry, and a
             // newer term than any leader that it helped to elect.
-            Server::Raft if members.len() > card.size / 2 => Step::EnterAfterRead(first.node),
+            (Server::Raft, _) if members.len() > card.size / 2 => Step::EnterAfterRead(first.node),
             // Otherwise, just enough nodes enter to make a majority. A leader then needs every
             // vote, so it is the intact node with the newest log.
-            Server::Raft if emptied[0] == card.node => Step::Enter,
-            Server::Raft => Step::Wait(Obstacle::TurnOf(emptied[0])),
+            (Server::Raft, Some(&next)) if next < card.node => Step::Wait(Obstacle::TurnOf(next)),
+            _ => Step::Enter,
         }
     }
 }

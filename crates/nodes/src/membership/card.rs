@@ -30,7 +30,7 @@ pub(super) enum Stage {
     New,
     /// The operator has asked for the folder to replace an earlier one.
     Rejoining,
-    /// The node works with its peers, but may still lack orders that it once had.
+    /// The node works with its peers, but may still lack writes that it once had.
     Refilling,
     /// The node counts as intact.
     Member,
@@ -64,7 +64,7 @@ impl Card {
         Self {
             node,
             size,
-            folder: crate::random_id(),
+            folder: rand::random(),
             stage,
             founders: Founders::default(),
             seats: BTreeMap::new(),

@@ -5,6 +5,7 @@ use std::fs;
 use nodes::chaos::free_ports;
 
 use crate::trio::{KINDS, Kind, Trio, others};
+use crate::wait::eventually;
 
 /// Returns stopped servers, of which the first two have a folder.
 async fn with_folders(kind: Kind) -> Trio {
@@ -135,5 +136,34 @@ async fn the_last_copy_survives_the_advice_for_a_damaged_file_beside_it() {
         }
         trio.create(0).await;
         trio.expect_all_writes().await;
+    }
+}
+
+/// One of two Raft nodes cannot wait for a majority without it, so it takes part while it is empty.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_raft_node_that_has_entered_empty_does_not_count_as_intact() {
+    let mut trio = Trio::with_links(Kind::Raft).await;
+    trio.ports.truncate(2);
+    trio.start(0).await;
+    trio.start(1).await;
+    trio.create(0).await;
+    trio.stop_all();
+
+    trio.slow_links(true);
+    trio.move_aside(1);
+    trio.start(0).await;
+    trio.restart(1, "--rejoin").await;
+    assert!(eventually(async || trio.check_health(1).await.is_ok()).await);
+    trio.stop(0);
+    let has_joined = trio.process(1).output().contains("has joined");
+    trio.move_aside(0);
+
+    trio.slow_links(false);
+    trio.restart(1, "").await;
+    trio.restart(0, "--rejoin").await;
+    if has_joined {
+        trio.expect_all_writes().await;
+    } else {
+        trio.process(0).expect_output("--accept-loss").await;
     }
 }
