@@ -92,6 +92,11 @@ fn enter(
             )));
         }
     };
+    if reported.points == Some(points) {
+        return Ok(format!(
+            "{name} still has {points} of 100 points for `{exercise}`"
+        ));
+    }
     let before = reported
         .points
         .map_or(String::new(), |before| format!(" instead of {before}"));

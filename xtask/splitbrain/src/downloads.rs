@@ -279,7 +279,7 @@ fn record_settings(term: &mut Term, run: &Run) -> Result<(), ClassError> {
 fn note_rosters(term: &mut Term, run: &Run, rosters: &[PathBuf]) -> Result<(), ClassError> {
     let Term { setup, gradebook } = term;
     for export in Export::among(rosters, gradebook)? {
-        export.note_known_rows(gradebook)?;
+        export.note_known_rows(setup, gradebook)?;
         let is_shared = run.exercises.len() > 1 || is_shared(&export.path, setup);
         for name in run.exercises.iter().map(|exercise| &exercise.name) {
             if let Some(column) = export.column_of(name, is_shared, setup, gradebook)? {

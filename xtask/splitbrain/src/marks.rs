@@ -128,7 +128,7 @@ fn note_exports(
         .iter()
         .chain(&of_grades)
     {
-        export.note_known_rows(gradebook)?;
+        export.note_known_rows(setup, gradebook)?;
         for exercise in gradebook.exercises()? {
             if let Some(column) = export.column_of(&exercise, true, setup, gradebook)? {
                 export.note_assignment(&exercise, column.as_deref(), gradebook)?;

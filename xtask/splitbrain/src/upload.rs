@@ -286,8 +286,8 @@ impl Uploads {
                 upload.to.display()
             )),
             Outcome::ExportIsUsed => Some(format!(
-                "The grades for {} have changed since an upload was made from {}. Download that file \
-                 again, and repeat this command.",
+                "The grades for {} have changed since {} was filled in. Download that file again, \
+                 even if you have uploaded nothing yet, and repeat this command.",
                 upload.exercise,
                 upload.export.path.display()
             )),

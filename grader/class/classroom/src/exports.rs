@@ -58,6 +58,16 @@ impl Export {
         grades::maximum(&self.table, None).is_ok() || self.has_several_assignments()
     }
 
+    /// Returns the only exercise whose section of the rules names this file, if it is a worksheet.
+    fn worksheet_of<'a>(&self, setup: &'a Setup) -> Option<&'a str> {
+        let rules = setup.rules();
+        let mut users = rules
+            .listed_exercises()
+            .filter(|name| rules.rosters(name).contains(&self.path));
+        let first = users.next().filter(|_| grades::is_worksheet(&self.table));
+        first.filter(|_| users.next().is_none())
+    }
+
     /// Finds the assignment that belongs to `exercise`, if that is beyond doubt. The inner value is
     /// `None` if the file has only this one.
     ///
@@ -70,6 +80,9 @@ impl Export {
         setup: &Setup,
         gradebook: &Gradebook,
     ) -> Result<Option<Option<String>>, GradebookError> {
+        if !is_shared && self.worksheet_of(setup) == Some(exercise) {
+            return Ok(Some(None));
+        }
         let has = |title: &str| {
             !grades::is_worksheet(&self.table)
                 && self.keys(Some(title), &mut Records::new()).is_some()
@@ -131,9 +144,17 @@ impl Export {
     }
 
     /// Stores what the file shows for the rows of any exercise that earlier files have identified.
-    pub fn note_known_rows(&self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {
+    pub fn note_known_rows(
+        &self,
+        setup: &Setup,
+        gradebook: &mut Gradebook,
+    ) -> Result<(), GradebookError> {
+        let mut exercises = gradebook.exercises()?;
+        if let Some(owner) = self.worksheet_of(setup) {
+            exercises.retain(|name| name == owner);
+        }
         let mut changed = Vec::new();
-        for exercise in gradebook.exercises()? {
+        for exercise in exercises {
             let before = gradebook.upload_records(&exercise)?;
             let mut records = before.clone();
             if grades::note_scores(&self.table, self.first_read, &mut records) {

@@ -41,6 +41,29 @@ fn an_upload_is_written_only_for_new_grades_and_from_a_new_worksheet() {
 }
 
 #[test]
+fn each_exercise_gets_an_upload_from_its_own_worksheet() {
+    let school = School::with_exercises(&["leases"]);
+    let leases = "[exercises.leases]\ndownload = 'hw2'\nroster = 'hw2.csv'\n";
+    school.write("class.toml", &(rules() + leases));
+    let class = [
+        Participant::new("ada", (WRONG, 9)),
+        Participant::new("bo", (RIGHT, 9)),
+    ];
+    school.moodle("hw", 10, &class);
+    school.succeed(GRADE);
+
+    // Bo leaves, and the second assignment has the same participant numbers as the first.
+    school.write(
+        "class.toml",
+        &format!("left = ['bo@example.org']\n{}{leases}", rules()),
+    );
+    school.moodle("hw2", 10, &[Participant::new("ada", (RIGHT, 9))]);
+    school.succeed(GRADE);
+    assert_eq!(school.rows(UPLOAD, &["Grade"]), ["12", "20"]);
+    assert_eq!(school.rows("results/leases-upload.csv", &["Grade"]), ["20"]);
+}
+
+#[test]
 fn a_flag_writes_its_line_and_keeps_the_comments() {
     let school = School::with_exercises(&[]);
     let written = "# Spring\n\n[exercises.quorum] # the first\ndue = 2026-03-10  # a Tuesday\n";

@@ -111,7 +111,10 @@ pub fn fill_grades(
     let in_table = grades::maximum(&export.table, column.as_ref()).map_err(in_file)?;
     let ours = standings.scale.maximum;
 
-    let (students, grades): (Vec<_>, Vec<_>) = grades_of(standings).unzip();
+    let (students, grades): (Vec<_>, Vec<_>) = standings
+        .current()
+        .map(|it| grade_of(standings, it))
+        .unzip();
     let is_overwritten = |index: usize| overwrite.includes(students[index]);
     let updated = grades::update(
         export.table.clone(),
@@ -134,8 +137,9 @@ pub fn fill_grades(
 
 /// Returns a text that changes whenever a grade or a comment for [`fill_grades`] does.
 pub fn grades_digest(standings: &Standings) -> String {
-    let settled =
-        grades_of(standings).filter(|(_, grade)| !grade.is_open && grade.points.is_some());
+    // Students who have left are included, because their leaving calls for no new upload.
+    let grades = standings.entries.iter().map(|it| grade_of(standings, it));
+    let settled = grades.filter(|(_, grade)| !grade.is_open && grade.points.is_some());
     let rows = settled.map(|(student, grade)| {
         let row = (grade.points, grade.comment);
         (
@@ -146,20 +150,18 @@ pub fn grades_digest(standings: &Standings) -> String {
     digest_of(&rows.collect::<Files>())
 }
 
-/// Returns each student's grade. It has no points if there is neither a submission nor a correction.
-fn grades_of(standings: &Standings) -> impl Iterator<Item = (StudentKey, Grade)> {
-    standings.current().map(|entry| {
-        let points = entry.calculation.for_upload();
-        let grade = Grade {
-            person: entry.student.person.clone(),
-            points: points.map(|points| standings.scale.of(f64::from(points))),
-            timing: timing(entry),
-            // `update` itself compares a grade with the platform's, and may be told to replace it.
-            is_open: entry.open_because().any(|kind| kind != Kind::OnPlatform),
-            comment: points.map(|_| comment(standings, entry)),
-        };
-        (entry.student.key, grade)
-    })
+/// Returns a student's grade. It has no points if there is neither a submission nor a correction.
+fn grade_of(standings: &Standings, entry: &Entry) -> (StudentKey, Grade) {
+    let points = entry.calculation.for_upload();
+    let grade = Grade {
+        person: entry.student.person.clone(),
+        points: points.map(|points| standings.scale.of(f64::from(points))),
+        timing: timing(entry),
+        // `update` itself compares a grade with the platform's, and may be told to replace it.
+        is_open: entry.open_because().any(|kind| kind != Kind::OnPlatform),
+        comment: points.map(|_| comment(standings, entry)),
+    };
+    (entry.student.key, grade)
 }
 
 /// Writes the short feedback for the platform's comment field.
