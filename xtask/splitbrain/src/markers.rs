@@ -1,6 +1,6 @@
 //! Writes the tables in which the markers enter their marks by hand.
 
-use classroom::assessments::updated_table;
+use classroom::markers::updated_table;
 use classroom::{Results, count, one_line};
 use commands::args::ClassArgs;
 use commands::exit::Failure;

@@ -5,7 +5,7 @@
 //! it takes to change a result.
 
 mod checks;
-mod marks;
+pub(crate) mod marks;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,6 @@ use platforms::roster::ScoresError;
 
 use self::checks::{CheckTable, Results};
 use self::marks::{Marks, MarksTable};
-pub use self::marks::{Update, updated_table};
 use crate::doubt::Kind;
 use crate::people::IdLookup;
 

@@ -4,47 +4,13 @@ use std::collections::BTreeMap;
 
 use gradebook::rules::end_of_minute;
 use gradebook::standing::end_of_time;
-use gradebook::{Attempt, Gradebook, GradebookError, Rules, Ungraded, short_commit};
+use gradebook::{Gradebook, GradebookError, Rules, Ungraded, short_commit};
 use jiff::Timestamp;
-use verdict::score::Points;
 
 use crate::doubt::Kind;
 use crate::message::{local_time, one_line, truncate};
 use crate::people::display_name;
-use crate::results::{Closed, Entry, Standings};
-
-/// How a student has lost points through absence or time.
-#[derive(Debug, Clone)]
-pub(crate) enum Loss {
-    /// The student has no attempt.
-    Absent,
-    /// Without the deadline, the `attempts` would earn this many more `points`.
-    Late {
-        points: Points,
-        attempts: Vec<Submitted>,
-    },
-}
-
-/// The evidence of when an attempt was made.
-#[derive(Debug, Clone)]
-pub(crate) struct Submitted {
-    label: String,
-    commit: Option<String>,
-    time: Option<Timestamp>,
-    /// Whether the platform marks it as late.
-    late: Option<bool>,
-}
-
-impl From<&Attempt> for Submitted {
-    fn from(attempt: &Attempt) -> Self {
-        Self {
-            label: attempt.verdict.submission.clone(),
-            commit: attempt.commit.clone(),
-            time: attempt.handed_in_at,
-            late: attempt.late,
-        }
-    }
-}
+use crate::results::{Closed, Entry, Loss, Standings};
 
 /// Why an exercise cannot be closed.
 #[derive(Debug, thiserror::Error)]

@@ -17,8 +17,8 @@ use self::platform::OnPlatform;
 pub(crate) use self::platform::Penalty;
 use crate::assessments::{Assessed, Assessments};
 use crate::error::ClassError;
-use crate::results::rescored;
 use crate::setup::Setup;
+use crate::verdicts::rescored;
 
 /// The submissions for one exercise, and everything else that decides their points.
 pub(crate) struct Graded<'a> {

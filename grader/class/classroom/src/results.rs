@@ -2,10 +2,10 @@
 //! else decides a point: tables, uploads, feedback, the overview and final marks all display these.
 
 mod case;
+mod loss;
 mod settings;
 mod standings;
 mod timing;
-mod verdicts;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,9 +13,9 @@ use gradebook::scheme::Weighting;
 use gradebook::{Details, Directory, Gradebook, GradebookError, Reported, Student, StudentKey};
 
 use self::case::Case;
+pub(crate) use self::loss::Loss;
 use self::settings::Settings;
 pub use self::standings::{Closed, Entry, Standings, Totals};
-pub(crate) use self::verdicts::{current_verdict, rescored};
 use crate::assessments::Assessments;
 use crate::deadlines::Deadlines;
 use crate::doubt::{Doubts, Kind};

@@ -6,7 +6,6 @@ mod flags;
 mod migrate;
 mod seeds;
 
-use std::io;
 use std::path::{Path, PathBuf};
 
 use course::{Course, CourseError};
@@ -15,71 +14,8 @@ use gradebook::{Gradebook, GradedWith, Rules, TimeKinds};
 use self::document::Document;
 pub use self::flags::Flags;
 use self::seeds::Seeds;
-use crate::error::ClassError;
+use crate::error::{ClassError, SetupError};
 use crate::order::check_names;
-
-/// Why the settings of a term cannot be used.
-#[derive(Debug, thiserror::Error)]
-pub enum SetupError {
-    /// A spec, an overlay or a version is invalid.
-    #[error(transparent)]
-    Course(#[from] CourseError),
-    /// The file with the seeds is invalid.
-    #[error("{} cannot be read: {fault}", path.display())]
-    Seeds {
-        /// The file.
-        path: PathBuf,
-        /// What is wrong with it.
-        fault: String,
-    },
-    /// Results come from a private seed that is now unknown.
-    #[error(
-        "`{exercise}` was graded with a private seed, but {} does not have it; restore that file, \
-         or pass the seed with --seed",
-        path.display()
-    )]
-    LostSeed {
-        /// The exercise's package.
-        exercise: String,
-        /// The file that should have the seed.
-        path: PathBuf,
-    },
-    /// Results come from flags that were not written into the rules, and are now missing.
-    #[error(
-        "in {}, `{exercise}` was graded with {what}, which neither the command nor class.toml \
-         names; pass it again, or write it into class.toml",
-        gradebook.display()
-    )]
-    LostFlag {
-        /// The gradebook that has the results.
-        gradebook: PathBuf,
-        /// The exercise's package.
-        exercise: String,
-        /// What is missing.
-        what: &'static str,
-    },
-    /// An older gradebook has settings that this command must not write.
-    #[error(
-        "{} is from an earlier release, and remembers settings that now belong in {}; grade the \
-         class once with the term's own gradebook, and without --shard or --push",
-        gradebook.display(),
-        rules.display()
-    )]
-    NotConverted {
-        /// The older gradebook.
-        gradebook: PathBuf,
-        /// The file of the rules.
-        rules: PathBuf,
-    },
-    /// A file cannot be written.
-    #[error("{} cannot be written: {fault}", path.display())]
-    Unwritable {
-        /// The file.
-        path: PathBuf,
-        /// The underlying error.
-        fault: io::Error,
-    },
-}
 
 /// The rules of a class, and the course as they configure it.
 #[derive(Debug)]

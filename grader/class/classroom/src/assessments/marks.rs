@@ -4,8 +4,6 @@
 //! the student whose ids it has. A row without ids belongs to all authors of the submission that it
 //! names, which suits a group, and also a class without a roster.
 
-mod writing;
-
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 
@@ -17,28 +15,27 @@ use platforms::person::Person;
 use platforms::roster::{ScoreRow, ScoreTable, ScoresError};
 use verdict::score::Points;
 
-pub use self::writing::{Update, updated_table};
 use super::{exists, invalid_cell};
 use crate::doubt::Kind;
 use crate::people::{IdLookup, display_name};
 
-const CODE: &str = "code";
-const SUBMISSION: &str = "submission";
+pub(crate) const CODE: &str = "code";
+pub(crate) const SUBMISSION: &str = "submission";
 /// LibreOffice also has numbered ones, such as `Err:510`.
 const FORMULA_ERRORS: [&str; 5] = ["#NAME?", "#ERROR!", "#VALUE!", "#REF!", "#DIV/0!"];
 
 /// The markers' table of one exercise.
 #[derive(Debug)]
-pub(super) struct MarksTable {
+pub(crate) struct MarksTable {
     path: PathBuf,
     criteria: Vec<HandCriterion>,
     /// The file, if it exists.
-    file: Option<ScoreTable>,
+    pub(crate) file: Option<ScoreTable>,
     rows: Vec<Row>,
 }
 
 #[derive(Debug)]
-struct Row {
+pub(crate) struct Row {
     line: usize,
     person: Person,
     submission: String,
@@ -48,7 +45,7 @@ struct Row {
 }
 
 impl MarksTable {
-    pub(super) fn read(path: &Path, criteria: &[HandCriterion]) -> Result<Self, ScoresError> {
+    pub(crate) fn read(path: &Path, criteria: &[HandCriterion]) -> Result<Self, ScoresError> {
         let mut table = Self {
             path: path.to_owned(),
             criteria: criteria.to_vec(),
@@ -96,17 +93,17 @@ impl MarksTable {
 
 /// Returns the headers above a criterion's points and comments. The first has the maximum, so that
 /// marks are not reused if that changes.
-fn headers(HandCriterion { name, points }: &HandCriterion) -> [String; 2] {
+pub(crate) fn headers(HandCriterion { name, points }: &HandCriterion) -> [String; 2] {
     [format!("{name} (of {points})"), format!("{name} comment")]
 }
 
 /// Returns the name of an attempt's code. Its prefix keeps a spreadsheet from seeing a number.
-fn code_of(attempt: &Attempt) -> String {
+pub(crate) fn code_of(attempt: &Attempt) -> String {
     format!("code-{:.12}", attempt.content)
 }
 
 /// Returns the name of the group that made an attempt, or else its name in the download.
-fn submission_of(attempt: &Attempt) -> &str {
+pub(crate) fn submission_of(attempt: &Attempt) -> &str {
     let label = &attempt.verdict.submission;
     attempt.group.as_ref().unwrap_or(label).trim()
 }
@@ -155,7 +152,7 @@ enum Owner<'a> {
 }
 
 /// The rows of a table, matched with the students.
-pub(super) struct Marks<'a> {
+pub(crate) struct Marks<'a> {
     table: &'a MarksTable,
     /// The rows of each owner and code.
     rows: HashMap<(Owner<'a>, String), Vec<&'a Row>>,
@@ -164,7 +161,7 @@ pub(super) struct Marks<'a> {
 }
 
 impl<'a> Marks<'a> {
-    pub(super) fn new(table: &'a MarksTable, lookup: &IdLookup<'_>) -> Self {
+    pub(crate) fn new(table: &'a MarksTable, lookup: &IdLookup<'_>) -> Self {
         let mut rows = HashMap::<_, Vec<_>>::new();
         let mut students = Vec::new();
         for row in &table.rows {
@@ -187,7 +184,7 @@ impl<'a> Marks<'a> {
     }
 
     /// Returns the rows for an attempt: first the student's own, and then those for all authors.
-    fn rows_for<'s>(&'s self, attempt: &'s Attempt) -> [&'s [&'s Row]; 2] {
+    pub(crate) fn rows_for<'s>(&'s self, attempt: &'s Attempt) -> [&'s [&'s Row]; 2] {
         let owners = [
             Owner::Student(attempt.student),
             Owner::Authors(submission_of(attempt)),
@@ -199,7 +196,10 @@ impl<'a> Marks<'a> {
     }
 
     /// Returns the lines of the rows that are for any of the `attempts`.
-    fn lines_for<'s>(&'s self, attempts: impl Iterator<Item = &'s Attempt>) -> BTreeSet<usize> {
+    pub(crate) fn lines_for<'s>(
+        &'s self,
+        attempts: impl Iterator<Item = &'s Attempt>,
+    ) -> BTreeSet<usize> {
         let rows = attempts
             .flat_map(|attempt| self.rows_for(attempt))
             .flatten();

@@ -10,10 +10,10 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use verdict::score::Verdict;
 
-use super::current_verdict;
-use crate::closing::Loss;
+use super::loss::Loss;
 use crate::doubt::Kind;
 use crate::stats::{mean, median};
+use crate::verdicts::current_verdict;
 
 /// The results of the whole class in one exercise.
 #[derive(Debug, Clone)]

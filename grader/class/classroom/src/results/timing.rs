@@ -7,7 +7,7 @@ use gradebook::standing::{calculate, lateness_of};
 use verdict::score::Points;
 
 use super::case::{Case, Finding};
-use crate::closing::{Loss, Submitted};
+use super::loss::{Loss, Submitted};
 use crate::doubt::Kind;
 use crate::graded::Penalty;
 use crate::message::local_time;

@@ -11,8 +11,8 @@ use crate::error::ClassError;
 use crate::in_flight::InFlight;
 use crate::intake::Intake;
 use crate::order::Order;
-use crate::results::current_verdict;
 use crate::sandbox::{Refused, Sandbox};
+use crate::verdicts::current_verdict;
 use crate::worker::Context;
 
 /// The result of one push.

@@ -1,25 +1,16 @@
-//! Completes the conversion of a gradebook that held settings, and that had the dates of downloads in
-//! place of closing.
+//! Writes out the settings that an older gradebook held.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path};
 
 use formats::version::Version;
-use gradebook::calculation::Lateness;
 use gradebook::migrate::{Overlay, Remembered};
-use gradebook::rules::{COURSE_MAXIMUM, Counting};
-use gradebook::standing::end_of_time;
-use gradebook::{Details, Directory, Gradebook};
-use jiff::{SignedDuration, Timestamp};
+use gradebook::{Directory, Gradebook};
 use source::Files;
 use toml_edit::Array;
-use verdict::score::Points;
 
-use super::{Setup, SetupError, document};
-use crate::assessments::Assessments;
-use crate::error::ClassError;
-use crate::people::display_name;
-use crate::results::{Entry, Results, Standings};
+use super::{Setup, document};
+use crate::error::{ClassError, SetupError};
 
 /// The folder beside the rules for the copies of specs and overlays whose originals have changed.
 const COPIES: &str = "saved-overlays";
@@ -48,61 +39,41 @@ impl Setup {
         self.resolve()
     }
 
-    /// Writes out all that an older `gradebook` remembers, and closes the exercises that were final in
-    /// it. Returns the lines that tell the instructor.
+    /// Writes out the settings that are `remembered`, and returns the lines that tell the instructor.
     ///
     /// Fails if there is something to write, but the command `may_write` no settings.
-    pub fn convert(
+    pub(crate) fn write_remembered(
         &mut self,
-        gradebook: &mut Gradebook,
+        gradebook: &Gradebook,
+        remembered: &Remembered,
         may_write: bool,
     ) -> Result<Vec<String>, ClassError> {
-        self.recall(gradebook)?;
         let mut lines = Vec::new();
-        gradebook.convert(|gradebook, remembered| {
-            self.recall_seeds(gradebook, remembered)?;
-            self.recall_leavers(gradebook, remembered)?;
-            let mut copies = Files::new();
-            for (name, overlay) in &remembered.overlays {
-                if self.plain.package_of(name).is_ok() {
-                    self.recall_overlay(name, overlay, gradebook.path(), &mut copies);
-                }
+        self.recall_seeds(gradebook, remembered)?;
+        self.recall_leavers(gradebook, remembered)?;
+        let mut copies = Files::new();
+        for (name, overlay) in &remembered.overlays {
+            if self.plain.package_of(name).is_ok() {
+                self.recall_overlay(name, overlay, gradebook.path(), &mut copies);
             }
-            if !may_write
-                && (self.document.is_changed() || self.seeds.is_changed || !copies.is_empty())
-            {
-                return Err(ClassError::from(SetupError::NotConverted {
-                    gradebook: gradebook.path().to_owned(),
-                    rules: self.rules.path().to_owned(),
-                }));
-            }
-            for (path, text) in &copies {
-                let path = self.rules.beside(COPIES).join(path);
-                document::replace(&path, text)?;
-                lines.push(format!(
-                    "Wrote {}, from the gradebook's copy",
-                    path.display()
-                ));
-            }
-            lines.extend(self.save()?);
-            self.resolve()?;
-
-            gradebook.read_times_in(&self.rules.zone())?;
-            let assessments = Assessments::read(&self.rules)?;
-            let calculate = |gradebook: &Gradebook| {
-                Results::calculate(gradebook, self, &assessments, Details::Points)
-            };
-            for standings in calculate(gradebook)?.graded() {
-                convert_corrections(gradebook, standings, remembered)?;
-                close_what_was_final(gradebook, standings, remembered)?;
-            }
-            let results = calculate(gradebook)?;
-            for standings in results.graded() {
-                standings.store_reported(gradebook)?;
-            }
-            lines.extend(note_on_late_days(&results));
-            Ok(())
-        })?;
+        }
+        if !may_write && (self.document.is_changed() || self.seeds.is_changed || !copies.is_empty())
+        {
+            return Err(ClassError::from(SetupError::NotConverted {
+                gradebook: gradebook.path().to_owned(),
+                rules: self.rules.path().to_owned(),
+            }));
+        }
+        for (path, text) in &copies {
+            let path = self.rules.beside(COPIES).join(path);
+            document::replace(&path, text)?;
+            lines.push(format!(
+                "Wrote {}, from the gradebook's copy",
+                path.display()
+            ));
+        }
+        lines.extend(self.save()?);
+        self.resolve()?;
         Ok(lines)
     }
 
@@ -209,111 +180,4 @@ impl Setup {
             self.document.set(Some(name), key, path);
         }
     }
-}
-
-/// Gives each correction its basis, and takes the sign from one that has crossed a cap.
-fn convert_corrections(
-    gradebook: &mut Gradebook,
-    standings: &Standings,
-    remembered: &Remembered,
-) -> Result<(), ClassError> {
-    let name = &standings.exercise.name;
-    for entry in &standings.entries {
-        let key = entry.student.key;
-        let Some(mut correction) = entry.calculation.correction().cloned() else {
-            continue;
-        };
-        if let Some(replaced) = remembered
-            .corrections_without_basis
-            .get(&(key, name.clone()))
-        {
-            correction.basis = entry.basis.clone();
-            correction.basis.earned = replaced.unwrap_or(entry.basis.earned);
-        }
-        correction.is_relative &= entry
-            .calculation
-            .cap()
-            .is_none_or(|cap| correction.points <= cap);
-        gradebook.convert_correction(key, name, &correction)?;
-    }
-    Ok(())
-}
-
-/// Closes an exercise for each student who could no longer gain by submitting at its last download.
-fn close_what_was_final(
-    gradebook: &mut Gradebook,
-    standings: &Standings,
-    remembered: &Remembered,
-) -> Result<(), ClassError> {
-    let name = &standings.exercise.name;
-    let reported = gradebook.reported(name)?;
-    let mut closings = BTreeMap::new();
-    for entry in &standings.entries {
-        let key = entry.student.key;
-        let is_corrected = entry.calculation.correction().is_some();
-        let downloaded_at = remembered.downloaded_at.get(&(key, name.clone()));
-        if !is_corrected && downloaded_at.is_none_or(|time| last_chance(entry) > Some(*time)) {
-            continue;
-        }
-        // If this release gives other points than the stored ones, the instructor has to see that.
-        let mut closing = entry.closing.clone();
-        let stored = reported.get(&key).and_then(|it| it.points);
-        if !is_corrected && stored.is_some() && stored != entry.calculation.for_upload() {
-            closing.earned = stored;
-        }
-        closings.insert(key, closing);
-    }
-    Ok(gradebook.keep_closings(name, &closings)?)
-}
-
-/// Returns a time after which no submission can change a student's points, if there ever was a chance.
-fn last_chance(entry: &Entry) -> Option<Timestamp> {
-    let mut conditions = entry.conditions.clone();
-    let to_gain = match conditions.attempt {
-        Counting::Best => COURSE_MAXIMUM - f64::from(entry.calculation.points()),
-        Counting::Last => COURSE_MAXIMUM,
-    };
-    if to_gain <= 0.0 {
-        return None;
-    }
-    if let Some(late) = &mut conditions.late
-        && late.closes_after.is_none()
-        && late.per_day > 0.0
-    {
-        let days =
-            (to_gain.min(late.at_most.unwrap_or(COURSE_MAXIMUM)) / late.per_day).ceil() - 1.0;
-        let days = days.clamp(0.0, 1e6) as i64 + i64::from(conditions.late_days);
-        late.closes_after = Some(SignedDuration::from_hours(24 * days));
-    }
-    end_of_time(&conditions).max(entry.end_of_time)
-}
-
-/// Names the students who paid a late penalty because an earlier exercise had used their free days.
-fn note_on_late_days(results: &Results) -> Option<String> {
-    let mut names = Vec::new();
-    for (index, student) in results.students.iter().enumerate() {
-        let entries = || {
-            results
-                .graded()
-                .map(|it| &it.entries[index])
-                .filter(|it| it.is_expected())
-        };
-        let most = entries().map(|it| it.conditions.late_days).max();
-        let lacked_days = |entry: &Entry| {
-            let lateness = entry.standing().map(|it| it.lateness);
-            matches!(lateness, Some(Lateness::Late(_, cost)) if cost > Points::ZERO)
-                && Some(entry.conditions.late_days) < most
-        };
-        if entries().any(lacked_days) {
-            names.push(display_name(&student.person));
-        }
-    }
-    (!names.is_empty()).then(|| {
-        format!(
-            "Final marks now count the grades as they were given. An earlier release may have moved \
-             these students' late days to give them a higher mark, so compare their marks, and use \
-             `correct` to keep one: {}",
-            names.join(", ")
-        )
-    })
 }

@@ -8,7 +8,9 @@ use gradebook::{Attempt, Student};
 use platforms::grades::{self, Flavour, Value};
 use platforms::roster::{ScoreTable, ScoresError};
 
-use super::{CODE, Marks, MarksTable, SUBMISSION, code_of, headers, submission_of};
+use crate::assessments::marks::{
+    CODE, Marks, MarksTable, SUBMISSION, code_of, headers, submission_of,
+};
 use crate::message::local_time;
 use crate::people::IdLookup;
 use crate::results::{Entry, Standings};
