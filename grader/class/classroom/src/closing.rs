@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use gradebook::rules::end_of_minute;
 use gradebook::standing::end_of_time;
-use gradebook::{Gradebook, GradebookError, Rules, Ungraded, short_commit};
+use gradebook::{Closing, Gradebook, GradebookError, Rules, Ungraded, short_commit};
 use jiff::Timestamp;
 
 use crate::doubt::Kind;
@@ -71,7 +71,15 @@ pub fn close(
 ) -> Result<usize, GradebookError> {
     let entries = standings.entries.iter().filter(|it| it.can_be_closed(now));
     let closings: BTreeMap<_, _> = entries
-        .map(|it| (it.student.key, it.closing.clone()))
+        .map(|it| {
+            (
+                it.student.key,
+                Closing {
+                    at: Some(now),
+                    ..it.closing.clone()
+                },
+            )
+        })
         .collect();
     gradebook.keep_closings(&standings.exercise.name, &closings)?;
     Ok(closings.len())

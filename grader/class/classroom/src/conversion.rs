@@ -98,6 +98,7 @@ fn close_what_was_final(
         }
         // If this release gives other points than the stored ones, the instructor has to see that.
         let mut closing = entry.closing.clone();
+        closing.at = downloaded_at.copied();
         let stored = reported.get(&key).and_then(|it| it.points);
         if !is_corrected && stored.is_some() && stored != entry.calculation.for_upload() {
             closing.earned = stored;

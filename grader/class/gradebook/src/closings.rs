@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use rusqlite::params;
 use serde::{Deserialize, Serialize};
 use verdict::score::Points;
@@ -13,6 +14,8 @@ use crate::store::Gradebook;
 /// A student's result when an exercise was closed for them.
 #[derive(Debug, Clone, Default, PartialEq, Serialize, Deserialize)]
 pub struct Closing {
+    /// Until when the submissions are known to be complete.
+    pub at: Option<Timestamp>,
     /// The points without any correction, or `None` if there was no submission.
     pub earned: Option<Points>,
     /// The digest of the code that counted.

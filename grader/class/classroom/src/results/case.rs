@@ -83,7 +83,6 @@ impl<'a> Case<'a> {
     ) -> Entry {
         let closing = self.closing();
         let closed = self.closed(&closing);
-        let extended_until = self.graded.extended_until(self.student.key);
         if has_left || is_excused {
             // These points matter to no mark, but half a grade is still no grade.
             doubts.retain(|(kind, _)| matches!(kind, Kind::NotMarked | Kind::NotChecked));
@@ -96,7 +95,7 @@ impl<'a> Case<'a> {
         }
         Entry {
             student: self.student.clone(),
-            end_of_time: end_of_time(&self.conditions).or(extended_until),
+            end_of_time: self.end_of_time(),
             may_be_hidden: self.graded.may_hide(self.student),
             pending: self.pending().first().cloned(),
             loss: self.loss(),
@@ -109,6 +108,10 @@ impl<'a> Case<'a> {
             has_left,
             is_excused,
         }
+    }
+
+    fn end_of_time(&self) -> Option<Timestamp> {
+        end_of_time(&self.conditions).or(self.graded.extended_until(self.student.key))
     }
 
     pub(super) fn standing(&self) -> Option<&Standing> {
@@ -397,6 +400,7 @@ impl<'a> Case<'a> {
             .iter()
             .filter(|it| it.result.is_none());
         Closing {
+            at: None,
             earned: self.calculation.earned(),
             content: Some(attempt.content.clone()),
             unmarked: unmarked.map(|mark| mark.criterion.name.clone()).collect(),
@@ -409,7 +413,18 @@ impl<'a> Case<'a> {
         let Some(then) = self.graded.closings.get(&self.student.key) else {
             return Closed::No;
         };
-        if then == now || self.correction.is_some() {
+        if self.correction.is_some() {
+            return Closed::Yes;
+        }
+        // An extension that came later may let the student submit again.
+        if self.can_change() && then.at.is_some_and(|at| self.end_of_time() > Some(at)) {
+            return Closed::Reopened(then.clone());
+        }
+        let mut completed = Closing {
+            at: then.at,
+            ..now.clone()
+        };
+        if *then == completed {
             return Closed::Yes;
         }
 
@@ -436,7 +451,6 @@ impl<'a> Case<'a> {
         }
 
         // From now on, a change to what has been filled in reopens the exercise.
-        let mut completed = now.clone();
         completed
             .unmarked
             .retain(|name| then.unmarked.contains(name));
@@ -455,6 +469,9 @@ fn not_closed(closed: &Closed, now: &Closing) -> Option<Finding> {
     let detail = match closed {
         Closed::Yes | Closed::Completed(_) => return None,
         Closed::No => String::new(),
+        Closed::Reopened(then) if then.earned == now.earned => {
+            "has been given more time since it was closed".to_owned()
+        }
         Closed::Reopened(then) => format!(
             "closed with {}, but now has {}",
             describe(then),

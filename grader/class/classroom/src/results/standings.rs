@@ -145,7 +145,7 @@ pub enum Closed {
     Yes,
     /// It is closed, and marks or checks have been filled in since, which give this result.
     Completed(Closing),
-    /// It was closed with this result, but the points have changed.
+    /// It was closed with this result, but the points have changed or the student has got more time.
     Reopened(Closing),
 }
 
