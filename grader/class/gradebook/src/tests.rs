@@ -9,11 +9,12 @@ mod storage;
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use jiff::Timestamp;
+use course::{Course, Exercise};
+use formats::version::Version;
 use platforms::person::{IdKind, Person};
 use verdict::score::{Outcome, Points, Times, Verdict};
 
-use crate::{Gradebook, HandedIn, Rules, StudentKey};
+use crate::{Attempt, Details, Gradebook, HandedIn, Rules, StudentKey};
 
 fn verdict(points: f64, label: &str) -> Verdict {
     Verdict {
@@ -45,12 +46,9 @@ fn handed_in(content: &str, points: f64, time: Option<&str>) -> HandedIn {
         fingerprint: format!("result of {content}"),
         tests: None,
         handed_in_at: time.map(|time| time.parse().unwrap()),
-        // Each download is newer than the last.
-        downloaded_at: Timestamp::now()
-            .max(time.map_or(Timestamp::MIN, |time| time.parse().unwrap())),
+        upload_number: None,
         has_zone: true,
         late: None,
-        extended_until: None,
         group: None,
         push: None,
         verdict: verdict(points, content),
@@ -70,6 +68,25 @@ fn enrol(book: &mut Gradebook, name: &str) -> StudentKey {
 fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
     let handed_in = BTreeMap::from([(student, vec![one])]);
     book.record(&handed_in).unwrap();
+}
+
+/// Returns the exercise of the tiny course, in the given `version`.
+fn quorum(version: Version) -> Exercise {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/gate/course");
+    let versions = [("quorum".to_owned(), version)].into();
+    let course = Course::find(&root).unwrap();
+    let course = course.with_class_versions(&root, &versions).unwrap();
+    course.exercise("quorum").unwrap()
+}
+
+/// Returns a student's attempts at an `exercise`, with their stored points.
+fn attempts_at(book: &Gradebook, exercise: &Exercise, student: StudentKey) -> Vec<Attempt> {
+    let attempts = book.attempts(exercise, Details::Summaries, |_| None);
+    attempts.unwrap().remove(&student).unwrap_or_default()
+}
+
+fn attempts_of(book: &Gradebook, student: StudentKey) -> Vec<Attempt> {
+    attempts_at(book, &quorum(Version::Full), student)
 }
 
 pub(crate) fn parsed(rules: &str) -> Rules {

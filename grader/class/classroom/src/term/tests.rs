@@ -3,59 +3,113 @@
 //! releases. Never change these files.
 
 mod by_hand;
+mod conversion;
 mod extensions;
+mod late_days;
 mod settings;
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use course::Course;
-use gradebook::{Contradiction, Gradebook, Rules};
+use gradebook::{Contradiction, Details, Gradebook};
 use platforms::grades::Flavour;
 use platforms::table::Table;
 use tempfile::TempDir;
 
-use super::{Inputs, Term, TermError};
-use crate::{Overlays, Overwrite};
+use super::{Term, enter_rosters};
+use crate::exports::Export;
+use crate::{Assessments, Overwrite, Results, Setup, closing};
 
 const PACKAGE: &str = env!("CARGO_MANIFEST_DIR");
+const FORMAT_3: &str = include_str!("tests/gradebook.sql");
+const FORMAT_4: &str = include_str!("tests/format-4/gradebook.sql");
 
-/// Opens the gradebook that `sql` creates, together with the small course that it was graded in.
-fn open(sql: &str) -> (Gradebook, Course, TempDir) {
-    let course = Course::find(&Path::new(PACKAGE).join("../../tests/gate/course")).unwrap();
-    let folder = tempfile::tempdir().unwrap();
-    let path = folder.path().join("gradebook.db");
-    let old = rusqlite::Connection::open(&path).unwrap();
-    old.execute_batch(sql).unwrap();
-    drop(old);
-    (Gradebook::open(&path).unwrap(), course, folder)
+fn tiny_course() -> Course {
+    Course::find(&Path::new(PACKAGE).join("../../tests/gate/course")).unwrap()
 }
 
-fn term<'a>(
-    gradebook: &mut Gradebook,
-    course: &'a Course,
-    rules: &'a Rules,
-    rules_path: &'a Path,
-    rosters: &'a [PathBuf],
-) -> Result<Term<'a>, TermError> {
-    let inputs = Inputs {
-        course,
-        rules,
-        rules_path,
-        rosters,
-        contradiction: Contradiction::Ask,
-        not_applied: &[],
-    };
-    Term::new(gradebook, inputs)
+/// A term in a temporary folder.
+struct Stored {
+    gradebook: Gradebook,
+    setup: Setup,
+    folder: TempDir,
 }
 
-/// Returns the table of marks and the summary for the gradebook that `sql` creates.
-fn stored_term(sql: &str, rules_path: &Path, rosters: &[PathBuf]) -> (String, String) {
-    let (mut gradebook, course, _folder) = open(sql);
-    let rules = Rules::read(rules_path).unwrap();
-    let term = term(&mut gradebook, &course, &rules, rules_path, rosters).unwrap();
-    let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
-    (table, term.summary())
+impl Stored {
+    /// Opens the gradebook that `sql` creates, beside these `files`, without converting it.
+    fn unconverted(sql: &str, files: &[(&str, &str)]) -> Self {
+        Self::in_course(&tiny_course(), sql, files)
+    }
+
+    fn in_course(course: &Course, sql: &str, files: &[(&str, &str)]) -> Self {
+        let folder = tempfile::tempdir().unwrap();
+        for (name, text) in files {
+            test_support::files::write(&folder.path().join(name), text);
+        }
+        let setup = Setup::read(course, &folder.path().join("class.toml")).unwrap();
+        let old = rusqlite::Connection::open(setup.gradebook_path()).unwrap();
+        old.execute_batch(&format!("PRAGMA synchronous = OFF; {sql}"))
+            .unwrap();
+        let gradebook = Gradebook::open(&setup.gradebook_path()).unwrap();
+        Self {
+            gradebook,
+            setup,
+            folder,
+        }
+    }
+
+    fn open(sql: &str, files: &[(&str, &str)]) -> Self {
+        let mut term = Self::unconverted(sql, files);
+        term.setup.convert(&mut term.gradebook, true).unwrap();
+        term
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.folder.path().join(name)
+    }
+
+    fn results(&self) -> Results {
+        let assessments = Assessments::read(self.setup.rules()).unwrap();
+        Results::calculate(&self.gradebook, &self.setup, &assessments, Details::Points).unwrap()
+    }
+
+    /// Records that all results fit the settings, as a class run does.
+    fn grade_again(&mut self) {
+        for name in self.gradebook.exercises().unwrap() {
+            let settings = self.setup.graded_with(&name).unwrap();
+            self.gradebook.keep_graded_with(&name, &settings).unwrap();
+        }
+    }
+
+    /// Closes all exercises on 1 December 2020.
+    fn close(&mut self) {
+        let now = "2020-12-01T00:00:00Z".parse().unwrap();
+        for standings in self.results().graded() {
+            closing::close(&mut self.gradebook, standings, now).unwrap();
+        }
+    }
+
+    /// Returns the table of marks and the summary.
+    fn marks(&self) -> (String, String) {
+        let term = Term::new(&self.setup, &self.results()).unwrap();
+        let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
+        (table, term.summary())
+    }
+
+    /// Checks the marks, in which `?` stands for an open one, and that the summary `says` something.
+    #[track_caller]
+    fn check(&self, expected: &str, says: &str) {
+        let (table, summary) = self.marks();
+        let marks = cells(&table, "mark");
+        let marks: Vec<_> = marks
+            .iter()
+            .map(|it| if it.is_empty() { "?" } else { it })
+            .collect();
+        assert_eq!(marks.join(" "), expected, "{summary}");
+        assert!(summary.contains(says), "expected `{says}` in:\n{summary}");
+    }
 }
 
 /// Returns the cells of one column of a table.
@@ -67,38 +121,58 @@ fn cells(table: &str, header: &str) -> Vec<String> {
 
 #[test]
 fn a_term_of_format_4_gives_the_same_table_as_in_its_release() {
-    let files = Path::new(PACKAGE).join("src/term/tests/format-4");
-    let sql = include_str!("tests/format-4/gradebook.sql");
-    for rosters in [&[][..], &[files.join("worksheet.csv")]] {
-        let (table, _) = stored_term(sql, &files.join("class.toml"), rosters);
-        assert_eq!(table, include_str!("tests/format-4/marks.csv"));
+    let files = [
+        ("class.toml", include_str!("tests/format-4/class.toml")),
+        ("exam.csv", include_str!("tests/format-4/exam.csv")),
+    ];
+    let mut term = Stored::open(FORMAT_4, &files);
+    let worksheet = Path::new(PACKAGE).join("src/term/tests/format-4/worksheet.csv");
+    for rosters in [&[][..], &[worksheet]] {
+        enter_rosters(
+            &mut term.gradebook,
+            &term.setup,
+            rosters,
+            Contradiction::Ask,
+        )
+        .unwrap();
+        assert_eq!(term.marks().0, include_str!("tests/format-4/marks.csv"));
     }
 }
 
 #[test]
-fn a_term_of_format_5_with_a_short_spec_gives_the_same_table_as_in_its_release() {
-    let files = Path::new(PACKAGE).join("src/term/tests/format-5");
-    let (mut gradebook, course, _folder) = open(include_str!("tests/format-5/gradebook.sql"));
-    let rules_path = files.join("class.toml");
-    let rules = Rules::read(&rules_path).unwrap();
-
-    let mut overlays = Overlays::choose(&course, &[], None, &gradebook, &[]).unwrap();
-    let with_copy = overlays.course().unwrap();
-    let with_file = course.with_spec(&files.join("quorum.json"), &[]).unwrap();
-    for course in [with_copy, with_file] {
-        let term = term(&mut gradebook, &course, &rules, &rules_path, &[]).unwrap();
-        let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
-        assert_eq!(table, include_str!("tests/format-5/marks.csv"));
+fn a_term_of_format_5_gives_the_same_table_whatever_has_become_of_its_spec() {
+    let rules = ("class.toml", include_str!("tests/format-5/class.toml"));
+    let spec = include_str!("tests/format-5/quorum.json");
+    let sql = include_str!("tests/format-5/gradebook.sql");
+    for files in [&[rules][..], &[rules, ("quorum.json", spec)]] {
+        let (table, summary) = Stored::open(sql, files).marks();
+        assert_eq!(table, include_str!("tests/format-5/marks.csv"), "{summary}");
     }
+
+    let edited = spec.replace("60", "50");
+    let term = Stored::open(sql, &[rules, ("quorum.json", &edited)]);
+    term.check("? ? ?", "your spec or overlay has changed");
+    let copy = fs::read_to_string(term.path("saved-overlays/quorum.json"));
+    assert_eq!(copy.unwrap(), spec);
+}
+
+/// Opens the term of format 3 after the SQL `edit`, grades it again, and closes it.
+fn term_of_format_3(edit: &str) -> Stored {
+    let files = [
+        ("class.toml", include_str!("tests/class.toml")),
+        ("exam.csv", include_str!("tests/exam.csv")),
+    ];
+    let mut term = Stored::open(&format!("{FORMAT_3}{edit}"), &files);
+    term.check("? ? 55 75", "the work has to be graded again");
+    term.grade_again();
+    term.close();
+    term
 }
 
 #[test]
 fn a_score_in_canvas_is_no_late_penalty_if_format_3_does_not_say_which_grade_it_belongs_to() {
     let regraded = "UPDATE grade SET earlier = '[95.0]' WHERE student = 1;";
-    let sql = format!("{}{regraded}", include_str!("tests/gradebook.sql"));
-    let rules = Path::new(PACKAGE).join("src/term/tests/class.toml");
-    let (table, summary) = stored_term(&sql, &rules, &[]);
-    assert_eq!(cells(&table, "mark"), ["", "64.5", "55", "75"], "{summary}");
+    term_of_format_3(regraded).check("? 64.5 55 75", "");
 }
 
 #[test]
@@ -109,21 +183,14 @@ fn a_late_attempt_in_canvas_does_not_cost_the_points_of_one_that_was_on_time() {
                    folder, ignored, NULL, 0, 0, times, NULL, tests, NULL FROM attempt WHERE \
                    student = 2; UPDATE upload SET record = json_set(record, '$.kept.percent', \
                    20.0) WHERE platform_row = 'Canvas/55/1';";
-    let sql = format!("{}{earlier}", include_str!("tests/gradebook.sql"));
-    let rules = Path::new(PACKAGE).join("src/term/tests/class.toml");
-    let (table, _) = stored_term(&sql, &rules, &[]);
+    let (table, _) = term_of_format_3(earlier).marks();
     assert_eq!(cells(&table, "quorum (of 100)")[0], "60", "{table}");
 }
 
 #[test]
-fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
-    let files = Path::new(PACKAGE).join("src/term/tests");
-    let (mut gradebook, course, folder) = open(include_str!("tests/gradebook.sql"));
-    let rules_path = files.join("class.toml");
-    let rules = Rules::read(&rules_path).unwrap();
-    let term = term(&mut gradebook, &course, &rules, &rules_path, &[]).unwrap();
-    assert!(term.is_complete());
-    let table = String::from_utf8(term.csv(Flavour::Plain)).unwrap();
+fn a_term_of_format_3_gives_its_marks_once_it_has_been_graded_again() {
+    let mut stored = term_of_format_3("");
+    let (table, _) = stored.marks();
     let rows: Vec<&str> = table.lines().collect();
     let earlier: Vec<&str> = include_str!("tests/marks.csv").lines().collect();
     assert_eq!(rows[0], format!("{},platform mark", earlier[0]));
@@ -139,11 +206,13 @@ fn a_term_of_an_earlier_release_opens_whole_and_gives_its_marks() {
     assert_eq!(rows[3], format!("{lowered},49"));
 
     // The marks that the old release uploaded are still recognised as ours, and are replaced.
-    let uploaded = folder.path().join("export.csv");
+    let uploaded = stored.path("export.csv");
     let export = "Student,ID,SIS Login ID,Section,Course mark (56)\nPoints Possible,,,,100.00\n\
                   Ada,1,ada,A,91\nBo,2,bo,A,64.5\nCy,3,cy,A,55\nDi,4,di,A,75\n";
-    std::fs::write(&uploaded, export).unwrap();
-    let mut records = gradebook.upload_records(Term::RECORDS).unwrap();
+    fs::write(&uploaded, export).unwrap();
+    let uploaded = Export::read(&uploaded, &mut stored.gradebook).unwrap();
+    let term = Term::new(&stored.setup, &stored.results()).unwrap();
+    let mut records = stored.gradebook.upload_records(Term::RECORDS).unwrap();
     let overwrite = Overwrite::Students(BTreeSet::new());
     let filled = term
         .fill(&uploaded, None, &overwrite, &mut records)

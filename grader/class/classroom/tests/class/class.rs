@@ -3,15 +3,14 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{LazyLock, Mutex};
-use std::time::Duration;
 
 use classroom::{
-    Assessments, ClassError, Intake, Order, Part, Reports, Review, Run, Sandbox, Standings,
+    Assessments, ClassError, Intake, Order, Part, Reports, Results, Run, Sandbox, Setup, Standings,
     summary, tables,
 };
 use course::{Course, Exercise};
-use gradebook::{Gradebook, Rules};
-use jiff::tz::TimeZone;
+use gradebook::{Details, Gradebook};
+use jiff::Timestamp;
 use platforms::grades::Flavour;
 use platforms::table::Table;
 use sandbox::Profile;
@@ -28,16 +27,17 @@ const TINY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/gate/course
 pub const GRADEBOOK: &str = "class.db";
 pub const SIMULATED_ROSTER: &str = "simulated/quorum.csv";
 
-/// A folder with the `course`, the download `submissions` and the gradebook.
+/// A folder with the `course`, the download `submissions`, the rules and the gradebook.
 pub struct Class {
     folder: TempDir,
-    pub rules: Rules,
 }
 
 /// The outputs of a run.
 pub struct Graded {
     pub run: Run,
-    pub standings: Vec<Standings>,
+    pub results: Results,
+    /// The whole verdicts that count, in the order of the students' names.
+    pub verdicts: Vec<Verdict>,
     pub summary: String,
     pub table: Table,
     /// The Markdown files by their folders.
@@ -64,8 +64,8 @@ impl Class {
             class.grade(&[]);
             class
         });
-        let mut class = Self::without_results();
-        class.rules = Rules::parse(rules, Path::new("class.toml")).unwrap();
+        let class = Self::without_results();
+        class.write("class.toml", rules);
         let known = GRADED.gradebook();
         class.gradebook().take_results_of(&known).unwrap();
         class
@@ -75,8 +75,7 @@ impl Class {
         let folder = tempfile::tempdir().unwrap();
         copy_course(folder.path());
         std::fs::create_dir(folder.path().join("submissions")).unwrap();
-        let rules = Rules::default();
-        Self { folder, rules }
+        Self { folder }
     }
 
     /// Generates a class from `seed`, and returns it with the results that it should get.
@@ -156,42 +155,27 @@ impl Class {
             self.write(&name, text);
             files.push(self.path(&name));
         }
-        let (run, mut standings) = grade(self.folder.path(), &files, GRADEBOOK, &self.rules);
+        let (run, results) = grade(self.folder.path(), &files, GRADEBOOK);
         let gradebook = &self.gradebook();
-        let review = Review::after(
-            &run,
-            gradebook,
-            &self.course(),
-            &self.rules,
-            &Assessments::default(),
-            &[],
-        )
-        .unwrap();
-        for results in &mut standings {
-            results.mark_open(&review.doubts);
-        }
-
         let feedback = tempfile::tempdir().unwrap();
         let reports = Reports {
             gradebook,
-            standings: &standings,
+            results: &results,
         };
         reports
             .write_feedback(&run, &files, feedback.path())
             .unwrap();
-        let table = tables::csv(gradebook, &standings, Flavour::Plain, &TimeZone::UTC).unwrap();
-        let summary = summary(&run, gradebook, &standings, &review, Duration::ZERO).unwrap();
-        for results in &mut standings {
-            for entry in &mut results.entries {
-                *entry = entry.with_details(gradebook, &results.exercise).unwrap();
-            }
-        }
+        let standings = &results.exercises[0];
+        let verdicts = standings
+            .submitted()
+            .map(|(_, it)| standings.report(gradebook, &it.attempt).unwrap());
         Graded {
-            summary,
-            table: Table::from_bytes(&table).unwrap(),
+            verdicts: verdicts.collect(),
+            summary: summary(std::slice::from_ref(&run), &results, Timestamp::MAX),
+            table: Table::from_bytes(&tables::csv(&results, Flavour::Plain)).unwrap(),
             feedback: read_feedback(feedback.path()),
             run,
-            standings,
+            results,
         }
     }
 
@@ -213,10 +197,8 @@ impl Graded {
         self.cell(name, "points of 100")
     }
 
-    /// Returns the verdicts that count, in the order of the students' names.
-    pub fn verdicts(&self) -> impl Iterator<Item = &Verdict> {
-        let entries = self.standings[0].entries.iter();
-        entries.map(|entry| &entry.standing.attempt.verdict)
+    pub fn standings(&self) -> &Standings {
+        &self.results.exercises[0]
     }
 }
 
@@ -241,20 +223,16 @@ impl Sandbox for Trusting {
 }
 
 /// Grades the class in `folder`. It needs no [`Class`], so that a child process can call it.
-pub fn grade(
-    folder: &Path,
-    rosters: &[PathBuf],
-    book: &str,
-    rules: &Rules,
-) -> (Run, Vec<Standings>) {
+pub fn grade(folder: &Path, rosters: &[PathBuf], book: &str) -> (Run, Results) {
     let course = Course::find(&folder.join("course")).expect("it is a course");
+    let setup = Setup::read(&course, &folder.join("class.toml")).expect("the rules are valid");
     let order = Order {
-        course: &course,
+        course: setup.course(),
         exercises: &[EXERCISE.to_owned()],
         class: &folder.join("submissions"),
         rosters,
         trust_rosters: false,
-        rules,
+        rules: setup.rules(),
         prefix: None,
         part: Part::ALL,
         limit: None,
@@ -274,9 +252,21 @@ pub fn grade(
         .expect("the class can be graded")
         .expect("nothing is refused");
     let mut gradebook = gradebook.into_inner().expect("no worker panicked");
-    let standings =
-        classroom::all_standings(&mut gradebook, rules, &Assessments::default(), &course);
-    (run, standings.expect("the gradebook can be read"))
+    let settings = setup.graded_with(EXERCISE).unwrap();
+    gradebook.keep_graded_with(EXERCISE, &settings).unwrap();
+    let mut results = calculate(&gradebook, &setup);
+    results.store(&mut gradebook).unwrap();
+    (run, results)
+}
+
+pub fn calculate(gradebook: &Gradebook, setup: &Setup) -> Results {
+    Results::calculate(
+        gradebook,
+        setup,
+        &Assessments::default(),
+        Details::Summaries,
+    )
+    .unwrap()
 }
 
 /// Copies the tiny course into `folder`. All copies share one recipe, so Cargo runs only once.

@@ -32,7 +32,7 @@ fn write(class: &Class, lists: &[&str]) -> (Vec<String>, String) {
     let folder = class.path(FOLDER);
     let reports = Reports {
         gradebook: &class.gradebook(),
-        standings: &graded.standings,
+        results: &graded.results,
     };
     let notes = reports
         .write_feedback(&graded.run, &no_lists, &folder)
@@ -81,7 +81,7 @@ fn an_edited_zip_is_saved_before_it_loses_anything() {
         let graded = class.grade(&["username\nada\n"]);
         let reports = Reports {
             gradebook: &class.gradebook(),
-            standings: &graded.standings,
+            results: &graded.results,
         };
         reports
             .write_feedback(&graded.run, &[] as &[&Path], &path)

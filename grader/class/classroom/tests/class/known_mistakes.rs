@@ -1,12 +1,11 @@
 //! A class whose mistakes the mutants explain, or only resemble.
 
-use classroom::{Assessments, Reports};
+use classroom::{Reports, Setup};
 use course::Course;
-use gradebook::Rules;
 use verdict::report::{Format, Style, render};
 use verdict::score::Verdict;
 
-use crate::class::Class;
+use crate::class::{Class, calculate};
 
 const HALF: &str = "Half of the nodes counts as a majority";
 const ALL: &str = "A decision needs the votes of all nodes";
@@ -21,7 +20,7 @@ pub fn known_mistakes_are_named_and_counted() {
         );
         class.write(&format!("submissions/{student}/src/lib.rs"), &code);
     };
-    let grade = || -> Vec<Verdict> { class.grade(&[]).verdicts().cloned().collect() };
+    let grade = || -> Vec<Verdict> { class.grade(&[]).verdicts };
     let course = class.course();
     hand_in("ada", "nodes / 2 + 1", "votes > nodes / 2");
     hand_in("bob", "todo!()", "votes > nodes / 2");
@@ -101,17 +100,10 @@ fn in_every_format(verdict: &Verdict) {
 }
 
 fn page(class: &Class, course: &Course) -> String {
-    let mut book = class.gradebook();
-    let standings = classroom::all_standings(
-        &mut book,
-        &Rules::default(),
-        &Assessments::default(),
-        course,
-    );
-    let reports = Reports {
-        gradebook: &book,
-        standings: &standings.expect("it can be read"),
-    };
+    let setup = Setup::read(course, &class.path("class.toml")).unwrap();
+    let gradebook = &class.gradebook();
+    let results = &calculate(gradebook, &setup);
+    let reports = Reports { gradebook, results };
     let overview = reports.overview("").expect("it can be read");
     let mut page = Vec::new();
     reports.write_page(&overview, &mut page).expect("it fits");

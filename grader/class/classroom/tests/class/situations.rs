@@ -208,5 +208,5 @@ fn of_200_students_ten_change_an_id_and_all_keep_their_own_points() {
         let name = format!("First{at} Last{at}");
         assert_eq!(after.points(&name), expected, "{name}");
     }
-    assert_eq!(after.standings[0].changes, []);
+    assert_eq!(after.standings().changes, []);
 }

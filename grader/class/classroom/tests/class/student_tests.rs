@@ -20,7 +20,7 @@ pub fn own_tests_give_a_share_of_the_points_or_a_separate_score() {
         let field = format!("{{\"student_tests_percent\": {percent},");
         class.write("course/spec/quorum.json", &spec.replacen('{', &field, 1));
         let graded = class.grade(&[]);
-        let ignored = &graded.verdicts().next().unwrap().ignored;
+        let ignored = &graded.verdicts[0].ignored;
         assert_eq!(ignored, &[""; 0], "graded tests are not listed as unused");
         graded
     };

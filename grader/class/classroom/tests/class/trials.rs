@@ -4,15 +4,15 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use classroom::{Assessments, Reports, Standings};
-use gradebook::Rules;
+use classroom::Reports;
 use libtest_mimic::{Arguments, Trial};
 use platforms::person::{IdKind, Person};
 use rusqlite::Connection;
 use rusqlite::types::Value;
 use simulated_class::{Answer, Platform};
+use verdict::score::Verdict;
 
-use crate::class::{Class, GRADEBOOK, Graded, SIMULATED_ROSTER, grade};
+use crate::class::{Class, GRADEBOOK, SIMULATED_ROSTER, grade};
 use crate::{feedback_folder, known_mistakes, simulated_verdicts, situations, student_tests};
 
 /// Tells a process of this program to grade the class in that folder, and nothing else.
@@ -25,7 +25,7 @@ pub fn run() -> ! {
     if let Some(folder) = std::env::var_os(GRADE) {
         let folder = Path::new(&folder);
         let rosters = [folder.join(SIMULATED_ROSTER)];
-        grade(folder, &rosters, "killed.db", &Rules::default());
+        grade(folder, &rosters, "killed.db");
         std::process::exit(0);
     }
     let mut trials = vec![
@@ -63,16 +63,17 @@ fn everybody_on_canvas_gets_what_their_hand_in_is_worth() {
 
 fn check_verdicts(platform: Platform, seed: u64) {
     let (class, expectations) = Class::simulated(platform, seed);
-    let Graded { run, standings, .. } = class.grade_simulated();
+    let graded = class.grade_simulated();
+    let run = &graded.run;
     let mut wrong = Vec::new();
     for expected in &expectations {
         let is_meant = |person: &Person| {
             let number = person.id(IdKind::StudentNumber);
             number.is_some_and(|id| id.text == expected.student)
         };
-        let mut entries = standings[0].entries.iter();
-        let entry = entries.find(|entry| is_meant(&entry.student.person));
-        let mismatch = match (&expected.answer, entry) {
+        let mut entries = graded.standings().submitted().zip(&graded.verdicts);
+        let found = entries.find(|((entry, _), _)| is_meant(&entry.student.person));
+        let mismatch = match (&expected.answer, found) {
             (Answer::NothingHandedIn, None) => None,
             (Answer::Question { names }, None) => {
                 let mut questions = run.questions.iter();
@@ -84,7 +85,7 @@ fn check_verdicts(platform: Platform, seed: u64) {
                     .then(|| text.to_owned())
             }
             (_, None) => Some("no verdict".to_owned()),
-            (answer, Some(entry)) => answer.contradiction(&entry.standing.attempt.verdict),
+            (answer, Some((_, verdict))) => answer.contradiction(verdict),
         };
         wrong.extend(
             mismatch
@@ -103,7 +104,7 @@ fn of_several_versions_the_chosen_one_is_graded() {
         let asked = hand_ins.find(|one| matches!(one.answer, Answer::Question { .. }))?;
         Some((class, asked.places[0].clone()))
     };
-    let (mut class, label) = (10..60)
+    let (class, label) = (10..60)
         .find_map(with_several)
         .expect("one in forty hands in several versions");
     let questions = class.grade_simulated().run.questions;
@@ -112,10 +113,10 @@ fn of_several_versions_the_chosen_one_is_graded() {
     let inner = text.split('`').nth(3).expect("the folders are named");
 
     let rules = format!("[choose]\n{label:?} = {inner:?}\n");
-    class.rules = Rules::parse(&rules, Path::new("class.toml")).expect("it is right");
+    class.write("class.toml", &rules);
     let graded = class.grade_simulated();
     assert!(graded.run.questions.iter().all(|it| it.label != label));
-    let verdict = graded.verdicts().find(|it| it.submission == label);
+    let verdict = graded.verdicts.iter().find(|it| it.submission == label);
     let folder = verdict.expect("it has a verdict").folder.as_ref().unwrap();
     assert!(folder.ends_with(inner), "expected {inner}, got {folder}");
 }
@@ -123,46 +124,23 @@ fn of_several_versions_the_chosen_one_is_graded() {
 fn grades_need_no_reports_in_memory() {
     let (class, _) = Class::simulated(Platform::Moodle, 2);
     let graded = class.grade_simulated();
-    let whole = graded.standings;
-    let brief = classroom::all_standings(
-        &mut class.gradebook(),
-        &class.rules,
-        &Assessments::default(),
-        &class.course(),
-    );
-    let brief = brief.expect("the gradebook can be read");
-
-    let tests = |standings: &[Standings]| -> usize {
-        let verdicts = standings[0]
-            .entries
-            .iter()
-            .map(|entry| &entry.standing.attempt.verdict);
-        verdicts
-            .flat_map(|verdict| &verdict.criteria)
-            .map(|row| row.tests.len())
-            .sum()
-    };
-    assert!(
-        tests(&whole) > 0,
-        "the gradebook has the results of all tests"
-    );
-    assert_eq!(tests(&brief), 0, "no test of this class has timed out");
+    let tests =
+        |verdict: &Verdict| -> usize { verdict.criteria.iter().map(|row| row.tests.len()).sum() };
+    let whole: usize = graded.verdicts.iter().map(tests).sum();
+    assert!(whole > 0, "the gradebook has the results of all tests");
+    for (_, standing) in graded.standings().submitted() {
+        assert_eq!(tests(&standing.attempt.verdict), 0, "no test has timed out");
+    }
 
     // The files with every report load them from the gradebook.
-    let gradebook = &class.gradebook();
     let reports = Reports {
-        gradebook,
-        standings: &brief,
+        gradebook: &class.gradebook(),
+        results: &graded.results,
     };
     let mut junit = Vec::new();
-    reports
-        .write_junit(&mut junit)
-        .expect("the gradebook can be read");
+    reports.write_junit(&[graded.run], &mut junit).unwrap();
     let junit = String::from_utf8(junit).expect("it is text");
-    assert!(
-        junit.matches("<testcase ").count() >= tests(&whole),
-        "{junit}"
-    );
+    assert!(junit.matches("<testcase ").count() >= whole, "{junit}");
 }
 
 fn the_same_is_never_graded_twice() {
@@ -171,7 +149,7 @@ fn the_same_is_never_graded_twice() {
     assert!(first.run.ran > 0);
     let again = class.grade_simulated();
     assert_eq!((again.run.ran, again.run.verdicts), (0, first.run.verdicts));
-    assert!(again.standings[0].changes.is_empty());
+    assert!(again.standings().changes.is_empty());
 
     // New weights change the points without running any tests.
     let spec = "course/spec/quorum.json";
@@ -179,9 +157,10 @@ fn the_same_is_never_graded_twice() {
     class.replace_in(spec, "\"points\": 40", "\"points\": 70");
     let weighed = class.grade_simulated();
     assert_eq!(weighed.run.ran, 0);
-    let after = &weighed.standings[0];
-    let pairs = first.standings[0].entries.iter().zip(&after.entries);
-    let differ = pairs.filter(|(before, after)| before.grade != after.grade);
+    let after = weighed.standings();
+    let pairs = first.standings().entries.iter().zip(&after.entries);
+    let differ =
+        pairs.filter(|(before, after)| before.calculation.points() != after.calculation.points());
     assert_eq!(after.changes.len(), differ.count());
     assert!(!after.changes.is_empty());
 

@@ -11,7 +11,6 @@ fn known(key: i64, name: &str, ids: &[(IdKind, &str)]) -> Student {
         key,
         person: Person::new(name, ids.to_vec()),
         former: Vec::new(),
-        is_listed: true,
     }
 }
 

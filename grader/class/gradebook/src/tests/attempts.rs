@@ -3,11 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use formats::version::Version;
 use jiff::Timestamp;
+use platforms::person::{IdKind, Person};
 use verdict::score::{Points, Verdict};
 
-use super::{enrol, handed_in, new_gradebook, record, verdict};
-use crate::{Gradebook, GradedAs, HandedIn, Pushed};
+use super::{attempts_of, enrol, handed_in, new_gradebook, quorum, record, verdict};
+use crate::{Contradiction, Delivery, Details, Gradebook, GradedAs, HandedIn, Pushed};
 
 #[test]
 fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
@@ -21,7 +23,7 @@ fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
         record(&mut book, ada, handed_in(content, points, Some(time)));
     }
 
-    let attempts = book.attempts_of("quorum", ada).unwrap();
+    let attempts = attempts_of(&book, ada);
     let seen = attempts
         .iter()
         .map(|it| (it.number, it.is_current, it.handed_in_at));
@@ -33,26 +35,29 @@ fn resubmitted_code_is_the_same_attempt_and_keeps_its_first_time() {
 }
 
 #[test]
-fn a_download_may_have_the_same_code_twice_and_may_be_given_another_time() {
+fn only_a_trusted_roster_takes_a_time_away_from_code() {
     let mut book = new_gradebook();
-    let [ada, bob] = ["ada", "bob"].map(|name| enrol(&mut book, name));
+    let members = &[Person::new("ada", [(IdKind::Username, "ada")])];
     let time = |day: u8| -> Timestamp { format!("2020-10-0{day}T20:00:00Z").parse().unwrap() };
-    let mut times_after = |student, days: &[u8]| {
+    let mut times_after = |days: &[u8], contradiction| {
         let submissions = days.iter().map(|&day| HandedIn {
             handed_in_at: Some(time(day)),
-            downloaded_at: time(9),
             ..handed_in("a", 90.0, None)
         });
-        let download = BTreeMap::from([(student, submissions.collect::<Vec<_>>())]);
-        book.record(&download).unwrap();
-        book.attempts_of("quorum", student).unwrap().remove(0).times
+        let handed_in = &submissions.collect::<Vec<_>>();
+        let delivery = Delivery { members, handed_in };
+        let entered = book.enter(&[delivery], None, contradiction).unwrap();
+        attempts_of(&book, entered.owners[0][0]).remove(0).times
     };
 
-    for _ in 0..2 {
-        assert_eq!(times_after(ada, &[5, 7]), [time(5), time(7)]);
-    }
-    assert_eq!(times_after(bob, &[5]), [time(5)]);
-    assert_eq!(times_after(bob, &[7]), [time(7)]);
+    assert_eq!(times_after(&[7], Contradiction::Ask), [time(7)]);
+    assert_eq!(times_after(&[5], Contradiction::Ask), [5, 7].map(time));
+    assert_eq!(times_after(&[7], Contradiction::Ask), [5, 7].map(time));
+    // A download may have the same code twice.
+    assert_eq!(
+        times_after(&[6, 8], Contradiction::TrustTheList),
+        [6, 8].map(time)
+    );
 }
 
 #[test]
@@ -69,7 +74,7 @@ fn the_same_code_does_not_become_late_by_being_submitted_again() {
         one.late = Some(late);
         record(&mut book, ada, one);
     }
-    let attempts = book.attempts_of("quorum", ada).unwrap();
+    let attempts = attempts_of(&book, ada);
     let late: Vec<_> = attempts.iter().map(|attempt| attempt.late).collect();
     assert_eq!(late, [Some(false), Some(true)]);
     assert_eq!(attempts[0].handed_in_at, None);
@@ -80,23 +85,21 @@ fn code_from_a_download_does_not_become_late_by_being_pushed() {
     let time = |day: u8| -> Timestamp { format!("2020-10-0{day}T20:00:00Z").parse().unwrap() };
     let push = HandedIn {
         handed_in_at: Some(time(7)),
-        downloaded_at: time(9),
         push: Some(Pushed {
             commit: "c0ffee".to_owned(),
+            log_end: Some(time(7)),
             logged: Arc::new(BTreeSet::from(["c0ffee".to_owned()])),
         }),
         ..handed_in("a", 90.0, None)
     };
-    for (submitted_on, late, saved_on, expected) in [
-        (Some(5), None, 8, Some(5)),
-        (None, Some(false), 8, None),
-        (None, None, 6, None),
+    for (submitted_on, late, expected) in [
+        (Some(5), None, Some(5)),
+        (None, Some(false), None),
         // This download may be a checkout of the push.
-        (None, None, 8, Some(7)),
+        (None, None, Some(7)),
     ] {
         let download = HandedIn {
             handed_in_at: submitted_on.map(time),
-            downloaded_at: time(saved_on),
             late,
             ..handed_in("a", 90.0, None)
         };
@@ -106,7 +109,7 @@ fn code_from_a_download_does_not_become_late_by_being_pushed() {
             for submission in order {
                 record(&mut book, ada, submission.clone());
             }
-            let attempt = book.attempts_of("quorum", ada).unwrap().remove(0);
+            let attempt = attempts_of(&book, ada).remove(0);
             assert_eq!(attempt.handed_in_at, expected.map(time));
             assert_eq!(attempt.late, late);
             assert_eq!(attempt.times.last(), Some(&time(7)));
@@ -125,7 +128,7 @@ fn grading_the_same_code_under_a_new_fingerprint_keeps_the_attempt() {
     record(&mut book, ada, first.clone());
     record(&mut book, ada, again);
 
-    let attempts = book.attempts_of("quorum", ada).unwrap();
+    let attempts = attempts_of(&book, ada);
     assert_eq!(attempts.len(), 1);
     assert_eq!(attempts[0].handed_in_at, first.handed_in_at);
     assert!(book.result(&first.fingerprint).unwrap().is_some());
@@ -147,7 +150,7 @@ fn a_result_is_kept_and_another_gradebook_can_take_it_over() {
 fn a_distrusted_result_counts_until_it_is_replaced() {
     let mut book = new_gradebook();
     let ada = enrol(&mut book, "ada");
-    let points = |book: &Gradebook| book.attempts_of("quorum", ada).unwrap()[0].verdict.points;
+    let points = |book: &Gradebook| attempts_of(book, ada)[0].verdict.points;
     record(&mut book, ada, handed_in("a", 69.0, None));
 
     book.distrust_results_of(ada).unwrap();
@@ -174,7 +177,7 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
     }
     let points = |score: &dyn Fn(&Verdict) -> Option<Verdict>| -> Vec<f64> {
         let attempts = book
-            .scored_attempts("quorum", &test_support::fixtures::quorum_spec(), score)
+            .attempts(&quorum(Version::Full), Details::Points, score)
             .unwrap();
         attempts
             .values()

@@ -1,10 +1,9 @@
 //! Tests that the gradebooks of every release open with all that is in them.
 
-use std::collections::BTreeMap;
-
+use formats::version::Version;
 use tempfile::TempDir;
 
-use super::new_gradebook;
+use super::{attempts_at, attempts_of, new_gradebook, quorum};
 use crate::migrate::VERSION;
 use crate::{Basis, Gradebook, PlatformGrade, Ungraded};
 
@@ -21,6 +20,7 @@ const FORMATS: [&str; VERSION as usize] = [
     include_str!("format-6.sql"),
     include_str!("format-7.sql"),
     include_str!("format-8.sql"),
+    include_str!("format-9.sql"),
 ];
 
 /// Opens a sample after running the SQL in `change` on it. The folder holds its file.
@@ -45,57 +45,68 @@ fn columns(book: &Gradebook) -> Vec<String> {
 
 #[test]
 fn a_gradebook_of_each_format_opens_with_all_that_is_in_it() {
-    for (number, format) in FORMATS.iter().enumerate() {
-        println!("format {}", number + 1);
-        let (_folder, book) = open(format, "");
+    for (format, sample) in (1..).zip(FORMATS) {
+        println!("format {format}");
+        let (_folder, book) = open(sample, "");
         let ada = book.student("ada@example.org").unwrap();
         assert_eq!(ada.person.name, "Ada Example");
-        let attempts = &book.attempts("quorum").unwrap()[&ada.key];
-        let points: Vec<f64> = attempts
-            .iter()
-            .map(|attempt| attempt.verdict.points.unwrap().into())
-            .collect();
-        assert_eq!(points, [50.0, 90.0]);
-        let time = "2026-10-05T21:00:00Z".parse().unwrap();
-        assert_eq!(attempts[1].times, [time]);
+        let attempts = attempts_of(&book, ada.key);
+        let points: Vec<_> = attempts.iter().map(|it| it.verdict.points).collect();
+        assert_eq!(points, [50.0, 90.0].map(|it| Some(it.into())));
+        assert_eq!(attempts[1].times, ["2026-10-05T21:00:00Z".parse().unwrap()]);
         let corrections = book.corrections("quorum").unwrap();
         assert_eq!(corrections[&ada.key].reason, "the network was down");
         assert!(book.result("result of b").unwrap().is_some());
-        let seed = (number >= 4).then_some("our secret");
-        assert_eq!(book.seed("quorum").unwrap().as_deref(), seed);
-        let version = (number >= 5).then_some(formats::version::Version::Syllabus);
-        assert_eq!(book.versions().unwrap().remove("leases"), version);
-        let reason = (number >= 6).then_some(Ungraded::ForOtherVersion);
-        let ungraded = book.ungraded("quorum").unwrap().remove(&ada.key);
-        assert_eq!(ungraded.map(|it| it.reason), reason);
-        if number >= 6 {
-            // Of Ada's two attempts, only the second was graded with the class's version.
-            assert_eq!(book.attempts_of("leases", ada.key).unwrap()[0].number, 2);
-            assert_eq!(book.ungraded("leases").unwrap(), BTreeMap::new());
-        }
-        // From the third format on, it says what was uploaded, and with which overlay.
-        let has_records = number >= 2;
+        let uploads = book.upload_records("quorum").unwrap();
+        assert_eq!(uploads.len(), usize::from(format >= 3));
+        let extension = book.enrolments("quorum").unwrap()[&ada.key].extended_until;
         assert_eq!(
-            book.upload_records("quorum").unwrap().len(),
-            usize::from(has_records)
-        );
-        assert_eq!(book.overlays().unwrap().contains_key("quorum"), has_records);
-
-        let has_download = number >= 3;
-        let download = book.download("quorum").unwrap();
-        let is_dated = matches!(download, crate::Download::SavedAt(_));
-        assert_eq!(is_dated, has_download, "{download:?}");
-        let extension = book.enrolments("quorum").unwrap().remove(&ada.key);
-        assert_eq!(
-            extension.and_then(|enrolment| enrolment.extended_until),
-            has_download.then(|| "2026-10-08T21:59:00Z".parse().unwrap())
+            extension,
+            (format >= 4).then(|| "2026-10-08T21:59:00Z".parse().unwrap())
         );
 
-        let new = new_gradebook();
+        // Formats 1 to 3 have to be graded again.
+        let used = book.graded_with().unwrap().remove("quorum");
+        assert_eq!(
+            used.as_ref().map(|it| it.files.is_some()),
+            (format >= 4).then_some(true)
+        );
+        assert_eq!(
+            used.and_then(|it| it.seed).as_deref(),
+            (format >= 5).then_some("our secret")
+        );
+        let other = book.with_other_version("quorum", Version::Full).unwrap();
+        assert_eq!(
+            other.get(&ada.key),
+            (format >= 7).then_some(&Ungraded::ForOtherVersion)
+        );
+
         assert_eq!(
             columns(&book),
-            columns(&new),
+            columns(&new_gradebook()),
             "a released migration has changed"
+        );
+    }
+}
+
+#[test]
+fn the_settings_of_formats_1_to_8_are_remembered() {
+    for (format, sample) in (1..=8).zip(FORMATS) {
+        println!("format {format}");
+        let (_folder, book) = open(sample, "");
+        let old = book.remembered().unwrap();
+        let overlay = old.overlays.get("quorum").and_then(|it| it.origin.clone());
+        assert_eq!(overlay, (format >= 3).then(|| "ours".into()));
+        assert_eq!(old.downloaded_at.is_empty(), format < 4);
+        let seed = old.seeds.first().map(|(_, seed)| seed.as_str());
+        assert_eq!(seed, (format >= 5).then_some("our secret"));
+        assert_eq!(
+            old.versions.get("leases"),
+            (format >= 6).then_some(&Version::Syllabus)
+        );
+        assert_eq!(
+            old.zone.as_deref(),
+            (format >= 8).then_some("Europe/Berlin")
         );
     }
 }
@@ -105,48 +116,82 @@ fn the_facts_that_format_8_added_are_read_from_its_sample() {
     let (_folder, book) = open(FORMATS[7], "");
     let [ada, bob] = ["ada@example.org", "bob"].map(|id| book.student(id).unwrap().key);
 
-    let basis = Some(Basis {
+    let basis = Basis {
         earned: 90.0.into(),
         on_platform: Some(PlatformGrade::Points(80.0.into())),
         ungraded: None,
         failed_checks: vec!["oral".to_owned()],
-    });
+    };
     assert_eq!(book.corrections("quorum").unwrap()[&ada].basis, basis);
     assert_eq!(book.reported("quorum").unwrap()[&ada].basis, basis);
-
-    let pushed = book.attempts_of("leases", ada).unwrap().remove(0);
-    assert!(pushed.commit.unwrap().starts_with("5d1c0ffee0"));
     let ungraded = book.ungraded("quorum").unwrap();
-    assert_eq!(ungraded[&bob].reason, Ungraded::NotInDownload);
+    assert_eq!(ungraded[&bob][0].reason, Ungraded::NotInDownload);
     assert_eq!(book.strays("quorum").unwrap().len(), 1);
-    let zone = book.zone().unwrap().zone.unwrap();
-    assert_eq!(zone.iana_name(), Some("Europe/Berlin"));
+
+    // Of Ada's two attempts, only the second was graded with the class's version.
+    let mut leases = quorum(Version::Syllabus);
+    leases.name = "leases".to_owned();
+    let pushed = attempts_at(&book, &leases, ada).remove(0);
+    assert_eq!(pushed.number, 2);
+    assert!(pushed.commit.unwrap().starts_with("5d1c0ffee0"));
+    let other = book.with_other_version("leases", Version::Syllabus);
+    assert_eq!(other.unwrap(), [].into());
 }
 
 #[test]
-fn an_overlay_that_only_the_results_name_is_unknown_until_it_is_used() {
+fn the_facts_that_format_9_added_are_read_from_its_sample() {
+    let (_folder, mut book) = open(FORMATS[8], "");
+    let [ada, bob] = ["ada@example.org", "bob"].map(|id| book.student(id).unwrap().key);
+
+    let closing = book.closings("quorum").unwrap().remove(&ada).unwrap();
+    assert_eq!(closing.earned, Some(90.0.into()));
+    assert_eq!(closing.content.unwrap(), "b");
+    assert_eq!(
+        [closing.unmarked, closing.unchecked],
+        [["design"], ["oral"]]
+    );
+    assert_eq!(closing.at, "2026-10-09T08:00:00Z".parse().ok());
+    assert_eq!(
+        book.reported("quorum").unwrap()[&ada].cap,
+        Some(69.0.into())
+    );
+    assert_eq!(attempts_of(&book, ada)[1].upload_number, Some(99500));
+    let pending = &book.ungraded("quorum").unwrap()[&bob][0];
+    assert_eq!(
+        (pending.upload_number, &*pending.source),
+        (Some(99600), "hw1")
+    );
+    let stray = book.strays("quorum").unwrap().remove(0);
+    assert_eq!([stray.label, stray.source], ["by mail", "hw1"]);
+    assert_eq!(book.platform_maximum("quorum").unwrap(), Some(20.0));
+    let used = book.used_exports("quorum").unwrap().remove(0);
+    assert_eq!(used.grades, "digest of the grades");
+    assert_eq!(
+        book.first_read(&used.export).unwrap().as_second(),
+        1_791_273_600
+    );
+}
+
+#[test]
+fn an_overlay_that_only_the_results_name_is_remembered_without_its_files() {
     let with_overlay = "UPDATE result SET course = 'Splitbrain, the tests and specs in ../ours'";
-    let (_folder, mut book) = open(FORMATS[1], with_overlay);
-    let expected = [("quorum".to_owned(), "../ours".into())];
-    assert_eq!(book.unknown_overlays().unwrap(), expected.into());
-    let used = crate::Overlay {
-        is_used: true,
-        ..crate::Overlay::default()
-    };
-    book.keep_overlays(&[("quorum".to_owned(), used)].into())
-        .unwrap();
-    assert_eq!(book.unknown_overlays().unwrap(), BTreeMap::new());
+    let (_folder, book) = open(FORMATS[1], with_overlay);
+    let overlay = &book.remembered().unwrap().overlays["quorum"];
+    assert_eq!(overlay.origin, Some("../ours".into()));
+    assert_eq!(overlay.files, None);
 }
 
 #[test]
 fn the_name_of_an_old_submission_shows_whether_its_time_had_a_zone() {
-    for (label, is_local) in [
-        ("Ada Example_4711_assignsubmission_file", true),
-        ("HW1_aexample_attempt_2026-10-05-14-03-22", true),
-        ("13394-80551 - Ada Example - Oct 5, 2026 1203 PM", true),
-        ("submission_3301", false),
+    for (label, expected) in [
+        ("Ada Example_4711_assignsubmission_file", false),
+        ("HW1_aexample_attempt_2026-10-05-14-03-22", false),
+        ("13394-80551 - Ada Example - Oct 5, 2026 1203 PM", false),
+        ("submission_3301", true),
     ] {
         let (_folder, book) = open(FORMATS[6], &format!("UPDATE attempt SET label = '{label}'"));
-        assert_eq!(book.zone().unwrap().times.local, is_local, "{label}");
+        let sql = "SELECT has_zone FROM attempt";
+        let has_zone = book.connection.query_row(sql, [], |row| row.get(0));
+        assert_eq!(has_zone, Ok(expected), "{label}");
     }
 }

@@ -2,7 +2,7 @@
 
 use platforms::person::{IdKind, Person};
 
-use super::{handed_in, new_gradebook, record};
+use super::{attempts_of, handed_in, new_gradebook, record};
 use crate::{Contradiction, Delivery, Gradebook, GradebookError, StudentKey};
 
 /// Records one submission by `members`, and returns its owners.
@@ -26,11 +26,10 @@ fn deliver(
 
 /// Returns each student's name and number of attempts.
 fn held(book: &Gradebook) -> Vec<(String, usize)> {
-    let attempts = book.attempts("quorum").unwrap();
     let students = book.students().unwrap().into_iter();
     students
         .map(|student| {
-            let own = attempts.get(&student.key).map_or(0, Vec::len);
+            let own = attempts_of(book, student.key).len();
             (student.person.name, own)
         })
         .collect()
@@ -55,7 +54,7 @@ fn two_records_are_merged_when_a_roster_links_their_ids() {
     let students = book.students().unwrap();
     assert_eq!(students.len(), 1);
     assert_eq!(students[0].person.name, "Ada Example");
-    assert_eq!(book.attempts("quorum").unwrap()[&keys[1]].len(), 1);
+    assert_eq!(attempts_of(&book, keys[1]).len(), 1);
     assert_eq!(book.student("ADA@example.org").unwrap().key, keys[1]);
     assert!(matches!(
         book.student("bob"),
@@ -97,15 +96,33 @@ fn a_roster_replaces_the_placeholders_of_earlier_runs() {
 }
 
 #[test]
-fn a_student_who_left_a_group_loses_its_hand_ins() {
+fn only_a_trusted_roster_takes_a_submission_away_from_a_team_member() {
     let mut book = new_gradebook();
     let [ada, bob] = ["ada", "bob"]
         .map(|name| Person::new(name, [(IdKind::Email, &*format!("{name}@example.org"))]));
     let own = |name: &str, attempts| (name.to_owned(), attempts);
-    deliver(&mut book, "team1", "first", &[ada.clone(), bob]);
+    deliver(&mut book, "team1", "first", &[ada.clone(), bob.clone()]);
     assert_eq!(held(&book), [own("ada", 1), own("bob", 1)]);
-    deliver(&mut book, "team1", "second", &[ada]);
-    assert_eq!(held(&book), [own("ada", 2), own("bob", 0)]);
+
+    // This roster omits Bob, so he is still in the team.
+    let members = &[ada];
+    deliver(&mut book, "team1", "second", members);
+    assert_eq!(held(&book), [own("ada", 2), own("bob", 2)]);
+
+    // This one lists him outside the team.
+    let others = [bob];
+    let mut again = handed_in("second", 80.0, None);
+    again.verdict.submission = "team1".to_owned();
+    let handed_in = &[again];
+    for (contradiction, disowned, attempts) in [
+        (Contradiction::Ask, 1, 2),
+        (Contradiction::TrustTheList, 0, 0),
+    ] {
+        let delivery = Delivery { members, handed_in };
+        let entered = book.enter(&[delivery], Some(&others), contradiction);
+        assert_eq!(entered.unwrap().disowned.len(), disowned);
+        assert_eq!(held(&book), [own("ada", 2), own("bob", attempts)]);
+    }
 }
 
 #[test]

@@ -4,11 +4,11 @@ use jiff::Timestamp;
 use verdict::score::Points;
 
 use super::{new_gradebook, parsed, refusal, verdict};
-use crate::calculation::Lateness;
+use crate::calculation::Calculation;
 use crate::rules::{Conditions, Counting};
-use crate::standing::standing;
+use crate::standing::{calculate, end_of_time};
 use crate::worth::HandMark;
-use crate::{Attempt, Correction, Rules, Standing};
+use crate::{Attempt, Correction, Rules};
 
 const CLASS: &str = r#"
 time-zone = "Europe/Berlin"
@@ -43,7 +43,7 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
         is_time_reused: false,
         is_current: true,
         tests: None,
-        extended_until: None,
+        upload_number: None,
         group: None,
         content: format!("code {number}"),
         verdict: verdict(points, "a"),
@@ -52,9 +52,14 @@ fn attempt(number: u32, points: f64, time: Option<&str>) -> Attempt {
     }
 }
 
-/// Returns the standing of a student without an extension in an exercise of [`CLASS`].
-fn standing_in(exercise: &str, attempts: &[Attempt]) -> Standing {
-    standing(attempts, &parsed(CLASS).conditions(exercise, &[]), None).unwrap()
+/// Calculates the points of a student without an extension in an exercise of [`CLASS`].
+fn calculate_in(exercise: &str, attempts: &[Attempt]) -> Calculation {
+    calculate(attempts, &parsed(CLASS).conditions(exercise, &[]))
+}
+
+/// Returns the number of the attempt that counts.
+fn counted(calculation: Calculation) -> u32 {
+    calculation.standing.unwrap().attempt.number
 }
 
 /// Returns the points that count for an attempt that `earned` these points and was submitted at
@@ -62,7 +67,7 @@ fn standing_in(exercise: &str, attempts: &[Attempt]) -> Standing {
 fn points_at(rules: &str, earned: f64, time: &str) -> f64 {
     let conditions = parsed(rules).conditions("quorum", &[]);
     let attempts = [attempt(1, earned, Some(time))];
-    f64::from(standing(&attempts, &conditions, None).unwrap().points)
+    f64::from(calculate(&attempts, &conditions).points())
 }
 
 #[test]
@@ -71,7 +76,7 @@ fn being_late_costs_what_the_rules_say() {
     assert_eq!(conditions.attempt, Counting::Best);
     let points = |time| {
         let attempts = [attempt(1, 90.0, time)];
-        f64::from(standing(&attempts, &conditions, None).unwrap().points)
+        f64::from(calculate(&attempts, &conditions).points())
     };
     // The deadline is 21:59 in UTC.
     assert_eq!(points(Some("2026-10-05T21:59:00Z")), 90.0);
@@ -101,10 +106,7 @@ fn the_best_attempt_is_chosen_by_the_whole_grade() {
             late_days,
             ..rules.conditions("quorum", &[])
         };
-        standing(attempts, &conditions, None)
-            .unwrap()
-            .attempt
-            .number
+        counted(calculate(attempts, &conditions))
     };
 
     // The later attempt gains 15 in the tests, but that is worth only 9 points and a day costs 10.
@@ -187,8 +189,11 @@ fn what_comes_after_closing_does_not_replace_the_last_attempt() {
         attempt(1, 90.0, Some("2026-10-05T10:00:00Z")),
         attempt(2, 100.0, Some("2026-10-20T10:00:00Z")),
     ];
-    let standing = standing_in("quorum", &attempts);
-    assert_eq!((standing.attempt.number, standing.points), (1, 90.0.into()));
+    let calculation = calculate_in("quorum", &attempts);
+    assert_eq!(
+        (calculation.points(), counted(calculation)),
+        (90.0.into(), 1)
+    );
 }
 
 #[test]
@@ -209,23 +214,20 @@ fn the_best_attempt_counts_unless_the_rules_want_the_last() {
         attempt(1, 90.0, Some("2026-10-01T10:00:00Z")),
         attempt(2, 60.0, Some("2026-10-02T10:00:00Z")),
     ];
-    let number = |exercise| standing_in(exercise, &attempts).attempt.number;
+    let number = |exercise| counted(calculate_in(exercise, &attempts));
     assert_eq!((number("vector-clock"), number("quorum")), (1, 2));
 }
 
 #[test]
 fn a_correction_counts_whatever_the_tests_and_the_deadline_say() {
-    let rules = parsed(CLASS);
     let late = [attempt(1, 20.0, Some("2026-10-09T10:00:00Z"))];
     let correction = Correction {
         points: Points::from(75.0),
         ..Correction::default()
     };
-    let conditions = rules.conditions("vector-clock", &[]);
-    let standing = standing(&late, &conditions, Some(&correction)).unwrap();
-    assert_eq!(f64::from(standing.points), 75.0);
-    assert!(standing.passed);
-    assert!(matches!(standing.lateness, Lateness::Late(..)));
+    let calculation = calculate_in("vector-clock", &late).with_correction(Some(&correction));
+    assert_eq!(calculation.points(), correction.points);
+    assert_eq!(calculation.earned(), Some(Points::ZERO));
 }
 
 #[test]
@@ -272,7 +274,7 @@ fn the_version_that_was_handed_in_last_is_the_last_attempt() {
     let counts = |again: &str, first: &mut Attempt| {
         first.times.push(again.parse().unwrap());
         let attempts = [first.clone(), second.clone()];
-        standing_in("quorum", &attempts).attempt.number
+        counted(calculate_in("quorum", &attempts))
     };
     // Resubmitting the old version makes it the last attempt, but only before closing.
     assert_eq!(counts("2026-10-20T10:00:00Z", &mut first.clone()), 2);
@@ -295,8 +297,8 @@ fn late_days_are_taken_before_points_are() {
         let mut conditions = rules.conditions("quorum", &[]);
         assert_eq!(conditions.late_days, 3);
         conditions.late_days = left;
-        let standing = standing(&[attempt(1, 100.0, Some(time))], &conditions, None).unwrap();
-        (f64::from(standing.points), standing.late_days)
+        let calculation = calculate(&[attempt(1, 100.0, Some(time))], &conditions);
+        (f64::from(calculation.points()), calculation.late_days())
     };
     assert_eq!(taken("2026-10-05T11:00:00Z", 3), (100.0, 0));
     assert_eq!(taken("2026-10-07T11:00:00Z", 3), (100.0, 2));
@@ -305,67 +307,21 @@ fn late_days_are_taken_before_points_are() {
 }
 
 #[test]
-fn hand_ins_stay_open_as_long_as_one_can_change_the_points() {
+fn a_students_time_ends_with_the_grace_period_or_when_submissions_close() {
     // The deadline is 5 October, and the answer a day of that month.
-    for (rules, points, expected) in [
-        ("", None, Some("05 23:59")),
-        ("", Some(99.0), Some("05 23:59")),
-        ("", Some(100.0), None),
-        ("attempt = 'last'", Some(100.0), Some("05 23:59")),
-        ("late.grace = '10m'", None, Some("06 00:09")),
-        ("late.closes-after = '7d'", Some(99.0), Some("12 23:59")),
-        ("late.per-day = 10", None, Some("14 23:59")),
-        ("late.per-day = 10", Some(70.0), Some("07 23:59")),
-        ("late.per-day = 10", Some(69.9), Some("08 23:59")),
-        ("late.per-day = 10", Some(95.0), Some("05 23:59")),
-        (
-            "late.per-day = 10\nlate-days = 2",
-            Some(95.0),
-            Some("07 23:59"),
-        ),
-        (
-            "late = { per-day = 10, at-most = 30 }",
-            None,
-            Some("07 23:59"),
-        ),
-        (
-            "late = { per-day = 10, closes-after = '3d' }",
-            None,
-            Some("08 23:59"),
-        ),
-        (
-            "late = { per-day = 50, closes-after = '3d' }",
-            None,
-            Some("06 23:59"),
-        ),
-        (
-            "late = { per-day = 50, at-most = 50, closes-after = '3d' }",
-            None,
-            Some("08 23:59"),
-        ),
-        (
-            "late = { per-day = 50, closes-after = '3d' }\nattempt = 'last'",
-            Some(90.0),
-            Some("08 23:59"),
-        ),
+    for (rules, expected) in [
+        ("", "05 23:59"),
+        ("late.per-day = 10\nlate-days = 2", "05 23:59"),
+        ("late.grace = '10m'", "06 00:09"),
+        ("late = { grace = '10m', closes-after = '7d' }", "12 23:59"),
         (
             "extensions = [{ student = 'Ada', due = 2026-10-20 }]",
-            None,
-            Some("20 23:59"),
+            "20 23:59",
         ),
     ] {
         let text = format!("time-zone = 'UTC'\ndue = 2026-10-05\n{rules}");
-        let conditions = parsed(&text).conditions("quorum", &["ada"]);
-        let end = crate::standing::open_until(&conditions, None, points.map(Points::from));
-        let end = end.map(|end| end.strftime("%d %H:%M").to_string());
-        assert_eq!(end.as_deref(), expected, "{rules}, with {points:?}");
+        let end = end_of_time(&parsed(&text).conditions("quorum", &["ada"])).unwrap();
+        assert_eq!(end.strftime("%d %H:%M").to_string(), expected, "{rules}");
     }
-    let granted = "2026-10-20T12:00:30Z".parse().ok();
-    for rules in ["", "due = 2026-10-05"] {
-        let conditions = parsed(rules).conditions("quorum", &[]);
-        assert_eq!(
-            crate::standing::open_until(&conditions, granted, None),
-            granted
-        );
-    }
+    assert_eq!(end_of_time(&parsed("").conditions("quorum", &[])), None);
 }

@@ -1,7 +1,4 @@
-//! Tests the gradebook's file: opening it, moving it, and undoing changes.
-
-use std::collections::BTreeMap;
-use std::path::Path;
+//! Tests the gradebook's file: opening it, and undoing changes.
 
 use super::enrol;
 use crate::{Gradebook, GradebookError};
@@ -32,32 +29,6 @@ fn a_foreign_or_newer_file_is_left_alone() {
     drop(book);
     let error = Gradebook::open(&newer).unwrap_err().to_string();
     assert!(error.contains("format 99"), "{error}");
-}
-
-#[test]
-fn an_overlay_below_the_gradebooks_folder_moves_with_it() {
-    let folder = tempfile::tempdir().unwrap();
-    let [term, moved] =
-        ["term", "moved"].map(|name| folder.path().canonicalize().unwrap().join(name));
-    std::fs::create_dir(&term).unwrap();
-    let overlay = |folder: &Path| crate::Overlay {
-        folder: Some(folder.to_owned()),
-        files: [("quorum.json".to_owned(), "{}".to_owned())].into(),
-        is_used: true,
-    };
-    let overlays = |term: &Path| {
-        let folders = [
-            ("near", term.join("ours")),
-            ("far", folder.path().join("ours")),
-        ];
-        BTreeMap::from(folders.map(|(name, folder)| (name.to_owned(), overlay(&folder))))
-    };
-    let mut book = Gradebook::open(&term.join("class.db")).unwrap();
-    book.keep_overlays(&overlays(&term)).unwrap();
-    drop(book);
-    std::fs::rename(&term, &moved).unwrap();
-    let book = Gradebook::open(&moved.join("class.db")).unwrap();
-    assert_eq!(book.overlays().unwrap(), overlays(&moved));
 }
 
 /// A second assistant has to roll back the journal of a run that was killed.

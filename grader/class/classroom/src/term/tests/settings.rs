@@ -2,26 +2,17 @@
 //!
 //! In the stored term, Ada submitted `quorum` on 8 October 2020, and Cy on the 4th.
 
-use gradebook::Rules;
-
-use super::open;
+use super::{FORMAT_4, Stored};
 use crate::doubt::Kind;
-use crate::review::Records;
 
 /// Checks the warnings about `rules`, after the SQL `edit`.
 #[track_caller]
 fn check(edit: &str, rules: &str, expected: &[&str]) {
-    let sql = include_str!("format-4/gradebook.sql");
-    let (gradebook, course, _folder) = open(&format!("{sql}{edit}"));
     let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
-    let rules = Rules::parse(&text, "class.toml".as_ref()).unwrap();
-    let assessments = crate::Assessments::default();
-    let records = Records::read(&gradebook, &course, &rules, &assessments, &[], &[], &[]).unwrap();
-    let review = records.review(|_| true);
-    let mut lines = review.redundant;
-    let doubts = review.doubts.iter().map(|(doubt, _)| doubt);
-    let about_settings = doubts.filter(|it| matches!(it.kind, Kind::Setting | Kind::UnknownName));
-    lines.extend(about_settings.map(|doubt| doubt.detail.clone()));
+    let results = Stored::open(&format!("{FORMAT_4}{edit}"), &[("class.toml", &text)]).results();
+    let mut lines = results.redundant.clone();
+    let doubts = results.doubts_where(|kind, _| kind == Kind::Setting);
+    lines.extend(doubts.iter().map(|(doubt, _)| doubt.detail.clone()));
     assert_eq!(lines.len(), expected.len(), "{lines:?}");
     for (line, expected) in lines.iter().zip(expected) {
         assert!(line.contains(expected), "expected `{expected}`: {line}");

@@ -1,11 +1,11 @@
 //! A deterministic class for the page's tests, with a wide range of outcomes.
 
+use classroom::Totals;
 use classroom::explanation::Line;
 use classroom::frequent_mistakes::Mistakes;
 use classroom::page::{
     Criterion, Exercise, HandIn, Overview, REPORT_HEADING, Scale, Student, Test,
 };
-use classroom::standings::Totals;
 use formats::spec::Credit;
 use verdict::report::html::details;
 use verdict::score::{Outcome, Place, Points, Row, Status, TestResult, Times, Verdict};
