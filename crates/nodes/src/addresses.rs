@@ -12,8 +12,7 @@ const LOOPBACK: &str = "127.0.0.1";
 
 /// Checks the addresses that were given with `flag` to a node that listens on `own_port`.
 ///
-/// Host names are not resolved, because a peer need not exist yet. Mistakes that only show once it
-/// answers are left to [`crate::identity`].
+/// Host names are not resolved, because a peer need not exist yet. Other mistakes show once it answers.
 pub(crate) fn check<'a>(
     flag: &str,
     addresses: impl IntoIterator<Item = &'a String>,
@@ -69,44 +68,4 @@ fn parse(address: &str) -> Option<(String, Option<NonZeroU16>)> {
         other => other.to_owned(),
     };
     Some((host, port))
-}
-
-#[cfg(test)]
-mod tests {
-    fn check(list: &str) -> Result<(), String> {
-        let addresses: Vec<String> = list.split(',').map(str::to_owned).collect();
-        super::check("--peers", &addresses, 8080)
-    }
-
-    #[test]
-    fn lists_that_can_work_are_accepted() {
-        for list in [
-            "127.0.0.1:8081,localhost:8082",
-            "node_2:8080,node-3.example:8080",
-            "[::1]:8080,127.0.0.2:8080",
-            "node2,node3",
-        ] {
-            assert_eq!(check(list), Ok(()), "{list}");
-        }
-    }
-
-    #[test]
-    fn lists_that_cannot_work_are_refused_with_the_reason() {
-        for (list, reason) in [
-            ("a:1,b:1,", "extra comma"),
-            ("http://a:1", "not HOST:PORT"),
-            ("a:1/", "not HOST:PORT"),
-            ("a:1, b:1", "not HOST:PORT"),
-            ("8081", "not HOST:PORT"),
-            (":8081", "not HOST:PORT"),
-            ("a:0", "not HOST:PORT"),
-            ("a:80811", "not HOST:PORT"),
-            ("a:1,127.0.0.1:8080", "own address"),
-            ("LocalHost:8080", "own address"),
-            ("localhost:8081,127.0.0.1:8081", "listed twice"),
-        ] {
-            let error = check(list).expect_err(list);
-            assert!(error.contains(reason), "{list}: {error}");
-        }
-    }
 }

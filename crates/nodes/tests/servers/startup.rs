@@ -4,9 +4,12 @@ use std::fs;
 use std::net::TcpListener;
 use std::path::Path;
 
-use nodes::chaos::free_ports;
+use axum::Router;
+use axum::routing::get;
+use nodes::chaos::{Load, free_ports};
 
 use crate::support::{FEED_NODE, ORDER_NODE, Process, RAFT_NODE, silent_peers};
+use crate::wait::response_with;
 
 async fn expect_refusal(program: &str, flags: &str, data: &Path, reason: &str) {
     let mut server = Process::server(program, flags, data);
@@ -32,9 +35,39 @@ async fn wrong_flags_are_refused_before_any_data_is_written() {
         (4, format!("{a},{b}"), "the ids are 1 to 3"),
         (1, format!("{a},{b},"), "extra comma"),
         (1, format!("{own},{a},{b}"), "own address"),
+        (1, format!("LocalHost:{port}"), "own address"),
+        (
+            1,
+            format!("{a},{}", a.replace("127.0.0.1", "localhost")),
+            "listed twice",
+        ),
     ] {
         refuse(RAFT_NODE, format!("--node-id={id} --peers={peers}"), reason).await;
     }
+    for peer in [
+        "http://a:1",
+        "a:1/",
+        "8081",
+        ":8081",
+        "a:0",
+        "a:80811",
+        "a:1,\tb:1",
+    ] {
+        refuse(
+            RAFT_NODE,
+            format!("--node-id=1 --peers={peer}"),
+            "not HOST:PORT",
+        )
+        .await;
+    }
+    // The addresses are checked in order, so all but the last of these are valid.
+    let peers = "localhost:8082,node_2:8080,node-3.example:8080,[::1]:8080,node4,";
+    refuse(
+        RAFT_NODE,
+        format!("--node-id=1 --peers={peers}"),
+        "extra comma",
+    )
+    .await;
     let flags = format!("--node-id=0 --region=eu --peers=eu={a},us={a}");
     refuse(ORDER_NODE, flags, "listed twice").await;
     let flags = format!("--id=follower-1 --leader=http://{a}");
@@ -104,7 +137,39 @@ async fn a_peer_that_is_another_node_is_reported() {
         FEED_NODE,
         &format!("--id=follower-1 --leader={a}"),
         "--id=follower-2 --leader=PEER",
-        "expected a feed_node leader at PEER, found a feed_node follower",
+        "does not follow PEER, because that node is not a leader",
     )
     .await;
+}
+
+#[tokio::test]
+async fn a_peer_of_an_earlier_release_is_refused() {
+    // Like those releases, this peer has only the library's routes, and adds no header.
+    let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let earlier = listener.local_addr().unwrap();
+    let changes = get(async || r#"{"changes": [], "more": false}"#);
+    let router = Router::new().route("/replication/changes", changes);
+    tokio::spawn(async { axum::serve(listener, router).await });
+
+    let folder = tempfile::tempdir().unwrap();
+    for (program, flags) in [
+        (RAFT_NODE, format!("--node-id=1 --peers={earlier}")),
+        (
+            ORDER_NODE,
+            format!("--node-id=0 --region=eu --peers=us={earlier}"),
+        ),
+        (FEED_NODE, format!("--id=follower-1 --leader={earlier}")),
+    ] {
+        let data = tempfile::tempdir_in(&folder).unwrap();
+        let server = Process::server(program, &format!("--port=0 {flags}"), data.path());
+        server.expect_output("runs an earlier release").await;
+    }
+
+    let port = free_ports(1).unwrap()[0];
+    let flags = format!("--id=leader-1 --port={port}");
+    let _leader = Process::server(FEED_NODE, &flags, &folder.path().join("leader"));
+    let client = Load::new(vec![format!("127.0.0.1:{port}")]);
+    let poll = async || client.get(0, "/replication/changes?follower=one").await;
+    let (_, body) = response_with(&[503], poll).await.unwrap();
+    assert!(body.to_string().contains("an earlier release"), "{body}");
 }
