@@ -68,7 +68,18 @@ fn store_attempt(
         attempt.times = same_code.filter_map(|it| it.handed_in_at).collect();
         attempt.late = None;
     }
-    if let Some(time) = submission.handed_in_at {
+    // If the code was on time at an unknown time, the time of a late copy must not stand in for that.
+    let is_untimed = attempt.times.is_empty() && attempt.late == Some(false);
+    let is_late_copy = is_untimed && submission.late == Some(true);
+    if submission.handed_in_at.is_none()
+        && submission.late == Some(false)
+        && attempt.late == Some(true)
+    {
+        attempt.times.clear();
+    }
+    if let Some(time) = submission.handed_in_at
+        && !is_late_copy
+    {
         attempt.times.push(time);
         attempt.times.sort();
         attempt.times.dedup();

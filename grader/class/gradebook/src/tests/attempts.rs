@@ -62,22 +62,20 @@ fn only_a_trusted_roster_takes_a_time_away_from_code() {
 
 #[test]
 fn the_same_code_does_not_become_late_by_being_submitted_again() {
-    let mut book = new_gradebook();
-    let ada = enrol(&mut book, "ada");
-    for (content, late, time) in [
-        ("a", false, None),
-        ("b", true, None),
-        ("a", true, None),
-        ("a", true, Some("2020-10-09T20:00:00Z")),
-    ] {
-        let mut one = handed_in(content, 90.0, time);
-        one.late = Some(late);
-        record(&mut book, ada, one);
+    let on_time = (false, None);
+    for again in [(true, None), (true, Some("2020-10-09T20:00:00Z"))] {
+        for order in [[on_time, again, again], [again, on_time, again]] {
+            let mut book = new_gradebook();
+            let ada = enrol(&mut book, "ada");
+            for (late, time) in order {
+                let mut one = handed_in("a", 90.0, time);
+                one.late = Some(late);
+                record(&mut book, ada, one);
+            }
+            let attempt = attempts_of(&book, ada).remove(0);
+            assert_eq!((attempt.late, attempt.handed_in_at), (Some(false), None));
+        }
     }
-    let attempts = attempts_of(&book, ada);
-    let late: Vec<_> = attempts.iter().map(|attempt| attempt.late).collect();
-    assert_eq!(late, [Some(false), Some(true)]);
-    assert_eq!(attempts[0].handed_in_at, None);
 }
 
 #[test]
