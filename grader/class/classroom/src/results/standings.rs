@@ -10,10 +10,10 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use verdict::score::Verdict;
 
-use super::current_verdict;
-use crate::closing::Loss;
+use super::loss::Loss;
 use crate::doubt::Kind;
 use crate::stats::{mean, median};
+use crate::verdicts::current_verdict;
 
 /// The results of the whole class in one exercise.
 #[derive(Debug, Clone)]
@@ -145,7 +145,7 @@ pub enum Closed {
     Yes,
     /// It is closed, and marks or checks have been filled in since, which give this result.
     Completed(Closing),
-    /// It was closed with this result, but the points have changed.
+    /// It was closed with this result, but the points have changed or the student has got more time.
     Reopened(Closing),
 }
 
