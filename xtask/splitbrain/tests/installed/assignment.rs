@@ -90,6 +90,7 @@ fn one_run_after_the_late_window_gives_everyone_the_grade_worked_out_by_hand() {
     for file in ["feedback/cy.git/feedback.md", "class.html"] {
         school.has(file, &[&counts, &is_ignored, "Explain the quorum.", "88"]);
     }
+    school.succeed("close quorum");
     school.marks("", 0, "");
     assert_eq!(
         school.rows("marks.csv", &["mark"]),

@@ -60,7 +60,7 @@ fn one_grade_reaches_every_output_and_comments_stay_text() {
     school.enter("ada", "design comment", "<b>Split</b> `a|b`\n*now*");
     school.expect(&grade, "?", "fill in `style (of 10)` in");
     assert_eq!(school.read("list-graded.csv"), header);
-    assert!(!school.read(&format!("{feedback}.md")).contains("Split"));
+    school.has(&format!("{feedback}.md"), &["not final yet", "Split"]);
 
     // 70 + 7.5 + 10, minus 20 for two days.
     school.enter("ada", "style (of 10)", "10");
@@ -98,7 +98,7 @@ fn marks_belong_to_the_code_that_was_marked() {
     );
     school.write(TABLE, &saved);
     assert!(!school.check(GRADE, 0, "").contains("points changed"));
-    school.expect_marks("", "100 57.5 0", "");
+    school.expect(GRADE, "100 57.5 0", "");
     assert_eq!(school.read(TABLE), saved);
 
     // The tests cannot tell these versions from the marked one. Only the newest keeps its row.

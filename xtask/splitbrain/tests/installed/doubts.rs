@@ -1,10 +1,7 @@
 //! For each kind of doubt, a test shows whose marks stay open, follows the advice in the output, and
 //! reaches final marks. `settings` does the same for the doubts that `class.toml` causes.
 
-use std::fs::{self, File};
-use std::path::Path;
-
-use jiff::{Timestamp, ToSpan};
+use std::fs;
 
 use crate::school::{RIGHT, School, WRONG};
 
@@ -35,15 +32,6 @@ pub fn submitted_on(school: &School, ada: u8, bob: u8) {
     school.write("list.csv", &roster);
 }
 
-/// Makes a folder and everything in it look as if it had last changed at `time`.
-pub fn date(path: &Path, time: Timestamp) {
-    for entry in fs::read_dir(path).into_iter().flatten() {
-        date(&entry.unwrap().path(), time);
-    }
-    let time = time.try_into().unwrap();
-    File::open(path).unwrap().set_modified(time).unwrap();
-}
-
 impl School {
     /// Checks the final marks, in which `?` stands for an open one, and the exit code that goes
     /// with them.
@@ -58,11 +46,12 @@ impl School {
         assert_eq!(marks.join(" "), expected, "{summary}");
     }
 
-    /// Grades the class, and checks that this run and the final marks both have the `expected`
-    /// open students and say the same.
+    /// Grades the class and closes `quorum`. Checks that the run and the final marks both have the
+    /// `expected` open students and say the same, since closing settles no other doubt.
     #[track_caller]
     pub fn expect(&self, command: &str, expected: &str, says: &str) {
         self.check(command, i32::from(expected.contains('?')), says);
+        self.succeed("close quorum");
         self.expect_marks("", expected, says);
     }
 }
@@ -71,12 +60,9 @@ impl School {
 fn an_orderly_class_has_no_doubt() {
     let school = class(LATE);
     submitted_on(&school, 7, 5);
-    school.expect(
-        GRADE,
-        "80 60 0",
-        "Nothing needs your attention.\n\nFor your information\n",
-    );
-    school.check(GRADE, 0, "submitted nothing (1)\n    cy");
+    school.check(GRADE, 0, "cy (cy): submitted nothing");
+    school.expect_marks("", "? ? ?", "the exercise is not closed");
+    school.expect(GRADE, "80 60 0", "Nothing needs your attention");
 }
 
 #[test]
@@ -146,7 +132,7 @@ fn new_code_does_not_inherit_the_time_of_earlier_code() {
     school.expect(
         GRADE,
         "100 ? 0",
-        "the code has changed, but its time has not",
+        "two versions of the code have the same time",
     );
     submitted_on(&school, 9, 7);
     school.expect(GRADE, "100 80 0", "");
@@ -172,14 +158,16 @@ fn an_unidentified_submission_keeps_those_without_one_open() {
     fs::rename(school.path("hw/cyy"), school.path("hw/cy")).unwrap();
     school.expect(GRADE, "100 60 100", "");
 
-    // It needs attention even if every student has a submission, unless its author has left.
+    // It needs attention even if every student has a submission, unless its author is known.
     school.write("hw/bbo/lib.rs", RIGHT);
     school.check(GRADE, 1, "quorum: `bbo`: no student");
     school.marks("", 1, "quorum: `bbo`: no student");
     fs::remove_dir_all(school.path("hw/bbo")).unwrap();
     school.write("list.csv", "username\nada\nbob\n");
-    school.check(GRADE, 0, "cy is by cy (cy), who is not on this roster");
-    school.expect_marks("", "100 60", "");
+    school.check(GRADE, 0, "`left` in class.toml (1)\n    cy (cy)");
+    school.expect_marks("", "100 60 100", "");
+    school.write("class.toml", &format!("{SCHEME}left = ['cy']"));
+    school.expect(GRADE, "100 60", "");
 }
 
 #[test]
@@ -206,6 +194,7 @@ fn a_shard_has_final_marks_only_once_the_others_are_merged() {
         0,
         "Nothing needs your attention",
     );
+    school.succeed("close quorum");
     school.expect_marks("", "100 ? 0", "merge the shards with --results-of");
     school.succeed(&format!("{GRADE} --shard 2/2 --gradebook 2.db"));
     school.expect(&format!("{GRADE} --results-of 2.db"), "100 60 0", "");
@@ -351,34 +340,18 @@ fn points_in_a_worksheet_keep_a_student_without_a_submission_open_before_any_upl
 }
 
 #[test]
-fn a_folder_is_as_old_as_its_newest_change() {
-    let due = (Timestamp::now() - 72.hours()).strftime("%Y-%m-%d");
-    let school = class(&format!("due = {due}"));
-    date(&school.path("hw"), Timestamp::now() - 144.hours());
-    school.succeed(GRADE);
-    school.expect_marks("", "100 ? ?", "download all submissions again");
-
-    // A selection says nothing about the others.
-    school.write("mailed/ada/lib.rs", RIGHT);
-    for roster in [" --roster list.csv", ""] {
-        school.succeed(&format!("grade quorum --class mailed{roster}"));
-        school.expect_marks("--roster list.csv", "100 ? ?", "");
-    }
-    school.write("hw/bob/lib.rs", WRONG);
-    school.expect(GRADE, "100 60 0", "");
-}
-
-#[test]
 fn an_older_download_settles_nothing_that_a_newer_one_has_shown() {
     let school = class("attempt = 'last'");
-    date(&school.path("hw"), Timestamp::now() - 48.hours());
+    submitted_on(&school, 3, 3);
     school.succeed(GRADE);
+    fs::rename(school.path("list.csv"), school.path("old.csv")).unwrap();
+    submitted_on(&school, 5, 5);
     school.write("new/ada/lib.rs", WRONG);
     school.write("new/bob/v1/src/lib.rs", WRONG);
     school.write("new/bob/v2/src/lib.rs", RIGHT);
     let newer = GRADE.replace("hw", "new");
     school.expect(&newer, "60 ? 0", "has no verdict");
-    school.expect(GRADE, "60 ? 0", "has no verdict");
+    school.expect(&GRADE.replace("list", "old"), "60 ? 0", "has no verdict");
 
     // A correction settles that doubt, but not one about a later submission.
     school.succeed("correct bob quorum 70 --reason oral");
@@ -388,23 +361,19 @@ fn an_older_download_settles_nothing_that_a_newer_one_has_shown() {
 }
 
 #[test]
-fn a_roster_that_is_newer_than_the_download_lends_it_no_times() {
+fn a_later_time_for_the_same_code_counts_only_if_the_roster_is_trusted() {
     let school = class(LATE);
-    date(&school.path("hw"), "2020-10-06T00:00:00Z".parse().unwrap());
     submitted_on(&school, 5, 5);
     school.succeed(GRADE);
     submitted_on(&school, 5, 6);
-    school.check(
-        GRADE,
-        1,
-        "bob (bob), quorum: submitted on 2020-10-06 12:00, according to",
-    );
+    school.check(GRADE, 0, "bob (bob): the same code has an earlier time");
+    school.expect(GRADE, "100 60 0", "");
     school.write("hw/bob/lib.rs", RIGHT);
     school.expect(GRADE, "100 90 0", "");
 
-    // For the same download, a new time is a correction of the table.
     submitted_on(&school, 5, 8);
-    school.expect(GRADE, "100 70 0", "");
+    school.expect(GRADE, "100 90 0", "");
+    school.expect(&format!("{GRADE} --trust-roster"), "100 70 0", "");
 }
 
 #[test]
@@ -432,8 +401,12 @@ fn a_doubt_follows_the_late_days_into_the_next_exercise() {
         "username,submitted at\nada,\nbob,2020-10-14 12:00\ncy,\n",
     );
     let leases = "grade leases --class hw2 --roster list2.csv";
+    school.check(leases, 1, "");
+    school.succeed("close leases");
     school.expect(leases, "50 ? 0", "bob (bob), leases: settle quorum first");
     fs::rename(school.path("bob"), school.path("hw/bob")).unwrap();
+    school.check(GRADE, 0, "leases: 100 of 100 before, now 80");
+    school.succeed("close leases");
     school.expect(GRADE, "50 70 0", "");
 }
 
@@ -466,7 +439,7 @@ fn the_rosters_of_the_final_marks_show_submissions_and_excuses() {
 }
 
 #[test]
-fn each_section_has_its_own_roster_downloads_and_doubts() {
+fn two_rosters_and_downloads_add_up_to_one_class() {
     let school = class("");
     school.write("hw/cyy/lib.rs", RIGHT);
     school.check(GRADE, 1, "");
@@ -477,28 +450,21 @@ fn each_section_has_its_own_roster_downloads_and_doubts() {
     fs::remove_dir_all(school.path("hw/cyy")).unwrap();
     school.expect(GRADE, "100 60 0 60 0", "");
 
-    // Passing both rosters does not merge the sections.
-    school.expect_marks("--roster list.csv --roster other.csv", "100 60 0 60 0", "");
-    school.check(GRADE, 0, "also has 2 students in other sections");
-    school.expect_marks("", "100 60 0 60 0", "");
-
-    // A section that has never been graded has not missed the exercise, unlike a late joiner.
+    // A student who was on no roster of the exercise has not missed it.
     school.write("third.csv", "username\nfay\n");
-    school.write("list.csv", "username\nada\nbob\ngus\n");
-    school.expect_marks("--roster list.csv", "100 60 60 0 0", "left out");
-    let says = "fay (fay), quorum: grade it with a --roster that lists them";
-    school.expect_marks("--roster third.csv", "100 60 60 0 ? 0", says);
+    let says = "fay (fay), quorum: grade it with a roster that lists them";
+    school.expect_marks("--roster third.csv", "100 60 0 60 0 ?", says);
     school.write("third/fay/lib.rs", RIGHT);
     school.expect(
         "grade quorum --class third --roster third.csv",
-        "100 60 60 0 100 0",
+        "100 60 0 60 0 100",
         "",
     );
-    school.expect_marks("--roster other.csv --trust-roster", "60 0", "");
+    school.expect_marks("--roster other.csv --trust-roster", "100 60 0 60 0 100", "");
 }
 
 #[test]
-fn an_extension_in_a_new_worksheet_is_settled_by_grading_with_it() {
+fn an_extension_in_a_new_worksheet_counts_once_the_exercise_is_closed_again() {
     let school = School::new();
     school.write("class.toml", &format!("{SCHEME}{LATE}"));
     school.write("hw/Ada_1_assignsubmission_file/lib.rs", RIGHT);
@@ -510,8 +476,8 @@ fn an_extension_in_a_new_worksheet_is_settled_by_grading_with_it() {
     worksheet("");
     school.expect(GRADE, "80", "");
     worksheet(" - Extension granted until: 2020-10-08 12:00");
-    school.expect_marks("--roster list.csv", "?", "the roster again, and grade them");
-    school.succeed(GRADE);
+    school.expect_marks("--roster list.csv", "?", "with 80 points, but now has 100");
+    school.succeed("close quorum");
     school.expect_marks("--roster list.csv", "100", "");
 }
 

@@ -5,7 +5,6 @@ use std::os::unix::fs::{PermissionsExt, symlink};
 
 use course::Course;
 
-use crate::doubts::date;
 use crate::school::{Namespaces, RIGHT, School, WRONG};
 use crate::server::{GRADE, Server};
 use crate::{check, checkout};
@@ -93,18 +92,17 @@ fn a_lost_commit_that_cannot_change_the_points_is_no_doubt() {
 }
 
 #[test]
-fn a_push_to_one_repository_does_not_show_that_the_log_of_another_is_complete() {
+fn a_push_that_is_logged_after_closing_reopens_only_its_students_mark() {
     let server = Server::new(&["ada", "bo"], "[[final.groups]]\nitems = ['quorum']");
     let school = &server.school;
     server.push("ada", WRONG, 1);
     server.push("bo", RIGHT, 1);
     server.push("bo", WRONG, 7);
-    let collected_at = "2026-03-02T12:00:00Z".parse().unwrap();
-    date(&school.path("pushes.csv"), collected_at);
-    school.succeed(GRADE);
-    school.expect_marks("", "? 100", "after the last download");
+    school.expect(GRADE, "60 100", "");
 
     server.push("ada", RIGHT, 3);
+    school.succeed(GRADE);
+    school.expect_marks("", "? 100", "closed with 60 points, but now has 80");
     school.expect(GRADE, "80 100", "");
 }
 

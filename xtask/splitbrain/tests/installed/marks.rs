@@ -1,7 +1,5 @@
 //! Tests when a mark becomes final, and how it is uploaded.
 
-use std::fs::File;
-
 use jiff::{Timestamp, ToSpan};
 
 use crate::doubts::LATE;
@@ -12,10 +10,6 @@ const SCHEME: &str = "[[final.groups]]\nitems = [\"quorum\"]\n";
 
 fn column(school: &School, name: &str) -> Vec<String> {
     school.rows("marks.csv", &[name])
-}
-
-fn days_ago(days: i64) -> Timestamp {
-    Timestamp::now() - (days * 24).hours()
 }
 
 #[test]
@@ -31,86 +25,34 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
          2099, 11:59 PM\"\n",
     );
     school.succeed("grade quorum --class hw --roster worksheet.csv");
-    let due = format!("due = {}", days_ago(2).strftime("%Y-%m-%d"));
+    let due = (Timestamp::now() - 48.hours()).strftime("due = %Y-%m-%d").to_string();
     let extension =
         |name: &str| format!("{due}\nextensions = [{{ student = '{name}', due = 2099-01-10 }}]");
+    let bobs_time = "Bob (bob): can submit until 2099-01-10 23:59";
     // Cy has an extension in Moodle throughout.
-    for (rules, expected, says) in [
-        (
-            due.clone(),
-            ["0", "0", ""],
-            "Cy (cy), quorum: until 2099-12-1",
-        ),
-        (String::new(), ["0", "0", ""], "counts as 0 (1)"),
-        (
-            "due = 2099-01-10".to_owned(),
-            ["", "", ""],
-            "Ada (ada), Bob (bob), quorum: until 2099-01-10 23:59",
-        ),
-        (
-            format!("{due}\nlate.closes-after = '7d'"),
-            ["", "", ""],
-            "can still change the points",
-        ),
-        (
-            format!("{due}\nlate.per-day = 100"),
-            ["0", "0", ""],
-            "2 of 3",
-        ),
-        (
-            format!("{due}\nlate.per-day = 100\nlate-days = 5"),
-            ["", "", ""],
-            "0 of 3",
-        ),
-        (
-            extension("bob"),
-            ["0", "", ""],
-            "Bob (bob), quorum: until 2099-01-10",
-        ),
-        (
-            extension("night owls"),
-            ["0", "", ""],
-            "Bob (bob), quorum: until 2099-01-10",
-        ),
+    for (rules, code, says, expected) in [
+        ("due = 2099-01-10".to_owned(), 2, "until 2099-01-10 23:59", "? ? ?"),
+        (format!("{due}\nlate.closes-after = '7d'"), 2, "cannot be closed yet", "? ? ?"),
+        (extension("night owls"), 0, bobs_time, "0 ? ?"),
+        (due.clone(), 0, "Cy (cy): can submit until 2099-12-1", "0 0 ?"),
+        (String::new(), 0, "Cy (cy): can submit until 2099-12-1", "0 0 ?"),
+        (extension("bob"), 0, bobs_time, "0 ? ?"),
     ] {
         school.write("class.toml", &format!("{rules}\n{SCHEME}"));
-        school.marks("", 1, says);
-        assert_eq!(column(&school, "mark"), expected, "{rules}");
+        school.check("close quorum", code, says);
+        school.expect_marks("", expected, "the exercise is not closed");
     }
     // Only a worksheet lists extensions, so a plain roster must not withdraw them.
     school.write("list.csv", "username\nada\nbob\ncy\n");
     school.succeed("grade quorum --class hw --roster list.csv");
-    school.marks("", 1, "(cy), quorum: until 2099-12-1");
+    school.check("close quorum", 0, "(cy): can submit until 2099-12-1");
     school.succeed("correct cy quorum 50 --reason oral");
-    school.expect_marks("", "0 ? 50", "(bob), quorum: until 2099-01-10");
+    school.check("close quorum", 0, bobs_time);
+    school.expect_marks("", "0 ? 50", "");
 
-    // Once the time has passed, a new download settles the rest.
+    // Once the time has passed, closing settles the rest.
     school.write("class.toml", &format!("{due}\n{SCHEME}"));
-    school.succeed("grade quorum --class hw --roster list.csv");
-    school.expect_marks("", "0 0 50", "");
-}
-
-#[test]
-fn a_download_from_before_the_deadline_makes_no_mark_final() {
-    let school = School::new();
-    school.write("hw/ada/notes.txt", "");
-    school.write("list.csv", "username\nada\nbob\n");
-    let due = days_ago(3).strftime("%Y-%m-%d");
-    school.write("class.toml", &format!("due = {due}\n{SCHEME}"));
-    // A feedback zip has a folder for each student, so it can serve as a zipped download.
-    let pack = "grade quorum --class hw --feedback hw.zip --gradebook other.db";
-    school.succeed(pack);
-    for (age, code, says) in [
-        (6, 1, "ada (ada), bob (bob), quorum: open until"),
-        (1, 0, "2 of 2 students"),
-        (6, 0, "2 of 2 students"),
-    ] {
-        let zip = File::options().append(true).open(school.path("hw.zip"));
-        let time = days_ago(age).try_into().unwrap();
-        zip.unwrap().set_modified(time).unwrap();
-        school.succeed("grade quorum --class hw.zip --roster list.csv");
-        school.marks("", code, says);
-    }
+    school.expect("grade quorum --class hw --roster list.csv", "0 0 50", "");
 }
 
 #[test]
@@ -130,8 +72,7 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
     school.write("class.toml", SCHEME);
     export("", "");
     let grade = "grade quorum --class hw --roster canvas.csv";
-    school.succeed(grade);
-    school.marks("", 0, "Nothing needs your attention");
+    school.expect(grade, "100 100", "Nothing needs your attention");
 
     school.succeed(&format!("{grade} --grades canvas.csv"));
     school.marks(
@@ -140,12 +81,12 @@ fn a_late_hand_in_counts_with_the_penalty_of_canvas() {
         "Canvas's late policy may deduct points",
     );
     assert_eq!(column(&school, "mark"), ["", "100"]);
-    for (score, code, mark) in [("20.00", 0, "100"), ("0.00", 1, ""), ("16.00", 0, "80")] {
+    for (score, marks) in [("20.00", "100 100"), ("0.00", "? 100"), ("16.00", "? 100")] {
         export(score, "20.00");
-        school.marks("--roster canvas.csv", code, "");
-        assert_eq!(column(&school, "mark"), [mark, "100"]);
+        school.expect_marks("--roster canvas.csv", marks, "");
     }
-    school.marks("", 0, "Nothing needs your attention");
+    school.succeed("close quorum");
+    school.expect_marks("", "80 100", "Nothing needs your attention");
     assert!(
         column(&school, "explanation")[0].ends_with("80 (after a late penalty of 20 in Canvas).")
     );

@@ -1,4 +1,4 @@
-//! Tests that the gradebook remembers overlays, and that the reference must pass their tests.
+//! Tests that overlays apply to later runs, and that the reference must pass their tests.
 
 use crate::school::{RIGHT, School, WRONG};
 
@@ -26,7 +26,7 @@ fn add_test(school: &School, body: &str) {
 }
 
 #[test]
-fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it() {
+fn a_changed_overlay_keeps_earlier_grades_open_until_they_are_regraded() {
     let school = School::new();
     school.write("hw1/ada/quorum/src/lib.rs", WRONG);
     school.write("hw2/ada/leases/src/lib.rs", WRONG);
@@ -36,7 +36,7 @@ fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it(
     // Add a spec for the next exercise to the overlay, and change the first exercise's spec.
     weigh(&school, "ours", "leases", 20);
     weigh(&school, "ours", "quorum", 35);
-    let differs = "differs from what `quorum` was graded with";
+    let differs = "ada (ada), quorum: your spec or overlay has changed";
     for overlay in ["", " --overlay ours"] {
         school.check(
             &format!("grade --class hw2 --csv all.csv{overlay}"),
@@ -50,19 +50,13 @@ fn a_changed_overlay_affects_earlier_grades_only_when_they_are_regraded_with_it(
     }
 
     std::fs::rename(school.path("ours"), school.path("moved")).unwrap();
-    school.check("correct ada leases 90 --reason oral", 0, "90 of 100");
-    school.grade("--class hw1", "the gradebook's copy", &["ada 30", "ada 90"]);
-    school.grade(
-        "--class hw1 --overlay moved",
-        "30 of 100 before, now 35",
-        &["ada 35", "ada 90"],
-    );
+    school.check("grade --class hw1", 2, "ours");
+    school.write("class.toml", &school.read("class.toml").replace("ours", "moved"));
+    school.grade("--class hw1", "30 of 100 before, now 35", &["ada 35", "ada 20"]);
+
+    // Another overlay for one exercise leaves the other with its own.
     std::fs::create_dir(school.path("none")).unwrap();
-    school.grade(
-        "--class hw1 --overlay none",
-        "without an overlay",
-        &["ada 60", "ada 90"],
-    );
+    school.grade("quorum --class hw1 --overlay none", "", &["ada 60", "ada 20"]);
 }
 
 #[test]
@@ -93,29 +87,7 @@ fn a_single_spec_does_not_replace_an_overlay_with_tests() {
 }
 
 #[test]
-fn a_gradebook_without_a_copy_asks_once_for_the_overlay_that_its_results_name() {
-    let school = School::new();
-    school.write("hw1/ada/quorum/src/lib.rs", WRONG);
-    school.write("hw2/ada/leases/notes.txt", "");
-    weigh(&school, "ours", "quorum", 30);
-    school.grade("--class hw1 --overlay ours", "", &["ada 30"]);
-    // Imitate a gradebook migrated from format 2, which names the overlay only in its results.
-    let gradebook = rusqlite::Connection::open(school.path("gradebook.db")).unwrap();
-    let forget = "DELETE FROM overlay; INSERT INTO unknown_overlay VALUES ('quorum', 'ours')";
-    gradebook.execute_batch(forget).unwrap();
-
-    school.check(
-        "grade leases --class hw2",
-        2,
-        "`quorum` was graded with the overlay",
-    );
-    for words in ["leases --class hw2 --overlay ours", "leases --class hw2"] {
-        school.grade(words, "", &["ada 30", "ada 0"]);
-    }
-}
-
-#[test]
-fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_others() {
+fn a_merge_needs_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_others() {
     let school = School::new();
     school.write("hw/ada/quorum/src/lib.rs", RIGHT);
     school.write("hw/bob/quorum/src/lib.rs", WRONG);
@@ -127,7 +99,7 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
             "{class} --overlay ours --shard {part}/2 --gradebook {part}.db --csv {part}.csv \
              --html {part}.html"
         );
-        school.check(&words, 0, "submitted nothing (1)");
+        school.succeed(&words);
     }
     let table = school.read("1.csv");
     for row in [
@@ -139,20 +111,10 @@ fn a_merge_takes_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
     let page = school.read("1.html");
     assert!(page.contains("<td>cy</td>") && !page.contains("<td>bob</td>"));
 
-    weigh(&school, "other", "quorum", 30);
-    school.succeed(&format!(
-        "{class} --overlay other --shard 1/2 --gradebook 3.db"
-    ));
-    school.check(
-        &format!("{class} --results-of 3.db --results-of 2.db"),
-        2,
-        "different overlays for `quorum`",
-    );
-
-    std::fs::remove_dir_all(school.path("ours")).unwrap();
     let merge = "--class hw --roster list.csv --results-of 1.db --results-of 2.db";
+    school.check(&format!("grade {merge}"), 2, "was graded with a spec or an overlay");
     school.grade(
-        merge,
+        &format!("{merge} --overlay ours"),
         "2 of them from earlier runs",
         &["Ada 100", "Bob 80", "Cy "],
     );
@@ -168,7 +130,7 @@ fn a_test_that_the_reference_fails_costs_no_student_a_point() {
     school.check("grade --submission hw/ada --overlay ours", 3, fails);
     school.check("grade --class hw --overlay ours", 3, fails);
     school.check("grade quorum --overlay ours", 3, "mistyped");
-    // The faulty overlay is not remembered.
+    school.write("class.toml", "");
     school.grade("--class hw", "Nothing needs your attention", &["ada 100"]);
 
     add_test(&school, "crate::minority(5);");

@@ -38,7 +38,7 @@ fn a_grade_by_hand_stays_on_the_platform_until_it_is_overwritten() {
     let output = school.run(&format!("{class} --grades sheet.csv"));
     check(&output, 1, "Ada (0 instead of 20)");
     check(&output, 1, "median 12 of 20  1 more open");
-    check(&output, 1, "submitted nothing (1)\n    Ed ");
+    check(&output, 1, "Ed (ed@x.org): submitted nothing");
     check_feedback("Your grade: not final yet, because the platform shows another grade");
 
     school.succeed("correct Ada quorum 90 --reason oral");

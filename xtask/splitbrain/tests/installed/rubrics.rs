@@ -26,16 +26,16 @@ fn school_with_two_weeks() -> School {
 }
 
 #[test]
-fn the_gradebook_remembers_a_spec_for_its_exercise_only() {
+fn a_spec_applies_to_its_exercise_until_its_line_is_removed() {
     let school = school_with_two_weeks();
     school.write("ours.json", WEIGHTS);
     school.succeed("grade quorum --class hw1 --spec ours.json");
     school.grade("--class hw2", "", &["ada 30", "ada 60"]);
 
-    school.write("ours.json", "{}");
-    school.check("grade --class hw1", 1, "has not been applied");
     std::fs::remove_file(school.path("ours.json")).unwrap();
-    school.grade("--class hw1", "copy", &["ada 30", "ada 60"]);
+    school.check("grade --class hw1", 2, "ours.json");
+    school.write("class.toml", "");
+    school.grade("--class hw1", "", &["ada 60", "ada 60"]);
 }
 
 #[test]
@@ -55,23 +55,20 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
     let rules = format!("exercises.quorum.spec = 'quorum.json'\n{SCHEME}");
     school.write("term/class.toml", &rules);
     school.check(grade, 0, "60 of 100 before, now 30");
+    let close = "close quorum --class term/class.toml";
+    school.succeed(close);
     school.check(marks, 0, "Nothing needs your attention");
-    school.write("other.json", "{}");
-    school.check(
-        &format!("{grade} --spec other.json"),
-        2,
-        "other.json does not have the same spec",
-    );
 
     // An edit counts only once the exercise is graded again.
     school.write("term/quorum.json", &strict_spec(""));
-    school.check(marks, 1, "has not been applied");
+    school.check(marks, 1, "your spec or overlay has changed");
     school.check(grade, 0, "30 of 100 before, now 49");
     assert_eq!(school.points("all.csv"), ["Ada 49"]);
 
     school.write("term/quorum.json", &strict_spec(r#""essential_cap": 25,"#));
-    let output = school.check(grade, 0, "which has been edited");
+    let output = school.check(grade, 0, "49 of 100 before, now 25");
     assert!(output.contains("earlier run"), "{output}");
+    school.succeed(close);
     school.check(marks, 0, "median 25 of");
 }
 
@@ -220,7 +217,7 @@ fn nothing_is_graded_or_exported_from_an_edited_reference() {
 fn a_private_seed_applies_to_later_runs_but_not_to_earlier_exercises() {
     let school = school_with_two_weeks();
     school.succeed("grade --class hw1");
-    school.check("grade --class hw2 --seed secret", 0, PRIVATE_SEED);
+    school.check("grade leases --class hw2 --seed secret", 0, PRIVATE_SEED);
 
     let again = school.check("grade --class hw2", 0, PRIVATE_SEED);
     assert!(
@@ -234,22 +231,19 @@ fn a_private_seed_applies_to_later_runs_but_not_to_earlier_exercises() {
 }
 
 #[test]
-fn a_merge_takes_the_seed_of_its_shards_and_passes_it_on() {
+fn a_merge_needs_the_seed_of_its_shards_and_passes_it_on() {
     let school = school_with_two_weeks();
     school.write("hw1/bob/quorum/src/lib.rs", RIGHT);
-    for (part, seed) in [(1, "a"), (2, "a"), (2, "b")] {
-        let shard = format!("--shard {part}/2 --seed {seed} --gradebook {seed}{part}.db");
+    for part in [1, 2] {
+        let shard = format!("--shard {part}/2 --seed a --gradebook a{part}.db");
         school.succeed(&format!("grade --class hw1 {shard}"));
     }
 
-    let merge = "grade --class hw1 --results-of a1.db --results-of";
-    school.check(&format!("{merge} b2.db"), 2, "different seeds");
-    school.check(&format!("{merge} a2.db"), 0, "earlier run");
+    let merge = "grade --class hw1 --results-of a1.db --results-of a2.db";
+    school.check(merge, 2, "was graded with a private seed");
+    school.check(&format!("{merge} --seed a"), 0, "2 of them from earlier runs");
     school.check("grade --class hw1", 0, PRIVATE_SEED);
     school.check("grade --class hw2", 0, PRIVATE_SEED);
-
-    school.succeed("grade --class hw1 --shard 1/2 --gradebook c.db");
-    school.check(&format!("{merge} c.db"), 0, "--seed for every shard");
 }
 
 #[test]

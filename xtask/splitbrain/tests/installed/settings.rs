@@ -68,7 +68,7 @@ fn a_spec_that_was_not_applied_keeps_the_exercise_open() {
         "quorum.json",
         r#"{"criteria": {"majorities": 30, "decisions": 70}}"#,
     );
-    school.expect_marks("", "? ? 0", "To apply it, grade `quorum` again");
+    school.expect_marks("", "? ? 0", "your spec or overlay has changed");
     school.expect(GRADE, "100 30 0", "");
 }
 
@@ -105,6 +105,7 @@ fn the_same_files_give_the_same_marks_in_any_zone() {
     let roster = "username,submitted at\nada,2020-10-05 23:15\nbob,2020-10-06 00:15\n";
     school.write("list.csv", roster);
     check_in(&school, "America/Los_Angeles", GRADE, 0, "");
+    school.succeed("close quorum");
     let check_marks = || {
         for command in ["grade --final marks.csv", GRADE, "grade --final marks.csv"] {
             check_in(&school, "Asia/Tokyo", command, 0, "");
@@ -136,17 +137,16 @@ fn a_new_gradebook_asks_for_the_zone_if_only_the_times_or_only_the_deadlines_hav
         assert!(!school.path("gradebook.db").exists());
     }
 
-    // It also asks if the deadline is added after grading.
+    // Without a deadline, the first run writes the zone, which then applies to a later one.
     school.write("class.toml", SCHEME);
-    check_in(&school, "America/New_York", GRADE, 0, "");
-    let rules = format!("{SCHEME}late.per-day = 10\ndue = 2020-10-05");
+    check_in(&school, "America/New_York", GRADE, 0, "Wrote `time-zone = \"America/New_York\"`");
+    let rules = school.read("class.toml") + "late.per-day = 10\ndue = 2020-10-05";
     school.write("class.toml", &rules);
-    school.marks("", 2, says);
-    school.write(
-        "class.toml",
-        &format!("time-zone = 'America/New_York'\n{rules}"),
-    );
-    school.expect_marks("", "100 60", "");
+    school.expect(GRADE, "100 60", "");
+
+    // If that line is lost, the zone is not guessed.
+    school.write("class.toml", &rules.replace("time-zone", "# time-zone"));
+    check_in(&school, "UTC", "grade --final marks.csv", 2, "write `time-zone = ");
 }
 
 /// `release-0.6.0.db` is the gradebook that release 0.6.0 wrote for [`class`] with the rules
@@ -234,19 +234,10 @@ fn grading_again_supplies_what_an_early_gradebook_did_not_record() {
     let sample = include_str!("../../../../grader/class/gradebook/src/tests/format-2.sql");
     gradebook.execute_batch(sample).unwrap();
     school.write("list.csv", "username,email\nada,ada@example.org\nbob,\n");
-    let advice = "download the submissions and the roster again";
+    let advice = "an early release graded it";
     school.expect_marks("--roster list.csv", "95 ?", advice);
 
     // Ada's new submission does not beat her correction.
     school.write("hw/ada/lib.rs", crate::school::WRONG);
     school.expect(GRADE, "95 60", "");
-}
-
-#[test]
-fn a_mark_is_final_once_the_deadline_has_passed() {
-    let school = class("due = 2099-01-10");
-    school.succeed(GRADE);
-    school.expect_marks("", "100 ? ?", "download and grade again after that time");
-    school.write("class.toml", &format!("{SCHEME}due = 2020-01-10"));
-    school.expect(GRADE, "100 60 0", "");
 }

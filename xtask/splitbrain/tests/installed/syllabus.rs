@@ -60,7 +60,7 @@ fn a_report_names_the_version_that_a_submission_was_written_for() {
 }
 
 #[test]
-fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
+fn a_class_keeps_its_version_and_counts_no_attempt_of_the_other() {
     let school = school();
     school.write("early/ada/src/lib.rs", WRONG);
     school.write("late/bob/src/lib.rs", ONLY_MAJORITY);
@@ -73,14 +73,15 @@ fn a_gradebook_remembers_the_version_and_counts_no_attempt_of_the_other() {
     );
     let table = school.read("all.csv");
     assert!(table.contains("graded with the other version"), "{table}");
-    school.write("class.toml", SCHEME);
+    school.write("class.toml", &(school.read("class.toml") + SCHEME));
+    school.succeed("close quorum");
     school.marks("", 1, "1 of 2 students");
 
     school.write("ours.json", r#"{"criteria": {"halves": 100}}"#);
     let without_flag = "grade quorum --class early --spec ours.json --csv all.csv";
     school.check(without_flag, 0, "as the syllabus prints it");
     assert_eq!(school.points("all.csv"), ["ada 100", "bob 100"]);
-    school.expect_marks("", "100 100", "");
+    school.expect(without_flag, "100 100", "");
 
     school.write("class.toml", "exercises.quorum.syllabus = false\n");
     school.check(switch, 2, "has the full version of `quorum`");
@@ -108,18 +109,18 @@ fn a_submission_for_the_other_version_keeps_its_mark_open() {
         "ada (ada), cy (cy), quorum: written for the other",
     );
     // Bob has the right version, and Di has lost no points.
+    school.succeed("close quorum");
     school.marks("", 1, "2 of 4 students");
 
     // The new line applies only to an exercise that is graded again.
     school.write("class.toml", &format!("syllabus = true\n{SCHEME}"));
-    school.marks("", 1, "grade `quorum` again");
-    school.succeed(grade);
-    school.marks("", 0, "4 of 4 students");
+    school.expect_marks("", "? ? ? ?", "graded with the other version");
+    school.expect(grade, "100 100 100 100", "");
     school.check("grade leases --class hw", 0, "no syllabus version");
 }
 
 #[test]
-fn neither_a_title_nor_a_remembered_spec_decides_the_version() {
+fn a_spec_s_title_does_not_decide_the_version() {
     let school = school();
     school.write("hw/ada/src/lib.rs", WRONG);
     let spec = r#"{"title": "Lab (syllabus version)", "criteria": {"majorities": 60}}"#;
@@ -127,9 +128,8 @@ fn neither_a_title_nor_a_remembered_spec_decides_the_version() {
     school.grade("quorum --class hw --spec ours.json", "", &["ada 60"]);
 
     school.write("class.toml", "syllabus = true\n");
-    school.check("grade leases --class hw", 1, "grade `quorum` again");
-    let says = "made for its other version";
-    school.grade("quorum --class hw", says, &["ada 100", "ada 60"]);
+    school.check("grade leases --class hw", 1, "graded with the other version");
+    school.grade("quorum --class hw", "", &["ada 100", "ada 60"]);
 }
 
 #[test]

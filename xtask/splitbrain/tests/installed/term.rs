@@ -3,8 +3,7 @@
 //! `term/hand-ins.csv` has the points that the tests give each of 30 students, with `+N` for the
 //! days that the submission is late. `term/expected.csv` was computed from it and the scheme
 //! without this program, with exact fractions and by trying every choice of dropped exercises.
-//! Students 12 and 30 spend their late day on an exercise that is dropped, so the day moves to
-//! their next late exercise.
+//! Students 12 and 30 spend their late day on an exercise that is dropped, and do not get it back.
 
 use crate::school::{RIGHT, School, WRONG, rows};
 
@@ -29,7 +28,8 @@ fn is_enrolled(student: u32, week: u32) -> bool {
     }
 }
 
-/// Writes the download and the roster of one exercise, and grades it. `raft` is done in pairs.
+/// Writes the download and the roster of one exercise, and grades and closes it. `raft` is done in
+/// pairs.
 #[track_caller]
 fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)), says: &str) {
     let mut roster = "name,email,student number,folder,handed in\n".to_owned();
@@ -64,6 +64,7 @@ fn grade(school: &School, (exercise, week, (month, day)): (&str, u32, (u32, u32)
         "grade {exercise} --class hw-{exercise} --roster roster.csv --html class.html --csv all.csv"
     );
     school.check(&command, 0, says);
+    school.succeed(&format!("close {exercise}"));
 }
 
 #[test]
@@ -72,16 +73,16 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     school.write("spec/course.json", include_str!("term/course.json"));
     // Student 30 can be excused only once they have joined.
     let rules = include_str!("term/class.toml");
-    school.write("class.toml", &rules.replace("s30@", "s13@"));
+    school.write("class.toml", &rules.replace("s30@", "s13@").replace("left", "# left"));
     school.write("exam.csv", include_str!("term/exam.csv"));
     let [quorum, leases, clocks, later @ ..] = EXERCISES;
     grade(&school, quorum, "");
     grade(&school, leases, "");
-    let leavers = "their records are kept (2)\n    Student 13 (004713)\n    Student 15";
+    let leavers = "`left` in class.toml (2)\n    Student 13 (004713)\n    Student 15";
     grade(&school, clocks, leavers);
     school.write("class.toml", rules);
-    school.marks("", 1, "0 of 28 students have a final mark");
-    school.marks("", 1, "and 18 more, raft: grade it");
+    school.marks("", 1, "0 of 29 students have a final mark");
+    school.marks("", 1, "and 19 more, raft: grade it");
     let so_far = school.rows("marks.csv", &["mark", "letter", "so far", "raft (of 100)"]);
     // This is the weighted mean of 100 (weight 55) and 66.67 (weight 30).
     assert_eq!(so_far[0], ",,88.2,not graded yet");
@@ -90,6 +91,10 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
         grade(&school, exercise, "");
     }
     school.succeed("correct s09@example.org leases 85 --reason oral");
+    school.marks("", 1, "leases: 0 of 100 before, now 85");
+    school.marks("", 1, "(004713), clocks: grade it with a roster");
+    school.succeed("correct s13@example.org clocks 0 --reason absent");
+    school.succeed("close clocks");
 
     school.marks("", 0, "29 of 29 students have a final mark");
     school.marks("", 0, "--roster (1)\n    Student 15 (004715)\n");
@@ -109,8 +114,7 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
          exam is 30% of the mark, with 75%: 45 of 60."
     );
 
-    // The next run still reports the correction, although the marks have already used it.
-    grade(&school, EXERCISES[6], "leases: 0 of 100 before, now 85");
+    grade(&school, EXERCISES[6], "");
     let page = school.read("class.html");
     assert!(
         page.contains("Student 13") && !page.contains("Student 15") && !page.contains("004715")
@@ -216,8 +220,7 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     marks("login;exam\nada;45,3\nbob;\n", 0, "counts as 0 (2)");
     assert_eq!(table(), ["75.5,45.3", "0,missing", "0,missing"]);
 
-    school.write("today.csv", "login\nada\ncy\n");
-    school.marks("--roster today.csv --excel", 0, "2 of 2 students");
+    school.marks("--excel", 0, "3 of 3 students");
     assert!(school.read("marks.csv").contains(";75,5;"));
 }
 
@@ -232,6 +235,7 @@ fn marks_go_into_canvas_and_what_was_entered_there_stays() {
     );
     school.marks("", 2, "no student in the gradebook has the id `eve`");
     school.write("class.toml", scheme);
+    school.succeed("close quorum");
     school.expect_marks("", "? ? 0", "Ada (ada), quorum: 75 of 100 on the platform");
     school.succeed("correct ada quorum 75 --reason Canvas");
     school.expect_marks(
@@ -275,6 +279,6 @@ fn an_anonymous_roster_does_not_unenrol_students() {
     school.succeed(command);
     assert!(school.read("class.html").contains("Ada"));
     school.write("class.toml", "[[final.groups]]\nitems = [\"quorum\"]\n");
-    school.marks("", 2, "hides the students' names");
-    school.marks("--roster canvas.csv", 1, "1 of 3 students");
+    school.succeed("close quorum");
+    school.marks("", 1, "1 of 3 students");
 }
