@@ -105,7 +105,11 @@ pub fn close(
 ) -> Result<usize, GradebookError> {
     let entries = standings.entries.iter().filter(|it| it.can_be_closed(now));
     let closings: BTreeMap<_, _> = entries
-        .map(|it| (it.student.key, it.closing.clone()))
+        .map(|it| {
+            let mut closing = it.closing.clone();
+            closing.closed_at = Some(now);
+            (it.student.key, closing)
+        })
         .collect();
     gradebook.keep_closings(&standings.exercise.name, &closings)?;
     Ok(closings.len())

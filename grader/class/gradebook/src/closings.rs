@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use jiff::Timestamp;
 use rusqlite::params;
 use serde::{Deserialize, Serialize};
 use verdict::score::Points;
@@ -21,6 +22,8 @@ pub struct Closing {
     pub unmarked: Vec<String>,
     /// The checks that had no result yet.
     pub unchecked: Vec<String>,
+    /// When the instructor closed the exercise, if that is known.
+    pub closed_at: Option<Timestamp>,
 }
 
 impl Gradebook {

@@ -82,8 +82,9 @@ impl<'a> Case<'a> {
         is_excused: bool,
     ) -> Entry {
         let closing = self.closing();
-        let closed = self.closed(&closing);
         let extended_until = self.graded.extended_until(self.student.key);
+        let end_of_time = end_of_time(&self.conditions).or(extended_until);
+        let closed = self.closed(&closing, end_of_time);
         if has_left || is_excused {
             // These points matter to no mark, but half a grade is still no grade.
             doubts.retain(|(kind, _)| matches!(kind, Kind::NotMarked | Kind::NotChecked));
@@ -96,7 +97,7 @@ impl<'a> Case<'a> {
         }
         Entry {
             student: self.student.clone(),
-            end_of_time: end_of_time(&self.conditions).or(extended_until),
+            end_of_time,
             may_be_hidden: self.graded.may_hide(self.student),
             pending: self.pending().first().cloned(),
             loss: self.loss(),
@@ -401,13 +402,22 @@ impl<'a> Case<'a> {
             content: Some(attempt.content.clone()),
             unmarked: unmarked.map(|mark| mark.criterion.name.clone()).collect(),
             unchecked: unchecked.map(|check| check.name.clone()).collect(),
+            closed_at: None,
         }
     }
 
     /// Compares the result as it is `now` with the one that the instructor has closed.
-    fn closed(&self, now: &Closing) -> Closed {
+    fn closed(&self, now: &Closing, end_of_time: Option<Timestamp>) -> Closed {
         let Some(then) = self.graded.closings.get(&self.student.key) else {
             return Closed::No;
+        };
+        // The instructor has vouched for no submission that a later extension allows.
+        if self.correction.is_none() && then.closed_at.is_some() && end_of_time >= then.closed_at {
+            return Closed::No;
+        }
+        let now = &Closing {
+            closed_at: then.closed_at,
+            ..now.clone()
         };
         if then == now || self.correction.is_some() {
             return Closed::Yes;
