@@ -104,7 +104,7 @@ fn marks_belong_to_the_code_that_was_marked() {
     // The tests cannot tell these versions from the marked one. Only the newest keeps its row.
     for version in ["tidy", "tidier"] {
         school.write("hw/bob/lib.rs", &format!("{WRONG}// {version}\n"));
-        school.expect(GRADE, "100 ? 0", "for another version of the code");
+        school.expect(GRADE, "100 ? 0", "the marks are for other code");
         assert!(school.read(TABLE).starts_with(&saved));
         assert_eq!(school.rows(TABLE, &["username"]), ["bob", "ada", "bob"]);
     }

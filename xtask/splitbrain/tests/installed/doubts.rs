@@ -498,7 +498,7 @@ fn a_table_of_results_is_settled_row_by_row() {
         (
             "ada,90\nbbo,80",
             "90 ? ?",
-            "correct the id, or delete the row",
+            "correct the row, or delete it",
         ),
         ("ada,90\nbob,80\nbob,70", "90 ? 0", "keep one"),
         ("ada,90\nbob,80\ncy,excused", "90 80 ?", "remove an excuse"),
