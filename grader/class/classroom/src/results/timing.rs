@@ -26,10 +26,17 @@ impl Case<'_> {
         let has_deadline = self.conditions.due.is_some();
         // Being late costs a first attempt without points nothing.
         let has_stake = self.earned() > Points::ZERO || standing.attempts > 1;
+        // One of the versions that share a time really has it. If they earn the same, any will do.
+        let mut sharing = self.attempts.iter().filter(|it| it.is_time_reused);
+        let are_equal = self.conditions.attempt == Counting::Best
+            && sharing.all(|attempt| {
+                let alone = calculate(std::slice::from_ref(attempt), &self.conditions);
+                alone.points() == self.earned() && alone.late_days() == standing.late_days
+            });
         let is_suspect = |attempt: &Attempt| {
             let lateness = lateness_of(attempt, &self.conditions);
             matches!(lateness, Lateness::TimeUnknown | Lateness::LateByUnknown)
-                || attempt.is_time_reused && has_deadline
+                || attempt.is_time_reused && has_deadline && !are_equal
         };
         if !self.has_penalty()
             || !has_stake
