@@ -93,6 +93,7 @@ impl Setup {
                 Results::calculate(gradebook, self, &assessments, Details::Points)
             };
             for standings in calculate(gradebook)?.graded() {
+                self.check_guessed_zone(gradebook, standings)?;
                 convert_corrections(gradebook, standings, remembered)?;
                 close_what_was_final(gradebook, standings, remembered)?;
             }
@@ -104,6 +105,31 @@ impl Setup {
             Ok(())
         })?;
         Ok(lines)
+    }
+
+    /// Fails if the computer's zone stands in for that of the class, and gives other points than the
+    /// stored ones.
+    fn check_guessed_zone(
+        &self,
+        gradebook: &Gradebook,
+        standings: &Standings,
+    ) -> Result<(), ClassError> {
+        if self.rules.names_zone() || !self.rules.kinds_of_deadline().local {
+            return Ok(());
+        }
+        let reported = gradebook.reported(&standings.exercise.name)?;
+        for (entry, standing) in standings.submitted() {
+            let stored = reported.get(&entry.student.key).and_then(|it| it.points);
+            if standing.attempt.handed_in_at.is_some()
+                && entry.calculation.correction().is_none()
+                && stored.is_some()
+                && stored != entry.calculation.for_upload()
+            {
+                let name = standings.zone.iana_name().unwrap_or("UTC");
+                return Err(ClassError::NeedsZone(name.to_owned()));
+            }
+        }
+        Ok(())
     }
 
     fn recall_seeds(
