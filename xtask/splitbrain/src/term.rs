@@ -158,9 +158,9 @@ fn find_rules(download: Option<&Path>, gradebook: Option<&Path>) -> Result<PathB
     );
     rules_file::refuse_misnamed(&path)?;
     match download.map(|folder| folder.join(rules_file::NAME)) {
-        Some(inside) if inside.is_file() && !path.exists() => Err(Failure::usage(format!(
-            "{0} is among the submissions, but the rules are read only from {1}; move the file there. \
-             If this is the folder of the whole term, pass `--class {0}`",
+        Some(inside) if inside.is_file() => Err(Failure::usage(format!(
+            "{0} is among the submissions, but the rules are read only from {1}; move its settings \
+             there, and remove it. If this is the folder of the whole term, pass `--class {0}`",
             inside.display(),
             path.display()
         ))),
