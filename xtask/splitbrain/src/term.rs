@@ -125,6 +125,7 @@ impl Location {
         let lines = setup
             .convert(&mut gradebook, may_write && is_only)
             .map_err(failure)?;
+        setup.check_zone(&gradebook).map_err(failure)?;
         // A push shows its output to a student.
         if may_write {
             print_lines(&lines)?;

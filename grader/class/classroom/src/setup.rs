@@ -214,6 +214,20 @@ impl Setup {
         Ok(())
     }
 
+    /// Fails if the rules have lost their zone, and the computer's would move the deadlines against
+    /// the times in the `gradebook`.
+    pub fn check_zone(&self, gradebook: &Gradebook) -> Result<(), ClassError> {
+        if self.rules.names_zone() || !self.rules.kinds_of_deadline().local {
+            return Ok(());
+        }
+        let zone = self.rules.zone();
+        let name = zone.iana_name().unwrap_or("UTC");
+        match gradebook.zone_of_fixed_times()? {
+            Some(used) if used != name => Err(ClassError::NeedsZone(name.to_owned())),
+            _ => Ok(()),
+        }
+    }
+
     /// Chooses the computer's time zone if the rules name none. `times` are those of a download.
     ///
     /// Fails if that guess would decide which submissions are late, as it does if their times name a

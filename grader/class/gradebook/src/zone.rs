@@ -31,6 +31,13 @@ pub(crate) fn of_computer() -> TimeZone {
 }
 
 impl Gradebook {
+    /// Returns the name of the zone that was last used, if any stored times do not move with it.
+    pub fn zone_of_fixed_times(&self) -> Result<Option<String>, GradebookError> {
+        let sql = "SELECT name FROM time_zone WHERE name IS NOT NULL \
+                   AND EXISTS (SELECT 1 FROM attempt WHERE has_zone AND handed_in_at IS NOT NULL)";
+        Ok(self.select(sql, [], |row| row.get(0))?.pop())
+    }
+
     /// Records that times without a zone are read in `zone`. If the stored ones were read in another,
     /// they move, so that they still show what the platform showed.
     pub fn read_times_in(&mut self, zone: &TimeZone) -> Result<(), GradebookError> {
