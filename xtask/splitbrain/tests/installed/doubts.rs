@@ -332,7 +332,7 @@ fn points_in_a_worksheet_keep_a_student_without_a_submission_open_before_any_upl
     worksheet("0.00");
     school.expect(GRADE, "100 0", "");
     worksheet("17.00");
-    let says = "Bob (bob), quorum: the worksheet has points, but there is no submission";
+    let says = "Bob (bob), quorum: 85 of 100 on the platform, 0 in the gradebook";
     school.expect_marks("--roster list.csv", "100 ?", says);
     school.expect(GRADE, "100 ?", says);
     school.succeed("correct bob quorum 85 --reason mailed");
@@ -427,7 +427,7 @@ fn the_rosters_of_the_final_marks_show_submissions_and_excuses() {
     worksheet("Submitted for grading");
     school.expect_marks("--roster list.csv", "100 ?", "missing from the download");
 
-    let export = "Student,ID,SIS Login ID,Section,Quorum (55)\nAda,1,ada,A,EX\nBob,2,bob,A,EX\n";
+    let export = "Student,ID,SIS Login ID,Section,Lab 1 (55)\nAda,1,ada,A,EX\nBob,2,bob,A,EX\n";
     school.write("canvas.csv", export);
     school.expect_marks(
         "--roster canvas.csv",
@@ -495,11 +495,7 @@ fn a_table_of_results_is_settled_row_by_row() {
     school.expect_marks("", "? ? ?", "add `file` to [final.columns.exam]");
     rules(", file = 'exam.csv', blank-is-missing = true");
     for (rows, expected, says) in [
-        (
-            "ada,90\nbbo,80",
-            "90 ? ?",
-            "correct the row, or delete it",
-        ),
+        ("ada,90\nbbo,80", "90 ? ?", "correct the row, or delete it"),
         ("ada,90\nbob,80\nbob,70", "90 ? 0", "keep one"),
         ("ada,90\nbob,80\ncy,excused", "90 80 ?", "remove an excuse"),
         (

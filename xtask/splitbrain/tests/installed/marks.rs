@@ -25,17 +25,39 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
          2099, 11:59 PM\"\n",
     );
     school.succeed("grade quorum --class hw --roster worksheet.csv");
-    let due = (Timestamp::now() - 48.hours()).strftime("due = %Y-%m-%d").to_string();
+    let due = (Timestamp::now() - 48.hours())
+        .strftime("due = %Y-%m-%d")
+        .to_string();
     let extension =
         |name: &str| format!("{due}\nextensions = [{{ student = '{name}', due = 2099-01-10 }}]");
     let bobs_time = "Bob (bob): can submit until 2099-01-10 23:59";
     // Cy has an extension in Moodle throughout.
     for (rules, code, says, expected) in [
-        ("due = 2099-01-10".to_owned(), 2, "until 2099-01-10 23:59", "? ? ?"),
-        (format!("{due}\nlate.closes-after = '7d'"), 2, "cannot be closed yet", "? ? ?"),
+        (
+            "due = 2099-01-10".to_owned(),
+            2,
+            "until 2099-01-10 23:59",
+            "? ? ?",
+        ),
+        (
+            format!("{due}\nlate.closes-after = '7d'"),
+            2,
+            "cannot be closed yet",
+            "? ? ?",
+        ),
         (extension("night owls"), 0, bobs_time, "0 ? ?"),
-        (due.clone(), 0, "Cy (cy): can submit until 2099-12-1", "0 0 ?"),
-        (String::new(), 0, "Cy (cy): can submit until 2099-12-1", "0 0 ?"),
+        (
+            due.clone(),
+            0,
+            "Cy (cy): can submit until 2099-12-1",
+            "0 0 ?",
+        ),
+        (
+            String::new(),
+            0,
+            "Cy (cy): can submit until 2099-12-1",
+            "0 0 ?",
+        ),
         (extension("bob"), 0, bobs_time, "0 ? ?"),
     ] {
         school.write("class.toml", &format!("{rules}\n{SCHEME}"));

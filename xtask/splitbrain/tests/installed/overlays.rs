@@ -45,18 +45,29 @@ fn a_changed_overlay_keeps_earlier_grades_open_until_they_are_regraded() {
         );
         assert_eq!(
             school.rows("all.csv", &["points of 100", "so far"]),
-            [",30", "20,"]
+            [",35", "20,"]
         );
     }
 
     std::fs::rename(school.path("ours"), school.path("moved")).unwrap();
     school.check("grade --class hw1", 2, "ours");
-    school.write("class.toml", &school.read("class.toml").replace("ours", "moved"));
-    school.grade("--class hw1", "30 of 100 before, now 35", &["ada 35", "ada 20"]);
+    school.write(
+        "class.toml",
+        &school.read("class.toml").replace("ours", "moved"),
+    );
+    school.grade(
+        "--class hw1",
+        "Nothing needs your attention",
+        &["ada 35", "ada 20"],
+    );
 
     // Another overlay for one exercise leaves the other with its own.
     std::fs::create_dir(school.path("none")).unwrap();
-    school.grade("quorum --class hw1 --overlay none", "", &["ada 60", "ada 20"]);
+    school.grade(
+        "quorum --class hw1 --overlay none",
+        "",
+        &["ada 60", "ada 20"],
+    );
 }
 
 #[test]
@@ -66,23 +77,16 @@ fn a_single_spec_does_not_replace_an_overlay_with_tests() {
     add_test(&school, "assert_eq!(crate::majority(5), 3);");
     school.grade("--class hw --overlay ours", "", &["ada 100"]);
     school.write("quorum.json", r#"{"passing_score": 50}"#);
-    school.check(
-        "grade --class hw --spec quorum.json",
-        2,
-        "which --spec would drop",
-    );
+    let says = "does not have the same spec";
+    school.check("grade --class hw --spec quorum.json", 2, says);
 
     // The rules cannot drop the tests either, but they can name the overlay's own spec.
-    school.write("class.toml", "exercises.quorum.spec = 'quorum.json'");
-    school.check("grade --class hw", 1, "beside your tests");
-    school.check(
-        "grade --class hw --overlay ours",
-        2,
-        "does not have the same spec",
-    );
-    school.write("class.toml", "exercises.quorum.spec = 'ours/quorum.json'");
+    let rules = "overlay = 'ours'\nexercises.quorum.spec = 'quorum.json'";
+    school.write("class.toml", rules);
+    school.check("grade --class hw", 2, says);
+    school.write("class.toml", &rules.replace("'quorum", "'ours/quorum"));
     for words in ["--class hw --overlay ours", "--class hw"] {
-        school.grade(words, "graded with the overlay", &["ada 100"]);
+        school.grade(words, "from earlier runs", &["ada 100"]);
     }
 }
 
@@ -112,7 +116,11 @@ fn a_merge_needs_the_overlay_of_its_shards_and_a_shard_knows_who_is_in_the_other
     assert!(page.contains("<td>cy</td>") && !page.contains("<td>bob</td>"));
 
     let merge = "--class hw --roster list.csv --results-of 1.db --results-of 2.db";
-    school.check(&format!("grade {merge}"), 2, "was graded with a spec or an overlay");
+    school.check(
+        &format!("grade {merge}"),
+        2,
+        "was graded with a spec or an overlay",
+    );
     school.grade(
         &format!("{merge} --overlay ours"),
         "2 of them from earlier runs",

@@ -9,7 +9,6 @@ const WITHOUT_DECISIONS: &str = r#"{
     "criteria": {"majorities": 100, "decisions": 0},
     "essential_rules": [{"rule": "Only a majority decides.", "tests": ["decisions"]}]
 }"#;
-const PRIVATE_SEED: &str = "is graded with your private seed";
 
 /// Returns a spec with a pass mark of 50, an essential rule that [`WRONG`] breaks, and more
 /// `fields`.
@@ -61,8 +60,9 @@ fn the_rules_name_the_spec_for_grading_and_for_the_final_marks() {
 
     // An edit counts only once the exercise is graded again.
     school.write("term/quorum.json", &strict_spec(""));
-    school.check(marks, 1, "your spec or overlay has changed");
-    school.check(grade, 0, "30 of 100 before, now 49");
+    let output = school.check(marks, 1, "your spec or overlay has changed");
+    assert!(output.contains("30 of 100 before, now 49"), "{output}");
+    school.succeed(grade);
     assert_eq!(school.points("all.csv"), ["Ada 49"]);
 
     school.write("term/quorum.json", &strict_spec(r#""essential_cap": 25,"#));
@@ -217,17 +217,15 @@ fn nothing_is_graded_or_exported_from_an_edited_reference() {
 fn a_private_seed_applies_to_later_runs_but_not_to_earlier_exercises() {
     let school = school_with_two_weeks();
     school.succeed("grade --class hw1");
-    school.check("grade leases --class hw2 --seed secret", 0, PRIVATE_SEED);
+    let first = school.check("grade leases --class hw2 --seed autumn", 0, "seed.toml");
+    assert!(!first.contains("autumn"), "{first}");
 
-    let again = school.check("grade --class hw2", 0, PRIVATE_SEED);
-    assert!(
-        again.contains("earlier run") && !again.contains("secret"),
-        "{again}"
-    );
-    let earlier = school.check("grade --class hw1", 0, "earlier run");
-    assert!(!earlier.contains("seed"), "{earlier}");
-    let changed = school.check("grade --class hw2 --seed other", 0, "has changed");
+    // Only results from the same seed are reused.
+    school.check("grade --class hw2", 0, "earlier run");
+    school.check("grade --class hw1", 0, "earlier run");
+    let changed = school.check("grade leases --class hw2 --seed other", 0, "seed.toml");
     assert!(!changed.contains("earlier run"), "{changed}");
+    school.has("seed.toml", &["seed = \"other\"", "quorum = \"\""]);
 }
 
 #[test]
@@ -241,9 +239,13 @@ fn a_merge_needs_the_seed_of_its_shards_and_passes_it_on() {
 
     let merge = "grade --class hw1 --results-of a1.db --results-of a2.db";
     school.check(merge, 2, "was graded with a private seed");
-    school.check(&format!("{merge} --seed a"), 0, "2 of them from earlier runs");
-    school.check("grade --class hw1", 0, PRIVATE_SEED);
-    school.check("grade --class hw2", 0, PRIVATE_SEED);
+    school.check(
+        &format!("{merge} --seed a"),
+        0,
+        "2 of them from earlier runs",
+    );
+    school.check("grade --class hw1", 0, "2 of them from earlier runs");
+    school.has("seed.toml", &["seed = \"a\""]);
 }
 
 #[test]

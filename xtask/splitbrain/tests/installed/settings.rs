@@ -139,14 +139,26 @@ fn a_new_gradebook_asks_for_the_zone_if_only_the_times_or_only_the_deadlines_hav
 
     // Without a deadline, the first run writes the zone, which then applies to a later one.
     school.write("class.toml", SCHEME);
-    check_in(&school, "America/New_York", GRADE, 0, "Wrote `time-zone = \"America/New_York\"`");
+    check_in(
+        &school,
+        "America/New_York",
+        GRADE,
+        0,
+        "Wrote `time-zone = \"America/New_York\"`",
+    );
     let rules = school.read("class.toml") + "late.per-day = 10\ndue = 2020-10-05";
     school.write("class.toml", &rules);
     school.expect(GRADE, "100 60", "");
 
-    // If that line is lost, the zone is not guessed.
+    // If that line is lost, another computer does not put its own zone there.
     school.write("class.toml", &rules.replace("time-zone", "# time-zone"));
-    check_in(&school, "UTC", "grade --final marks.csv", 2, "write `time-zone = ");
+    check_in(
+        &school,
+        "UTC",
+        "grade --final marks.csv",
+        2,
+        "write `time-zone = ",
+    );
 }
 
 /// `release-0.6.0.db` is the gradebook that release 0.6.0 wrote for [`class`] with the rules
@@ -234,7 +246,7 @@ fn grading_again_supplies_what_an_early_gradebook_did_not_record() {
     let sample = include_str!("../../../../grader/class/gradebook/src/tests/format-2.sql");
     gradebook.execute_batch(sample).unwrap();
     school.write("list.csv", "username,email\nada,ada@example.org\nbob,\n");
-    let advice = "an early release graded it";
+    let advice = "grade it with a roster that lists them";
     school.expect_marks("--roster list.csv", "95 ?", advice);
 
     // Ada's new submission does not beat her correction.

@@ -73,7 +73,10 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     school.write("spec/course.json", include_str!("term/course.json"));
     // Student 30 can be excused only once they have joined.
     let rules = include_str!("term/class.toml");
-    school.write("class.toml", &rules.replace("s30@", "s13@").replace("left", "# left"));
+    school.write(
+        "class.toml",
+        &rules.replace("s30@", "s15@").replace("left", "# left"),
+    );
     school.write("exam.csv", include_str!("term/exam.csv"));
     let [quorum, leases, clocks, later @ ..] = EXERCISES;
     grade(&school, quorum, "");
@@ -164,7 +167,7 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     let exam = "login,exam\nada,30\nADA,30.0\nbob,12\nbob,48\ncyy,60\nAverage,36\n";
     for says in [
         "Bob (bob), exam: lines 4 and 5 of exam.csv have different results",
-        "matches no student\n    Cy (cy), exam: exam.csv, line 6: cyy",
+        "matches no student's work\n    Cy (cy), exam: exam.csv, line 6: cyy",
     ] {
         marks(exam, 1, says);
     }
@@ -276,7 +279,7 @@ fn an_anonymous_roster_does_not_unenrol_students() {
         "Identifier,Status\nParticipant 7,Submitted for grading\n",
     );
     let command = "grade leases --class anonymous --roster hidden.csv --html class.html";
-    school.succeed(command);
+    school.check(command, 1, "Ada (ada), quorum: 75 of 100 on the platform");
     assert!(school.read("class.html").contains("Ada"));
     school.write("class.toml", "[[final.groups]]\nitems = [\"quorum\"]\n");
     school.succeed("close quorum");
