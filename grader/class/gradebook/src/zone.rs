@@ -35,7 +35,8 @@ impl Gradebook {
     pub fn zone_of_fixed_times(&self) -> Result<Option<String>, GradebookError> {
         let sql = "SELECT name FROM time_zone WHERE name IS NOT NULL \
                    AND EXISTS (SELECT 1 FROM attempt WHERE has_zone AND handed_in_at IS NOT NULL)";
-        Ok(self.select(sql, [], |row| row.get(0))?.pop())
+        let names: Vec<String> = self.select(sql, [], |row| row.get(0))?;
+        Ok(names.into_iter().next())
     }
 
     /// Records that times without a zone are read in `zone`. If the stored ones were read in another,
