@@ -95,7 +95,7 @@ fn a_run_on_github_gets_annotations_and_a_summary_after_what_the_step_wrote() {
 fn the_flags_of_a_class_are_explained_and_checked() {
     let help = xtask(&["grade", "--help"]).output().unwrap();
     let text = String::from_utf8(help.stdout).unwrap();
-    for flag in ["--class <DIR|ZIP>", "--roster <FILE>", "--shard <K/N>"] {
+    for flag in ["--class <TOML|DIR|ZIP>", "--roster <FILE>", "--shard <K/N>"] {
         assert!(text.contains(flag), "{flag} is missing in {text}");
     }
     assert!(text.contains("cargo xtask grade vector-clock --class"));
@@ -103,7 +103,6 @@ fn the_flags_of_a_class_are_explained_and_checked() {
         (&["--class", "a", "--submission", "b"][..], "--submission"),
         (&["--roster", "participants.csv"], "--class"),
         (&["--class", "a", "--shard", "0/4"], "count from 1"),
-        (&["--class", "a", "--excel"], "--csv"),
     ] {
         let output = xtask(&["grade"]).args(arguments).output().unwrap();
         check(&output, 2, says);

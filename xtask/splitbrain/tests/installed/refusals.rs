@@ -67,6 +67,7 @@ fn a_refused_command_leaves_the_gradebook_and_the_marks_as_they_were() {
             format!("grade quorum leases {roster} {upload}"),
             "can hold the grades of only one exercise",
         ),
+        (format!("grade quorum {roster} --excel"), "needs --csv"),
         (
             "grade --class hw --roster new.csv".to_owned(),
             "no submission is named after an exercise",
