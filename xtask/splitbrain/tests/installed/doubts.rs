@@ -424,8 +424,6 @@ fn the_rosters_of_the_final_marks_show_submissions_and_excuses() {
     };
     worksheet("No submission");
     school.expect(GRADE, "100 0", "");
-    worksheet("Submitted for grading");
-    school.expect_marks("--roster list.csv", "100 ?", "missing from the download");
 
     let export = "Student,ID,SIS Login ID,Section,Lab 1 (55)\nAda,1,ada,A,EX\nBob,2,bob,A,EX\n";
     school.write("canvas.csv", export);
@@ -434,6 +432,9 @@ fn the_rosters_of_the_final_marks_show_submissions_and_excuses() {
         "100 ?",
         "an assignment that may be this one",
     );
+
+    worksheet("Submitted for grading");
+    school.expect_marks("--roster list.csv", "100 ?", "missing from the download");
     school.succeed("correct bob quorum 0 --reason missing");
     school.expect_marks("--roster canvas.csv", "100 0", "");
 }

@@ -30,7 +30,7 @@ fn a_mark_stays_open_until_the_students_own_deadline() {
         .to_string();
     let extension =
         |name: &str| format!("{due}\nextensions = [{{ student = '{name}', due = 2099-01-10 }}]");
-    let bobs_time = "Bob (bob): can submit until 2099-01-10 23:59";
+    let bobs_time = "(bob): can submit until 2099-01-10 23:59";
     // Cy has an extension in Moodle throughout.
     for (rules, code, says, expected) in [
         (

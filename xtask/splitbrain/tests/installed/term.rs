@@ -100,7 +100,7 @@ fn a_term_of_six_weeks_ends_in_the_marks_that_were_computed_separately() {
     school.succeed("close clocks");
 
     school.marks("", 0, "29 of 29 students have a final mark");
-    school.marks("", 0, "--roster (1)\n    Student 15 (004715)\n");
+    school.marks("", 0, "no mark (1)\n    Student 15 (004715)\n");
     let table = school.read("marks.csv");
     let columns = ["email", "mark", "letter", "labs (%)", "electives (%)"];
     assert_eq!(
@@ -180,7 +180,7 @@ fn a_missing_or_doubtful_result_is_never_a_silent_zero() {
     marks(
         "login,exam\nada,0\nbob,Absent\ncy,EX\n",
         1,
-        "excused from everything that counts\n    Cy (cy)",
+        "Cy (cy): excused from everything that counts",
     );
     assert_eq!(table(), ["0,0", "0,missing", ",excused"]);
 
@@ -283,5 +283,5 @@ fn an_anonymous_roster_does_not_unenrol_students() {
     assert!(school.read("class.html").contains("Ada"));
     school.write("class.toml", "[[final.groups]]\nitems = [\"quorum\"]\n");
     school.succeed("close quorum");
-    school.marks("", 1, "1 of 3 students");
+    school.expect_marks("", "? ? 0 ?", "Participant 7, quorum: grade it");
 }
