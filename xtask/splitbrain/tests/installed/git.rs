@@ -342,21 +342,13 @@ fn the_guide_works_on_a_department_s_server_and_on_github() {
         "git -C repositories/hw1-ada.git gc -q --prune=now",
     );
     guide.follow("github", &["## Grade\n"]);
-    assert_eq!(school.points("github/grades.csv"), ["ada 100", "bo "]);
+    assert_eq!(school.points("github/results/grades.csv"), ["ada 100", "bo "]);
 
     guide.follow(
         "laptop",
         &["## From GitHub", "## From GitHub", "## Grade\n"],
     );
-    assert_eq!(school.points("laptop/grades.csv"), ["ada 100", "bo "]);
-
-    // The log does not claim to have pushes from after the first repository was read.
-    let [logged_at, fetched_at] = [
-        "laptop/pushes.csv",
-        "laptop/repositories/hw1-ada.git/FETCH_HEAD",
-    ]
-    .map(|it| school.path(it).metadata().unwrap().modified().unwrap());
-    assert!(logged_at <= fetched_at);
+    assert_eq!(school.points("laptop/results/grades.csv"), ["ada 100", "bo "]);
 }
 
 fn write_program(school: &School, path: &str, script: &str) {

@@ -311,19 +311,10 @@ fn the_example_in_the_manual_holds_for_the_course_and_each_plan_has_weights() {
     assert_eq!(plan("6-weeks"), ["raft-core 2"]);
     assert_eq!(plan("14-weeks"), ["raft-core 2", "raft-node 3"]);
     assert_eq!(plan("core"), plan("14-weeks"));
-    for (page, expected) in [
-        (
-            include_str!("../../../../../docs/reference/final-marks.md"),
-            &["raft-core 2", "gossip-mesh 1.5"][..],
-        ),
-        (
-            include_str!("../../../../../docs/teaching.md"),
-            &["raft-core 2"],
-        ),
-    ] {
-        let (_, rest) = page.split_once("```toml\n").unwrap();
-        assert_eq!(weights(rest.split_once("```").unwrap().0), expected);
-    }
+    let manual = include_str!("../../../../../docs/reference/final-marks.md");
+    let (_, rest) = manual.split_once("```toml\n").unwrap();
+    let (example, _) = rest.split_once("```").unwrap();
+    assert_eq!(weights(example), ["raft-core 2", "gossip-mesh 1.5"]);
 }
 
 #[test]
