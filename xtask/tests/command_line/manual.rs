@@ -5,6 +5,8 @@ use std::fs;
 use std::path::Path;
 use std::process::{Command, Output};
 
+use test_support::quotation::assert_quoted;
+
 use crate::{cargo_xtask, checkout};
 
 const MUTANT: &str = "crates/vector-clock/mutants/merge-without-tick.patch";
@@ -13,39 +15,11 @@ fn read(path: &str) -> String {
     fs::read_to_string(checkout().join(path)).unwrap()
 }
 
-/// Returns whether `actual` consists of the lines of `quotation`, in which a line `…` replaces any
-/// number of lines, and a `…` at the end of a line replaces the rest of it.
-fn is_quoted(quotation: &[&str], actual: &[&str]) -> bool {
-    match quotation {
-        [] => actual.is_empty(),
-        [first, rest @ ..] if first.trim() == "…" => {
-            (0..=actual.len()).any(|skipped| is_quoted(rest, &actual[skipped..]))
-        }
-        [first, rest @ ..] => {
-            let matches = |line: &&str| {
-                let is_cut = |start| line.starts_with(start);
-                line == first || first.strip_suffix('…').is_some_and(is_cut)
-            };
-            actual.first().is_some_and(matches) && is_quoted(rest, &actual[1..])
-        }
-    }
-}
-
 /// Returns the lines of the README's code block that follow the line `start`.
 fn block_after(start: &str) -> String {
     let readme = read("README.md");
     let (_, rest) = readme.split_once(&format!("{start}\n")).expect(start);
     rest.split_once("\n```").unwrap().0.to_owned()
-}
-
-#[track_caller]
-fn check(quotation: &str, actual: &str) {
-    let [quoted, lines] =
-        [quotation, actual].map(|it| it.lines().map(str::trim_end).collect::<Vec<_>>());
-    assert!(
-        is_quoted(&quoted, &lines),
-        "README.md shows\n{quotation}\n\nbut today's text is\n{actual}"
-    );
 }
 
 #[track_caller]
@@ -76,17 +50,10 @@ fn write_adas_solution(folder: &Path, scratch: &Path) {
 }
 
 #[test]
-fn a_quotation_may_leave_out_lines_only_where_it_says_so() {
-    assert!(is_quoted(&["…", "b", "…", "d"], &["a", "b", "c", "d"]));
-    assert!(!is_quoted(&["…", "b", "d"], &["a", "b", "c", "d"]));
-    assert!(!is_quoted(&["…", "c", "…", "b"], &["a", "b", "c", "d"]));
-}
-
-#[test]
 fn the_readme_quotes_the_spec_and_the_mutant() {
     for (language, file) in [("json", "spec/vector-clock/spec.json"), ("diff", MUTANT)] {
         let quotation = block_after(&format!("```{language}"));
-        check(&format!("…\n{quotation}\n…"), &read(file));
+        assert_quoted(&format!("…\n{quotation}\n…"), &read(file));
     }
 }
 
@@ -117,6 +84,6 @@ fn the_readme_shows_what_its_three_commands_print() {
         ),
         ("$ cargo xtask verify vector-clock", verify, 0),
     ] {
-        check(&block_after(typed), &stdout(&mut command, code));
+        assert_quoted(&block_after(typed), &stdout(&mut command, code));
     }
 }

@@ -342,13 +342,19 @@ fn the_guide_works_on_a_department_s_server_and_on_github() {
         "git -C repositories/hw1-ada.git gc -q --prune=now",
     );
     guide.follow("github", &["## Grade\n"]);
-    assert_eq!(school.points("github/results/grades.csv"), ["ada 100", "bo "]);
+    assert_eq!(
+        school.points("github/results/grades.csv"),
+        ["ada 100", "bo "]
+    );
 
     guide.follow(
         "laptop",
         &["## From GitHub", "## From GitHub", "## Grade\n"],
     );
-    assert_eq!(school.points("laptop/results/grades.csv"), ["ada 100", "bo "]);
+    assert_eq!(
+        school.points("laptop/results/grades.csv"),
+        ["ada 100", "bo "]
+    );
 }
 
 fn write_program(school: &School, path: &str, script: &str) {
