@@ -31,12 +31,6 @@ pub(super) fn check(course: &Course, exercise: &Exercise, report: &mut ExerciseR
     let errata = Errata::of_exercise(course, &exercise.name).unwrap_or_default();
     let full = course.full_spec_of(&exercise.name);
     let rules = full.map_or(Vec::new(), |spec| spec.essential_rules);
-    for test in version.contradictions.keys() {
-        if !rules.iter().any(|rule| rule.tests.contains(test)) {
-            let message = format!("names `{test}`, which no essential rule of spec.json lists");
-            report.breach(Check::Errata, FILE, message);
-        }
-    }
     for (words, id) in &version.added_rules {
         if rules.iter().filter(|it| it.rule.contains(words)).count() != 1 {
             let message = format!("quotes \"{words}\", which must occur in one essential rule");

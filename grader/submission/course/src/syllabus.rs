@@ -41,10 +41,6 @@ pub struct SyllabusVersion {
     /// The full exercise's essential rules that depart from the syllabus. A few words of each rule
     /// map to the id of its erratum.
     pub added_rules: BTreeMap<String, String>,
-    /// Essential tests of the full exercise that reject what the syllabus itself demands, each with
-    /// a sentence that tells the student so.
-    #[serde(default)]
-    pub contradictions: BTreeMap<String, String>,
 }
 
 impl SyllabusVersion {

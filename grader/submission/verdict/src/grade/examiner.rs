@@ -216,7 +216,7 @@ impl<'a> Examiner<'a> {
         verdict.findings.extend(findings);
         let stories = advice::stories_of_broken_rules(&verdict, &exercise.version_folder());
         verdict.findings.extend(stories);
-        syllabus_notes::add(&mut verdict, self.course, exercise, origin, files);
+        syllabus_notes::note_not_shown(&mut verdict, self.course, exercise);
         verdict.folder = Some(submission.folder.display().to_string());
         verdict
     }

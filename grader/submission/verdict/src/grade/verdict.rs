@@ -67,11 +67,9 @@ pub fn with_student_tests(
 
 /// Takes the score from a `verdict` on work for the exercise's other version.
 pub(super) fn for_other_version(spec: &Spec, mut verdict: Verdict) -> Verdict {
-    // If the submission states its version, its failures say nothing about the work.
+    // The failures of this version's checks say nothing about the work.
     let is_note = |finding: &Finding| finding.version_note == Some(VersionNote::OtherVersion);
-    if verdict.findings.iter().any(is_note) {
-        verdict.findings.retain(is_note);
-    }
+    verdict.findings.retain(is_note);
     verdict.outcome = Outcome::OtherVersion;
     scored(spec, verdict, Vec::new())
 }

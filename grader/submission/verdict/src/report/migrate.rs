@@ -103,7 +103,7 @@ fn fill_in_finding(finding: &mut Finding, criteria: &[Row]) {
     }
     finding.version_note = finding.version_note.or(match finding.subject.as_str() {
         "What a pass does not show" => Some(VersionNote::NotShown),
-        "The course asks for more than the syllabus" => Some(VersionNote::BeyondSyllabus),
+        "The course asks for more than the syllabus" => Some(VersionNote::Other),
         "This was written for the other version of the exercise" => Some(VersionNote::OtherVersion),
         _ => None,
     });

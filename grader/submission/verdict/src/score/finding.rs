@@ -72,10 +72,11 @@ pub enum FindingKind {
 pub enum VersionNote {
     /// The tests of the syllabus version cannot show everything.
     NotShown,
-    /// The submission lacks only what the course has added to the syllabus.
-    BeyondSyllabus,
-    /// The submission comes from a workspace with the other version.
+    /// The submission was written for the other version.
     OtherVersion,
+    /// Any other note, which a different release wrote.
+    #[serde(other)]
+    Other,
 }
 
 /// Turns a test's name into a readable sentence.

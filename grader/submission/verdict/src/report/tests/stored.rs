@@ -92,12 +92,21 @@ fn stored_findings_get_the_fields_that_their_texts_state() {
         "\"The course asks for more than the syllabus\"",
     );
     let findings = json::parse(&stored).unwrap().remove(1).findings;
-    assert_eq!(findings[0].version_note, Some(VersionNote::BeyondSyllabus));
+    assert_eq!(findings[0].version_note, Some(VersionNote::Other));
     assert_eq!(findings[0].command, findings[0].remedy);
     assert_eq!(
         (findings[1].version_note, &findings[1].command),
         (None, &None)
     );
+}
+
+#[test]
+fn a_stored_note_of_a_kind_that_is_no_longer_written_keeps_its_text() {
+    let note = r#""A note", "version_note": "beyond_syllabus""#;
+    let stored = FIRST.replace("\"process\"", note);
+    let finding = json::parse(&stored).unwrap().remove(1).findings.remove(0);
+    assert_eq!(finding.subject, "A note");
+    assert_eq!(finding.version_note, Some(VersionNote::Other));
 }
 
 fn assert_contains(new: &Value, old: &Value, path: &str) {
