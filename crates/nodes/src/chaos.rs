@@ -9,6 +9,7 @@ mod call;
 mod client;
 mod cluster;
 mod feed;
+mod history;
 mod judge;
 mod ledger;
 mod ports;

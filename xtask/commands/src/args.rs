@@ -107,6 +107,9 @@ pub enum Command {
     /// Called by a workspace's `solution` to copy the reference solution
     #[command(hide = true)]
     WriteSolution { exercise: String, folder: PathBuf },
+    /// Called by a workspace's commands to add an exercise that it lacks
+    #[command(hide = true)]
+    AddExercise { folder: PathBuf, exercise: String },
 }
 
 /// Parses this process's arguments. Exits the process if they are invalid or ask for help.

@@ -46,18 +46,25 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     }
     let chosen = Program::choose(root, arguments);
     let program = cargo::build_program(root, chosen)?;
-    if chosen != Program::Start || arguments[0] != "start" {
+    let writes_workspace = |verb: &OsString| verb == "start" || verb == "add-exercise";
+    if chosen != Program::Start || !writes_workspace(&arguments[0]) {
         return replace_process(&program, arguments);
     }
 
     let code = wait_for(&program, arguments)?;
-    let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(b"-");
-    let workspace = arguments[1..].iter().find(|word| !is_flag(word));
-    if let (0, Some(workspace)) = (code, workspace) {
+    if let (0, Some(workspace)) = (code, workspace_in(arguments)) {
         // Ignore an error: without this record, the workspace builds its own commands.
         let _ = shared::record_origin(root, Path::new(workspace));
     }
     Ok(code.into())
+}
+
+/// Returns the first of a command's `arguments` that is neither its name, a flag nor a flag's value.
+fn workspace_in(arguments: &[OsString]) -> Option<&OsString> {
+    let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(b"-");
+    let mut pairs = arguments.array_windows();
+    let [_, word] = pairs.find(|[before, word]| before != "--plan" && !is_flag(word))?;
+    Some(word)
 }
 
 /// Whether the real program exists. Its help is better, since it has colours and fits the terminal.

@@ -23,6 +23,7 @@ pub enum Program {
 const COMMANDS: &[(&str, Program)] = &[
     ("start", Program::Start),
     ("list", Program::Start),
+    ("add-exercise", Program::Start),
     ("write-solution", Program::Start),
     ("grade --class", Program::Splitbrain),
     ("grade --final", Program::Splitbrain),

@@ -85,6 +85,7 @@ fn run(command: &Command, session: Session) -> Result<u8, Failure> {
         Command::SimulateClass(arguments) => simulate::run(arguments, session),
         Command::Start(arguments) => start::run(arguments, session),
         Command::Verify(arguments) => verify::run(arguments, session),
+        Command::AddExercise { folder, exercise } => start::add_exercise(exercise, folder, session),
         Command::WriteSolution { exercise, folder } => {
             start::write_solution(exercise, folder, session)
         }

@@ -1,5 +1,5 @@
-//! The commands `start` and `write-solution` of an installed program. `cargo xtask` runs the
-//! smaller package `start` instead.
+//! The commands `start`, `add-exercise` and `write-solution` of an installed program. `cargo xtask`
+//! runs the smaller package `start` instead.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use commands::args::StartArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::session::Session;
-use starter::export::{self, ExportError};
+use starter::export::{self, ExportError, Selection};
 
 pub fn run(arguments: &StartArgs, session: Session) -> Result<u8, Failure> {
     let session = session
@@ -25,7 +25,17 @@ pub fn run(arguments: &StartArgs, session: Session) -> Result<u8, Failure> {
             Failure::setup(format!("cannot find this program's own path: {error}"))
         })?)
     };
-    output::print(&starter::start::run(course, to, program).map_err(export_failure)?)?;
+    let selection = Selection {
+        plan: arguments.plan.clone(),
+        all: arguments.all,
+        exercises: arguments.exercises.clone(),
+    };
+    output::print(&starter::start::run(course, &selection, to, program).map_err(export_failure)?)?;
+    Ok(SUCCESS)
+}
+
+pub fn add_exercise(exercise: &str, to: &Path, session: Session) -> Result<u8, Failure> {
+    output::print(&starter::start::add(session.course(), exercise, to).map_err(export_failure)?)?;
     Ok(SUCCESS)
 }
 

@@ -1,5 +1,5 @@
-//! Implements `cargo xtask start`, `list`, and `write-solution`, which a learner's `solution`
-//! command calls.
+//! Implements `cargo xtask start`, `list`, and the commands `write-solution` and `add-exercise`,
+//! which a learner's workspace calls.
 //!
 //! This is the first program that a learner waits for, so it does without clap. The launcher sends
 //! `--help` to `xtask` instead.
@@ -11,17 +11,18 @@ use std::process::ExitCode;
 
 use course::{Course, CourseError, Version};
 use formats::exported::protocol;
-use lexopt::{Arg, Parser};
-use starter::export::{self, ExportError};
+use lexopt::{Arg, Parser, ValueExt};
+use starter::export::{self, ExportError, Selection};
 
 // These exit codes match those in `commands::exit`.
 const USAGE: u8 = 2;
 const SETUP_FAULT: u8 = 3;
 const BUG: u8 = 70;
 
-const USAGE_MESSAGE: &str = "`start` takes one argument, the folder for your workspace: \
-                           cargo xtask start ../my-course\n\
-                           To choose a version, add either `--syllabus` or `--full`.";
+const USAGE_MESSAGE: &str = "`start` needs the folder for your workspace: \
+                             cargo xtask start ../my-course\n\
+                             To choose exercises, add their names, `--plan NAME` or `--all`. To \
+                             choose a version, add either `--syllabus` or `--full`.";
 
 struct Failure {
     code: u8,
@@ -73,18 +74,29 @@ fn run(arguments: &[OsString]) -> Result<(), Failure> {
             export::write_solution(&find_course()?, &exercise, Path::new(to))?;
             Ok(())
         }
+        [verb, to, exercise] if verb == "add-exercise" => {
+            let exercise = exercise.to_string_lossy();
+            print(&starter::start::add(
+                &find_course()?,
+                &exercise,
+                Path::new(to),
+            )?)
+        }
         _ => Err(Failure::new(USAGE, USAGE_MESSAGE)),
     }
 }
 
 fn start(arguments: &[OsString]) -> Result<(), Failure> {
     let mut versions = Vec::new();
+    let mut selection = Selection::default();
     let mut words = Vec::new();
     let mut parser = Parser::from_args(arguments);
     while let Some(argument) = parser.next()? {
         match argument {
             Arg::Long("syllabus") => versions.push(Version::Syllabus),
             Arg::Long("full") => versions.push(Version::Full),
+            Arg::Long("plan") => selection.plan = Some(parser.value()?.string()?),
+            Arg::Long("all") => selection.all = true,
             Arg::Value(word) => words.push(word),
             other => return Err(other.unexpected().into()),
         }
@@ -92,16 +104,21 @@ fn start(arguments: &[OsString]) -> Result<(), Failure> {
 
     let mut words = words.iter();
     let to = words.next().filter(|to| !to.is_empty());
-    let exercises: Vec<String> = words.map(|word| word.to_string_lossy().into()).collect();
+    selection.exercises = words.map(|word| word.to_string_lossy().into()).collect();
     let (course, to) = match (to, &versions[..]) {
-        (Some(to), []) if exercises.is_empty() => (find_course()?, to),
+        (Some(to), []) => (find_course()?, to),
         (Some(to), [version]) => {
-            let course = find_course()?.choosing(*version, &exercises);
+            let course = find_course()?.choosing(*version, &selection.exercises);
             (course.map_err(|error| Failure::new(USAGE, error))?, to)
         }
         _ => return Err(Failure::new(USAGE, USAGE_MESSAGE)),
     };
-    print(&starter::start::run(&course, Path::new(to), None)?)
+    print(&starter::start::run(
+        &course,
+        &selection,
+        Path::new(to),
+        None,
+    )?)
 }
 
 fn find_course() -> Result<Course, Failure> {

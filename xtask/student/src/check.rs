@@ -35,7 +35,7 @@ use crate::exit::{FINDINGS, Failure, SUCCESS};
 use crate::history::{self, History};
 use crate::lesson::Lesson;
 use crate::workspace::Workspace;
-use crate::{sources, state, terminal};
+use crate::{route, sources, state, terminal};
 use solution::Solution;
 use test_process::TestBinary;
 
@@ -106,7 +106,8 @@ pub fn step_command(
         Some(step) => format!("Next: {step}\n      {}\n", step.place),
         None => format!("Next: cargo xtask check {package}\n"),
     };
-    terminal::print(&(findings(&part, &checked, all) + &next));
+    let arrival = route::arrival(workspace, exercise, number);
+    terminal::print(&(findings(&part, &checked, all) + &arrival + &next));
     Ok(SUCCESS)
 }
 

@@ -1,6 +1,7 @@
 //! Implements the commands that need the grader, the hidden tests or the reference: `grade`,
-//! `doctor`, `solution`, `hunt`, `book`, and `replay` of a hidden test. They call the course's
-//! program, which works in its own folders so that nothing hidden ends up in the workspace.
+//! `doctor`, `solution`, `hunt`, `book`, `replay` of a hidden test, and adding an exercise. They
+//! call the course's program, which works in its own folders so that nothing hidden ends up in the
+//! workspace.
 
 mod last_grade;
 mod link;
@@ -178,6 +179,20 @@ fn build_hidden_test(
              this workspace with `cargo xtask start` in the course"
         ))
     })
+}
+
+/// Asks the course to add an exercise to the workspace, which has to be loaded again afterwards.
+pub fn add_exercise(workspace: &Workspace, package: &str) -> Result<(), Failure> {
+    let mut program = link::program(workspace, "only your instructor can add an exercise")?;
+    terminal::note(&format!("adding {package} to your workspace"));
+    program.arg("add-exercise").arg(workspace.root());
+    match run(program.arg(package))? {
+        SUCCESS => Ok(()),
+        code => Err(Failure {
+            code,
+            message: format!("{package} was not added"),
+        }),
+    }
 }
 
 pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {

@@ -14,6 +14,16 @@ pub fn command(workspace: &Workspace) -> u8 {
         })
         .collect();
     let mut text = formats::listing::table(&rows, workspace.outline());
+
+    let absent: Vec<[&str; 3]> = workspace
+        .absent_exercises()
+        .map(|place| [&place.id, &place.package, &place.title].map(String::as_str))
+        .collect();
+    if !absent.is_empty() {
+        text += "\nTo add one of the course's other exercises: cargo xtask next EXERCISE\n\n";
+        text += &formats::listing::table(&absent, workspace.outline());
+    }
+
     let projects = project::names(workspace);
     if !projects.is_empty() {
         text += &format!("\nYour projects\n  {}\n", projects.join("\n  "));

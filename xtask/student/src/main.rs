@@ -27,6 +27,7 @@ mod project;
 mod quiz;
 mod replay;
 mod reset;
+mod route;
 mod simulation;
 mod sources;
 mod state;
@@ -60,12 +61,22 @@ fn run() -> Result<u8, Failure> {
     };
 
     // Work out whether the command is about an exercise or one of the student's own projects.
-    let workspace = Workspace::find()?;
-    let find_project = |name: Option<&str>| project::find(&workspace, name);
+    let mut workspace = Workspace::find()?;
     request.prefer_exercise(|name| {
-        workspace.find_exercise(name).is_some() || find_project(Some(name)).is_some()
+        workspace.find_exercise(name).is_some()
+            || workspace.find_absent(name).is_some()
+            || project::find(&workspace, Some(name)).is_some()
     });
-    let project = find_project(request.exercise.as_deref());
+    let named = request.exercise.as_deref();
+    let project = project::find(&workspace, named);
+
+    if project.is_none()
+        && !matches!(request.command, Command::Project { .. })
+        && let Some(absent) = named.and_then(|name| workspace.find_absent(name))
+    {
+        course::add_exercise(&workspace, &absent.package)?;
+        workspace = Workspace::find()?;
+    }
 
     merge_driver::define(workspace.root());
     if request.command.builds() {
@@ -101,7 +112,6 @@ fn run() -> Result<u8, Failure> {
         },
         Command::Hint { section } => {
             // The first argument may also be a criterion, and then the current folder decides.
-            let named = request.exercise.as_deref();
             if named
                 .and_then(|name| workspace.find_exercise(name))
                 .is_none()

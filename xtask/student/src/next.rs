@@ -3,6 +3,7 @@
 use formats::catalogue::Exercise;
 
 use crate::exit::{Failure, SUCCESS};
+use crate::route;
 use crate::state::{self, State};
 use crate::terminal::{self, BOLD, wrap};
 use crate::workspace::Workspace;
@@ -10,7 +11,7 @@ use crate::workspace::Workspace;
 pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, Failure> {
     let state = state::load(workspace.root())?;
     let Some(exercise) = chosen.or_else(|| workspace.next(&state)) else {
-        terminal::print("You have finished every exercise of this workspace.\n");
+        terminal::print(&at_the_end(workspace));
         return Ok(SUCCESS);
     };
     let package = &exercise.spec.package;
@@ -19,14 +20,42 @@ pub fn command(workspace: &Workspace, chosen: Option<&Exercise>) -> Result<u8, F
         exercise.spec.title,
         describe(workspace, exercise, &state)
     );
+    let route = route::overview(workspace, &state);
+    let gap = if route.is_empty() { "" } else { "\n" };
     let verb = if workspace.is_learners() && workspace.is_ready(exercise, &state) {
         "grade"
     } else {
         "check"
     };
-    terminal::print(&format!("{text}\n    cargo xtask {verb} {package}\n"));
+    terminal::print(&format!(
+        "{route}{gap}{text}\n    cargo xtask {verb} {package}\n"
+    ));
     state::record(workspace.root(), package, None)?;
     Ok(SUCCESS)
+}
+
+/// Says how to go on once every exercise of the workspace is done.
+pub fn at_the_end(workspace: &Workspace) -> String {
+    let finished = "You have finished every exercise of this workspace.";
+    let core: Vec<_> = workspace.absent_core().collect();
+    if let Some(first) = core.first() {
+        let text = format!(
+            "{finished} The core has {} more, and this command adds the first of them:",
+            core.len()
+        );
+        format!(
+            "{}    cargo xtask next {}\n",
+            wrap(&text, ""),
+            first.package
+        )
+    } else if workspace.absent_exercises().next().is_some() {
+        wrap(
+            &format!("{finished} `cargo xtask list` shows the others."),
+            "",
+        )
+    } else {
+        wrap(finished, "")
+    }
 }
 
 /// Lists how long the exercise takes, what to read for it, and what it builds on.
@@ -60,10 +89,9 @@ pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> St
     let mut unfinished = placement
         .map(|placement| placement.prerequisites.clone())
         .unwrap_or_default();
-    unfinished.retain(|name| {
-        workspace
-            .find_exercise(name)
-            .is_some_and(|earlier| !workspace.is_done(earlier, state))
+    unfinished.retain(|name| match workspace.find_exercise(name) {
+        Some(earlier) => !workspace.is_done(earlier, state),
+        None => workspace.find_absent(name).is_some(),
     });
     if !unfinished.is_empty() {
         text += &wrap(

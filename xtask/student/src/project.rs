@@ -125,7 +125,7 @@ fn name_problem(workspace: &Workspace, name: &str) -> Option<String> {
         Some(format!(
             "{PROJECTS}/{name} exists already, and was left as it is; choose another name"
         ))
-    } else if workspace.find_exercise(name).is_some() {
+    } else if workspace.find_exercise(name).is_some() || workspace.find_absent(name).is_some() {
         Some(format!(
             "an exercise has this name; choose another, such as `my-{name}`"
         ))

@@ -226,30 +226,69 @@ impl Workspace {
             .or_else(|| self.first_unfinished(state))
     }
 
-    /// The first exercise that is not done. The core comes before the electives.
+    /// The first exercise that is not done. The plan comes first, and the electives last.
     fn first_unfinished(&self, state: &State) -> Option<&Exercise> {
-        self.exercises()
-            .iter()
-            .filter(|exercise| !self.is_done(exercise, state))
-            .min_by_key(|exercise| self.is_elective(exercise))
+        let mut others: Vec<&Exercise> = self.exercises().iter().collect();
+        others.sort_by_key(|exercise| self.is_elective(exercise));
+        let mut order = self.planned_exercises().into_iter().chain(others);
+        order.find(|exercise| !self.is_done(exercise, state))
+    }
+
+    /// The name of the plan that the learner has chosen, if any.
+    pub fn plan(&self) -> Option<&str> {
+        self.record.as_ref()?.plan.as_deref()
+    }
+
+    /// Returns the workspace's exercises that belong to its plan, in the plan's order.
+    pub fn planned_exercises(&self) -> Vec<&Exercise> {
+        let packages = self.plan().and_then(|it| self.outline.exercises_of(it));
+        let packages = packages.into_iter().flatten();
+        packages.filter_map(|it| self.find_exercise(it)).collect()
+    }
+
+    /// Returns the course's exercises that a learner's workspace does not have yet.
+    pub fn absent_exercises(&self) -> impl Iterator<Item = &Placement> {
+        let places = self.outline.exercises.iter();
+        places.filter(|place| self.is_learners() && self.find_exercise(&place.package).is_none())
+    }
+
+    /// Returns the core exercises that the workspace lacks, except those that were left out on
+    /// purpose, or that build on the full version of one that it has in its syllabus version.
+    pub fn absent_core(&self) -> impl Iterator<Item = &Placement> {
+        let is_left_out = |name| self.record.iter().any(|it| it.left_out.contains(name));
+        let is_planned = move |name: &str| match self.plan() {
+            Some(plan) => self
+                .outline
+                .exercises_of(plan)
+                .is_some_and(|it| it.contains(&name)),
+            None => true,
+        };
+        // `start` has added every planned exercise that the workspace can have.
+        self.absent_exercises()
+            .filter(move |it| it.core && !is_left_out(&it.package) && !is_planned(&it.package))
     }
 
     /// Finds an exercise by its name, its number or its path, such as `crates/raft-core/`.
     pub fn find_exercise(&self, name: &str) -> Option<&Exercise> {
-        let name = Path::new(name).file_name()?.to_str()?.replace('_', "-");
-        let exercises = || self.exercises().iter();
-        let exact = exercises().find(|exercise| {
-            exercise.spec.package.eq_ignore_ascii_case(&name)
-                || exercise.spec.id.eq_ignore_ascii_case(&name)
-        });
-        exact.or_else(|| exercises().find(|exercise| is_same_number(&exercise.spec.id, &name)))
+        let exercises = self.exercises().iter();
+        find_by_name(exercises, name, |it| (&it.spec.package, &it.spec.id))
+    }
+
+    /// Like [`Self::find_exercise`], for an exercise that the learner has yet to add.
+    pub fn find_absent(&self, name: &str) -> Option<&Placement> {
+        if !self.is_learners() || self.find_exercise(name).is_some() {
+            return None;
+        }
+        let places = self.outline.exercises.iter();
+        find_by_name(places, name, |it| (&it.package, &it.id))
     }
 
     fn unknown_exercise(&self, name: &str) -> Failure {
         let names = self
             .exercises()
             .iter()
-            .map(|exercise| exercise.spec.package.as_str());
+            .map(|exercise| exercise.spec.package.as_str())
+            .chain(self.absent_exercises().map(|place| place.package.as_str()));
         let chapters = self
             .outline
             .chapters
@@ -267,6 +306,20 @@ impl Workspace {
         };
         Failure::usage(format!("unknown exercise `{name}`; {advice}"))
     }
+}
+
+/// Finds the item that the user means by `name`. `names_of` returns an item's package and number.
+fn find_by_name<'a, T>(
+    mut items: impl Iterator<Item = &'a T> + Clone,
+    name: &str,
+    names_of: impl Fn(&T) -> (&String, &String),
+) -> Option<&'a T> {
+    let name = Path::new(name).file_name()?.to_str()?.replace('_', "-");
+    let exact = items.clone().find(|item| {
+        let (package, id) = names_of(item);
+        package.eq_ignore_ascii_case(&name) || id.eq_ignore_ascii_case(&name)
+    });
+    exact.or_else(|| items.find(|item| is_same_number(names_of(item).1, &name)))
 }
 
 /// Reads a file in `tools/`. The inner error describes how the file is damaged.

@@ -5,15 +5,16 @@ mod tests;
 
 use std::fmt;
 
-use chaos_framework::{LinearizabilityChecker, RegisterModel, RegisterOp, RegisterRet, Verdict};
 use futures_util::future::join_all;
 use serde::Deserialize;
+use testbed::sim::EventsVerdict;
 use tokio::time::{Duration, Instant, sleep};
 use uuid::Uuid;
 
 use super::call::Call;
 use super::client::{Load, OPERATION_TIMEOUT, Outcome};
-use super::ledger::{INITIAL_PRICE, Product, Status};
+use super::history::Operation;
+use super::ledger::{Product, Status};
 
 /// The share of operations that must be answered in time.
 const MIN_AVAILABILITY: f64 = 0.999;
@@ -22,8 +23,6 @@ const MAX_INTERRUPTION: Duration = Duration::from_secs(2);
 /// How long the nodes may take to converge, and to accept writes, once all faults have ended.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(20);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-/// The client under which the final reads appear in the history. All clients have stopped by then.
-const FINAL_CLIENT: u64 = 0;
 
 /// The result of checking one guarantee.
 #[derive(Debug, Clone)]
@@ -172,24 +171,13 @@ fn consistency(load: &Load) -> Finding {
             kept: Some(false),
         };
     }
-    let Some(history) = load.history() else {
-        let seen = "finish `chaos-framework`: it judges histories".to_owned();
-        return Finding {
-            what,
-            seen,
-            kept: None,
-        };
-    };
-    let checker = LinearizabilityChecker::new(RegisterModel {
-        initial: INITIAL_PRICE,
-    });
-    let (seen, kept) = match checker.check(history) {
-        Verdict::Linearizable => (
+    let (seen, kept) = match state.history.check() {
+        EventsVerdict::Linearizable => (
             "all prices read are explained by one order".to_owned(),
             Some(true),
         ),
-        Verdict::Violation { explanation, .. } => (explanation, Some(false)),
-        Verdict::Unknown => ("too many operations at once".to_owned(), None),
+        EventsVerdict::Violation(timeline) => (timeline.trim_end().to_owned(), Some(false)),
+        EventsVerdict::Undecided => ("too many operations at once".to_owned(), None),
     };
     Finding { what, seen, kept }
 }
@@ -208,7 +196,7 @@ async fn accepts_a_write(load: &Load, node: usize) -> bool {
         }
         Err(Status::Unknown)
     };
-    let is_accepted = load.record(FINAL_CLIENT, &call, attempts).await.is_ok();
+    let is_accepted = load.record(node, &call, attempts).await.is_ok();
     let _ = load.attempt((node + 1) % load.nodes(), &call).await;
     is_accepted
 }
@@ -278,13 +266,15 @@ async fn compare_lists(load: &Load) -> Result<usize, ListError> {
     }
 
     // The final prices must also fit the order that the clients' reads have established.
-    if let Some(history) = load.history() {
-        let created = load.created();
-        for product in products.iter().filter(|it| created.contains_key(&it.id)) {
-            let key = product.id.clone();
-            let read = history.invoke(FINAL_CLIENT, RegisterOp::Read { key });
-            history.ok(read, RegisterRet::Value(product.price as u64));
-        }
+    let created = load.created();
+    let history = &mut load.state().history;
+    for product in products.iter().filter(|it| created.contains_key(&it.id)) {
+        let read = Operation {
+            product: product.id.clone(),
+            new_price: None,
+        };
+        let id = history.begin(0, read);
+        history.finish(id, product.price as u64);
     }
     Ok(products.len())
 }

@@ -1,7 +1,7 @@
 //! What the clients have written, and so which products a node may show.
 //!
 //! These checks look at one response at a time. They are weaker than linearizability, but name the
-//! cause of a failure, and work before a student has solved `chaos-framework`.
+//! cause of a failure.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -12,16 +12,15 @@ const MAX_TOOLS_LISTED: usize = 10;
 
 /// Describes what an update did to the workspace at `to`.
 pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
-    let renewed = match renewal.renewed.len() {
+    let files = match renewal.renewed.len() {
         0 => "no file needed to change".to_owned(),
         1 => "1 file changed".to_owned(),
         count => format!("{count} files changed"),
     };
-    let mut text = format!(
-        "updated {} in {}: {renewed}\n",
-        renewal.updated.join(", "),
-        to.display()
-    );
+    let mut text = format!("{files} in {}\n", to.display());
+    if !renewal.updated.is_empty() {
+        text += &format!("updated {}\n", renewal.updated.join(", "));
+    }
     if let Some(overlay) = &renewal.overlay {
         text += &format!("used the specs of the overlay {}\n", overlay.display());
     }
@@ -62,16 +61,11 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     text
 }
 
-/// Says which version each of the `exercises` in the workspace at `to` has, unless all are full.
-/// If `all_were_wanted`, it also names those that could not be added beside them.
-pub fn describe_versions(
-    course: &Course,
-    exercises: &[String],
-    to: &Path,
-    all_were_wanted: bool,
-) -> String {
+/// Says which version each exercise in the workspace at `to` has, unless all are full. It also names
+/// the exercises that the workspace cannot have beside them.
+pub fn describe_versions(course: &Course, exported: &export::Exported, to: &Path) -> String {
     let with_version = |version| {
-        let mut names = exercises.to_vec();
+        let mut names = exported.exercises.clone();
         names.retain(|name| course.version_of(name) == version);
         names.join(", ")
     };
@@ -80,8 +74,6 @@ pub fn describe_versions(
         return String::new();
     }
 
-    // An update keeps the exercises that have a folder, and `start` adds those that are missing,
-    // unless the workspace has left them out on purpose.
     let text = formats::text::read(&to.join(Record::PATH)).unwrap_or_default();
     let record: Record = serde_json::from_str(&text).unwrap_or_default();
     let mut left_out = course.written();
@@ -93,7 +85,7 @@ pub fn describe_versions(
     let (suspended, mut missing): (Vec<&str>, Vec<&str>) = left_out
         .iter()
         .partition(|name| to.join("crates").join(name).join("src").is_dir());
-    missing.retain(|name| all_were_wanted && !record.left_out.contains(*name));
+    missing.retain(|name| exported.unavailable.iter().any(|it| it == name));
     let missing_heading = match record.course {
         Some(_) => {
             "these are left out, because they build on full versions; `start --full` adds them"

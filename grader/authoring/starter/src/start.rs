@@ -5,24 +5,34 @@ use std::path::{Path, PathBuf};
 use course::Course;
 use course::files::{repository_around, run_git};
 
-use crate::export::{self, ExportError};
+use crate::export::{self, ExportError, Selection};
 use crate::renewal::{describe, describe_versions};
 
 /// Writes or updates the workspace at `to`, and returns the text that tells the learner what to do
 /// next. The workspace will call `program` for a grade; without one, it calls `cargo xtask`
 /// in the course.
-pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<String, ExportError> {
+pub fn run(
+    course: &Course,
+    selection: &Selection,
+    to: &Path,
+    program: Option<PathBuf>,
+) -> Result<String, ExportError> {
     eprintln!("Preparing starters, lessons and tests…");
     let course = &course.clone().or_versions(&export::versions_in(to))?;
-    let (exported, renewal) = export::start(course, to, program.as_deref())?;
+    let (exported, renewal) = export::start(course, selection, to, program.as_deref())?;
     export::remember_course(course, program.as_deref());
     if let Err(note) = make_repository(to) {
         eprintln!("note: {note}");
     }
 
-    let versions = describe_versions(course, &exported.exercises, to, true);
+    let versions = describe_versions(course, &exported, to);
     let enter = format!("    cd {}", quoted(to));
-    let (None, Some(first)) = (&renewal, exported.exercises.first()) else {
+    let mut order = match &selection.plan {
+        Some(plan) => course.exercises_of(plan)?,
+        None => course.written(),
+    };
+    order.retain(|name| exported.exercises.iter().any(|it| it == name));
+    let (None, Some(first)) = (&renewal, order.first()) else {
         let news = renewal
             .map(|renewal| describe(&renewal, to))
             .unwrap_or_default();
@@ -39,6 +49,18 @@ pub fn run(course: &Course, to: &Path, program: Option<PathBuf>) -> Result<Strin
          `cargo xtask watch` runs the same tests whenever you save, and explains their failures.\n\
          It also gives hints, grades your code and takes you to the next exercise.\n"
     ))
+}
+
+/// Adds an exercise to the learner's workspace at `to`, and returns the text that says what has
+/// changed. Like `start`, this also updates the rest of the workspace.
+pub fn add(course: &Course, exercise: &str, to: &Path) -> Result<String, ExportError> {
+    let course = &course.clone().or_versions(&export::versions_in(to))?;
+    let selection = Selection {
+        exercises: vec![exercise.to_owned()],
+        ..Selection::default()
+    };
+    let (_, renewal) = export::extend(course, &selection, to)?;
+    Ok(describe(&renewal, to))
 }
 
 /// Puts the workspace under version control, or returns a note that says why it has not. If an

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use formats::outline::{Chapter, Outline, Part, Placement, Plan};
+use formats::outline::{Chapter, Outline, Part, Placement, Plan, Route};
 
 /// The course's title, seed and exercises, from `spec/course.json`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,6 +47,8 @@ pub(super) struct Stored {
     chapters: Vec<Chapter>,
     #[serde(default)]
     plans: Vec<Plan>,
+    #[serde(default)]
+    routes: Vec<Route>,
     exercises: Vec<Placement>,
 }
 
@@ -59,6 +61,7 @@ impl Stored {
         outline.parts.clone_from(&self.parts);
         outline.chapters.clone_from(&self.chapters);
         outline.plans.clone_from(&self.plans);
+        outline.routes.clone_from(&self.routes);
         outline.exercises.clone_from(&self.exercises);
         outline
     }

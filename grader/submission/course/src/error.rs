@@ -34,6 +34,14 @@ pub enum CourseError {
         /// A similar name, or else the list of all exercises.
         suggestion: String,
     },
+    /// The course has no plan with this name.
+    #[error("unknown plan `{name}`; the course's plans are: {known}")]
+    UnknownPlan {
+        /// The name that was requested.
+        name: String,
+        /// The names of all plans.
+        known: String,
+    },
     /// The exercise is listed in `spec/course.json`, but has no crate yet.
     #[error(
         "`{name}` ({id}) is in the course's plan but has no folder crates/{name} yet; `cargo xtask \

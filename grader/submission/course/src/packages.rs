@@ -12,7 +12,7 @@ const DEV_DEPENDENCIES: &str = "dev-dependencies";
 
 impl Course {
     /// Returns the folders of the local packages that the package in `user` depends on, directly or
-    /// indirectly. With `tests`, its dev-dependencies count too.
+    /// indirectly. Optional ones do not count, and its dev-dependencies only with `tests`.
     pub fn built_with(&self, user: &Path, tests: bool) -> Result<BTreeSet<PathBuf>, CourseError> {
         let shared = self.workspace_dependencies()?;
         let mut found = BTreeSet::new();
@@ -83,7 +83,7 @@ impl Course {
     }
 }
 
-/// Returns the folders of the local packages that a manifest lists in the tables `kinds`.
+/// Returns the folders of the local packages that a manifest requires in the tables `kinds`.
 fn direct_dependencies(
     folder: &Path,
     kinds: &[&str],
@@ -95,6 +95,9 @@ fn direct_dependencies(
         .filter_map(|kind| manifest.get(kind)?.as_table_like());
     let mut folders = Vec::new();
     for (name, dependency) in tables.flat_map(TableLike::iter) {
+        if dependency.get("optional").and_then(Item::as_bool) == Some(true) {
+            continue;
+        }
         if let Some(path) = dependency.get("path").and_then(Item::as_str) {
             folders.push(path_clean::clean(folder.join(path)));
         } else if dependency.get("workspace").is_some()

@@ -44,9 +44,12 @@ pub struct Record {
     /// is, because changing it could cause a merge conflict on another computer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub course: Option<CourseLink>,
+    /// The plan that the learner follows, if they have chosen one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub plan: Option<String>,
     /// The exercises that a learner has removed, or that the workspace lacked when it became a
-    /// learner's. `start` adds all other exercises of the course. The list is written even if it is
-    /// empty, because an update has to infer a missing one.
+    /// learner's. `start` adds them only on request. The list is written even if it is empty,
+    /// because an update has to infer a missing one.
     pub left_out: BTreeSet<String>,
     /// The [`checksum`] of `Cargo.lock` after cargo removed the packages that the workspace does
     /// not need.

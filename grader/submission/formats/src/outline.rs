@@ -1,7 +1,7 @@
-//! The structure of a course: its parts, the order of its exercises and chapters, and plans for a
-//! term.
+//! The structure of a course: its parts, the order of its exercises and chapters, and the plans that
+//! lead through it.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
@@ -18,6 +18,9 @@ pub struct Outline {
     pub parts: Vec<Part>,
     /// The week-by-week plans. The plan `core` is not listed here.
     pub plans: Vec<Plan>,
+    /// The plans without a calendar, which lead a learner to one goal.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub routes: Vec<Route>,
     /// The exercises, in course order.
     pub exercises: Vec<Placement>,
     /// The chapters. Several chapters at the same position are read in this order.
@@ -159,6 +162,30 @@ pub struct Week {
     pub slides: Option<String>,
 }
 
+/// A plan that leads a learner to one goal, and says what they have at each stop.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Route {
+    /// The name to pass to `start --plan`, such as `raft`.
+    pub name: String,
+    /// The stops in order. The route consists of their exercises.
+    pub stops: Vec<Stop>,
+}
+
+/// A point on a [`Route`] at which the learner has something to try out.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Stop {
+    /// The exercise's package name.
+    pub exercise: String,
+    /// The number of the lesson's step that ends at this stop.
+    pub step: usize,
+    /// What the learner has by then, worded to follow "You have".
+    pub result: String,
+    /// The command that shows the result.
+    pub command: String,
+}
+
 /// The estimated working time of an exercise, with its unit.
 pub fn working_time(spec: &Spec, placement: Option<&Placement>) -> String {
     match placement.and_then(|placement| placement.hours) {
@@ -175,8 +202,8 @@ impl Placement {
 }
 
 impl Outline {
-    /// The outline's path in a student's workspace. The file exists only if the course has parts or
-    /// chapters.
+    /// The outline's path in a student's workspace. A learner's outline has the whole course, and a
+    /// class's only the exported exercises.
     pub const PATH: &str = "tools/outline.json";
 
     /// Looks up an exercise by its package name.
@@ -239,24 +266,32 @@ impl Outline {
             .iter()
             .any(|exercise| exercise.core)
             .then_some(CORE);
-        let names = self.plans.iter().map(|plan| plan.name.as_str());
-        names.chain(core).collect()
+        let plans = self.plans.iter().map(|plan| plan.name.as_str());
+        let routes = self.routes.iter().map(|route| route.name.as_str());
+        plans.chain(routes).chain(core).collect()
+    }
+
+    /// Returns the stops of a plan, which has none unless it is a route.
+    pub fn stops_of(&self, plan: &str) -> &[Stop] {
+        let route = self.routes.iter().find(|route| route.name == plan);
+        route.map_or(&[], |route| &route.stops)
     }
 
     /// Lists the packages of a plan in order, without duplicates. Returns `None` if there is no
     /// such plan.
     pub fn exercises_of(&self, plan: &str) -> Option<Vec<&str>> {
-        let mut packages = Vec::new();
+        let mut packages: Vec<&str> = Vec::new();
         if let Some(plan) = self.plans.iter().find(|candidate| candidate.name == plan) {
-            for package in plan.weeks.iter().flat_map(|week| &week.exercises) {
-                if !packages.contains(&package.as_str()) {
-                    packages.push(package.as_str());
-                }
-            }
+            let weeks = plan.weeks.iter();
+            packages.extend(weeks.flat_map(|week| &week.exercises).map(String::as_str));
         } else if plan == CORE {
             let core = self.exercises.iter().filter(|exercise| exercise.core);
             packages.extend(core.map(|exercise| exercise.package.as_str()));
+        } else {
+            packages.extend(self.stops_of(plan).iter().map(|stop| &*stop.exercise));
         }
+        let mut seen = BTreeSet::new();
+        packages.retain(|package| seen.insert(*package));
         (!packages.is_empty()).then_some(packages)
     }
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use formats::catalogue::Exercise;
 use serde::Serialize;
 
+use crate::route;
 use crate::state::{Grade, Score, State};
 use crate::terminal::{BOLD, wrap};
 use crate::workspace::Workspace;
@@ -123,6 +124,10 @@ impl<'a> Overview<'a> {
         {
             text += "(* elective)\n";
         }
+        let route = route::overview(workspace, state);
+        if !route.is_empty() {
+            text += &format!("\n{route}");
+        }
 
         let next = match self.next.and_then(|name| workspace.find_exercise(name)) {
             Some(next) => format!(
@@ -130,6 +135,9 @@ impl<'a> Overview<'a> {
                 next.spec.package,
                 workspace.working_time(next)
             ),
+            None if workspace.absent_exercises().next().is_some() => {
+                "To add another exercise: cargo xtask next".to_owned()
+            }
             None => "No exercise is left to begin.".to_owned(),
         };
         let mut total = done_summary(workspace, state);
@@ -172,19 +180,25 @@ impl<'a> Overview<'a> {
     }
 }
 
-/// Says how many core exercises are done. In a workspace without a core, all exercises count.
+/// Says how many exercises of the plan are done, and once all are, how many of the core. In a
+/// workspace without a core, all exercises count.
 pub fn done_summary(workspace: &Workspace, state: &State) -> String {
+    let count_done = |exercises: &[&Exercise]| {
+        let done = exercises.iter().filter(|it| workspace.is_done(it, state));
+        done.count()
+    };
+    let planned = workspace.planned_exercises();
     let (electives, core): (Vec<_>, Vec<_>) = workspace
         .exercises()
         .iter()
         .partition(|exercise| workspace.is_elective(exercise));
-    let (counted, noun) = if core.is_empty() {
-        (electives, "exercises")
+    let (counted, absent, noun) = if count_done(&planned) < planned.len() {
+        (planned, 0, "planned exercises")
+    } else if core.is_empty() {
+        (electives, 0, "exercises")
     } else {
-        (core, "core exercises")
+        (core, workspace.absent_core().count(), "core exercises")
     };
-    let done = counted
-        .iter()
-        .filter(|exercise| workspace.is_done(exercise, state));
-    format!("{} of {} {noun} done", done.count(), counted.len())
+    let total = counted.len() + absent;
+    format!("{} of {total} {noun} done", count_done(&counted))
 }

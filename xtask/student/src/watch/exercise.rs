@@ -241,7 +241,7 @@ impl<'a> Session<'a, '_> {
                 "{package} is not done yet. To leave it for now, quit and run `cargo xtask watch \
                  EXERCISE`."
             )),
-            None => self.say("You have finished every exercise of this workspace."),
+            None => self.answer(&crate::next::at_the_end(self.workspace)),
         }
         Ok(None)
     }

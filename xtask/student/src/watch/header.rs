@@ -46,5 +46,5 @@ pub fn render(
             grade.points
         );
     }
-    text + "\n"
+    text
 }

@@ -15,7 +15,7 @@ use crate::lesson::Step;
 use crate::state::State;
 use crate::terminal::wrap;
 use crate::workspace::Workspace;
-use crate::{excerpt, next};
+use crate::{excerpt, next, route};
 
 const MAX_ERROR_LINES: usize = 3;
 
@@ -85,8 +85,28 @@ impl View<'_> {
             };
         }
         screen.header =
-            header::render(self.workspace, self.exercise, &self.state, self.step, tests);
+            header::render(self.workspace, self.exercise, &self.state, self.step, tests)
+                + &self.route()
+                + "\n";
         screen
+    }
+
+    /// Names the stop of the route that the learner has just reached, or else the next one.
+    fn route(&self) -> String {
+        let Some(step) = self.step.map(|step| step.number) else {
+            return String::new();
+        };
+        let finished = if self.is_success() {
+            step
+        } else {
+            step.saturating_sub(1)
+        };
+        let arrival = route::arrival(self.workspace, self.exercise, finished);
+        if arrival.is_empty() {
+            route::next_stop(self.workspace, self.exercise, finished + 1)
+        } else {
+            arrival
+        }
     }
 
     /// Says what to do once the public tests pass.
@@ -121,10 +141,12 @@ impl View<'_> {
         let Some(time) = self.time else {
             return "\nThe public tests have run. Still checking…\n".to_owned();
         };
+        let has_more = self.workspace.next(&self.state).is_some()
+            || self.workspace.absent_core().next().is_some();
         let mut keys = Vec::new();
         if self.needs_grade() {
             keys.push(("n", "grade and move on"));
-        } else if self.is_done() && self.workspace.next(&self.state).is_some() {
+        } else if self.is_done() && has_more {
             keys.push(("n", "move on"));
         }
         keys.extend([("h", "hint"), ("r", "replay")]);

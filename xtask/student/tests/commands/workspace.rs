@@ -138,7 +138,8 @@ impl Workspace {
 
     /// Runs `start` on the clone at `root`.
     pub fn start_at(&self, root: &Path, program: &Path) {
-        starter::export::start(&self.course(), root, Some(program)).unwrap();
+        let selection = starter::export::Selection::default();
+        starter::export::start(&self.course(), &selection, root, Some(program)).unwrap();
     }
 
     /// The names of the files in `progress/`, which follow from their contents.

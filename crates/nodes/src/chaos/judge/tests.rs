@@ -251,7 +251,9 @@ async fn the_final_prices_must_be_linearizable_with_the_reads() {
     let load = run(Some(Bug::ReadPricesAreUndone)).await;
     assert_eq!(super::consistency(&load).kept, Some(true));
     Judgement::of(&load, &[]).await;
-    assert_eq!(super::consistency(&load).kept, Some(false));
+    let finding = super::consistency(&load);
+    assert_eq!(finding.kept, Some(false));
+    assert!(finding.seen.contains("read the price of"), "{finding}");
 }
 
 #[tokio::test(start_paused = true)]

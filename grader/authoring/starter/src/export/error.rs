@@ -21,6 +21,17 @@ pub enum ExportError {
         /// What is wrong with the folder, such as "is not empty".
         trouble: String,
     },
+    /// An exercise needs the full version of others that are in their syllabus version.
+    #[error(
+        "`{exercise}` builds on the full version of {parts}, so nothing was changed; to move on to \
+         that version, run `start` with this workspace and `{parts} --full` in the course"
+    )]
+    NeedsFullVersion {
+        /// The exercise that was requested.
+        exercise: String,
+        /// The exercises that it builds on, separated by spaces.
+        parts: String,
+    },
     /// The course or one of its exercises cannot be loaded.
     #[error(transparent)]
     Course(#[from] CourseError),
@@ -84,8 +95,10 @@ impl ExportError {
         matches!(
             self,
             Self::Destination { .. }
+                | Self::NeedsFullVersion { .. }
                 | Self::Course(
                     CourseError::UnknownExercise { .. }
+                        | CourseError::UnknownPlan { .. }
                         | CourseError::NotWritten { .. }
                         | CourseError::Tests(_)
                 )

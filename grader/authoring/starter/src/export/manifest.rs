@@ -246,13 +246,31 @@ pub(super) fn for_exercise(
     })
 }
 
-/// The manifest of a package that students get as it is.
+/// The manifest of a package that students get with all its files. If it depends on an exercise
+/// optionally, and students do not get that exercise, the feature of that name is turned off.
 pub(super) fn for_support_package(
     folder: &Path,
     root: &DocumentMut,
     exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
-    for_students(read_in_folder(folder)?, root, exported, |_| true)
+    let (path, mut manifest) = read_in_folder(folder)?;
+    let mut absent = dependencies(manifest.as_table());
+    absent.retain(|(name, item)| {
+        item.get("optional").is_some() && item.get("path").is_some() && !exported.contains(name)
+    });
+    for (name, _) in absent {
+        if let Some(table) = table_mut(manifest.as_table_mut(), "dependencies") {
+            table.remove(&name);
+        }
+        // Keep the feature's name, because `cfg` attributes and targets still refer to it.
+        let features = manifest.entry("features").or_insert_with(toml_edit::table);
+        features[&name] = toml_edit::value(Array::new());
+        if let Some(default) = features.get_mut("default").and_then(Item::as_array_mut) {
+            default.retain(|feature| feature.as_str() != Some(&name));
+            default.fmt();
+        }
+    }
+    for_students((path, manifest), root, exported, |_| true)
 }
 
 /// The manifest of a library that simulations or public tests use. It comes without its tests.

@@ -21,9 +21,6 @@ use super::undo;
 const TITLE_END: &str = ": your workspace";
 /// The packages that `tools/` may contain in a workspace without a record.
 const UNRECORDED_TOOLS: [&str; 4] = ["student", "rules", "testbed", "spacetime"];
-/// An exercise that was released before `start` could add exercises to an existing workspace. If it
-/// is the only one missing, we assume that an update skipped it, and that the student wants it.
-const MISSED_EXERCISE: &str = "sharded-store";
 
 /// Recognises a workspace without a record by its catalogue, or else by the title of its README.
 pub(super) fn is_unrecorded_workspace(folder: &Path) -> bool {
@@ -91,9 +88,6 @@ fn infer_left_out(mut missing: Vec<String>, given: &Given) -> Vec<String> {
         .and_then(|text| lock::local_packages(text))
     {
         missing.retain(|name| known.contains(name));
-    }
-    if missing == [MISSED_EXERCISE] {
-        missing.clear();
     }
     missing
 }

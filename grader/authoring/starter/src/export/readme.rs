@@ -1,7 +1,8 @@
 //! Generates the workspace's README.
 
 use course::{Course, Exercise};
-use formats::outline::{Chapter, Placement, Step, working_time};
+use formats::exported::Record;
+use formats::outline::{Chapter, Placement, Step, Stop, working_time};
 use source::Files;
 use source_checks::policy::{RULES, Rule};
 
@@ -15,8 +16,9 @@ pub(super) fn text(
     files: &Files,
     rust_version: Option<&str>,
     has_commands: bool,
-    is_learners: bool,
+    record: &Record,
 ) -> String {
+    let is_learners = record.course.is_some();
     let title = course.title();
     let specs: Vec<_> = exercises.iter().map(|exercise| &exercise.spec).collect();
     let example = specs
@@ -42,6 +44,12 @@ pub(super) fn text(
                         --full` in the course.";
         }
     }
+    if is_learners && exercises.len() < course.written().len() {
+        reading += "\nThe course has more exercises, which `cargo xtask list` shows. To add one, name \
+                    it in any command, as in `cargo xtask next EXERCISE`.";
+    }
+    let plan = record.plan.as_deref().unwrap_or_default();
+    let route = route_section(course.outline().stops_of(plan), exercises);
     let rules: String = RULES.iter().map(|rule| rule_row(rule)).collect();
     let commands = if has_commands {
         commands_section(example, is_learners)
@@ -78,10 +86,11 @@ pub(super) fn text(
 Each exercise has a folder in `crates/`, with a handout that describes the task, starter code that
 compiles but does nothing yet, and a few tests to start with. You need {rust}.
 
-{commands}## How to work
+{route}{commands}## How to work
 
 1. **Follow the lesson**, `LESSON.md`, if the exercise has one: it explains the ideas step by step.
-   Then read the handout, its `README.md`, to the end. It lists every rule that is graded.
+   The handout, its `README.md`, lists every rule that is graded. Look things up there as you
+   work, and compare your code with all of its rules before you finish.
 2. **Fill in `src/`.** Replace every `todo!()`, and add items and files as you need them. Keep the
    names and signatures that the handout's prototype shows. Do not change `Cargo.toml`, because the
    grader uses the original. If the exercise builds on an earlier one, use only the items in that
@@ -113,6 +122,31 @@ If your code is refused, change the line that the message names, and try again.
 | Rule | Why | Instead |
 |---|---|---|
 {rules}"
+    )
+}
+
+/// Returns the section that lists the `stops` of the learner's route, if there are any.
+fn route_section(stops: &[Stop], exercises: &[Exercise]) -> String {
+    let mut rows = String::new();
+    for stop in stops {
+        let has_steps = |it: &&Exercise| it.name == stop.exercise && !it.is_of_syllabus();
+        if let Some(exercise) = exercises.iter().find(has_steps) {
+            rows += &format!(
+                "| step {} of [{}]({}) | {} | `{}` |\n",
+                stop.step,
+                stop.exercise,
+                first_page(exercise),
+                stop.result,
+                stop.command
+            );
+        }
+    }
+    if rows.is_empty() {
+        return rows;
+    }
+    format!(
+        "## Your route\n\n`cargo xtask watch` takes you along this route. The lessons link to a \
+         chapter where you need one.\n\n| After | You have | To see it |\n|---|---|---|\n{rows}\n"
     )
 }
 

@@ -8,15 +8,15 @@ use source::Files;
 
 use super::error::ExportError;
 use super::exercise::read_below;
+use super::tools::SIMULATOR;
 
-/// The test library is not a support package. Students get it in `tools/`, for simulations.
-const WITHHELD: &str = "testbed";
 /// The library that public tests use, and its macro. Students get them without their own tests.
 const TEST_KIT: [&str; 2] = ["test-kit", "test-kit-macros"];
 /// Tests of data that the references have stored, which a student's solution need not read.
 const STORED_DATA: &str = "tests/stored";
 
-/// Returns the folder of each support package that the `exercises` need, by name.
+/// Returns the folder of each support package that the `exercises` need, by name. The simulator is
+/// not among them, because students get it in `tools/`.
 pub(super) fn packages(
     course: &Course,
     exercises: &[Exercise],
@@ -40,7 +40,7 @@ pub(super) fn packages(
     let mut packages = BTreeMap::new();
     for folder in folders {
         if let Some(name) = folder.file_name().and_then(|name| name.to_str())
-            && name != WITHHELD
+            && !SIMULATOR.contains(&name)
             && !exercises.iter().any(|exercise| exercise.name == name)
         {
             packages.insert(name.to_owned(), folder);

@@ -22,7 +22,7 @@ const COMMANDS: [&str; 5] = [STUDENT, "formats", "processes", "source", "source-
 /// The package that lets a learner's workspace reuse the checkout's build of the commands.
 const LAUNCHER: &str = "launcher";
 /// The packages that simulations need.
-const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
+pub(super) const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
 const STORIES: &str = "stories";
 /// The package that runs a student's own project as real processes.
@@ -84,7 +84,7 @@ pub(super) fn assemble(
         packages.extend(SIMULATOR);
     }
     let mut tools = Tools {
-        files: data_files(course, exercises, starters)?,
+        files: data_files(course, exercises, starters, is_learners)?,
         packages,
         used: PackageNames::new(),
     };
@@ -153,6 +153,7 @@ fn data_files(
     course: &Course,
     exercises: &[Exercise],
     starters: &[Files],
+    is_learners: bool,
 ) -> Result<Files, ExportError> {
     let mut files = Files::new();
     let entries = parallel::try_map(exercises.iter().zip(starters), |(exercise, starter)| {
@@ -181,14 +182,23 @@ fn data_files(
         exercises: entries,
     };
 
-    if !course.outline().parts.is_empty() || !course.outline().chapters.is_empty() {
-        let mut outline = course.outline().clone();
+    let mut outline = course.outline().clone();
+    if is_learners {
+        // A learner can add any exercise of the course.
+        let written = course.written();
+        outline
+            .exercises
+            .retain(|place| written.contains(&&*place.package));
+    } else {
         outline.plans.clear();
+        outline.routes.clear();
         outline.exercises.retain(|place| {
             exercises
                 .iter()
                 .any(|exercise| exercise.name == place.package)
         });
+    }
+    if is_learners || !outline.parts.is_empty() || !outline.chapters.is_empty() {
         let text = serde_json::to_string_pretty(&outline).expect("an outline is JSON");
         files.insert(Outline::PATH.to_owned(), text + "\n");
     }

@@ -21,7 +21,7 @@ use super::undo;
 /// A summary of an update. Paths are relative to the workspace.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Renewal {
-    /// The exercises that the workspace already had, in course order.
+    /// The exercises that the workspace already had, and whose files have changed.
     pub updated: Vec<String>,
     /// The exercises that are new in the workspace.
     pub added: Vec<String>,
@@ -120,6 +120,13 @@ pub(super) fn apply(
     write_record(workspace, &record)?;
     undo::finish(workspace)?;
     renewal.renewed = [plan.write, plan.remove].concat();
+    for name in present {
+        let folder = format!("crates/{name}/");
+        let is_own = |path: &String| path.starts_with(&folder) || Record::is_test_of(name, path);
+        if renewal.renewed.iter().any(is_own) {
+            renewal.updated.push(name.clone());
+        }
+    }
     Ok(renewal)
 }
 
@@ -139,7 +146,6 @@ fn summarise(
     let mut renewal = Renewal::default();
     let is_exported = |name: &&String| files.contains_key(&format!("crates/{name}/Cargo.toml"));
     for name in present.iter().filter(is_exported) {
-        renewal.updated.push(name.clone());
         let path = catalogue::contract_path(name);
         if let (Some(old), Some(new)) = (read_text(&workspace.join(&path)), files.get(&path))
             && !is_equivalent(&path, &old, new)

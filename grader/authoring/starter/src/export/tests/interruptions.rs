@@ -11,7 +11,7 @@ use source::Files;
 use test_support::files::Folder;
 
 use super::{REFERENCE, course, write};
-use crate::export::{Renewal, export, renew, start};
+use crate::export::{Renewal, Selection, export, renew, start};
 use crate::renewal::describe_versions;
 
 const LIB: &str = "crates/quorum/src/lib.rs";
@@ -270,7 +270,15 @@ fn an_update_without_a_flag_completes_the_move_and_says_so() {
 #[test]
 fn start_takes_back_what_export_has_begun() {
     let fixture = Fixture::new();
-    let start = || start(&fixture.in_version(Full), &fixture.path(), None).unwrap();
+    let start = || {
+        start(
+            &fixture.in_version(Full),
+            &Selection::default(),
+            &fixture.path(),
+            None,
+        )
+        .unwrap()
+    };
     start();
     let before = fixture.files();
     assert!(fixture.interrupt(Syllabus, 8));
@@ -354,8 +362,8 @@ fn full_is_said_to_bring_back_only_what_it_will() {
     let path = fixture.path();
     let start = |version| {
         let course = fixture.in_version(version);
-        let (exported, _) = start(&course, &path, None).unwrap();
-        describe_versions(&course, &exported.exercises, &path, true)
+        let (exported, _) = start(&course, &Selection::default(), &path, None).unwrap();
+        describe_versions(&course, &exported, &path)
     };
 
     export(&fixture.course, &["quorum".to_owned()], &path).unwrap();

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use course::Course;
+use formats::exported::Record;
 use formats::exported::is_supplied;
 use source::Files;
 use test_support::fixtures::real_course;
@@ -59,7 +60,7 @@ fn assert_supplied(exercises: &[String], files: &Files) {
 #[track_caller]
 fn check(course: &Course, names: &[impl ToString]) -> Files {
     let names: Vec<_> = names.iter().map(ToString::to_string).collect();
-    let (exercises, files) = assemble(course, &names, false).unwrap();
+    let (exercises, files) = assemble(course, &names, &Record::default()).unwrap();
     assert_supplied(&exercises, &files);
     assert_eq!(dead_links(&files), [""; 0], "in an export of {names:?}");
     let chapters = course.outline().chapters.iter().map(|it| it.path());

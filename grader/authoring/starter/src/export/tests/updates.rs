@@ -9,7 +9,7 @@ use formats::exported::{Given, Record};
 use test_support::files::Folder;
 
 use super::{MANIFEST, SPEC, course, write};
-use crate::export::{Renewal, export, is_workspace, renew, start};
+use crate::export::{Renewal, Selection, export, is_workspace, renew, start};
 
 const LIB: &str = "crates/quorum/src/lib.rs";
 const NODES: &str = "crates/quorum/src/nodes.rs";
@@ -117,7 +117,8 @@ impl Fixture {
 
     /// Runs `start` on the workspace, and returns the exercises that it has added.
     fn start(&self) -> Vec<String> {
-        let (_, renewal) = start(&self.course, &self.path(""), None).unwrap();
+        let (_, renewal) =
+            start(&self.course, &Selection::default(), &self.path(""), None).unwrap();
         renewal.unwrap().added
     }
 
