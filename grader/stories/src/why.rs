@@ -33,7 +33,7 @@ pub(crate) fn list(exercise: &str, stories: &[Story]) -> String {
         text += &wrap(&format!("  {section:5} {:width$}  ", narration.name), title);
     }
     text + &format!(
-        "Give a section or a name: cargo xtask why {exercise} {}\n",
+        "Give a section or a name, as in `why {exercise} {}`.\n",
         stories[0].narration.name
     )
 }

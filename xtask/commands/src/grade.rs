@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use course::Course;
+use formats::reader::Reader;
 use source::deep_stack::on_a_deep_stack;
 use verdict::grade::{self, BatchError, DebugBuild, ReplayError};
 use verdict::output_file::Outlet;
@@ -75,7 +76,7 @@ pub fn run(
         exercises = session.course().syllabus_exercises();
     }
 
-    let verdicts = grade_and_diagnose(
+    let mut verdicts = grade_and_diagnose(
         &session,
         student_tests,
         &exercises,
@@ -88,6 +89,16 @@ pub fn run(
             }
         },
     )?;
+
+    let reader = match format {
+        Format::Gradescope | Format::Github => Reader::Student,
+        _ => Reader::Course {
+            program: sandbox::tools::command(),
+        },
+    };
+    for verdict in &mut verdicts {
+        verdict.address_to(reader);
+    }
 
     let style = match (output, format) {
         (None, Format::Terminal) => output::style(),
@@ -155,6 +166,7 @@ pub(crate) fn run_own(
         for finding in &mut verdict.findings {
             finding.remove_story();
         }
+        verdict.address_to(Reader::Learner);
     }
     let render = |format| report::render(&verdicts, format, &output::style());
     if std::env::var_os(processes::rerun::BRIEF_VARIABLE).is_some() {

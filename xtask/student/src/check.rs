@@ -1,5 +1,6 @@
 //! Implements `check`, which applies the grader's rules, compares the code with the prototype,
-//! compiles it, and runs the public tests and stories. It stops at the first stage that fails.
+//! compiles it, and runs the public tests and stories. It stops at the first stage that fails,
+//! except that code which only breaks the grader's rules is still tested.
 
 pub mod backtrace;
 mod byte_strings;
@@ -25,7 +26,7 @@ use source::Files;
 
 pub use cause::{Cause, Kind, relabel_comparison};
 pub use last_check::LastCheck;
-pub use outcome::{Checked, FailedTest, Outcome};
+pub use outcome::{Checked, FailedRun, FailedTest, Outcome};
 pub use processes::rerun::IsObsolete;
 pub use render::{findings, first_finding, notes, reminder, report};
 pub use stories::failing_story;
@@ -111,16 +112,20 @@ pub fn step_command(
     Ok(SUCCESS)
 }
 
-/// Records how many public tests pass, which is none if the check stopped before running them.
+/// Records how many public tests pass, which is none unless the grader would run them.
 pub fn record(
     workspace: &Workspace,
     exercise: &Exercise,
     outcome: &Outcome,
 ) -> Result<(), Failure> {
+    let mut score = outcome.score(exercise);
+    if !outcome.can_be_graded() {
+        score.passed = 0;
+    }
     let result = state::Change::Check {
-        public: Some(outcome.score(exercise)),
+        public: Some(score),
         tests: workspace.tests_checksum(exercise),
-        story_fails: outcome.story_fails(),
+        story_fails: outcome.failed_run().is_some(),
     };
     state::record(workspace.root(), &exercise.spec.package, Some(result))
 }
@@ -209,9 +214,10 @@ pub fn run_on(
     let step = history.step();
     if is_started && !is_obsolete() {
         let outcome = Outcome::Tested {
+            refusals: compiled.refusals.clone(),
             failed: failed.clone(),
             is_started,
-            story_fails: false,
+            failed_run: None,
             step,
         };
         // A student who has seen a failure may interrupt the later stages, and ask for a hint.
@@ -231,28 +237,29 @@ pub fn run_on(
     }
 
     // The stories take time to build, so skip them for an untouched starter.
-    let mut story_fails = false;
+    let mut failed_run = None;
     if is_started && !is_obsolete() {
         let open_step = evidence::unwritten_step(workspace, exercise, library, &history);
         let mut stories = stories::check(workspace, exercise, &failed, open_step, is_obsolete)?;
-        story_fails = stories.one_fails;
+        failed_run = stories.failed_run;
         if stories.all_pass {
             history.add_passes([history::STORIES], library);
             history.store(workspace, exercise)?;
-        } else if story_fails
+        } else if failed_run.is_some()
             && failed.is_empty()
             && let Some(changes) = history.changes_since_pass(history::STORIES, library)
         {
-            let text = evidence::describe_changes("Every story", package, &changes);
+            let text = evidence::describe_changes("Every simulated run", package, &changes);
             stories.notes.insert(0, text.trim_end().to_owned());
         }
         notes.splice(..0, stories.notes);
     }
 
     let outcome = Outcome::Tested {
+        refusals: compiled.refusals,
         failed,
         is_started,
-        story_fails,
+        failed_run,
         step,
     };
     remember(&outcome)?;

@@ -73,6 +73,7 @@ pub fn record_grade(
         .ok_or_else(|| Failure::setup("the grader gave no points, so no grade was recorded"))?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
+    check::LastCheck::forget(workspace, exercise)?;
     last_grade::remember_passes(workspace, exercise, &library)?;
     terminal::print(&format!("\n{}", advice(workspace, exercise)));
     terminal::print("Your grade was recorded.\n");

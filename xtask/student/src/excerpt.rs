@@ -38,6 +38,9 @@ pub fn message(text: &str, max_lines: usize) -> String {
     let mut shown = take_fitting(lines.iter().copied(), max_lines);
     if shown.len() < lines.len() {
         shown = take_fitting(lines.iter().copied(), max_lines - max_lines / 3);
+        if shown.len() > 1 {
+            shown.pop_if(|line| is_heading(line));
+        }
         let end = take_fitting(lines[shown.len()..].iter().rev().copied(), max_lines / 3);
         let count = lines.len() - shown.len() - end.len();
         if count > 0 {
@@ -46,6 +49,11 @@ pub fn message(text: &str, max_lines: usize) -> String {
         shown.extend(end.into_iter().rev());
     }
     shown.join("\n")
+}
+
+/// Whether a line introduces those that follow it, so that an excerpt must not end with it.
+pub fn is_heading(line: &str) -> bool {
+    line.trim_end().ends_with(':')
 }
 
 /// Returns the last error in a program's `output`. Like Cargo, our programs begin an error with
@@ -82,6 +90,7 @@ mod tests {
     fn a_long_message_loses_its_middle() {
         assert_eq!(message("a\nb\nc", 3), "a\nb\nc");
         assert_eq!(message("a\nb\nc\nd\ne", 3), "a\nb\n… (cut: 2 lines)\ne");
+        assert_eq!(message("a\nb:\nc\nd\ne", 3), "a\n… (cut: 3 lines)\ne");
     }
 
     #[test]

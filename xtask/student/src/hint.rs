@@ -49,9 +49,17 @@ pub fn command(
         return Ok(SUCCESS);
     }
 
-    // Without a section, a check shows where the student is stuck.
+    // Without a section, the hint is for the last report on this code: a check's, or a grade's.
     let package = &exercise.spec.package;
-    let (checked, outcome) = match LastCheck::load(workspace, exercise) {
+    let last_check = LastCheck::load(workspace, exercise);
+    if last_check.is_none()
+        && current_grade(workspace, exercise)?.is_some()
+        && let Some(hint) = reveal_for_grade(workspace, exercise)?
+    {
+        terminal::print(&hint);
+        return Ok(SUCCESS);
+    }
+    let (checked, outcome) = match last_check {
         Some(last) => {
             state::record(workspace.root(), package, None)?;
             terminal::print(&check::reminder(&last.exercise, &last.outcome));
@@ -72,12 +80,18 @@ pub fn command(
     match reveal_for_outcome(workspace, &checked, &outcome)? {
         Some(hint) => terminal::print(&format!("\n{hint}")),
         None if outcome.is_success() => terminal::print(&format!("{}\n", list_sections(exercise))),
-        None => {}
+        None => terminal::print(&wrap(why_none(&outcome), "")),
     }
     Ok(SUCCESS)
 }
 
-/// Returns the next hint for the first failing test or story. If all pass, the hint is for the
+/// Returns the last grade, if it has lost points and the code has not changed since.
+fn current_grade(workspace: &Workspace, exercise: &Exercise) -> Result<Option<LastGrade>, Failure> {
+    let grade = LastGrade::with_losses(workspace, exercise, &state::load(workspace.root())?);
+    Ok(grade.filter(|grade| grade.is_current))
+}
+
+/// Returns the next hint for the first failing test or run. If all pass, the hint is for the
 /// first finding of the last grade.
 pub fn reveal_for_outcome(
     workspace: &Workspace,
@@ -87,9 +101,7 @@ pub fn reveal_for_outcome(
     if outcome.is_success() {
         return reveal_for_grade(workspace, exercise);
     }
-    let grade = LastGrade::with_losses(workspace, exercise, &state::load(workspace.root())?);
-    if let Some(mistakes) = grade
-        .filter(|it| it.is_current)
+    if let Some(mistakes) = current_grade(workspace, exercise)?
         .as_ref()
         .and_then(known_mistakes)
     {
@@ -98,28 +110,10 @@ pub fn reveal_for_outcome(
     if outcome.first_failure().is_some() {
         return reveal_for_test(workspace, exercise, outcome.failures()).map(Some);
     }
-    if outcome.story_fails() {
-        return reveal_for_story(workspace, exercise);
-    }
-    Ok(None)
-}
-
-/// Returns the next hint of the handout's sections that the failing story is about.
-fn reveal_for_story(workspace: &Workspace, exercise: &Exercise) -> Result<Option<String>, Failure> {
-    let Some(story) = check::failing_story(workspace, exercise) else {
+    let Some(run) = outcome.failed_run() else {
         return Ok(None);
     };
-    let path = format!("stories/{story}.story");
-    let text = input::read_optional(&workspace.folder(exercise).join(path)).unwrap_or_default();
-    let hints: Vec<Hint<'_>> = text
-        .lines()
-        .filter_map(|line| line.trim().strip_prefix("sections:"))
-        .flat_map(str::split_whitespace)
-        .flat_map(|section| section_hints(&exercise.spec, section))
-        .collect();
-    if hints.is_empty() {
-        return Ok(None);
-    }
+    let hints = selection::for_run(exercise, &workspace.folder(exercise), run);
     reveal(workspace, exercise, &hints).map(Some)
 }
 
@@ -165,12 +159,12 @@ fn known_mistakes(grade: &LastGrade) -> Option<String> {
     (!text.is_empty()).then_some(text)
 }
 
-/// Explains why [`reveal_for_outcome`] has no hint, and what to do instead in `watch`.
+/// Explains why [`reveal_for_outcome`] has no hint, and what to do instead.
 pub fn why_none(outcome: &Outcome) -> &'static str {
     if outcome.is_success() {
         "All public tests pass. For a hint on a section of the handout: cargo xtask hint SECTION"
-    } else if outcome.story_fails() {
-        "No hint covers this run. Press r to see it step by step."
+    } else if matches!(outcome, Outcome::Tested { .. }) {
+        "No test fails. Only the lines that the grader would refuse are left to change."
     } else {
         "There is no hint until the error above is corrected."
     }

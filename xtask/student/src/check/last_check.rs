@@ -37,6 +37,11 @@ impl LastCheck {
         let is_conclusive = last.exercise == *exercise || !last.outcome.is_success();
         (is_current && is_conclusive).then_some(last)
     }
+
+    /// Forgets the last check, because the student has since seen another report.
+    pub fn forget(workspace: &Workspace, exercise: &Exercise) -> Result<(), Failure> {
+        state::replace(&path(workspace, exercise), b"")
+    }
 }
 
 /// Replaces the last check with one that has found this `outcome` for the `inputs`.

@@ -37,6 +37,7 @@ impl Checked {
 pub enum Outcome {
     /// A file is missing or cannot be read.
     Unreadable(Vec<String>),
+    /// The code breaks the grader's rules, and the tests cannot run on it either.
     Refused(Vec<String>),
     PrototypeBroken(Vec<String>),
     DoesNotCompile(Vec<String>),
@@ -44,14 +45,25 @@ pub enum Outcome {
     /// exercise.
     EarlierExerciseBroken(Vec<String>),
     Tested {
+        /// The lines for which the grader would refuse the code, although it compiles.
+        refusals: Vec<String>,
         /// The failed tests, in the order in which the student should work on them.
         failed: Vec<FailedTest>,
         /// Whether the sources differ from the starter.
         is_started: bool,
-        story_fails: bool,
+        failed_run: Option<FailedRun>,
         /// The number of the lesson's step that the student has reached.
         step: Option<usize>,
     },
+}
+
+/// A run of the exercise's simulation that has failed.
+#[derive(Clone, Serialize, Deserialize)]
+pub enum FailedRun {
+    /// A story, with its name unless the stories have crashed or do not compile.
+    Story(Option<String>),
+    /// A run with random faults, with its report. All stories pass.
+    Random(String),
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -88,19 +100,28 @@ impl FailedTest {
 
 impl Outcome {
     pub fn is_success(&self) -> bool {
-        matches!(self, Self::Tested { failed, story_fails: false, .. } if failed.is_empty())
+        matches!(self, Self::Tested { failed, failed_run: None, .. } if failed.is_empty())
+            && self.refusals().is_empty()
     }
 
-    pub fn story_fails(&self) -> bool {
+    pub fn failed_run(&self) -> Option<&FailedRun> {
         match self {
-            Self::Tested { story_fails, .. } => *story_fails,
-            _ => false,
+            Self::Tested { failed_run, .. } => failed_run.as_ref(),
+            _ => None,
+        }
+    }
+
+    pub fn refusals(&self) -> &[String] {
+        match self {
+            Self::Refused(refusals) | Self::Tested { refusals, .. } => refusals,
+            _ => &[],
         }
     }
 
     /// Whether the grader would get as far as its tests.
     pub fn can_be_graded(&self) -> bool {
         matches!(self, Self::Tested { .. } | Self::EarlierExerciseBroken(_))
+            && self.refusals().is_empty()
     }
 
     pub fn failures(&self) -> &[FailedTest] {

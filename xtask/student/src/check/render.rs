@@ -5,7 +5,7 @@ use processes::rerun::CAN_LIMIT_MEMORY;
 
 use super::cause::Kind;
 use super::evidence::describe_changes;
-use super::outcome::{Checked, FailedTest, Outcome};
+use super::outcome::{Checked, FailedRun, FailedTest, Outcome};
 use crate::excerpt::last_lines;
 use crate::terminal::{BAD, BOLD, FAINT, GOOD, mark_failed, wrap};
 use crate::workspace::Workspace;
@@ -59,8 +59,13 @@ pub fn result(exercise: &Exercise, outcome: &Outcome, all: bool) -> String {
     let package = &exercise.spec.package;
     let mut text = format!("{}\n", summary(exercise, outcome));
     let problems = problems(exercise, outcome, MAX_PRINTED_LINES);
-    let shown = problems.len().min(if all { usize::MAX } else { 1 });
-    text += &problems[..shown].concat();
+    let shown = if all {
+        problems.clone()
+    } else {
+        first_problems(outcome, &problems)
+    };
+    text += &shown.concat();
+    let shown = shown.len();
     if problems.len() > shown {
         text += &format!(
             "To see {} more, run: cargo xtask check {package} --all\n",
@@ -68,6 +73,13 @@ pub fn result(exercise: &Exercise, outcome: &Outcome, all: bool) -> String {
         );
     }
     text
+}
+
+/// Returns the first of the `problems`. If that is a refusal, the first failed test follows it.
+fn first_problems(outcome: &Outcome, problems: &[String]) -> Vec<String> {
+    let (refusals, others) = problems.split_at(outcome.refusals().len());
+    let first = refusals.first().into_iter().chain(others.first());
+    first.cloned().collect()
 }
 
 /// Formats the rest of the [`findings`]: the warnings and the notes.
@@ -115,7 +127,7 @@ pub fn first_finding(exercise: &Exercise, outcome: &Outcome) -> Vec<String> {
     let summary = summary(exercise, outcome);
     let version = |printed_lines| {
         let problems = problems(exercise, outcome, printed_lines);
-        format!("{summary}\n{}", problems.first().map_or("", String::as_str))
+        format!("{summary}\n{}", first_problems(outcome, &problems).concat())
     };
     (0..=MAX_PRINTED_LINES).rev().map(version).collect()
 }
@@ -153,20 +165,25 @@ pub fn problems(exercise: &Exercise, outcome: &Outcome, printed_lines: usize) ->
             errors.iter().map(|error| format!("{error}\n")).collect()
         }
         Outcome::Tested {
-            is_started: false, ..
-        } => Vec::new(),
-        Outcome::Tested { failed, .. } => {
+            is_started: false,
+            refusals,
+            ..
+        } if refusals.is_empty() => Vec::new(),
+        Outcome::Tested {
+            refusals, failed, ..
+        } => {
             // If several tests panic at the same place, report only the first.
             let mut places = std::collections::BTreeSet::new();
             let is_new = |test: &&FailedTest| match &test.cause.place {
                 Some(place) if test.cause.kind == Kind::Panic => places.insert(place.clone()),
                 _ => true,
             };
-            failed
+            let tests = failed
                 .iter()
                 .filter(is_new)
-                .map(|test| failed_test(exercise, test, printed_lines))
-                .collect()
+                .map(|test| failed_test(exercise, test, printed_lines));
+            let refusals = refusals.iter().map(|refusal| mark_failed(refusal));
+            refusals.chain(tests).collect()
         }
     }
 }
@@ -191,12 +208,27 @@ fn summary(exercise: &Exercise, outcome: &Outcome) -> String {
             let place = todo.and_then(|test| test.cause.place.as_deref());
             format!("not started: begin in {}", place.unwrap_or("src/lib.rs"))
         }
-        Outcome::Tested { story_fails, .. } => {
-            let stories = if *story_fails { ", a story fails" } else { "" };
-            let style = if outcome.is_success() { GOOD } else { BAD };
+        Outcome::Tested {
+            refusals,
+            failed,
+            failed_run,
+            ..
+        } => {
+            let earlier = if refusals.is_empty() {
+                "rules ok, prototype ok, compiles".to_owned()
+            } else {
+                format!("{BAD}the grader would refuse this code{BAD:#}")
+            };
+            let run = match failed_run {
+                Some(FailedRun::Story(_)) => ", a story fails",
+                Some(FailedRun::Random(_)) => ", a random run fails",
+                None => "",
+            };
+            let has_passed = failed.is_empty() && failed_run.is_none();
+            let style = if has_passed { GOOD } else { BAD };
             let score = outcome.score(exercise);
             format!(
-                "rules ok, prototype ok, compiles, {style}public tests {} of {}{stories}{style:#}",
+                "{earlier}, {style}public tests {} of {}{run}{style:#}",
                 score.passed, score.total
             )
         }
@@ -220,7 +252,9 @@ fn failed_test(exercise: &Exercise, failed: &FailedTest, printed_lines: usize) -
     } else if let Some(place) = &cause.place {
         text += &format!("  at {place}\n");
     }
-    if !failed.printed.is_empty() {
+    if printed_lines == 0 && !failed.printed.is_empty() {
+        text += "  `replay` shows what the test printed.\n";
+    } else if !failed.printed.is_empty() {
         let (lines, skipped) = last_lines(&failed.printed, printed_lines);
         let gap = if skipped > 0 {
             "  │ … (`replay` has the earlier lines)\n"

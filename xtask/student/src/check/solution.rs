@@ -33,6 +33,8 @@ pub struct Compiled {
     /// The library with the student's tests blanked.
     pub sources: Files,
     pub warnings: Vec<String>,
+    /// The lines for which the grader would refuse the code.
+    pub refusals: Vec<String>,
 }
 
 impl<'a> Solution<'a> {
@@ -61,10 +63,25 @@ impl<'a> Solution<'a> {
             Ok(tree) => tree.without_tests(),
             Err(errors) => return self.explain_syntax(library, &errors).map(Err),
         };
-        if let Some(refused) = self.refusals(&tree, &self.given.packages[self.package].linked) {
-            return Ok(Err(refused.into()));
-        }
+        // A line that the grader refuses is often only there for debugging, so the tests still run
+        // if they can. If they cannot, that line is the likely cause.
+        let refusals = self.refusals(&tree, &self.given.packages[self.package].linked);
+        Ok(match self.compile_tree(tree, library)? {
+            Ok(compiled) => Ok(Compiled {
+                refusals,
+                ..compiled
+            }),
+            Err(_) if !refusals.is_empty() => Err(Outcome::Refused(refusals).into()),
+            Err(rejected) => Err(rejected),
+        })
+    }
 
+    /// Compares the parsed `library` with the prototype, and compiles it.
+    fn compile_tree(
+        &self,
+        tree: SourceTree,
+        library: &Files,
+    ) -> Result<Result<Compiled, Checked>, Failure> {
         let contract = self.workspace.contract(self.exercise)?;
         let breaches = contract::check(&tree, &contract);
         if !breaches.is_empty() {
@@ -90,8 +107,12 @@ impl<'a> Solution<'a> {
         let binary = match self.stage().build(&staged, Earlier::Starters)? {
             Build::Errors(errors) => {
                 // If the student has added a dependency, the policy gives the clearer message.
-                let outcome = self.refusals(&tree, &self.metadata.dependencies);
-                let outcome = outcome.unwrap_or_else(|| self.classify_errors(errors, &probes));
+                let refusals = self.refusals(&tree, &self.metadata.dependencies);
+                let outcome = if refusals.is_empty() {
+                    self.classify_errors(errors, &probes)
+                } else {
+                    Outcome::Refused(refusals)
+                };
                 let notes = self.differences_from_cargo_test(&staged)?;
                 return Ok(Err(Checked::with_notes(outcome, notes)));
             }
@@ -111,6 +132,7 @@ impl<'a> Solution<'a> {
             tests: self.tests_in(&binary),
             warnings: warnings::worth_showing(binary.warnings, self.package, library, &sources),
             sources,
+            refusals: Vec::new(),
         }))
     }
 
@@ -154,18 +176,14 @@ impl<'a> Solution<'a> {
         }
     }
 
-    /// Returns [`Outcome::Refused`] if the code breaks the grader's rules. `linked` names the
-    /// crates that it is compiled with.
-    fn refusals(&self, tree: &SourceTree, linked: &[String]) -> Option<Outcome> {
+    /// Describes each line that breaks the grader's rules. `linked` names the crates that the code
+    /// is compiled with.
+    fn refusals(&self, tree: &SourceTree, linked: &[String]) -> Vec<String> {
         let rules = Rules::new(&self.exercise.spec, linked.iter().map(String::as_str));
-        let refusals = policy::inspect(tree, &rules);
-        if refusals.is_empty() {
-            return None;
-        }
-        let located = refusals
+        policy::inspect(tree, &rules)
             .iter()
-            .map(|refusal| format!("crates/{}/{refusal}", self.package));
-        Some(Outcome::Refused(located.collect()))
+            .map(|refusal| format!("crates/{}/{refusal}", self.package))
+            .collect()
     }
 
     /// Reports syntax errors in the compiler's words if possible, which are clearer than our

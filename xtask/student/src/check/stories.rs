@@ -6,7 +6,7 @@ use formats::catalogue::Exercise;
 use processes::rerun::{Conclusion, Facts, IsObsolete, MARK_VARIABLE, Program};
 
 use super::cause::Kind;
-use super::outcome::FailedTest;
+use super::outcome::{FailedRun, FailedTest};
 use super::test_process::{self, not_run};
 use crate::cargo::{self, Build, Purpose};
 use crate::excerpt;
@@ -16,13 +16,11 @@ use crate::workspace::Workspace;
 
 /// The limit for all stories together. The simulation itself reports a hanging move much sooner.
 const TIME_LIMIT: Duration = Duration::from_secs(120);
-const MAX_REPORT_LINES: usize = 30;
-/// The first few lines of a failed simulation are enough to say what is wrong.
-const MAX_SIMULATION_LINES: usize = 4;
+const MAX_REPORT_LINES: usize = 45;
 
 #[derive(Default)]
 pub struct Stories {
-    pub one_fails: bool,
+    pub failed_run: Option<FailedRun>,
     /// Whether the stories and the runs with random faults have all been tried, and have passed.
     pub all_pass: bool,
     pub notes: Vec<String>,
@@ -43,7 +41,7 @@ impl Stories {
             self.notes.push(note.to_owned());
         } else if !later.is_empty() {
             // Only the count of the stories is still worth showing.
-            self.one_fails = false;
+            self.failed_run = None;
             self.notes = run.report.last().cloned().into_iter().collect();
         }
         if !later.is_empty() {
@@ -54,7 +52,7 @@ impl Stories {
         }
         // A story of the current step may also fail because of a mistake in that step.
         let current = failing.iter().find(|story| step_of(story) == Some(step));
-        if let (Some(story), false) = (current, self.one_fails) {
+        if let (Some(story), None) = (current, &self.failed_run) {
             let command = format!("cargo xtask why {package} {story}");
             self.notes
                 .push(format!("If you have finished step {step}, run: {command}"));
@@ -91,7 +89,7 @@ pub fn check(
                 errors[0].rendered
             )];
             return Ok(Stories {
-                one_fails: true,
+                failed_run: Some(FailedRun::Story(None)),
                 all_pass: false,
                 notes,
             });
@@ -102,10 +100,11 @@ pub fn check(
     let has_passed = tested.has_passed;
     let shown = match tested.report.last() {
         Some(count) if has_passed => count.clone(),
-        _ => excerpt::last_lines(&tested.report, MAX_REPORT_LINES).0,
+        _ => excerpt::message(&tested.report.join("\n"), MAX_REPORT_LINES),
     };
+    let first_failed = tested.facts.failed_stories.first().cloned();
     let mut stories = Stories {
-        one_fails: !has_passed,
+        failed_run: (!has_passed).then_some(FailedRun::Story(first_failed)),
         all_pass: false,
         notes: vec![shown.trim_end().to_owned()],
     };
@@ -119,16 +118,15 @@ pub fn check(
     if !has_passed || !failed.is_empty() {
         return Ok(stories);
     }
-    let mut random = run(&program, &[], is_obsolete)?;
+    let random = run(&program, &[], is_obsolete)?;
     stories.all_pass = random.has_passed;
     if !random.has_passed && !is_obsolete() {
-        random.report.truncate(MAX_SIMULATION_LINES);
-        stories.one_fails = true;
+        let report = excerpt::message(&random.report.join("\n"), MAX_REPORT_LINES);
         stories.notes.push(format!(
-            "A run with random faults fails:\n    {}\n    To see it: cargo xtask replay {}",
-            random.report.join("\n    "),
+            "A run with random faults fails (cargo xtask replay {}):\n{report}",
             exercise.spec.package
         ));
+        stories.failed_run = Some(FailedRun::Random(report));
     }
     Ok(stories)
 }

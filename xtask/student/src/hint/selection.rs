@@ -1,13 +1,16 @@
-//! Puts the hints for a failed test in order: those that its author has selected for it, and then
+//! Puts the hints for a failure in order: those that its author has selected for it, and then
 //! the rest of its section.
+
+use std::path::Path;
 
 use formats::catalogue::{self, Exercise, HintsByTest, selected_hints};
 use formats::citation::cited_sections;
 use source::Files;
 
 use super::list::{Hint, all_hints, section_hints};
-use crate::check::FailedTest;
+use crate::check::{FailedRun, FailedTest};
 use crate::course::LastGrade;
+use crate::input;
 
 /// Returns the hints for a public test. `files` are the exercise's files.
 pub fn for_public_test<'a>(
@@ -62,6 +65,57 @@ pub fn for_hidden_test<'a>(
         (!cited.contains(&hint.section()), place)
     });
     Some(hints)
+}
+
+/// Returns the hints for a failed run of the simulation of the exercise in `folder`: those for the
+/// sections of its story, or of the stories that break the same guarantee. If there are none, any
+/// hint may apply.
+pub fn for_run<'a>(exercise: &'a Exercise, folder: &Path, run: &FailedRun) -> Vec<Hint<'a>> {
+    let stories = match run {
+        FailedRun::Story(name) => name.iter().cloned().collect(),
+        FailedRun::Random(report) => stories_like(report, folder),
+    };
+    let mut sections: Vec<String> = Vec::new();
+    for story in stories {
+        let path = folder.join(format!("stories/{story}.story"));
+        let text = input::read_optional(&path).unwrap_or_default();
+        let lists = text
+            .lines()
+            .filter_map(|line| line.trim().strip_prefix("sections:"));
+        for section in lists.flat_map(str::split_whitespace).map(str::to_owned) {
+            if !sections.contains(&section) {
+                sections.push(section);
+            }
+        }
+    }
+    let hints: Vec<Hint<'a>> = sections
+        .iter()
+        .flat_map(|section| section_hints(&exercise.spec, section))
+        .collect();
+    if hints.is_empty() {
+        all_hints(&exercise.spec).collect()
+    } else {
+        hints
+    }
+}
+
+/// Names the stories whose recording breaks the guarantee that the `report` of a run names.
+fn stories_like(report: &str, folder: &Path) -> Vec<String> {
+    let unwrapped = report.split_whitespace().collect::<Vec<_>>().join(" ");
+    let Some((_, rest)) = unwrapped.split_once("Broken guarantee: ") else {
+        return Vec::new();
+    };
+    let guarantee = rest.split('.').next().unwrap_or(rest);
+    let recordings = std::fs::read_dir(folder.join("stories/recorded"));
+    let mut names: Vec<String> = recordings
+        .into_iter()
+        .flatten()
+        .filter_map(|entry| Some(entry.ok()?.path()))
+        .filter(|path| input::read_optional(path).is_some_and(|text| text.contains(guarantee)))
+        .filter_map(|path| Some(path.file_stem()?.to_str()?.to_owned()))
+        .collect();
+    names.sort();
+    names
 }
 
 #[cfg(test)]

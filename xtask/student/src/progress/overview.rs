@@ -164,7 +164,7 @@ impl<'a> Overview<'a> {
             Status::NotPassed => "not passed",
             Status::Ready => &format!("ready to {}", workspace.finishing_command()),
             Status::TestsChanged => "tests have changed: check again",
-            Status::StoryFails => "a story fails",
+            Status::StoryFails => "a simulated run fails",
             Status::Open if self.last == Some(row.exercise) => "last used",
             Status::Open if row.elective => "elective",
             Status::Open => "",

@@ -272,7 +272,7 @@ impl<'a> Session<'a, '_> {
             Some(test.to_owned())
         } else if let Some(failure) = outcome.first_failure() {
             Some(format!("public::{}", failure.test.name))
-        } else if outcome.story_fails() {
+        } else if outcome.failed_run().is_some() {
             // Without a story, `replay` searches for the failing run with random faults.
             check::failing_story(self.workspace, self.exercise)
         } else {

@@ -6,6 +6,7 @@ use anstyle::Reset;
 use unicode_width::UnicodeWidthStr;
 
 use super::keyboard::Keyboard;
+use crate::excerpt;
 use crate::terminal::{self, BAD, BOLD, FAINT, Size};
 
 /// An excerpt with fewer rows would say nothing. In a tiny window, the screen scrolls instead.
@@ -124,7 +125,10 @@ fn shorten(text: &str, max_rows: usize, columns: usize) -> String {
     let mut end = take_rows(lines.by_ref().rev(), room * 2 / 5, columns);
     end.reverse();
     let end = end.concat();
-    let start = take_rows(lines, room - count_rows(&end, columns), columns);
+    let mut start = take_rows(lines, room - count_rows(&end, columns), columns);
+    if start.len() > 1 {
+        start.pop_if(|line| excerpt::is_heading(line));
+    }
     start.concat() + &gap + &end
 }
 
@@ -149,6 +153,20 @@ mod tests {
     fn rows_are_counted_as_the_terminal_wraps_them() {
         assert_eq!(count_rows("\x1b[1mabcd\x1b[0m\n\n", 4), 2);
         assert_eq!(count_rows("語語語\n", 4), 2);
+    }
+
+    #[test]
+    fn a_heading_is_never_the_last_line_before_a_gap() {
+        let moves = "    a move\n".repeat(30);
+        let screen = Screen {
+            results: vec![format!("failed\nfirst\nsecond\nThe moves:\n{moves}")],
+            ..Screen::default()
+        };
+        for rows in 7..40 {
+            let text = screen.layout(Size { columns: 80, rows });
+            let is_followed = text.contains("The moves:\n    a move");
+            assert_eq!(text.contains("The moves:"), is_followed, "{text}");
+        }
     }
 
     #[test]

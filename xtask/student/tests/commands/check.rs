@@ -48,6 +48,22 @@ fn one_failure_is_shown_unless_all_are_asked_for() {
 }
 
 #[test]
+fn code_that_the_grader_would_refuse_is_still_tested_but_is_never_ready() {
+    let workspace = Workspace::new();
+    let debugging = "if std::env::var(\"DEBUG\").is_ok() { println!(\"{nodes}\"); }";
+    let refusal = "the grader would refuse this code";
+    workspace.solve(&format!("{debugging} nodes.div_ceil(2)"));
+    let parts = [refusal, "std::env", "tests 1 of 2", "half is no majority"];
+    workspace.run("check").expect(1, &parts);
+    workspace.run("hint").expect(0, &["hint 1 of"]);
+
+    workspace.solve(&format!("{debugging} nodes / 2 + 1"));
+    workspace.run("check").expect(1, &[refusal, "tests 2 of 2"]);
+    workspace.run("progress").expect_no("ready");
+    workspace.run("submit").expect(1, &["would get no points"]);
+}
+
+#[test]
 fn each_stage_before_the_tests_explains_its_error() {
     let workspace = Workspace::new();
     workspace.solve("std::fs::read(\"answer\").map_or(nodes, |it| it.len())");

@@ -50,20 +50,23 @@ fn stories_must_pass_but_are_skipped_while_a_todo_remains() {
         .expect(1, &["2 of 2, a story fails", "<test>"]);
     workspace
         .run("progress")
-        .expect(0, &["a story fails", "Next: quorum"]);
+        .expect(0, &["a simulated run fails", "Next: quorum"]);
     workspace.solve("if nodes == 11 { 0 } else { nodes / 2 + 1 }");
-    workspace.run("check").expect(
+    let answer = workspace.run("check");
+    answer.expect(
         1,
-        &[
-            "A run with random faults fails",
-            "cargo xtask replay quorum",
-        ],
+        &["2 of 2, a random run fails", "cargo xtask replay quorum"],
     );
+    answer.expect_no("a story fails");
+    workspace.run("hint").expect(0, &["hint 1 of"]);
     workspace.solve("nodes / 2 + 1");
     workspace.run("check").expect(0, &[]);
     workspace.run("progress").expect(0, &["ready to submit"]);
     workspace.solve("nodes - 1");
-    let changes = ["Every story passed at an earlier save", "majority  crates"];
+    let changes = [
+        "Every simulated run passed at an earlier save",
+        "majority  crates",
+    ];
     workspace.run("check").expect(1, &changes);
 }
 

@@ -21,7 +21,7 @@ pub(super) fn finding(mutant: &Mutant, verdict: &Verdict, folder: &Path) -> Find
          Read section \"{passage}\" of the handout"
     );
     if folder.join("LESSON.md").is_file() {
-        remedy += &format!(" and the lesson, crates/{exercise}/LESSON.md");
+        remedy += " and the lesson";
     }
     remedy.push('.');
 

@@ -31,17 +31,16 @@ impl Stopped {
 
     /// Stops because the machine or the grader failed.
     pub(super) fn grader_error(why: &str) -> Self {
-        let remedy = format!(
-            "run `{} doctor`, and run the command again when `doctor` reports no problem",
-            command()
-        );
-        Self::ungraded("grader", why, &remedy)
+        let doctor = format!("{} doctor", command());
+        let remedy =
+            format!("run `{doctor}`, and run the command again when `doctor` reports no problem");
+        Self::ungraded("grader", why, &remedy).suggesting(doctor)
     }
 
     /// Stops because a process could not be run, or its result cannot be trusted.
     pub(super) fn sandbox_error(error: &SandboxError) -> Self {
         let remedy = if error.is_busy() {
-            "close other programs, or grade with fewer `--jobs`"
+            "close other programs, or grade fewer submissions at a time"
         } else if error.is_limited() {
             "have the machine's administrator raise the hard limit, or grade on another machine"
         } else {
@@ -79,30 +78,43 @@ impl Stopped {
     /// Stops because the exercise or its overlay is broken.
     pub(super) fn broken_exercise(exercise: &Exercise, why: &str) -> Self {
         let name = &exercise.name;
-        let remedy = match exercise.overlay_origin() {
+        let (suggested, remedy) = match exercise.overlay_origin() {
             // `verify` ignores overlays, so it would not show the problem.
-            Some(folder) => format!(
-                "fix it (`{}` tries the tests on the reference), then grade again with `--overlay`",
-                overlay_command(name, folder)
-            ),
-            None => format!(
-                "fix it (`cargo xtask verify {name}` checks the whole exercise), then grade again"
-            ),
+            Some(folder) => {
+                let grade = overlay_command(name, folder);
+                let remedy = format!(
+                    "fix it (`{grade}` tries the tests on the reference), then grade again with \
+                     `--overlay`"
+                );
+                (grade, remedy)
+            }
+            None => {
+                let verify = format!("{} verify {name}", command());
+                let remedy =
+                    format!("fix it (`{verify}` checks the whole exercise), then grade again");
+                (verify, remedy)
+            }
         };
-        Self::ungraded("course", why, &remedy)
+        Self::ungraded("course", why, &remedy).suggesting(suggested)
     }
 
     /// Stops because the reference does not pass the tests of the exercise's overlay.
     pub(super) fn broken_overlay(exercise: &Exercise, why: &str) -> Self {
         let folder = exercise.overlay_origin().unwrap_or(&exercise.folder);
+        let grade = overlay_command(&exercise.name, folder);
         let message = format!(
-            "the instructor must correct the overlay {}: {why}; `{}` shows the failure",
+            "the instructor must correct the overlay {}: {why}; `{grade}` shows the failure",
             folder.display(),
-            overlay_command(&exercise.name, folder)
         );
         // Without the flag, a gradebook would keep using its copy of the broken files.
         let remedy = "no points are lost; grade again with `--overlay` once it is corrected";
-        Self::ungraded("course", &message, remedy)
+        Self::ungraded("course", &message, remedy).suggesting(grade)
+    }
+
+    /// Records the command that the finding's text suggests, so that it can be adapted to a reader.
+    fn suggesting(mut self, command: String) -> Self {
+        self.findings[0].command = Some(command);
+        self
     }
 
     /// Stops without a grade. `culprit` is the subject of the finding.

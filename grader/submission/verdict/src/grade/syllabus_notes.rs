@@ -58,10 +58,7 @@ pub fn note_other_version(
     };
 
     let subject = "This was written for the other version of the exercise";
-    let message = format!(
-        "{evidence} In a class, ask your instructor which one counts. To grade the {written_for} \
-         version, use this command:"
-    );
+    let message = format!("{evidence} In a class, ask your instructor which one counts.");
     let note = Finding {
         version_note: Some(VersionNote::OtherVersion),
         ..Finding::new(subject, message, None)

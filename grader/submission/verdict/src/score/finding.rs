@@ -1,5 +1,6 @@
 //! The problems that a report shows to the student.
 
+use formats::reader::Reader;
 use serde::{Deserialize, Serialize};
 use source::Place;
 
@@ -134,6 +135,22 @@ impl Finding {
         }
     }
 
+    /// Rewrites the suggested command so that it works where the `reader` is. If they do not have
+    /// that command, they get other advice.
+    pub fn address_to(&mut self, reader: Reader) {
+        let Some(command) = self.command.take() else {
+            return;
+        };
+        self.command = reader.adapt(&command);
+        let Some(adapted) = &self.command else {
+            self.remedy = reader.other_advice().map(str::to_owned);
+            return;
+        };
+        for text in self.remedy.iter_mut().chain([&mut self.message]) {
+            *text = text.replace(&command, adapted);
+        }
+    }
+
     /// Returns whether this finding describes failed tests: a panic, a `todo!()`, a hang, a stall,
     /// a broken guarantee or a wrong value.
     pub fn is_about_failed_tests(&self) -> bool {
@@ -160,7 +177,30 @@ fn story_advice(command: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::Finding;
+    use super::{Finding, Reader};
+
+    #[test]
+    fn a_command_is_rewritten_for_its_reader_or_replaced_by_other_advice() {
+        let remedy_for = |reader, command: &str| {
+            let mut finding = Finding::new("course", "", Some(&format!("run `{command}`")));
+            finding.command = Some(command.to_owned());
+            finding.address_to(reader);
+            assert!(
+                finding
+                    .command
+                    .iter()
+                    .all(|it| finding.remedy == Some(format!("run `{it}`")))
+            );
+            finding.remedy.unwrap()
+        };
+        let program = "splitbrain";
+        let installed = remedy_for(Reader::Course { program }, "cargo xtask why raft 1.5");
+        assert_eq!(installed, "run `splitbrain why raft 1.5`");
+        let learner = remedy_for(Reader::Learner, "splitbrain doctor");
+        assert_eq!(learner, "run `cargo xtask doctor`");
+        let student = remedy_for(Reader::Student, "splitbrain doctor");
+        assert_eq!(student, "show this report to your instructor");
+    }
 
     #[test]
     fn a_story_can_be_suggested_and_removed_again() {

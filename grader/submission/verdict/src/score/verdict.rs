@@ -1,5 +1,6 @@
 //! The verdict on one submission, which is the data behind every report.
 
+use formats::reader::Reader;
 use formats::spec::Credit;
 use serde::{Deserialize, Serialize};
 
@@ -93,6 +94,13 @@ impl Verdict {
     pub fn set_ignored(&mut self, mut paths: Vec<String>) {
         paths.retain(|path| self.student_tests.is_none() || !path.starts_with("tests/"));
         self.ignored = paths;
+    }
+
+    /// Rewrites the commands that the findings suggest, so that they work where the `reader` is.
+    pub fn address_to(&mut self, reader: Reader) {
+        for finding in &mut self.findings {
+            finding.address_to(reader);
+        }
     }
 
     /// Returns the findings that reports for people show. This omits the finding about broken
