@@ -1,86 +1,103 @@
-//! A client that is paused before its write (M. Kleppmann, "How to do distributed locking", 2016).
-//!
-//! Alice holds the lock of a file, checks her lease, and is about to write. Then her process is
-//! paused: no renewal is sent, and the lease expires. Bob gets the lock and writes. When Alice's
-//! process resumes, it still relies on the earlier check, and the store refuses its write.
+//! A store that a lock protects, and the story of a client that is paused before its write
+//! (M. Kleppmann, "How to do distributed locking", 2016). You finish the store in step 2 of the
+//! lesson. It is not graded.
 //!
 //! `cargo run -p distributed-lock --example fenced_resource`
 
+use std::collections::HashMap;
+use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
 
-use distributed_lock::{
-    FencingToken, LockClient, LockError, LockHandle, LockService, LockServiceConfig, ManualClock,
-};
+use distributed_lock::{AcquireResult, FencingToken, LockService, LockServiceConfig, ManualClock};
 
-/// A store that refuses writes of earlier holders. It depends neither on the lock service, which may
-/// be unreachable, nor on a clock, which may be wrong.
+/// Holds the report. It depends neither on the lock service, which may be unreachable, nor on a
+/// clock, which may be wrong.
 #[derive(Default)]
-struct FencedFile {
-    greatest: Option<FencingToken>,
-    content: String,
+struct Store {
+    // solution
+    greatest_token: Option<FencingToken>,
+    // end solution
+    report: String,
 }
 
-/// The write came too late.
-#[derive(Debug)]
-struct Stale {
-    token: FencingToken,
-    greatest: FencingToken,
-}
-
-impl FencedFile {
-    /// Accepts the write if its token is **at least** the greatest so far: a holder may write twice.
-    fn write(&mut self, shown: &LockHandle, text: &str) -> Result<(), Stale> {
-        let token = shown.fencing_token;
-        if let Some(greatest) = self.greatest.filter(|greatest| token < *greatest) {
-            return Err(Stale { token, greatest });
+impl Store {
+    /// Replaces the report and returns `true`, unless a later holder of the lock has written to it.
+    fn write(&mut self, token: FencingToken, text: &str) -> bool {
+        // starter: // This store trusts every client. Make it refuse an old token.
+        // solution
+        // A holder may write several times, so an equal token is accepted.
+        if self.greatest_token.is_some_and(|greatest| token < greatest) {
+            return false;
         }
-        self.greatest = Some(token);
-        self.content = text.to_string();
-        Ok(())
+        self.greatest_token = Some(token);
+        // end solution
+        self.report = text.to_owned();
+        true
     }
 }
 
-fn main() -> Result<(), LockError> {
+fn main() -> ExitCode {
+    match tell_story() {
+        Ok(()) => {
+            println!("✓ The store has kept the writes of the two holders in order.");
+            ExitCode::SUCCESS
+        }
+        Err(harm) => {
+            println!("✗ {harm}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Prints the story up to its first mistake, and returns the harm that this does.
+fn tell_story() -> Result<(), &'static str> {
     let clock = Arc::new(ManualClock::new());
     let mut service = LockService::with_clock(LockServiceConfig::default(), clock.clone());
-    let mut file = FencedFile::default();
-    let lease = Duration::from_secs(10);
-    let acquire = |client: &str, service: &mut LockService| {
-        LockClient::new(client.to_string()).acquire_with_auto_renew(service, "file".into(), lease)
-    };
+    let mut store = Store::default();
 
-    let alice = acquire("alice", &mut service)?;
-    clock.advance(Duration::from_secs(300)); // renewed all the time
-    let shown = alice.handle().expect("her lease is renewed");
-    println!(
-        "alice holds the lock with {:?}, so she seems safe to write",
-        shown.fencing_token
-    );
-    assert!(file.write(&shown, "alice's first").is_ok());
+    let alice = acquire(&mut service, "Alice")?;
+    if !write(&mut store, "Alice", alice, "outline") {
+        return Err("The store has refused the holder of the lock.");
+    }
 
+    println!("Alice is paused for a minute, and her lease runs out.");
     clock.jump(Duration::from_secs(60));
-    println!("alice's process was paused for a minute");
+    let bob = acquire(&mut service, "Bob")?;
+    if bob <= alice {
+        return Err("No store can tell who came first. The service must give Bob a greater token.");
+    }
+    if !write(&mut store, "Bob", bob, "figures") {
+        return Err("The store has refused Bob, although he holds the lock now.");
+    }
+    if !write(&mut store, "Bob", bob, "final") {
+        return Err("Bob still holds the lock, and may write as often as he likes.");
+    }
 
-    let bob = acquire("bob", &mut service)?;
-    let newer = bob.handle().expect("it was granted just now");
-    assert!(file.write(&newer, "bob's").is_ok());
-    println!("bob got the lock with {:?}, and wrote", newer.fencing_token);
-
-    // Alice continues with the handle that she got before the pause.
-    let stale = file
-        .write(&shown, "alice's second")
-        .expect_err("bob has written");
-    println!(
-        "alice's late write with {:?} is refused: the store has seen {:?}",
-        stale.token, stale.greatest
-    );
-    assert_eq!(file.content, "bob's");
-
-    // Another check would have shown the loss; but the pause may come after any check.
-    assert!(alice.handle().is_none());
-    drop(alice);
-    assert!(service.is_valid(bob.lock_id(), bob.fencing_token())?);
-    println!("alice's guard is dropped, and bob still holds the lock");
+    println!("Alice resumes, and believes that she still holds the lock.");
+    if write(&mut store, "Alice", alice, "draft") || store.report != "final" {
+        return Err("Alice's draft has overwritten Bob's final report.");
+    }
+    println!("She tries again.");
+    if write(&mut store, "Alice", alice, "draft") {
+        return Err("The refused write has made the store forget Bob's token.");
+    }
     Ok(())
+}
+
+fn acquire(service: &mut LockService, client: &str) -> Result<FencingToken, &'static str> {
+    let lease = Some(Duration::from_secs(30));
+    let result = service.try_acquire("report".into(), client.into(), lease, HashMap::new());
+    let Ok(AcquireResult::Acquired { fencing_token, .. }) = result else {
+        return Err("The service has refused a lock that is free.");
+    };
+    println!("{client} gets the lock, with {fencing_token:?}.");
+    Ok(fencing_token)
+}
+
+fn write(store: &mut Store, client: &str, token: FencingToken, text: &str) -> bool {
+    let is_accepted = store.write(token, text);
+    let outcome = if is_accepted { "accepts" } else { "refuses" };
+    println!("{client} writes {text:?} with {token:?}, and the store {outcome} it.");
+    is_accepted
 }

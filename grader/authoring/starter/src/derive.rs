@@ -44,6 +44,7 @@ use bodies::Filling;
 pub use error::DeriveError;
 pub use kept::{Kept, PublicTests};
 pub(crate) use marker::Marker;
+pub(crate) use marker::example_for_students;
 pub use marker::is_marker;
 pub use prototype::contract_text;
 pub(crate) use skeleton::skeleton;

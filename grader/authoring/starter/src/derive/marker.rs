@@ -32,3 +32,34 @@ impl<'a> Marker<'a> {
 pub fn is_marker(line: &str) -> bool {
     Marker::parse(line).is_some()
 }
+
+/// Removes the regions of the solution from an example program, and puts in the starter's code.
+/// Unlike a library's, an example's other code is given to students as it is.
+pub(crate) fn example_for_students(text: &str) -> String {
+    let mut starter = String::new();
+    let mut is_solution = false;
+    for line in text.split_inclusive('\n') {
+        match Marker::parse(line) {
+            Some(Marker::Solution) => is_solution = true,
+            Some(Marker::End) => is_solution = false,
+            Some(Marker::Starter(code)) => {
+                let indent = &line[..line.len() - line.trim_start().len()];
+                starter += &format!("{indent}{code}\n");
+            }
+            None if !is_solution => starter += line,
+            Some(Marker::Given) | None => {}
+        }
+    }
+    starter
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn an_example_loses_its_solution_and_keeps_the_rest() {
+        let example =
+            "fn f() {\n    // starter: todo!()\n    // solution\n    g()\n    // end solution\n}\n";
+        let starter = super::example_for_students(example);
+        assert_eq!(starter, "fn f() {\n    todo!()\n}\n");
+    }
+}

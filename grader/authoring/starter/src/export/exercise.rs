@@ -31,7 +31,9 @@ pub(super) fn files(
     for (path, text) in exercise.public_files()? {
         files.insert(format!("public/{path}"), text);
     }
-    files.extend(rust_files(exercise, "examples")?);
+    for (path, text) in rust_files(exercise, "examples")? {
+        files.insert(path, crate::derive::example_for_students(&text));
+    }
     files.extend(files_in(exercise, "proto", "proto")?);
     if simulation_package(exercise).is_some() {
         files.extend(rust_files(exercise, SIMULATION)?);
