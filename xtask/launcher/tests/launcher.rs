@@ -112,6 +112,7 @@ fn each_command_builds_only_its_own_program() {
         ("start --syllabus ../workspace", "start"),
         ("list", "start"),
         ("write-solution raft-core here", "start"),
+        ("add-exercise ../workspace raft-core", "start"),
         ("start --help", "xtask"),
         ("verify raft-core -h", "xtask"),
         ("grade --class a --help", "xtask"),

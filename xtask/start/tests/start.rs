@@ -131,14 +131,16 @@ fn only_a_workspace_with_the_same_protocol_gets_an_answer() {
 #[test]
 fn a_mistaken_call_is_a_usage_error() {
     let home = tempfile::tempdir().unwrap();
-    for arguments in [
-        &["start"][..],
-        &["start", ""],
-        &["start", "my", "course"],
-        &["start", "--sylabus"],
-    ] {
-        check(&run(home.path(), arguments), 2, "takes one argument");
+    for arguments in [&["start"][..], &["start", ""], &["start", "--sylabus"]] {
+        check(&run(home.path(), arguments), 2, "needs the folder");
     }
+    let workspace = home.path().join("my");
+    let my = workspace.to_str().unwrap();
+    let unquoted = run(home.path(), &["start", my, "course"]);
+    check(&unquoted, 2, "no exercise called `course`");
+    let unknown = run(home.path(), &["start", my, "--plan", "rat"]);
+    check(&unknown, 2, "unknown plan `rat`");
+    assert!(!workspace.exists());
     std::fs::write(home.path().join("notes.txt"), "").unwrap();
     let occupied = home.path().to_str().unwrap();
     check(&run(home.path(), &["start", occupied]), 2, occupied);

@@ -1,5 +1,7 @@
 //! Runs the student's commands in workspaces that are exported from a tiny course.
 
+#[cfg(unix)]
+mod advice;
 mod chapters;
 mod check;
 mod computer;
@@ -13,8 +15,12 @@ mod migrate;
 #[cfg(unix)]
 mod places;
 mod project;
+#[cfg(unix)]
+mod raft_route;
 mod replay;
 mod reset;
+#[cfg(unix)]
+mod route;
 mod stories;
 mod submit;
 #[cfg(unix)]

@@ -151,7 +151,7 @@ impl Workspace {
         names
     }
 
-    fn course(&self) -> Course {
+    pub fn course(&self) -> Course {
         Course::find(&self.folder.path().join("course")).unwrap()
     }
 

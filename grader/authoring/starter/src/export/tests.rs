@@ -9,6 +9,7 @@ use super::{ExportError, Files, destination, export, renew, select_exercises, wo
 
 pub(super) mod interruptions;
 mod links;
+mod selection;
 mod updates;
 
 const ROOT: &str = r#"[workspace]
@@ -134,9 +135,9 @@ fn starter(text: &str) -> Files {
 fn exported(course: &Course, starter: Files) -> Result<Files, ExportError> {
     workspace(
         course,
-        &select_exercises(course, &[]).unwrap(),
+        &select_exercises(course, &["quorum".to_owned()]).unwrap(),
         &[starter],
-        false,
+        &Record::default(),
     )
 }
 

@@ -282,7 +282,8 @@ fn exercises_are_added_and_one_that_the_course_drops_stays_whole() {
     assert_eq!(renewal.added, ["later"]);
     assert_eq!(
         (renewal.updated, renewal.copies),
-        (vec!["quorum".to_owned()], vec![])
+        (vec![], vec![]),
+        "no file of `quorum` has changed"
     );
 
     std::fs::remove_dir_all(fixture.course.root().join("crates/later")).unwrap();
@@ -310,6 +311,35 @@ fn start_adds_a_new_exercise_but_not_one_that_the_learner_has_removed() {
         assert_eq!(fixture.start(), NONE);
     }
     assert_eq!(fixture.update_with(&["later".to_owned()]).added, ["later"]);
+}
+
+#[test]
+fn start_remembers_the_plan_and_adds_other_exercises_only_on_request() {
+    let mut fixture = Fixture::new();
+    fixture.add_exercise();
+    let path = fixture.course.root().join("spec/course.json");
+    let mut outline: serde_json::Value =
+        serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+    outline["plans"] = serde_json::json!([
+        {"name": "short", "weeks": [{"topic": "Votes", "exercises": ["quorum"]}]}
+    ]);
+    fixture.edit_course("spec/course.json", &outline.to_string());
+    fixture.course = Course::find(fixture.course.root()).unwrap();
+
+    let to = fixture.folder.path().join("learner");
+    let exercises_after = |plan: Option<&str>, all| {
+        let selection = Selection {
+            plan: plan.map(Into::into),
+            all,
+            exercises: Vec::new(),
+        };
+        let (exported, _) = start(&fixture.course, &selection, &to, None).unwrap();
+        exported.exercises.join(" ")
+    };
+    assert_eq!(exercises_after(Some("short"), false), "quorum");
+    assert_eq!(exercises_after(None, false), "quorum");
+    assert_eq!(exercises_after(None, true), "quorum later");
+    assert_eq!(exercises_after(Some("short"), false), "quorum later");
 }
 
 #[test]
