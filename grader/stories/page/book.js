@@ -98,7 +98,7 @@ function startPlayground(place, showStory) {
  * What a deck's keys do to a live figure. `forward` and `back` return whether there was a step to take. A story
  * also has a `place`, to which `resume` returns after a reload.
  * @typedef {{hasRule: boolean, index: number}} StoryPlace
- * @typedef {{forward: () => boolean, back: () => boolean, toggleRule: () => void, place?: StoryPlace, resume?: (place: StoryPlace) => void}} SlideFigure
+ * @typedef {{forward: () => boolean, back: () => boolean, rewind: () => void, toggleRule: () => void, place?: StoryPlace, resume?: (place: StoryPlace) => void}} SlideFigure
  */
 
 /**

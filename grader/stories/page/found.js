@@ -156,6 +156,8 @@ export class FoundSteps {
     const { ask, stories } = this.#setting;
     const figure = html("div", { class: "replay" }, html("h2", { tabindex: -1 }, "Watch it step by step"));
     fill(this.element, figure);
+    // The list's heading may get the focus. Its arrow keys step through the figure too, and do not turn the book's page.
+    this.element.onkeydown = (event) => void (figure.isConnected && figure.onkeydown?.(event));
     try {
       const narrated = await this.#narrate(start, moves, story);
       // The visitor may have gone on to another run.

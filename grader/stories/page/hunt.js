@@ -74,6 +74,8 @@ export async function openHunt(parent, { id, engine, outline, plot, sheet, hando
   const buttons = html("span", { class: "buttons" });
   const panel = html("div", { class: "hunt" }, buttons, news);
   let progress = storedProgress(key);
+  /** Whether the last view had a broken guarantee. @type {boolean | undefined} */
+  let wasWon;
 
   /** @param {Partial<Progress>} change */
   function update(change) {
@@ -141,7 +143,12 @@ export async function openHunt(parent, { id, engine, outline, plot, sheet, hando
     if (!goal.hasChildNodes()) fill(goal, ...huntGoal(handout, guarantees));
     score.textContent = `Moves: ${count}. Par: ${par}.`;
     const isBest = progress.best === 0 || count < progress.best;
-    if (isBest && findings.some((it) => it.is_broken_guarantee)) update({ best: count });
+    const isWon = findings.some((it) => it.is_broken_guarantee);
+    if (isBest && isWon) update({ best: count });
+    // The news is below the picture, where a reader who goes on playing would miss it.
+    if (isWon && wasWon === false && !progress.verdict)
+      news.querySelector(".question")?.scrollIntoView({ block: "nearest", behavior: "instant" });
+    wasWon = isWon;
   }
 
   const additions = { inToolbar: score, abovePicture: goal, belowText: panel };

@@ -124,7 +124,7 @@ export function stopText(scenes, stops, index) {
 export const ownMoveText = (view, { own }) => [
   ...stepText({ ...view, sentence: view.sentence || `\`${own.at(-1)}\` changes nothing.` }, `Your move ${own.length}:`),
   ...view.notes.map((note) => paragraph("note", "", note)),
-  view.timeline.slice(0, -1).some((entry) => entry.broken) &&
+  view.timeline.slice(0, view.first_entries.at(-1)).some((entry) => entry.broken) &&
     paragraph("note", "", "The run has gone on since the guarantee broke, so the picture shows a later moment."),
 ];
 

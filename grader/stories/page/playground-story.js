@@ -39,8 +39,9 @@ export class WrittenStory {
     const notice = paragraph("", "✗", `${reason} Press “Next” to follow a written story in which it ${outcome}.`);
     const back = button("playground", "Back to the playground", () => this.#close());
     const header = html("div", { class: "live missed", tabindex: -1 }, notice, back);
-    const figure = html("div");
-    fill(this.element, header, figure);
+    // The header gets the focus, so it has to be inside the element that takes the arrow keys.
+    const figure = html("div", {}, header);
+    fill(this.element, figure);
     try {
       /** @type {Outline} */
       const outline = await ask({ ask: "outline", stories });

@@ -37,6 +37,10 @@ export class SlidePlayground {
     this.#onChange();
   }
 
+  rewind() {
+    if (this.#story) this.setStory(undefined);
+  }
+
   forward() {
     if (!this.#story) return false;
     if (!this.#story.forward()) this.setStory(undefined);

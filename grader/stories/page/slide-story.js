@@ -37,6 +37,7 @@ export class SlideStory {
   /** The beats that a clicker moves through, and the current place among them. @type {Beat[]} */
   #path = [];
   #place = 0;
+  #startsWithRule = false;
   #endsWithRule = false;
   #picture = new BoardPicture({ isInteractive: false });
   #words = html("div", { class: "words", role: "status" });
@@ -72,7 +73,13 @@ export class SlideStory {
     }
     this.#picture.prepareFor(this.#endings.map((it) => it.view));
     this.#endsWithRule = shows === "both";
-    await this.#enterRun(shows === "with", 0);
+    this.#startsWithRule = shows === "with";
+    await this.#enterRun(this.#startsWithRule, 0);
+  }
+
+  /** Returns to the story's opening. */
+  rewind() {
+    if (this.#place > 0 || this.place.hasRule !== this.#startsWithRule) void this.#enterRun(this.#startsWithRule, 0);
   }
 
   /** Replaces the text until the next press. @param {string} text */

@@ -39,7 +39,8 @@ fn run_simulation(exercise: &str, arguments: &[&str], session: Session) -> Resul
     let name = session.playable(exercise)?.name;
     let simulation = RunningCopy::new(build(course, &format!("{name}-{SIMULATION}"))?);
     let path = simulation.path();
-    let status = Command::new(path)
+    let status = simulation
+        .command()
         .args(arguments)
         .envs(target_variable(course))
         .current_dir(course.root())

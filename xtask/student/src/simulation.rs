@@ -1,7 +1,6 @@
 //! Implements `play` and `why`, which run an exercise's simulation on the student's code.
 
 use std::path::PathBuf;
-use std::process::Command;
 
 use formats::catalogue::Exercise;
 use formats::exported::PROJECTS;
@@ -155,7 +154,8 @@ pub fn run(
 ) -> Result<u8, Failure> {
     let copy = RunningCopy::new(path);
     let program = copy.path();
-    let status = Command::new(program)
+    let status = copy
+        .command()
         .args(arguments)
         .envs(environment)
         .envs(std::env::current_exe().map(|own| (COMMANDS_VARIABLE, own)))

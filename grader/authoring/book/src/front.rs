@@ -77,9 +77,11 @@ pub(super) fn files(
         .replace("{{title}}", &escape_html(title));
 
     let style = include_str!("assets/front.css").to_owned();
+    let theme = include_str!("assets/theme.js").to_owned();
     Ok(Some(Files::from([
         ("index.html".to_owned(), page),
         ("live/front.css".to_owned(), style),
+        ("live/theme.js".to_owned(), theme),
         (
             "live/front.js".to_owned(),
             format!("{PLACE_SCRIPT}startFrontPage({frames});\n"),

@@ -74,6 +74,7 @@ fn a_reader_steps_through_a_story_and_can_read_every_figure() {
     }
 
     slides::present_every_deck(&mut browser, &folder.path().join("book"));
+    assert_drawings_fit_in_a_wide_font(&mut browser);
 
     browser.without_scripts();
     browser.open(&page("raft-core-stories"));
@@ -99,6 +100,22 @@ fn assert_figures_are_legible(browser: &mut Browser, place: &str) {
             }).map(it => it.outerHTML))",
     );
     assert_eq!(faults, json!([]), "{place}");
+}
+
+/// A computer without the drawings' fonts usually falls back to DejaVu Sans, which is wider.
+fn assert_drawings_fit_in_a_wide_font(browser: &mut Browser) {
+    for entry in std::fs::read_dir(course().root().join("docs/book/drawings")).unwrap() {
+        let path = entry.unwrap().path();
+        browser.open(&path);
+        let clipped = browser.eval(
+            "[...document.querySelectorAll('text')].filter(it => {
+                it.style.fontFamily = 'DejaVu Sans';
+                const [text, all] = [it, document.documentElement].map(it => it.getBoundingClientRect());
+                return text.left < all.left || text.right > all.right;
+            }).map(it => it.textContent)",
+        );
+        assert_eq!(clipped, json!([]), "in {}", path.display());
+    }
 }
 
 fn build(folder: &Path) {

@@ -5,6 +5,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 /// An executable that can run while cargo rebuilds the original. If it is a copy, the file is
 /// removed on drop.
@@ -19,6 +20,14 @@ impl RunningCopy {
     pub fn new(built: PathBuf) -> Self {
         let copy = cfg!(windows).then(|| make_copy(&built)).flatten();
         Self { built, copy }
+    }
+
+    /// Returns a command that starts the executable. It gets this process's id, so that the server
+    /// of `play --web` can stop once this process has ended.
+    pub fn command(&self) -> Command {
+        let mut command = Command::new(self.path());
+        command.env("SPLITBRAIN_PARENT", std::process::id().to_string());
+        command
     }
 
     /// The path of the executable to start.

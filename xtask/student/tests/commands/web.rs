@@ -5,6 +5,7 @@ use std::net::TcpStream;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::time::{Duration, Instant};
 
 use serde_json::json;
 use test_support::browser::Browser;
@@ -72,6 +73,16 @@ pub fn shows_a_failed_run_until_the_project_is_corrected(
     expect("passes with this seed");
 }
 
+/// Ends only the command, as `kill` does, and waits until its server has stopped too.
+fn stops_with_its_command(mut server: ProcessGroup, host: &str) {
+    server.0.kill().unwrap();
+    let deadline = Instant::now() + Duration::from_secs(120);
+    while TcpStream::connect(host).is_ok() {
+        assert!(Instant::now() < deadline, "{host} is still being served");
+        std::thread::sleep(Duration::from_millis(100));
+    }
+}
+
 /// Follows a link in the open page, leaves its run for the playground, and returns to it.
 fn keeps_the_moves_of_free_play(browser: &mut Browser, address: &str) {
     load(browser, &format!("{address}#run=free+play"), ".ring");
@@ -90,7 +101,7 @@ fn keeps_the_moves_of_free_play(browser: &mut Browser, address: &str) {
 
 /// The workspace at `root` has a raft-core whose members vote twice, and `correct` repairs it.
 pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl Fn()) {
-    let (_server, address) = serve(root, "xtask play raft-core");
+    let (server, address) = serve(root, "xtask play raft-core");
     let mut browser = Browser::start();
     let page_after_loading = |browser: &mut Browser, address: &str, moves: &str| {
         let page = format!("{address}#run=two-leaders&step=99{moves}");
@@ -144,4 +155,5 @@ pub fn shows_two_leaders_until_the_code_is_corrected(root: &Path, correct: impl 
     let mut response = String::new();
     connection.read_to_string(&mut response).unwrap();
     assert!(response.starts_with("HTTP/1.1 403"), "{response}");
+    stops_with_its_command(server, host);
 }

@@ -92,8 +92,11 @@
   const show = (newIndex, newStep = 0) => {
     const slide = slides[newIndex];
     if (!slide) return;
+    // Only stepping back enters a slide at its end. Otherwise, a story must not open at its answer.
+    const startsOver = newIndex !== index && newStep === 0;
     index = newIndex;
     step = Math.min(newStep, lastStep(slide));
+    if (startsOver) figures.get(slide)?.rewind();
     const page = pagesOf(slide)[step] ?? pagesOf(slide)[0];
     find(".page").forEach((it) => it.classList.toggle("shown", it === page));
     hideAnswers(true);

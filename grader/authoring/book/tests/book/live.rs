@@ -380,6 +380,9 @@ impl Reader<'_> {
         self.click(&["deliver 2 3"]);
         self.assert_shows(".move", "Member 3 wins the election for term 1");
         self.assert_shows(".finding", "✗ One term had two leaders");
+        assert!(!self.text(".note").contains("has gone on"));
+        let is_in_sight = "getBoundingClientRect().bottom <= innerHeight + 1";
+        assert_eq!(self.property(".hunt .question", is_in_sight), true);
         let link = self.property(".hint a", "getAttribute('href')");
         let (page, anchor) = link.as_str().unwrap().split_once('#').unwrap();
         let handout = std::fs::read_to_string(self.html.join(page)).unwrap();

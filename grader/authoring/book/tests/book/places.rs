@@ -24,6 +24,31 @@ pub(crate) fn keep_the_place_and_the_address(browser: &mut Browser, html: &Path)
     browser.open(&html.join("slides-08-raft-elections.html"));
     reload_a_deck(browser);
     use_a_slider_on_a_slide(browser);
+    step_with_keys_in_a_linked_story(browser, html);
+    keep_the_theme_on_the_front_page(browser, html);
+}
+
+fn step_with_keys_in_a_linked_story(browser: &mut Browser, html: &Path) {
+    let page = html.join("distributed-lock-playground.html");
+    browser.visit(&format!("file://{}#run=dead-holder", page.display()));
+    browser.wait_for("document.activeElement.matches('.missed')");
+    press(browser, "ArrowRight", 39);
+    browser.wait_for("document.querySelector('.written-story .scene')");
+}
+
+fn keep_the_theme_on_the_front_page(browser: &mut Browser, html: &Path) {
+    for (system, chosen, expected) in [("light", "navy", "dark"), ("dark", "rust", "light")] {
+        browser.look_like(1280, 720, system);
+        browser.open(&html.join("start.html"));
+        browser.eval(&format!(
+            "{}.click()",
+            element(&format!("#mdbook-theme-{chosen}"))
+        ));
+        browser.open(&html.join("index.html"));
+        let scheme = browser.eval("getComputedStyle(document.documentElement).colorScheme");
+        assert_eq!(scheme, expected, "with the theme {chosen}");
+    }
+    browser.eval("localStorage.removeItem('mdbook-theme')");
 }
 
 fn element(selector: &str) -> String {
@@ -72,6 +97,12 @@ fn find_two_failures_and_share_the_second(browser: &mut Browser) {
     let failure = browser.eval(&verdict);
     reload(browser);
     browser.wait_for(&element(".replay .ring"));
+    // The heading of the list has the focus, but its keys must reach the figure below it.
+    browser.wait_for("document.activeElement.matches('.found > h2')");
+    press(browser, "ArrowRight", 39);
+    browser.wait_for(&element(".replay [data-key=back][aria-disabled=false]"));
+    press(browser, "ArrowLeft", 37);
+    browser.wait_for(&element(".replay [data-key=back][aria-disabled=true]"));
     assert_eq!(browser.eval(&verdict), failure);
     assert_eq!(browser.eval(RULES_OFF), json!(["rule log-behind"]));
 

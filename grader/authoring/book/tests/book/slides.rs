@@ -105,4 +105,10 @@ fn pick_a_story_and_return_to_its_failure(browser: &mut Browser) {
     assert_eq!(after("PageDown"), repair);
     assert_eq!(after("PageUp"), failure);
     assert_eq!(after("r"), repair);
+
+    // A second pass meets the story at its opening.
+    press(browser, "ArrowUp", 0);
+    press(browser, "ArrowDown", 0);
+    browser.wait_for(IS_IDLE);
+    assert_eq!(browser.eval(state), json!(["opening", "The rule is off"]));
 }
