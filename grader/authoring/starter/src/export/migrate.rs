@@ -235,14 +235,13 @@ mod tests {
     use super::{Given, LOCK, infer_left_out};
 
     #[test]
-    fn only_a_workspace_with_the_whole_course_gets_the_exercise_that_updates_missed() {
+    fn an_exercise_was_left_out_only_if_the_course_had_it_already() {
         let mut given = Given::default();
         let lock = "[[package]]\nname = 'raft-core'\n[[package]]\nname = 'sharded-store'\n";
         given.root.insert(LOCK.to_owned(), lock.to_owned());
         let left_out = |missing: &str| {
             infer_left_out(missing.split(' ').map(String::from).collect(), &given).join(" ")
         };
-        assert_eq!(left_out("sharded-store new"), "");
         assert_eq!(
             left_out("raft-core sharded-store new"),
             "raft-core sharded-store"

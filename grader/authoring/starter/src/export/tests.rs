@@ -2,6 +2,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use course::Course;
+use formats::exported::Record;
 use test_support::files::Folder;
 use test_support::fixtures::{run, write};
 
