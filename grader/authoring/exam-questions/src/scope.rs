@@ -123,12 +123,7 @@ mod tests {
                 false,
             ),
             ("raft-core", None, "Is a draft linearizable?", true),
-            (
-                "raft-consensus-deep",
-                None,
-                "Do vector clocks help Raft?",
-                true,
-            ),
+            ("paxos-engine", None, "Do vector clocks help Paxos?", true),
             ("distributed-transactions", None, "Could Raft help?", false),
             ("distributed-transactions", six, "Could Raft help?", true),
         ] {

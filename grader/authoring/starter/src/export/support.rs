@@ -8,8 +8,9 @@ use source::Files;
 
 use super::error::ExportError;
 use super::exercise::read_below;
-use super::tools::SIMULATOR;
 
+/// The packages that simulations need.
+pub(super) const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The library that public tests use, and its macro. Students get them without their own tests.
 const TEST_KIT: [&str; 2] = ["test-kit", "test-kit-macros"];
 /// Tests of data that the references have stored, which a student's solution need not read.

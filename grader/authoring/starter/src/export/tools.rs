@@ -12,6 +12,7 @@ use super::error::ExportError;
 use super::exercise::{in_folder, read, simulation_package};
 use super::manifest::{self, ManifestError, PackageNames};
 use super::parallel;
+use super::support::SIMULATOR;
 use crate::handout::Handout;
 use crate::public_tests;
 
@@ -21,8 +22,6 @@ const STUDENT: &str = "student";
 const COMMANDS: [&str; 5] = [STUDENT, "formats", "processes", "source", "source-checks"];
 /// The package that lets a learner's workspace reuse the checkout's build of the commands.
 const LAUNCHER: &str = "launcher";
-/// The packages that simulations need.
-pub(super) const SIMULATOR: [&str; 2] = ["testbed", "spacetime"];
 /// The package behind `play` and `why`, for the simulations that use it.
 const STORIES: &str = "stories";
 /// The package that runs a student's own project as real processes.
