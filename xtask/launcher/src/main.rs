@@ -59,7 +59,7 @@ fn in_checkout(root: &Path, arguments: &[OsString]) -> Result<ExitCode, LaunchEr
     Ok(code.into())
 }
 
-/// Returns the first of a command's `arguments` that is neither its name, a flag nor a flag's value.
+/// Returns the first of a command's `arguments` that is not its name, a flag or a flag's value.
 fn workspace_in(arguments: &[OsString]) -> Option<&OsString> {
     let is_flag = |word: &OsString| word.as_encoded_bytes().starts_with(b"-");
     let mut pairs = arguments.array_windows();

@@ -61,8 +61,8 @@ pub fn describe(renewal: &export::Renewal, to: &Path) -> String {
     text
 }
 
-/// Says which version each exercise in the workspace at `to` has, unless all are full. It also names
-/// the exercises that the workspace cannot have beside them.
+/// Says which version each exercise in the workspace at `to` has, unless all are full. It also
+/// names the exercises that the workspace cannot have beside them.
 pub fn describe_versions(course: &Course, exported: &export::Exported, to: &Path) -> String {
     let with_version = |version| {
         let mut names = exported.exercises.clone();

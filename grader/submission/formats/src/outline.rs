@@ -1,5 +1,5 @@
-//! The structure of a course: its parts, the order of its exercises and chapters, and the plans that
-//! lead through it.
+//! The structure of a course: its parts, the order of its exercises and chapters, and the plans
+//! that lead through it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;

@@ -45,8 +45,8 @@ pub(super) fn text(
         }
     }
     if is_learners && exercises.len() < course.written().len() {
-        reading += "\nThe course has more exercises, which `cargo xtask list` shows. To add one, name \
-                    it in any command, as in `cargo xtask next EXERCISE`.";
+        reading += "\nThe course has more exercises, which `cargo xtask list` shows. To add one, \
+                    name it in any command, as in `cargo xtask next EXERCISE`.";
     }
     let plan = record.plan.as_deref().unwrap_or_default();
     let route = route_section(course.outline().stops_of(plan), exercises);
