@@ -69,7 +69,7 @@ fn a_plan_is_exported_with_its_exercises_and_no_link_to_the_course() {
             .output()
             .unwrap()
     };
-    check(&export("7-weeks"), 2, "are: 6-weeks, 14-weeks, core");
+    check(&export("7-weeks"), 2, "are: 6-weeks, 14-weeks, raft, core");
     let expected = "wrote distributed-fundamentals, vector-clock, cap-analyzer, raft-core, \
         distributed-transactions to";
     check(&export("6-weeks"), 0, expected);

@@ -254,6 +254,11 @@ pub(super) fn for_support_package(
     exported: &PackageNames,
 ) -> Result<Member, ManifestError> {
     let (path, mut manifest) = read_in_folder(folder)?;
+    // A test may include a benchmark's file, so the file stays, but must not become a target.
+    if manifest.contains_key(BENCHMARKS) {
+        manifest["package"]["autobenches"] = toml_edit::value(false);
+    }
+
     let mut absent = dependencies(manifest.as_table());
     absent.retain(|(name, item)| {
         item.get("optional").is_some() && item.get("path").is_some() && !exported.contains(name)
