@@ -8,12 +8,12 @@ use stories::picture::{Picture, Viewpoint};
 use stories::{Playable, Playground, Scenario, Step, letters, list, parse_command, with_letters};
 use testbed::{Cluster, World, ms};
 
-use crate::RaftState;
 use crate::simulation::node::{self, Node, Wire};
 use crate::simulation::properties::{
     ELECTION_SAFETY, LEADER_COMPLETENESS, LOG_MATCHING, Property, STATE_MACHINE_SAFETY,
 };
 use crate::simulation::random_run;
+use crate::{RaftConfig, RaftCore, RaftState};
 
 const PROPERTIES: [&Property; 4] = [
     &ELECTION_SAFETY,
@@ -21,6 +21,18 @@ const PROPERTIES: [&Property; 4] = [
     &LEADER_COMPLETENESS,
     &STATE_MACHINE_SAFETY,
 ];
+
+/// Whether `propose` has been written. Until then, the playground has elections but no clients.
+fn takes_commands() -> bool {
+    let config = RaftConfig {
+        node_id: 1,
+        cluster: vec![1, 2, 3],
+        election_timeout_min: 150,
+        election_timeout_max: 300,
+        heartbeat_interval: 50,
+    };
+    stories::is_written(|| RaftCore::new(config).propose(0_u64))
+}
 
 impl Playable for Node {
     const NODES: &str = "1 2 3";
@@ -128,7 +140,7 @@ impl Playable for Node {
     }
 
     fn client_inputs(&self, turn: usize, _: &[String]) -> Vec<String> {
-        if self.raft.state() == RaftState::Leader {
+        if self.raft.state() == RaftState::Leader && takes_commands() {
             vec![format!("propose {}", letters(turn))]
         } else {
             Vec::new()

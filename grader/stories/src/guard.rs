@@ -18,6 +18,18 @@ thread_local! {
     static FIRST_PANIC: RefCell<Option<String>> = const { RefCell::new(None) };
 }
 
+/// Returns whether `call` gets by without reaching a `todo!()`. With this, a playground can leave
+/// out the inputs that a learner's code cannot take yet.
+pub fn is_written<T>(call: impl FnOnce() -> T) -> bool {
+    // This usually runs inside another `catch_panic`, which must not notice.
+    let was_catching = IS_CATCHING.get();
+    let earlier_panic = FIRST_PANIC.take();
+    let result = catch_panic(call);
+    IS_CATCHING.set(was_catching);
+    FIRST_PANIC.set(earlier_panic);
+    !result.is_err_and(|message| message.contains("not yet implemented"))
+}
+
 /// Runs `work`, and returns the location and the message of the first panic on this thread as an
 /// error, even if an async runtime has caught that panic.
 pub(crate) fn catch_panic<T>(work: impl FnOnce() -> T) -> Result<T, String> {
@@ -95,4 +107,17 @@ pub(crate) fn within<T>(limit: Duration, context: &str, work: impl FnOnce() -> T
         let _done = done;
         work()
     })
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    #[allow(clippy::todo, reason = "it stands for a learner's code")]
+    fn only_a_todo_counts_as_unwritten_and_the_caller_does_not_notice_it() {
+        let answers = super::catch_panic(|| {
+            let calls: [fn(); 3] = [|| (), || todo!(), || panic!("a bug")];
+            calls.map(super::is_written)
+        });
+        assert_eq!(answers, Ok([true, false, true]));
+    }
 }
