@@ -27,7 +27,9 @@ pub(super) fn text(
     let rust = rust_version.map_or("Rust".to_owned(), |version| {
         format!("Rust {version} or newer")
     });
-    let tables = exercise_tables(course, exercises, files);
+    let plan = record.plan.as_deref().unwrap_or_default();
+    let route = route_section(course.outline().stops_of(plan), exercises);
+    let tables = exercise_tables(course, exercises, files, !route.is_empty());
     let mut reading = String::new();
     if !course.outline().chapters.is_empty() {
         reading += " The rows marked \"Read\" are chapters on the theory, with no code to write.";
@@ -48,8 +50,6 @@ pub(super) fn text(
         reading += "\nThe course has more exercises, which `cargo xtask list` shows. To add one, \
                     name it in any command, as in `cargo xtask next EXERCISE`.";
     }
-    let plan = record.plan.as_deref().unwrap_or_default();
-    let route = route_section(course.outline().stops_of(plan), exercises);
     let rules: String = RULES.iter().map(|rule| rule_row(rule)).collect();
     let commands = if has_commands {
         commands_section(example, is_learners)
@@ -227,10 +227,18 @@ fn rule_row(rule: &Rule) -> String {
 }
 
 /// Returns a table for each part of the course that has an exported exercise. The chapters of other
-/// parts are added to the next table, or to the last one.
-fn exercise_tables(course: &Course, exercises: &[Exercise], files: &Files) -> String {
+/// parts are added to the next table, or to the last one. On a route, which does without them, the
+/// chapters of absent exercises are listed at the end instead.
+fn exercise_tables(
+    course: &Course,
+    exercises: &[Exercise],
+    files: &Files,
+    is_route: bool,
+) -> String {
     let mut text = String::new();
     let mut rows = String::new();
+    let mut further = String::new();
+    let is_exported = |package: &String| exercises.iter().any(|it| it.name == *package);
     let find = |place: &Placement| {
         exercises
             .iter()
@@ -244,7 +252,14 @@ fn exercise_tables(course: &Course, exercises: &[Exercise], files: &Files) -> St
                         rows += &exercise_row(exercise, place);
                     }
                 }
-                Step::Chapter(chapter) => rows += &chapter_row(chapter, files),
+                Step::Chapter(chapter) => {
+                    let mut neighbours = chapter.before.iter().chain(&chapter.after);
+                    if is_route && !neighbours.any(is_exported) {
+                        further += &format!("- {}\n", chapter_link(chapter, files));
+                    } else {
+                        rows += &format!("| Read | {} | | | |\n", chapter_link(chapter, files));
+                    }
+                }
             }
         }
         if places.iter().any(|place| find(place).is_some()) {
@@ -255,13 +270,17 @@ fn exercise_tables(course: &Course, exercises: &[Exercise], files: &Files) -> St
             text += &std::mem::take(&mut rows);
         }
     }
-    text + &rows
+    text += &rows;
+    if !further.is_empty() {
+        text += &format!("\n### Further reading, if you like\n\n{further}");
+    }
+    text
 }
 
-fn chapter_row(chapter: &Chapter, files: &Files) -> String {
+fn chapter_link(chapter: &Chapter, files: &Files) -> String {
     let path = chapter.path();
     let title = chapter::title(&files[&path]).unwrap_or(&chapter.name);
-    format!("| Read | [{}]({path}) | | | |\n", title.replace('|', "\\|"))
+    format!("[{}]({path})", title.replace('|', "\\|"))
 }
 
 fn exercise_row(exercise: &Exercise, place: &Placement) -> String {

@@ -42,7 +42,11 @@ fn the_raft_route_has_its_two_exercises_and_only_their_server() {
     let names: Vec<String> = wanted(&selection).into_iter().collect();
     let (exercises, files) = assemble(&real_course(), &names, &record).unwrap();
     assert_eq!(exercises, ["raft-core", "raft-node"]);
-    assert!(files["README.md"].contains("| step 3 of [raft-core]"));
+    let readme = &files["README.md"];
+    assert!(readme.contains("| step 3 of [raft-core]"), "{readme}");
+    let order = ["| `raft-core` |", "| `raft-node` |", "two-generals.md"];
+    let places = order.map(|part| readme.find(part).expect(part));
+    assert!(places.is_sorted(), "{readme}");
 
     let servers = &files["crates/nodes/Cargo.toml"];
     assert!(servers.contains("default = [\"raft-node\"]"), "{servers}");
