@@ -102,5 +102,14 @@ pub fn describe(workspace: &Workspace, exercise: &Exercise, state: &State) -> St
             "",
         );
     }
+    for earlier in unfinished
+        .iter()
+        .filter_map(|name| workspace.find_exercise(name))
+    {
+        if workspace.is_learners() && workspace.is_ready(earlier, state) {
+            let name = &earlier.spec.package;
+            text += &format!("{name} only lacks a passing grade: cargo xtask grade {name}\n");
+        }
+    }
     text
 }
