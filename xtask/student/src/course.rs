@@ -1,6 +1,7 @@
 //! Implements the commands that need the grader, the hidden tests or the reference: `grade`,
-//! `doctor`, `solution`, `hunt`, `book`, and `replay` of a hidden test. They call the course's
-//! program, which works in its own folders so that nothing hidden ends up in the workspace.
+//! `doctor`, `solution`, `hunt`, `book`, `replay` of a hidden test, and adding an exercise. They
+//! call the course's program, which works in its own folders so that nothing hidden ends up in the
+//! workspace.
 
 mod last_grade;
 mod link;
@@ -72,6 +73,7 @@ pub fn record_grade(
         .ok_or_else(|| Failure::setup("the grader gave no points, so no grade was recorded"))?;
     let result = state::Change::Graded(Some(grade));
     state::record(workspace.root(), package, Some(result))?;
+    check::LastCheck::forget(workspace, exercise)?;
     last_grade::remember_passes(workspace, exercise, &library)?;
     terminal::print(&format!("\n{}", advice(workspace, exercise)));
     terminal::print("Your grade was recorded.\n");
@@ -178,6 +180,20 @@ fn build_hidden_test(
              this workspace with `cargo xtask start` in the course"
         ))
     })
+}
+
+/// Asks the course to add an exercise to the workspace, which has to be loaded again afterwards.
+pub fn add_exercise(workspace: &Workspace, package: &str) -> Result<(), Failure> {
+    let mut program = link::program(workspace, "only your instructor can add an exercise")?;
+    terminal::note(&format!("adding {package} to your workspace"));
+    program.arg("add-exercise").arg(workspace.root());
+    match run(program.arg(package))? {
+        SUCCESS => Ok(()),
+        code => Err(Failure {
+            code,
+            message: format!("{package} was not added"),
+        }),
+    }
 }
 
 pub fn solution(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
