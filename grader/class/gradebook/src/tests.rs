@@ -10,7 +10,6 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use course::{Course, Exercise};
-use formats::version::Version;
 use platforms::person::{IdKind, Person};
 use verdict::score::{Outcome, Points, Times, Verdict};
 
@@ -70,13 +69,10 @@ fn record(book: &mut Gradebook, student: StudentKey, one: HandedIn) {
     book.record(&handed_in).unwrap();
 }
 
-/// Returns the exercise of the tiny course, in the given `version`.
-fn quorum(version: Version) -> Exercise {
+/// Returns the exercise of the tiny course.
+fn quorum() -> Exercise {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests/gate/course");
-    let versions = [("quorum".to_owned(), version)].into();
-    let course = Course::find(&root).unwrap();
-    let course = course.with_class_versions(&root, &versions).unwrap();
-    course.exercise("quorum").unwrap()
+    Course::find(&root).unwrap().exercise("quorum").unwrap()
 }
 
 /// Returns a student's attempts at an `exercise`, with their stored points.
@@ -86,7 +82,7 @@ fn attempts_at(book: &Gradebook, exercise: &Exercise, student: StudentKey) -> Ve
 }
 
 fn attempts_of(book: &Gradebook, student: StudentKey) -> Vec<Attempt> {
-    attempts_at(book, &quorum(Version::Full), student)
+    attempts_at(book, &quorum(), student)
 }
 
 pub(crate) fn parsed(rules: &str) -> Rules {

@@ -156,6 +156,10 @@ fn a_term_of_format_5_gives_the_same_table_whatever_has_become_of_its_spec() {
     assert_eq!(copy.unwrap(), spec);
 }
 
+/// Makes the record of Ada's score in Canvas show that we have uploaded her grade.
+const UPLOADED: &str = r#"UPDATE upload SET record = json_set(record, '$.writes',
+    json('[{"points":20.0,"comment":null}]')) WHERE platform_row = 'Canvas/55/1';"#;
+
 /// Opens the term of format 3 after the SQL `edit`, grades it again, and closes it.
 fn term_of_format_3(edit: &str) -> Stored {
     let files = [
@@ -172,7 +176,9 @@ fn term_of_format_3(edit: &str) -> Stored {
 #[test]
 fn a_score_in_canvas_is_no_late_penalty_if_format_3_does_not_say_which_grade_it_belongs_to() {
     let regraded = "UPDATE grade SET earlier = '[95.0]' WHERE student = 1;";
-    term_of_format_3(regraded).check("? 64.5 55 75", "");
+    term_of_format_3(UPLOADED).check("87 64.5 55 75", "");
+    term_of_format_3(&format!("{UPLOADED}{regraded}"))
+        .check("? 64.5 55 75", "the grade has changed");
 }
 
 #[test]
@@ -183,13 +189,24 @@ fn a_late_attempt_in_canvas_does_not_cost_the_points_of_one_that_was_on_time() {
                    folder, ignored, NULL, 0, 0, times, NULL, tests, NULL FROM attempt WHERE \
                    student = 2; UPDATE upload SET record = json_set(record, '$.kept.percent', \
                    20.0) WHERE platform_row = 'Canvas/55/1';";
-    let (table, _) = term_of_format_3(earlier).marks();
+    let (table, _) = term_of_format_3(&format!("{UPLOADED}{earlier}")).marks();
     assert_eq!(cells(&table, "quorum (of 100)")[0], "60", "{table}");
 }
 
 #[test]
 fn a_term_of_format_3_gives_its_marks_once_it_has_been_graded_again() {
     let mut stored = term_of_format_3("");
+    // Nothing shows whether Ada's score in Canvas is a late penalty, or was entered by hand.
+    stored.check(
+        "? 64.5 55 75",
+        "90 of 100 on the platform, 100 in the gradebook",
+    );
+    stored.results().store(&mut stored.gradebook).unwrap();
+    stored
+        .gradebook
+        .correct(1, "quorum", 90.0.into(), "late")
+        .unwrap();
+
     let (table, _) = stored.marks();
     let rows: Vec<&str> = table.lines().collect();
     let earlier: Vec<&str> = include_str!("tests/marks.csv").lines().collect();

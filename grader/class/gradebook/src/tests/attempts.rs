@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use formats::version::Version;
 use jiff::Timestamp;
 use platforms::person::{IdKind, Person};
 use verdict::score::{Points, Verdict};
@@ -174,9 +173,7 @@ fn attempts_share_a_score_only_if_each_of_their_tests_ended_alike() {
         book.connection.execute(sql, [&name, status]).unwrap();
     }
     let points = |score: &dyn Fn(&Verdict) -> Option<Verdict>| -> Vec<f64> {
-        let attempts = book
-            .attempts(&quorum(Version::Full), Details::Points, score)
-            .unwrap();
+        let attempts = book.attempts(&quorum(), Details::Points, score).unwrap();
         attempts
             .values()
             .map(|own| own[0].verdict.points.unwrap().into())

@@ -84,6 +84,8 @@ CREATE TABLE latest_tests (
     tests    TEXT NOT NULL
 ) STRICT, WITHOUT ROWID;
 INSERT INTO "latest_tests" VALUES('quorum','35e962c8d135d28758d7f6c34740ec328d3ac0f6dd713e053e1d9ea737069ae0 our secret');
+CREATE TABLE platform_deadline (exercise TEXT PRIMARY KEY) STRICT, WITHOUT ROWID;
+INSERT INTO "platform_deadline" VALUES('quorum');
 CREATE TABLE platform_maximum (
     exercise TEXT PRIMARY KEY,
     maximum  REAL NOT NULL

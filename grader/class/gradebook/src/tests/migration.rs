@@ -1,9 +1,12 @@
 //! Tests that the gradebooks of every release open with all that is in them.
 
+use std::path::Path;
+
+use course::Course;
 use formats::version::Version;
 use tempfile::TempDir;
 
-use super::{attempts_at, attempts_of, new_gradebook, quorum};
+use super::{attempts_at, attempts_of, new_gradebook};
 use crate::migrate::VERSION;
 use crate::{Basis, Gradebook, PlatformGrade, Ungraded};
 
@@ -129,7 +132,12 @@ fn the_facts_that_format_8_added_are_read_from_its_sample() {
     assert_eq!(book.strays("quorum").unwrap().len(), 1);
 
     // Of Ada's two attempts, only the second was graded with the class's version.
-    let mut leases = quorum(Version::Syllabus);
+    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let versions = [("vector-clock".to_owned(), Version::Syllabus)].into();
+    let course = Course::find(root)
+        .unwrap()
+        .with_class_versions(root, &versions);
+    let mut leases = course.unwrap().exercise("vector-clock").unwrap();
     leases.name = "leases".to_owned();
     let pushed = attempts_at(&book, &leases, ada).remove(0);
     assert_eq!(pushed.number, 2);
@@ -164,6 +172,7 @@ fn the_facts_that_format_9_added_are_read_from_its_sample() {
     let stray = book.strays("quorum").unwrap().remove(0);
     assert_eq!([stray.label, stray.source], ["by mail", "hw1"]);
     assert_eq!(book.platform_maximum("quorum").unwrap(), Some(20.0));
+    assert!(book.has_platform_deadline("quorum").unwrap());
     let used = book.used_exports("quorum").unwrap().remove(0);
     assert_eq!(used.grades, "digest of the grades");
     assert_eq!(

@@ -3,6 +3,7 @@
 use std::fs;
 use std::path::Path;
 
+use course::Course;
 use gradebook::Gradebook;
 
 use super::{FORMAT_4, PACKAGE, Stored, tiny_course};
@@ -71,9 +72,11 @@ fn a_command_that_may_write_no_settings_leaves_an_old_term_as_it_was() {
 
 #[test]
 fn the_version_and_the_leavers_are_written_into_the_rules() {
-    let edit = "INSERT INTO version VALUES ('quorum', 1); \
+    let edit = "INSERT INTO version VALUES ('vector-clock', 1); \
                 UPDATE student SET is_listed = 0 WHERE id = 1;";
-    let term = Stored::open(&format!("{}{edit}", sample(6)), &[RULES]);
+    let course = Course::find(Path::new(PACKAGE)).unwrap();
+    let mut term = Stored::in_course(&course, &format!("{}{edit}", sample(6)), &[RULES]);
+    term.setup.convert(&mut term.gradebook, true).unwrap();
     let text = fs::read_to_string(term.path(RULES.0)).unwrap();
     assert!(text.contains("syllabus = true"), "{text}");
     assert_eq!(term.results().left, [1].into(), "{text}");

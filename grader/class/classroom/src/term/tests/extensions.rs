@@ -10,7 +10,7 @@ use platforms::roster::Roster;
 
 use super::{FORMAT_4, Stored};
 use crate::run::Findings;
-use crate::term::enter_rosters;
+use crate::term::{TermError, enter_rosters};
 
 const WORKSHEET: &str = include_str!("format-4/worksheet.csv");
 const RULES: &str = "time-zone = 'UTC'\nlate-days = 1\nlate.per-day = 10\ndue = 2020-10-05\n\
@@ -26,13 +26,17 @@ fn open(edit: &str, rules: &str) -> Stored {
     Stored::open(&sql, &[("class.toml", &format!("{RULES}{rules}"))])
 }
 
+fn read_worksheet(term: &mut Stored, text: &str) -> Result<(), TermError> {
+    let paths = [term.path("worksheet.csv")];
+    std::fs::write(&paths[0], text).unwrap();
+    enter_rosters(&mut term.gradebook, &term.setup, &paths, Contradiction::Ask)
+}
+
 /// Converts the term, which closes it, and then reads these `worksheets`.
 fn with_worksheets(worksheets: &[&str]) -> Stored {
     let mut term = open("", "");
     for text in worksheets {
-        let paths = [term.path("worksheet.csv")];
-        std::fs::write(&paths[0], text).unwrap();
-        enter_rosters(&mut term.gradebook, &term.setup, &paths, Contradiction::Ask).unwrap();
+        read_worksheet(&mut term, text).unwrap();
     }
     term
 }
@@ -45,7 +49,7 @@ fn with_extension(status: &str, until: &str) -> String {
 #[test]
 fn the_conversion_closes_only_those_who_could_no_longer_gain() {
     for (day, expected) in [
-        ("2020-10-08", "? 100 ? ? ?"),
+        ("2020-10-07", "? 100 ? ? ?"),
         ("2020-10-12", "80 100 60 ? ?"),
         ("2020-10-16", "80 100 60 ? 0"),
         ("2020-10-23", "80 100 60 0 0"),
@@ -106,10 +110,15 @@ fn an_extension_that_a_later_worksheet_shows_reopens_the_exercise() {
 }
 
 #[test]
-fn an_extension_for_another_assignment_changes_no_mark() {
-    let worksheet = with_extension("No submission", "2099-01-10 12:00");
-    let other = worksheet.replace("Participant ", "Participant 1");
-    with_worksheets(&[&other]).check("80 100 60 0 0", "5 of 5");
+fn a_worksheet_with_extensions_for_an_unknown_assignment_is_refused() {
+    let mut term = open("", "");
+    let other = WORKSHEET.replace("Participant ", "Participant 1");
+    let refused = read_worksheet(&mut term, &other).unwrap_err().to_string();
+    assert!(
+        refused.contains("nothing shows which exercise"),
+        "{refused}"
+    );
+    term.check("80 100 60 0 0", "5 of 5");
 }
 
 #[test]

@@ -2,6 +2,8 @@
 //!
 //! In the stored term, Ada submitted `quorum` on 8 October 2020, and Cy on the 4th.
 
+use test_support::two_exercises::TwoExercises;
+
 use super::{FORMAT_4, Stored};
 use crate::doubt::Kind;
 
@@ -9,7 +11,9 @@ use crate::doubt::Kind;
 #[track_caller]
 fn check(edit: &str, rules: &str, expected: &[&str]) {
     let text = format!("time-zone = 'UTC'\nexercises.quorum.due = 2020-10-05\n{rules}");
-    let results = Stored::open(&format!("{FORMAT_4}{edit}"), &[("class.toml", &text)]).results();
+    let course = TwoExercises::create();
+    let sql = format!("{FORMAT_4}{edit}");
+    let results = Stored::in_course(&course.course(), &sql, &[("class.toml", &text)]).results();
     let mut lines = results.redundant.clone();
     let doubts = results.doubts_where(|kind, _| kind == Kind::Setting);
     lines.extend(doubts.iter().map(|(doubt, _)| doubt.detail.clone()));
@@ -61,7 +65,7 @@ fn a_default_that_a_graded_exercise_uses_is_not_reported() {
 fn last_years_date_is_reported_even_if_it_is_after_the_first_deadline() {
     let rules = |student: &str| {
         format!(
-            "exercises.first.due = 2019-10-01\n\
+            "exercises.leases.due = 2019-10-01\n\
              extensions = [{{ student = '{student}', due = 2019-10-09 }}]"
         )
     };
@@ -71,7 +75,7 @@ fn last_years_date_is_reported_even_if_it_is_after_the_first_deadline() {
     let team = "UPDATE attempt SET handed_in_by = 'Owls';";
     check(team, &rules("owls"), &[warning]);
 
-    let ada_used_it = "UPDATE attempt SET student = 1, exercise = 'first', \
+    let ada_used_it = "UPDATE attempt SET student = 1, exercise = 'leases', \
                        handed_in_at = '2019-10-08T12:00:00Z' WHERE student = 3;";
     check(ada_used_it, &rules("Ada"), &[]);
 }
