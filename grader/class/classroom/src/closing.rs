@@ -72,13 +72,11 @@ pub fn close(
     let entries = standings.entries.iter().filter(|it| it.can_be_closed(now));
     let closings: BTreeMap<_, _> = entries
         .map(|it| {
-            (
-                it.student.key,
-                Closing {
-                    at: Some(now),
-                    ..it.closing.clone()
-                },
-            )
+            let closing = Closing {
+                at: Some(now),
+                ..it.closing.clone()
+            };
+            (it.student.key, closing)
         })
         .collect();
     gradebook.keep_closings(&standings.exercise.name, &closings)?;
