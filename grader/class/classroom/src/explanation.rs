@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use gradebook::calculation::PassedOver;
 use gradebook::calculation::{Calculation, Lateness, Step, difference};
 use gradebook::check::CheckResult;
 use gradebook::rules::{COURSE_MAXIMUM, Counting, end_of_minute};
-use gradebook::standing::PassedOver;
 use gradebook::{Attempt, Standing};
 use jiff::{SignedDuration, Timestamp};
 use maud::{Html, html};

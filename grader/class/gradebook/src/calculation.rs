@@ -6,7 +6,6 @@ use verdict::score::Points;
 use crate::attempts::Attempt;
 use crate::check::Check;
 use crate::corrections::Correction;
-use crate::standing::Standing;
 use crate::worth::HandMark;
 
 /// Whether an attempt met its deadline.
@@ -26,6 +25,35 @@ pub enum Lateness {
     Late(SignedDuration, Points),
     /// The attempt was late by this duration, and submissions had closed.
     Closed(SignedDuration),
+}
+
+/// The attempt that counts for a student, and how it relates to their others.
+#[derive(Debug, Clone)]
+pub struct Standing {
+    /// The attempt that counts.
+    pub attempt: Attempt,
+    /// The most recent attempt, which is not always the one that counts.
+    pub latest: Attempt,
+    /// The attempts that a student may expect to count instead: the most recent one, and the one with
+    /// the most points from the tests.
+    pub passed_over: Vec<PassedOver>,
+    /// How many attempts there are.
+    pub attempts: usize,
+    /// Whether and how the deadline changed the points.
+    pub lateness: Lateness,
+    /// How many of the term's late days the attempt took.
+    pub late_days: u32,
+}
+
+/// An attempt that does not count.
+#[derive(Debug, Clone)]
+pub struct PassedOver {
+    /// The attempt.
+    pub attempt: Attempt,
+    /// How late it was.
+    pub lateness: Lateness,
+    /// What it would be worth with the marks that it has, before any checks.
+    pub calculation: Calculation,
 }
 
 /// One step of a [`Calculation`].

@@ -128,6 +128,19 @@ impl Gradebook {
         })
     }
 
+    /// Completes a `correction` from an older format with its basis, and with whether it has a sign.
+    pub fn convert_correction(
+        &mut self,
+        student: StudentKey,
+        exercise: &str,
+        correction: &Correction,
+    ) -> Result<(), GradebookError> {
+        let sql =
+            "UPDATE correction SET basis = ?, is_relative = ? WHERE student = ? AND exercise = ?";
+        let values = params![correction.basis, correction.is_relative, student, exercise];
+        self.transaction(|tx| tx.execute(sql, values).map(drop))
+    }
+
     /// Removes a correction so that the tests count again. Returns whether there was one.
     pub fn withdraw_correction(
         &mut self,

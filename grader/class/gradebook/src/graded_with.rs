@@ -1,15 +1,9 @@
-//! Records which of the instructor's settings an exercise's results come from. This is never applied
+//! Describes which of the instructor's settings an exercise's results come from. This is never applied
 //! as a setting. It only shows whether the results still fit `class.toml`.
 
-use std::collections::BTreeMap;
-
 use formats::version::Version;
-use rusqlite::params;
 use source::Files;
 use verdict::grade::digest_of;
-
-use crate::error::GradebookError;
-use crate::store::Gradebook;
 
 /// What an instructor has chosen for the tests of an exercise.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -36,32 +30,5 @@ impl GradedWith {
         });
         let files: Files = files.collect();
         (!files.is_empty()).then(|| digest_of(&files))
-    }
-}
-
-impl Gradebook {
-    /// Returns the settings of each exercise's last run.
-    pub fn graded_with(&self) -> Result<BTreeMap<String, GradedWith>, GradebookError> {
-        self.select("SELECT * FROM graded_with", [], |row| {
-            let settings = GradedWith {
-                version: Version::syllabus_if(row.get("is_syllabus")?),
-                files: row.get("files")?,
-                seed: row.get("seed")?,
-            };
-            Ok((row.get("exercise")?, settings))
-        })
-    }
-
-    /// Records that an exercise has been graded with these `settings`.
-    pub fn keep_graded_with(
-        &mut self,
-        exercise: &str,
-        settings: &GradedWith,
-    ) -> Result<(), GradebookError> {
-        let sql =
-            "REPLACE INTO graded_with (exercise, is_syllabus, files, seed) VALUES (?, ?, ?, ?)";
-        let is_syllabus = settings.version == Version::Syllabus;
-        let values = params![exercise, is_syllabus, settings.files, settings.seed];
-        self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 }

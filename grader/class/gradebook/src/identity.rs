@@ -9,7 +9,7 @@ use std::collections::{BTreeSet, HashMap};
 use platforms::names::disagree;
 use platforms::person::{Id, IdKind, Person};
 
-use crate::store::variant_name;
+use crate::variant::variant_name;
 
 /// A student's number in one gradebook.
 pub type StudentKey = i64;

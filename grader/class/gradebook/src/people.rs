@@ -5,7 +5,8 @@ use rusqlite::{Connection, params};
 
 use crate::error::GradebookError;
 use crate::identity::{Contradiction, Identity, Student, StudentKey, identify};
-use crate::store::{Gradebook, variant_name};
+use crate::store::Gradebook;
+use crate::variant::variant_name;
 
 impl Gradebook {
     /// Adds new people and updates known ones, overriding any conflicting ids in the gradebook.

@@ -7,7 +7,8 @@ use verdict::score::Verdict;
 
 use crate::error::GradebookError;
 use crate::identity::StudentKey;
-use crate::store::{Gradebook, variant_name};
+use crate::store::Gradebook;
+use crate::variant::variant_name;
 use crate::versions::GradedAs;
 
 /// How many results of another gradebook are in memory at a time.

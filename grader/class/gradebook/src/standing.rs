@@ -6,38 +6,9 @@ use jiff::{SignedDuration, Span, Timestamp, ZonedDateTime};
 use verdict::score::Points;
 
 use crate::attempts::Attempt;
-use crate::calculation::{Calculation, Lateness};
+use crate::calculation::{Calculation, Lateness, PassedOver, Standing};
 use crate::rules::{Conditions, Counting, Late, end_of_minute};
 use crate::worth::HandMark;
-
-/// The attempt that counts for a student, and how it relates to their others.
-#[derive(Debug, Clone)]
-pub struct Standing {
-    /// The attempt that counts.
-    pub attempt: Attempt,
-    /// The most recent attempt, which is not always the one that counts.
-    pub latest: Attempt,
-    /// The attempts that a student may expect to count instead: the most recent one, and the one with
-    /// the most points from the tests.
-    pub passed_over: Vec<PassedOver>,
-    /// How many attempts there are.
-    pub attempts: usize,
-    /// Whether and how the deadline changed the points.
-    pub lateness: Lateness,
-    /// How many of the term's late days the attempt took.
-    pub late_days: u32,
-}
-
-/// An attempt that does not count.
-#[derive(Debug, Clone)]
-pub struct PassedOver {
-    /// The attempt.
-    pub attempt: Attempt,
-    /// How late it was.
-    pub lateness: Lateness,
-    /// What it would be worth with the marks that it has, before any checks.
-    pub calculation: Calculation,
-}
 
 /// Chooses the attempt that counts, and calculates its points up to the required checks. The verdicts
 /// must already use the current weights.

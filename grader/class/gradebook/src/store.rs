@@ -272,9 +272,3 @@ pub(crate) fn time_in(row: &Row<'_>, column: &str) -> rusqlite::Result<Option<Ti
     let text: Option<String> = row.get(column)?;
     Ok(text.and_then(|text| text.parse().ok()))
 }
-
-/// Returns the serde name of a unit variant, which both reports and the gradebook use.
-pub(crate) fn variant_name(variant: impl serde::Serialize) -> String {
-    let word = serde_json::to_value(variant).expect("a variant is a word");
-    word.as_str().expect("a variant is a word").to_owned()
-}

@@ -1,5 +1,5 @@
-//! Keeps the two versions of an exercise apart. Attempts that were graded with the version that the
-//! class does not take stay in the file, but do not count.
+//! Records what each exercise was graded with, and keeps its two versions apart. Attempts that were
+//! graded with the version that the class does not take stay in the file, but do not count.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +7,7 @@ use formats::version::Version;
 use rusqlite::params;
 
 use crate::error::GradebookError;
+use crate::graded_with::GradedWith;
 use crate::identity::StudentKey;
 use crate::store::Gradebook;
 use crate::ungraded::Ungraded;
@@ -43,5 +44,30 @@ impl Gradebook {
                 Ok((row.get("student")?, reason))
             },
         )
+    }
+
+    /// Returns the settings of each exercise's last run.
+    pub fn graded_with(&self) -> Result<BTreeMap<String, GradedWith>, GradebookError> {
+        self.select("SELECT * FROM graded_with", [], |row| {
+            let settings = GradedWith {
+                version: Version::syllabus_if(row.get("is_syllabus")?),
+                files: row.get("files")?,
+                seed: row.get("seed")?,
+            };
+            Ok((row.get("exercise")?, settings))
+        })
+    }
+
+    /// Records that an exercise has been graded with these `settings`.
+    pub fn keep_graded_with(
+        &mut self,
+        exercise: &str,
+        settings: &GradedWith,
+    ) -> Result<(), GradebookError> {
+        let sql =
+            "REPLACE INTO graded_with (exercise, is_syllabus, files, seed) VALUES (?, ?, ?, ?)";
+        let is_syllabus = settings.version == Version::Syllabus;
+        let values = params![exercise, is_syllabus, settings.files, settings.seed];
+        self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 }

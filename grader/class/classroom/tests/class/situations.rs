@@ -143,7 +143,7 @@ fn feedback_says_why_a_better_but_late_version_does_not_count() {
     for expected in [
         "| Submission | attempt 1 of 2, submitted on 2026-10-04 12:00",
         "| Not counted | attempt 2 of 2, submitted on 2026-10-08 11:00",
-        " late. Tests: 100 of 100 points |",
+        " late. Tests: 100 of 100 points. The best attempt counts, and this one would earn 10 in all.",
         "## Test results of attempt 1, which counts",
         "## Test results of attempt 2, which does not count",
     ] {

@@ -10,11 +10,8 @@ use rusqlite::{Connection, Row, params};
 use source::Files;
 use verdict::score::Points;
 
-use crate::corrections::Correction;
-use crate::error::GradebookError;
 use crate::graded_with::GradedWith;
 use crate::identity::StudentKey;
-use crate::store::{Gradebook, time_in};
 
 /// One student in one exercise.
 type Place = (StudentKey, String);
@@ -84,7 +81,8 @@ impl Remembered {
                    SELECT student, exercise, downloaded_at, 1 FROM enrolment \
                    WHERE downloaded_at IS NOT NULL ORDER BY rank";
         let downloaded_at = all(db, sql, |row| {
-            Ok((place(row)?, time_in(row, "time")?.unwrap_or(Timestamp::MIN)))
+            let time: String = row.get("time")?;
+            Ok((place(row)?, time.parse().unwrap_or(Timestamp::MIN)))
         })?;
 
         let sql = "SELECT student, exercise, replaced FROM correction WHERE basis IS NULL";
@@ -139,20 +137,5 @@ impl Remembered {
             )?;
         }
         Ok(())
-    }
-}
-
-impl Gradebook {
-    /// Completes a `correction` from an older format with its basis, and with whether it has a sign.
-    pub fn convert_correction(
-        &mut self,
-        student: StudentKey,
-        exercise: &str,
-        correction: &Correction,
-    ) -> Result<(), GradebookError> {
-        let sql =
-            "UPDATE correction SET basis = ?, is_relative = ? WHERE student = ? AND exercise = ?";
-        let values = params![correction.basis, correction.is_relative, student, exercise];
-        self.transaction(|tx| tx.execute(sql, values).map(drop))
     }
 }
