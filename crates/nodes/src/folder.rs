@@ -24,7 +24,7 @@ are those that this folder was used with. Then delete only this file, and start 
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "server", rename_all = "snake_case")]
 pub(crate) enum Owner {
-    Raft { id: u32, nodes: u32 },
+    Raft { id: usize, nodes: usize },
     Orders { id: usize, nodes: usize },
     Feed { id: String, port: u16 },
 }
@@ -50,10 +50,10 @@ If this is the same node, change only one of --id and --port at a time.";
 
         match (self, node) {
             _ if self == node => None,
-            (Self::Raft { nodes: old, .. }, Self::Raft { nodes, .. }) if old != nodes => {
-                Some(RESIZED)
-            }
-            (Self::Orders { nodes: old, .. }, Self::Orders { nodes, .. }) if old != nodes => {
+            (Self::Raft { nodes: old, .. }, Self::Raft { nodes, .. })
+            | (Self::Orders { nodes: old, .. }, Self::Orders { nodes, .. })
+                if old != nodes =>
+            {
                 Some(RESIZED)
             }
             // A promoted follower may get a new name, and any node may move.
@@ -88,7 +88,10 @@ impl Folder {
     /// Creates the folder if necessary, and checks that `node` may use it. The advice on `recovery`
     /// is added to the error if the data is missing.
     pub(crate) fn check(folder: &Path, node: Owner, recovery: &str) -> Result<Self, String> {
-        storage::make_folder(folder)?;
+        fs::create_dir_all(folder).map_err(|error| {
+            let folder = folder.display();
+            format!("cannot make the folder {folder}: {error}; choose another with --data-dir")
+        })?;
         let data_file = folder.join(node.data_file());
         let owner_file = data_file.with_extension("owner");
         let had_data = data_file.exists();
@@ -153,11 +156,6 @@ impl Folder {
         self.recorded.is_some()
     }
 
-    /// Whether the folder has data without an owner, as those of release 0.3.0 and earlier do.
-    pub(crate) fn has_unclaimed_data(&self) -> bool {
-        self.had_data && !self.has_owner()
-    }
-
     /// Records the node as the owner. Call this once the data is open, but before the node runs.
     pub(crate) fn claim(self) -> Result<(), String> {
         if self.recorded.as_ref() == Some(&self.node) {
@@ -167,7 +165,7 @@ impl Folder {
         let json = serde_json::to_string(&self.node).expect("an owner is plain data") + "\n";
         storage::write_atomically(&self.owner_file, json.as_bytes())
             .map_err(|error| format!("cannot write {file}: {error}"))?;
-        if self.has_unclaimed_data() {
+        if self.had_data && !self.has_owner() {
             eprintln!(
                 "note: the data had no recorded owner, so {file} now assigns it to {}",
                 self.node

@@ -241,7 +241,7 @@ impl<'a> Session<'a, '_> {
                 "{package} is not done yet. To leave it for now, quit and run `cargo xtask watch \
                  EXERCISE`."
             )),
-            None => self.say("You have finished every exercise of this workspace."),
+            None => self.answer(&crate::next::at_the_end(self.workspace)),
         }
         Ok(None)
     }
@@ -272,7 +272,7 @@ impl<'a> Session<'a, '_> {
             Some(test.to_owned())
         } else if let Some(failure) = outcome.first_failure() {
             Some(format!("public::{}", failure.test.name))
-        } else if outcome.story_fails() {
+        } else if outcome.failed_run().is_some() {
             // Without a story, `replay` searches for the failing run with random faults.
             check::failing_story(self.workspace, self.exercise)
         } else {
