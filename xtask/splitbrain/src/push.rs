@@ -10,6 +10,7 @@ use commands::args::GradeArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::session::Session;
+use formats::reader::Reader;
 use gradebook::Rules;
 use gradebook::rules::OnPush;
 use verdict::report::{self, Format};
@@ -71,18 +72,21 @@ pub fn answer(
     });
     let push = outcome.map_err(failure)?;
     report(
-        &push.map_err(|refused| grader.confinement.refusal(&refused.exercises))?,
+        push.map_err(|refused| grader.confinement.refusal(&refused.exercises))?,
         &rules,
     )
 }
 
 /// Prints as much about a push as the instructor allows.
-fn report(push: &GradedPush, rules: &Rules) -> Result<u8, Failure> {
+fn report(mut push: GradedPush, rules: &Rules) -> Result<u8, Failure> {
     if let Some(fault) = push.verdicts.iter().find(|it| it.outcome.is_our_fault()) {
         let messages: Vec<&str> = fault.findings.iter().map(|it| &*it.message).collect();
         return Err(Failure::setup(messages.join("; ")));
     }
 
+    for verdict in &mut push.verdicts {
+        verdict.address_to(Reader::Student);
+    }
     let commit = &push.commit;
     let mut text = String::new();
     for problem in &push.problems {

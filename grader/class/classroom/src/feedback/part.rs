@@ -39,7 +39,9 @@ impl<'a> Part<'a> {
             let mut attempts = vec![&standing.attempt, &standing.latest];
             attempts.dedup_by_key(|attempt| &attempt.content);
             for attempt in attempts {
-                verdicts.push((attempt.number, standings.report(gradebook, attempt)?));
+                let mut verdict = standings.report(gradebook, attempt)?;
+                verdict.address_to(formats::reader::Reader::Student);
+                verdicts.push((attempt.number, verdict));
             }
         }
         Ok(Self {

@@ -11,8 +11,13 @@ use super::Attempt;
 /// own. If that leaves it with more than one attempt, their times are in doubt.
 pub(super) fn resolve(attempts: &mut [Attempt]) {
     while let Some((index, own)) = find_resolvable(attempts) {
-        attempts[index].handed_in_at = own.first().copied();
-        attempts[index].times = own;
+        let attempt = &mut attempts[index];
+        if attempt.times.first() != own.first() {
+            // The platform's "on time" may have been about the other code too.
+            attempt.late = attempt.late.filter(|is_late| *is_late);
+        }
+        attempt.handed_in_at = own.first().copied();
+        attempt.times = own;
     }
     for index in 0..attempts.len() {
         let mut times = attempts[index].times.iter();

@@ -109,7 +109,8 @@ pub(super) fn read(table: &Table, zone: &TimeZone) -> Result<Roster, RosterError
                 }
                 status_says_late(text(status))
             }),
-            is_overdue: status_says_late(text(status)) == Some(true),
+            // Apart from an extension, a delay is the only number in a status.
+            is_overdue: extension.is_none() && text(status).contains(|c: char| c.is_ascii_digit()),
             handed_in_at,
             extended_until: extension.max(due_dates[row.position()]),
             is_draft: says_draft(text(status)),
