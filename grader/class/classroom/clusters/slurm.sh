@@ -25,6 +25,8 @@ cpus=${CPUS:-2}
 class=$(realpath -e -- "$1")
 mkdir -p -- "$2"
 results=$(realpath -- "$2")
+# As with the gradebook, the group gets access only in a setgid folder.
+[ -g "$results" ] || umask g-rwx
 shift 2
 
 # Writes each argument as one word for /bin/sh, which runs the command of `sbatch --wrap`.

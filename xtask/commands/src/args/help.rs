@@ -60,8 +60,8 @@ const GRADE_EXAMPLES: &str = "\
 Examples:
   cargo xtask grade vector-clock                    # the reference solution
   cargo xtask grade vector-clock --submission ada   # one student's work
-  cargo xtask grade vector-clock --class class.zip --roster participants.csv
-  cargo xtask grade --final marks.csv               # at the end of the term";
+  cargo xtask grade --class class.toml              # whatever is new in a term
+  cargo xtask grade --class class.toml --final      # at the end of the term";
 
 const MORE_GRADE_EXAMPLES: &str = "
   cargo xtask grade                                 # every reference solution
