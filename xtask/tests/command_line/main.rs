@@ -98,7 +98,7 @@ fn the_flags_of_a_class_are_explained_and_checked() {
     for flag in ["--class <TOML|DIR|ZIP>", "--roster <FILE>", "--shard <K/N>"] {
         assert!(text.contains(flag), "{flag} is missing in {text}");
     }
-    assert!(text.contains("cargo xtask grade vector-clock --class"));
+    assert!(text.contains("cargo xtask grade --class class.toml"));
     for (arguments, says) in [
         (&["--class", "a", "--submission", "b"][..], "--submission"),
         (&["--roster", "participants.csv"], "--class"),

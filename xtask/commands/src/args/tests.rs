@@ -41,7 +41,7 @@ fn flags_are_refused_where_they_have_no_effect_or_an_invalid_value() {
     for (line, expected) in [
         ("export --to a --timeout 5", ArgumentConflict),
         ("grade --class a --max-points 25", ArgumentConflict),
-        ("grade --final a --class b", ArgumentConflict),
+        ("grade --final a --submission b", ArgumentConflict),
         ("grade --tests a --class b", ArgumentConflict),
         ("grade --roster a", MissingRequiredArgument),
         ("export a --gradescope b --max-points 0", ValueValidation),
