@@ -138,6 +138,6 @@ mod tests {
         }
         let refusal = |plan| Scope::in_plan(course.outline(), "paxos-engine", plan).unwrap_err();
         assert!(refusal("6-weeks").contains("does not have paxos-engine"));
-        assert!(refusal("6").contains("6-weeks, 14-weeks, core"));
+        assert!(refusal("6").contains("6-weeks, 14-weeks, raft, core"));
     }
 }
