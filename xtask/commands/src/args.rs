@@ -50,6 +50,10 @@ pub enum Command {
     Correct(CorrectArgs),
     /// Confirm that the submissions for an exercise are complete, so that it counts for final marks
     Close(CloseArgs),
+    /// Copy a class's repositories from GitHub, and log their pushes (needs gh)
+    Collect(CollectArgs),
+    /// Log a push and answer it, as a git server's post-receive hook
+    Hook(HookArgs),
     /// Find submissions that resemble each other (needs copydetect)
     Similar(SimilarArgs),
     /// Generate a class of correct and faulty submissions, to try out grading

@@ -34,6 +34,8 @@ const COMMANDS: &[(&str, Program)] = &[
     ("book", Program::Splitbrain),
     ("concepts", Program::Splitbrain),
     ("close", Program::Splitbrain),
+    ("collect", Program::Splitbrain),
+    ("hook", Program::Splitbrain),
     ("correct", Program::Splitbrain),
     ("exam", Program::Splitbrain),
     ("export", Program::Splitbrain),

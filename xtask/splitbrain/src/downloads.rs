@@ -92,9 +92,17 @@ impl Download {
             ));
         }
 
-        let mut downloads: Vec<Self> = Vec::new();
-        for name in named {
+        let inputs = named.into_iter().map(|name| {
             let inputs = rules.inputs(&name).ok_or_else(|| lacks_download(&name))?;
+            Ok((name, inputs))
+        });
+        Ok(Self::grouped(inputs.collect::<Result<Vec<_>, Failure>>()?))
+    }
+
+    /// Makes one download of the exercises that have the same inputs.
+    pub fn grouped(exercises: impl IntoIterator<Item = (String, Inputs)>) -> Vec<Self> {
+        let mut downloads: Vec<Self> = Vec::new();
+        for (name, inputs) in exercises {
             match downloads.iter_mut().find(|it| it.inputs == inputs) {
                 Some(same) => same.exercises.push(name),
                 None => downloads.push(Self {
@@ -103,7 +111,7 @@ impl Download {
                 }),
             }
         }
-        Ok(downloads)
+        downloads
     }
 
     /// Works like [`all`](Self::all), for a command that reads only one download.

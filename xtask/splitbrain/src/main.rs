@@ -6,6 +6,7 @@ mod built_in;
 mod class;
 mod class_files;
 mod close;
+mod collect;
 mod concepts;
 mod correct;
 mod dist;
@@ -14,6 +15,7 @@ mod exam;
 mod export;
 mod generate;
 mod grade_tests;
+mod hook;
 mod hunt;
 mod list;
 mod markers;
@@ -22,6 +24,7 @@ mod mutants;
 mod new;
 mod next_steps;
 mod outputs;
+mod own_repository;
 mod progress;
 mod push;
 mod retest;
@@ -74,6 +77,7 @@ fn run(command: &Command, session: Session) -> Result<u8, Failure> {
     match command {
         Command::Book(arguments) => book::run(arguments, session),
         Command::Close(arguments) => close::run(arguments, session),
+        Command::Collect(arguments) => collect::run(arguments),
         Command::Concepts(arguments) => concepts::run(arguments, session),
         Command::Correct(arguments) => correct::run(arguments, session),
         Command::Dist => dist::run(session),
@@ -81,6 +85,7 @@ fn run(command: &Command, session: Session) -> Result<u8, Failure> {
         Command::Export(arguments) => export::run(arguments, session),
         Command::Generate(arguments) => generate::run(arguments, session),
         Command::Grade(arguments) => grade(arguments, session),
+        Command::Hook(arguments) => hook::run(arguments),
         Command::Hunt(arguments) => hunt::run(arguments, session),
         Command::List => list::run(session),
         Command::Mutants(arguments) => mutants::run(arguments, session),

@@ -124,7 +124,7 @@ impl<'a> Outputs<'a> {
         }
 
         for (download, run) in downloads.iter().zip(runs) {
-            let Some(path) = self.feedback_path(download, run) else {
+            let Some(path) = self.feedback_path(download, downloads, run) else {
                 continue;
             };
             let rosters = download.inputs.rosters.iter().chain(&self.arguments.grades);
@@ -137,12 +137,22 @@ impl<'a> Outputs<'a> {
         Ok(message)
     }
 
-    fn feedback_path(&self, download: &Download, run: &Run) -> Option<PathBuf> {
+    fn feedback_path(&self, download: &Download, all: &[Download], run: &Run) -> Option<PathBuf> {
         let Some(folder) = &self.folder else {
             return self.arguments.feedback.clone();
         };
+        // Repositories serve a whole term, and their feedback must not move when an exercise is added.
+        let has_same_submissions = |other: &&Download| {
+            (&other.inputs.download, &other.inputs.prefix)
+                == (&download.inputs.download, &download.inputs.prefix)
+        };
+        let is_first = all
+            .iter()
+            .find(has_same_submissions)
+            .is_some_and(|it| it.inputs == download.inputs);
         let name = match &download.exercises[..] {
-            [only] => only.clone(),
+            [first, ..] if !is_first => first.clone(),
+            [only] if run.platform != Platform::Checkouts => only.clone(),
             _ => download.name(),
         };
         Some(folder.join(match run.platform {

@@ -5,20 +5,17 @@
 
 use std::sync::Mutex;
 
-use classroom::{GradedPush, one_line};
+use classroom::Setup;
 use commands::args::GradeArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
 use commands::session::Session;
-use formats::reader::Reader;
 use gradebook::Rules;
-use gradebook::rules::OnPush;
-use verdict::report::{self, Format};
-use verdict::score::Verdict;
+use gradebook::rules::{Git, Inputs};
 
 use crate::class::apply_flags;
 use crate::downloads::{Download, Grader};
-use crate::term::{Location, failure, open_gradebook};
+use crate::term::{Location, Term, failure, open_gradebook};
 
 /// Grades the last push to a `repository`, for the exercises that the rules list.
 pub fn answer(
@@ -27,84 +24,113 @@ pub fn answer(
     branch: &str,
     session: Session,
 ) -> Result<u8, Failure> {
-    let flags = &arguments.whole_class;
     let session = session.with_diagnosis(!arguments.no_diagnosis);
-    let location = Location::of_class(flags)?;
+    let location = Location::of_class(&arguments.whole_class)?;
     let rules = Rules::read(&location.rules).map_err(Failure::usage)?;
-    let lacks = |section| {
-        Failure::usage(format!(
-            "--push needs {section} in {}",
-            location.rules.display()
-        ))
-    };
-    let graded = &rules
+    let git = rules
         .git()
-        .ok_or_else(|| lacks("the section [git]"))?
-        .branch;
-    if branch != graded {
-        output::print(&format!("Only the branch `{graded}` is graded.\n"))?;
+        .ok_or_else(|| lacks("the section [git]", &location))?;
+    if branch != git.branch {
+        output::print(&not_graded(git))?;
         return Ok(SUCCESS);
-    }
-    let mut exercises = arguments.exercises.clone();
-    if exercises.is_empty() {
-        exercises = rules.listed_exercises().map(str::to_owned).collect();
-    }
-    if exercises.is_empty() {
-        return Err(lacks("a section [exercises.NAME] for each exercise"));
     }
 
     let (mut setup, gradebook) = location.open(session.course(), false)?;
     apply_flags(&mut setup, arguments, gradebook.as_ref())?;
-    let mut download = Download::only(&location, &setup, &exercises, &[], flags.prefix.as_deref())?;
-    // A student who pushes must neither see a note on the rosters, nor depend on them.
-    download.inputs.rosters.clear();
-    let intake = download.read(&setup)?;
+    let downloads = find_downloads(arguments, &location, &setup)?;
     let gradebook = gradebook.map_or_else(|| open_gradebook(&location.gradebook), Ok)?;
-    setup
-        .check_nothing_is_lost(&gradebook, &download.possible_exercises(&setup))
-        .map_err(failure)?;
+    let mut intakes = Vec::new();
+    for download in &downloads {
+        setup
+            .check_nothing_is_lost(&gradebook, &download.possible_exercises(&setup))
+            .map_err(failure)?;
+        intakes.push(download.read(&setup)?);
+    }
+    // A marker's half-finished table must not keep a student from their answer.
+    let assessments = Term::assessments(&setup).unwrap_or_default();
 
     let grader = Grader::new(arguments, &session)?;
     let gradebook = Mutex::new(gradebook);
     let outcome = session.with_progress(arguments.jobs, |options| {
-        let order = grader.order(&setup, &download, options);
-        classroom::grade_push(&grader, &order, &intake, &gradebook, repository)
+        let orders = downloads
+            .iter()
+            .map(|it| grader.order(&setup, it, options.clone()));
+        let orders: Vec<_> = orders.collect();
+        let read = orders.iter().zip(intakes).collect();
+        classroom::test_push(&grader, read, &setup, &assessments, &gradebook, repository)
     });
-    let push = outcome.map_err(failure)?;
-    report(
-        push.map_err(|refused| grader.confinement.refusal(&refused.exercises))?,
-        &rules,
-    )
-}
-
-/// Prints as much about a push as the instructor allows.
-fn report(mut push: GradedPush, rules: &Rules) -> Result<u8, Failure> {
-    if let Some(fault) = push.verdicts.iter().find(|it| it.outcome.is_our_fault()) {
-        let messages: Vec<&str> = fault.findings.iter().map(|it| &*it.message).collect();
-        return Err(Failure::setup(messages.join("; ")));
-    }
-
-    for verdict in &mut push.verdicts {
-        verdict.address_to(Reader::Student);
-    }
-    let commit = &push.commit;
-    let mut text = String::new();
-    for problem in &push.problems {
-        text += &format!("Please tell your instructor: {}.\n", one_line(problem));
-    }
-    if !push.verdicts.is_empty() {
-        text += &format!("The tests of commit {commit}, before any late penalty or other marks:\n");
-        text += &match rules.git().map(|git| git.on_push).unwrap_or_default() {
-            OnPush::Points => push.verdicts.iter().map(points).collect(),
-            OnPush::Report => report::render(&push.verdicts, Format::Terminal, &output::style()),
-        };
-    } else if push.problems.is_empty() {
-        text += &format!("Commit {commit} changes the code of no exercise.\n");
-    }
-    output::print(&text)?;
+    let push = outcome
+        .map_err(failure)?
+        .map_err(|refused| grader.confinement.refusal(&refused.exercises))?;
+    let gradebook = gradebook.into_inner().map_err(Failure::setup)?;
+    output::print(
+        &classroom::answer::text(&push, git, &gradebook, &output::style()).map_err(failure)?,
+    )?;
     Ok(SUCCESS)
 }
 
-fn points(verdict: &Verdict) -> String {
-    format!("  {}: {}\n", verdict.exercise, report::headline(verdict))
+/// Returns the answer to a push to another branch, or to a tag.
+pub fn not_graded(git: &Git) -> String {
+    format!("Only the branch `{}` is graded.\n", git.branch)
+}
+
+fn lacks(what: &str, location: &Location) -> Failure {
+    Failure::usage(format!(
+        "--push needs {what} in {}",
+        location.rules.display()
+    ))
+}
+
+/// Returns the downloads of repositories, each with its exercises.
+fn find_downloads(
+    arguments: &GradeArgs,
+    location: &Location,
+    setup: &Setup,
+) -> Result<Vec<Download>, Failure> {
+    let rules = setup.rules();
+    let mut exercises = Vec::new();
+    for name in &arguments.exercises {
+        exercises.push(setup.course().package_of(name).map_err(failure)?);
+    }
+    if exercises.is_empty() {
+        exercises.extend(rules.listed_exercises());
+    }
+    if exercises.is_empty() {
+        return Err(lacks(
+            "a section [exercises.NAME] for each exercise",
+            location,
+        ));
+    }
+
+    // An exercise without a `download` of its own is looked for in the folder that `--class` names.
+    let found = exercises.into_iter().filter_map(|name| {
+        let mut inputs = rules.inputs(name).or_else(|| {
+            Some(Inputs {
+                download: location.download.clone()?,
+                rosters: rules.rosters(name),
+                prefix: None,
+            })
+        })?;
+        inputs.prefix = arguments.whole_class.prefix.clone().or(inputs.prefix);
+        Some((name.to_owned(), inputs))
+    });
+    let mut downloads = Download::grouped(found);
+    downloads.retain(|it| has_repositories(&it.inputs));
+    Ok(downloads)
+}
+
+/// Returns whether the download is a folder in which some repository has the prefix.
+fn has_repositories(inputs: &Inputs) -> bool {
+    let prefix = inputs.prefix.as_deref().unwrap_or_default().to_lowercase();
+    let mut entries = std::fs::read_dir(&inputs.download)
+        .into_iter()
+        .flatten()
+        .flatten();
+    entries.any(|entry| {
+        let name = entry.file_name().to_string_lossy().to_lowercase();
+        name.starts_with(&prefix)
+            && ["objects", ".git"]
+                .iter()
+                .any(|it| entry.path().join(it).is_dir())
+    })
 }

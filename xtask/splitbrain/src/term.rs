@@ -14,7 +14,7 @@ use gradebook::{Details, Gradebook};
 use crate::class_files::{beside, name_legacy_encodings};
 use crate::rules_file;
 
-const GRADEBOOK: &str = "gradebook.db";
+pub const GRADEBOOK: &str = "gradebook.db";
 
 /// The folder beside `class.toml` for the files that are written without being named by a flag.
 pub const RESULTS: &str = "results";

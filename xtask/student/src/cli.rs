@@ -66,9 +66,11 @@ const COMMANDS: [&str; 18] = [
     "why", "grade", "solution", "book", "hunt", "project", "list", "doctor",
 ];
 /// The commands that only the course's checkout has.
-const COURSE_COMMANDS: [&str; 13] = [
+const COURSE_COMMANDS: [&str; 15] = [
     "concepts",
     "close",
+    "collect",
+    "hook",
     "correct",
     "dist",
     "exam",

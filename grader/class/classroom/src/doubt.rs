@@ -31,7 +31,7 @@ pub enum Kind {
     GradeAgain,
     /// A submission needs a decision, or the machine or the course failed.
     NoVerdict,
-    /// A push could not be graded, or the log of pushes may lack one.
+    /// A push could not be graded, does not count although it would earn more, or may not be in the log.
     UnreadPush,
     /// A submission's authors are not all known.
     Unidentified,
@@ -78,7 +78,7 @@ impl Kind {
             Self::Setting => "a setting looks mistyped",
             Self::GradeAgain => "the work has to be graded again",
             Self::NoVerdict => "a submission has no verdict",
-            Self::UnreadPush => "a push may not have been graded",
+            Self::UnreadPush => "a push may not have been counted",
             Self::Unidentified => "the author of a submission is unknown",
             Self::OtherOwner => "the rosters disagree on the authors of a submission",
             Self::NotInDownload => "a submission is missing from the download",
@@ -143,11 +143,12 @@ impl Kind {
             Self::GradeAgain => or_correct("grade the download that contains it again"),
             Self::NoVerdict => or_correct("deal with the problem above, and grade again"),
             Self::UnreadPush => or_correct(
-                "collect the repositories and their log again, as docs/git.md describes, or \
-                 correct the log",
+                "collect the repositories again, or decide on the push in class.toml, as docs/git.md \
+                 describes",
             ),
             Self::Unidentified => "correct the submission's name or the roster, or remove the \
-                submission from the download, and grade again"
+                submission from the download, and grade again. A git repository stays in the log, so \
+                leave that out with `\"NAME\" = false` under [git.counts]"
                 .to_owned(),
             Self::OtherOwner => {
                 "grade with the roster that shows who submitted this exercise, and \

@@ -61,6 +61,9 @@ pub enum ClassError {
     /// A hook asks about a repository that has no push to the graded branch.
     #[error("the class has no repository `{0}` with a logged push to the graded branch")]
     NoPush(String),
+    /// The course or the machine has failed on a push.
+    #[error("{0}")]
+    PushNotTested(String),
     /// The submissions cannot be unpacked into a temporary folder.
     #[error("the submissions cannot be unpacked: {0}; free some disk space")]
     Scratch(io::Error),
@@ -81,6 +84,7 @@ impl ClassError {
                     | GradebookError::Damaged { .. }
             ),
             Self::Setup(SetupError::Unwritable { .. })
+            | Self::PushNotTested(_)
             | Self::Scratch(_)
             | Self::Download(DownloadError::Git(_)) => false,
             _ => true,

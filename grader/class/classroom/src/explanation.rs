@@ -106,13 +106,7 @@ pub(crate) fn submission(standings: &Standings, entry: &Entry) -> Vec<Line> {
     if !counts.is_empty() {
         lines.push(Line::new("Submission", &counts.join(", ")));
     }
-    if let Some(due) = &entry.conditions.due {
-        let mut text = format_time(standings, end_of_minute(due).timestamp());
-        if Some(end_of_minute(due)) > standings.due.as_ref().map(end_of_minute) {
-            text += ", with an extension";
-        }
-        lines.push(Line::new("Deadline", &text));
-    }
+    lines.extend(deadline(standings, entry).map(|text| Line::new("Deadline", &text)));
     for other in &standing.passed_over {
         let mut facts = describe_attempt(standings, &other.attempt, standing.attempts);
         facts.extend(describe_delay(other.lateness));
@@ -132,6 +126,16 @@ pub(crate) fn submission(standings: &Standings, entry: &Entry) -> Vec<Line> {
         lines.push(Line::new("Not counted", &text).with_comment(&marks));
     }
     lines
+}
+
+/// Returns a student's deadline, if they have one, and says whether it was extended.
+pub(crate) fn deadline(standings: &Standings, entry: &Entry) -> Option<String> {
+    let due = end_of_minute(entry.conditions.due.as_ref()?);
+    let mut text = format_time(standings, due.timestamp());
+    if Some(due) > standings.due.as_ref().map(end_of_minute) {
+        text += ", with an extension";
+    }
+    Some(text)
 }
 
 fn why_not_counted(other: &PassedOver, counting: Counting) -> String {
@@ -164,7 +168,7 @@ fn describe_attempt(standings: &Standings, attempt: &Attempt, attempts: usize) -
     facts
 }
 
-fn format_time(standings: &Standings, time: Timestamp) -> String {
+pub(crate) fn format_time(standings: &Standings, time: Timestamp) -> String {
     let time = time.to_zoned_datetime(standings.zone.clone());
     time.strftime("%Y-%m-%d %H:%M %Z").to_string()
 }
@@ -267,7 +271,7 @@ fn describe_step(calculation: &Calculation, step: &Step, before: Points, after: 
 }
 
 /// Says how late an attempt was, or returns `None` if it is not known to be late.
-fn describe_delay(lateness: Lateness) -> Option<String> {
+pub(crate) fn describe_delay(lateness: Lateness) -> Option<String> {
     Some(match lateness {
         Lateness::Late(by, _) => format!("{} late", span(by)),
         Lateness::Closed(by) => format!("{} late, after submissions had closed", span(by)),

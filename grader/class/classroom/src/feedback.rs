@@ -79,17 +79,21 @@ pub(crate) fn write(
         path: to.to_owned(),
         cause,
     };
-    let mut add = |mut item: Feedback, audience: &Audience| {
-        if let Some(prefix) = item.prefix(layout) {
-            let checksum = stamp::add(&mut item, &prefix, audience);
-            edits
-                .save(&mut item, &prefix, &checksum)
-                .map_err(unwritable)?;
-            if let Some(earlier) = &mut in_folder {
-                earlier.remove_replaced(&prefix, audience);
-            }
+    // A team may get several items, none of which replaces another.
+    let mut add = |items: Vec<Feedback>, audience: &Audience| {
+        if let Some(earlier) = &mut in_folder {
+            let prefixes: Vec<String> = items.iter().filter_map(|it| it.prefix(layout)).collect();
+            earlier.remove_replaced(&prefixes, audience);
         }
-        writer.add(&item)
+        items.into_iter().try_for_each(|mut item| {
+            if let Some(prefix) = item.prefix(layout) {
+                let checksum = stamp::add(&mut item, &prefix, audience);
+                edits
+                    .save(&mut item, &prefix, &checksum)
+                    .map_err(unwritable)?;
+            }
+            writer.add(&item)
+        })
     };
 
     let mut notes = Vec::new();
@@ -107,14 +111,12 @@ pub(crate) fn write(
             }
         }
         let audience = audience(parts_by_member.iter().flatten());
-        for item in for_members(upload, layout, &parts_by_member, &mut differing) {
-            if layout == Layout::Moodle && !item.has_moodle_folder() {
-                held_back.push(item);
-                audiences.push(audience.clone());
-            } else {
-                add(item, &audience)?;
-            }
+        let mut items = for_members(upload, layout, &parts_by_member, &mut differing);
+        for item in items.extract_if(.., |it| layout == Layout::Moodle && !it.has_moodle_folder()) {
+            held_back.push(item);
+            audiences.push(audience.clone());
         }
+        add(items, &audience)?;
     }
 
     let present: BTreeSet<StudentKey> = run.owners.iter().flatten().copied().collect();
@@ -163,7 +165,7 @@ pub(crate) fn write(
         notes.extend(addressed.into_iter().flatten());
     }
     for (item, audience) in held_back.into_iter().zip(&audiences) {
-        add(item, audience)?;
+        add(vec![item], audience)?;
     }
     notes.extend(in_folder.into_iter().flat_map(Earlier::notes));
     notes.extend(edits.finish().map_err(unwritable)?);
@@ -251,21 +253,26 @@ fn for_members(
     if is_for_all && others.iter().all(|other| other == first) {
         return for_all(first);
     }
+    let grades = |parts: &[Part<'_>]| parts.iter().map(Part::grade).collect::<Vec<_>>();
+    let first = &parts_by_member[0];
+    let has_one_grade = is_for_all && parts_by_member.iter().all(|it| grades(it) == grades(first));
+    let reader = if has_one_grade {
+        Reader::GroupWithOneGrade
+    } else {
+        Reader::Group
+    };
+    let mut all: Vec<Feedback> = for_all(&files(first, reader));
     if layout == Layout::Plain {
-        let each = people.iter().zip(&written).map(|(person, files)| {
+        // The team's folder keeps its name, and each member gets one of their own beside it.
+        all.extend(people.iter().zip(&written).map(|(person, files)| {
             let mut feedback = Feedback::on(upload, person, layout, files.clone());
             feedback.label = member_label(&feedback.label, person);
             feedback
-        });
-        return each.collect();
+        }));
+    } else if !has_one_grade {
+        differing.extend(people.iter().map(|person| display_name(person)));
     }
-    let grades = |parts: &[Part<'_>]| parts.iter().map(Part::grade).collect::<Vec<_>>();
-    let first = &parts_by_member[0];
-    if is_for_all && parts_by_member.iter().all(|it| grades(it) == grades(first)) {
-        return for_all(&files(first, Reader::GroupWithOneGrade));
-    }
-    differing.extend(people.iter().map(|person| display_name(person)));
-    for_all(&files(first, Reader::Group))
+    all
 }
 
 /// The folder of one member of a group whose grades differ.

@@ -8,7 +8,7 @@ use course::Exercise;
 use gradebook::rules::Scale;
 use gradebook::{
     Attempt, Closing, Correction, Details, Enrolment, Gradebook, Pending, Stray, Student,
-    StudentKey,
+    StudentKey, Ungraded,
 };
 use jiff::Timestamp;
 use verdict::score::Outcome;
@@ -18,7 +18,7 @@ pub(crate) use self::platform::Penalty;
 use crate::assessments::{Assessed, Assessments};
 use crate::error::ClassError;
 use crate::setup::Setup;
-use crate::verdicts::rescored;
+use crate::verdicts::{current_verdict, rescored};
 
 /// The submissions for one exercise, and everything else that decides their points.
 pub(crate) struct Graded<'a> {
@@ -28,6 +28,8 @@ pub(crate) struct Graded<'a> {
     pub(crate) corrections: BTreeMap<StudentKey, Correction>,
     pub(crate) assessed: Assessed<'a>,
     pub(crate) ungraded: BTreeMap<StudentKey, Vec<Pending>>,
+    /// The pushes that do not count, each as the attempt that it would be, and with its description.
+    pub(crate) uncounted: BTreeMap<StudentKey, Vec<(Attempt, String)>>,
     pub(crate) strays: Vec<Stray>,
     pub(crate) enrolments: BTreeMap<StudentKey, Enrolment>,
     pub(crate) closings: BTreeMap<StudentKey, Closing>,
@@ -57,6 +59,7 @@ impl<'a> Graded<'a> {
         let attempts = gradebook.attempts(&exercise, details, |it| rescored(&exercise, it))?;
 
         let mut ungraded = gradebook.ungraded(name)?;
+        let uncounted = take_uncounted(&mut ungraded, &exercise, gradebook)?;
         for (student, reason) in gradebook.with_other_version(name, exercise.version())? {
             let pending = Pending::new(reason, reason.outcome());
             ungraded.entry(student).or_default().push(pending);
@@ -101,6 +104,7 @@ impl<'a> Graded<'a> {
             scale,
             attempts,
             ungraded,
+            uncounted,
             enrolments,
             outdated_because,
             team_extensions,
@@ -149,4 +153,33 @@ impl<'a> Graded<'a> {
         };
         own.extended_until.max(of_team)
     }
+}
+
+/// Moves the pushes that do not count out of `ungraded`. One whose result is gone stays, as a push that
+/// has not been graded.
+fn take_uncounted(
+    ungraded: &mut BTreeMap<StudentKey, Vec<Pending>>,
+    exercise: &Exercise,
+    gradebook: &Gradebook,
+) -> Result<BTreeMap<StudentKey, Vec<(Attempt, String)>>, ClassError> {
+    let mut uncounted: BTreeMap<_, Vec<_>> = BTreeMap::new();
+    for (&student, all) in ungraded {
+        let pushes: Vec<Pending> = all.extract_if(.., |it| it.result.is_some()).collect();
+        for mut push in pushes {
+            let Some(verdict) = gradebook.result(push.result.as_deref().unwrap_or_default())?
+            else {
+                push.reason = Ungraded::UnreadPush;
+                all.push(push);
+                continue;
+            };
+            let mut verdict = current_verdict(exercise, &verdict);
+            verdict.drop_details();
+            let attempt = Attempt::supposed(student, exercise, verdict, push.submitted_at);
+            uncounted
+                .entry(student)
+                .or_default()
+                .push((attempt, push.detail));
+        }
+    }
+    Ok(uncounted)
 }

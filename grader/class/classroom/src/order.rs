@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use course::{Course, Exercise};
 use gradebook::Rules;
-use platforms::download::{self, Download, PushLog};
+use platforms::download::{self, Download};
 use platforms::roster::Roster;
 use verdict::grade::Options;
 
@@ -101,10 +101,7 @@ impl Class<'_> {
                 .flat_map(|entry| [entry.id.clone(), entry.package.clone()])
                 .collect(),
             students: listed.iter().map(|row| row.person.clone()).collect(),
-            pushes: self.rules.git().map(|git| PushLog {
-                path: git.pushes.clone(),
-                branch: git.branch.clone(),
-            }),
+            pushes: self.rules.push_log(),
         };
         let download = download::open(self.path, &options)?;
         Ok((roster, download))

@@ -32,6 +32,8 @@ pub struct Results {
     pub left: BTreeSet<StudentKey>,
     /// The exercises that have been graded or count for the final mark, in course order.
     pub exercises: Vec<Standings>,
+    /// The free late days that each student has left, if the class has any.
+    pub(crate) late_days_left: BTreeMap<StudentKey, u32>,
     /// The students, each with an exercise or column from which they are excused.
     pub(crate) excused: BTreeSet<(StudentKey, String)>,
     /// The doubts that need attention even if they reach no student, each with its exercise.
@@ -141,7 +143,13 @@ impl Results {
         exercises.sort_by_key(|it| names.iter().position(|name| *name == it.exercise.name));
 
         let redundant = settings.finish(&exercises, &mut general);
+        let allowed = rules.late_days();
+        late_days.retain(|_, _| allowed > 0);
+        let days_left = late_days
+            .iter()
+            .map(|(key, days)| (*key, allowed.saturating_sub(days.used)));
         Ok(Self {
+            late_days_left: days_left.collect(),
             error_for_final_marks: settings.error_for_final_marks().map(str::to_owned),
             students,
             left,

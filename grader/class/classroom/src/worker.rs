@@ -19,7 +19,7 @@ use verdict::run::ShortenedBecause;
 use verdict::score::{Outcome, Provenance, Verdict};
 use verdict::submission::{Submission, SubmissionError};
 
-pub(crate) use self::pushes::Gap;
+pub(crate) use self::pushes::Pushes;
 use crate::in_flight::InFlight;
 use crate::opened::{Opened, replace_path};
 use crate::order::Order;
@@ -41,6 +41,8 @@ pub(crate) struct Context<'a> {
     pub(crate) scratch: &'a Path,
     /// Whether the submissions' times name their zone.
     pub(crate) has_zone: bool,
+    /// Whether pushes that do not count are tested too, to see whether they would earn more.
+    pub(crate) tests_uncounted: bool,
 }
 
 /// The result of grading one upload.
@@ -53,8 +55,8 @@ pub(crate) struct Examined {
     pub(crate) cached: usize,
     /// Problems that need the instructor's decision.
     pub(crate) questions: Vec<String>,
-    /// The pushes that could not be graded.
-    pub(crate) gaps: Vec<Gap>,
+    /// What the pushes show besides their attempts.
+    pub(crate) pushes: Pushes,
     /// Why this machine could not unpack the upload.
     pub(crate) fault: Option<String>,
     /// The exercises that have no stored result and may not run here.

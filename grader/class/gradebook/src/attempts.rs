@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use course::Exercise;
 use jiff::Timestamp;
+pub use platforms::download::short_commit;
 use rusqlite::{Row, params};
 use verdict::score::Verdict;
 
@@ -52,15 +53,10 @@ pub struct HandedIn {
 pub struct Pushed {
     /// The full id of the commit.
     pub commit: String,
-    /// All commits of the repository that the log accounts for, whether they are attempts or not.
+    /// All commits of the repository whose pushes count, whether they are attempts or not.
     pub logged: Arc<BTreeSet<String>>,
     /// The time of the log's last push to the repository.
     pub log_end: Option<Timestamp>,
-}
-
-/// Abbreviates the id of a commit for people to read.
-pub fn short_commit(id: &str) -> &str {
-    id.get(..10).unwrap_or(id)
 }
 
 /// An attempt in the gradebook.
@@ -108,6 +104,33 @@ pub enum Details {
 }
 
 impl Attempt {
+    /// Returns the attempt that a push with this `verdict` would be if it counted. One without a `time`
+    /// is taken to be punctual.
+    pub fn supposed(
+        student: StudentKey,
+        exercise: &Exercise,
+        verdict: Verdict,
+        time: Option<Timestamp>,
+    ) -> Self {
+        Self {
+            student,
+            number: 0,
+            content: String::new(),
+            handed_in_at: time,
+            times: time.into_iter().collect(),
+            commit: None,
+            is_time_reused: false,
+            late: None,
+            upload_number: None,
+            is_current: false,
+            group: None,
+            tests: None,
+            cap: Cap::of(&exercise.spec, &verdict),
+            verdict,
+            marks: Vec::new(),
+        }
+    }
+
     /// Returns whether no mark by hand is missing.
     pub fn is_marked(&self) -> bool {
         self.marks.iter().all(|mark| mark.points.is_some())

@@ -4,6 +4,7 @@
 mod by_hand;
 mod error;
 mod file;
+mod git;
 mod inputs;
 mod lint;
 mod typos;
@@ -20,8 +21,9 @@ use jiff::{Timestamp, ToSpan, ZonedDateTime};
 pub use by_hand::CheckColumn;
 use by_hand::RequiredCheck;
 pub use error::RulesError;
-pub use file::{Counting, Git, Late, OnPush};
+pub use file::{Counting, Late};
 use file::{Extension, File, Terms, check};
+pub use git::{Git, OnPush};
 pub use inputs::Inputs;
 
 use crate::check::Check;
@@ -171,6 +173,7 @@ impl Rules {
         for due in rules.deadlines() {
             rules.resolve_time(due)?;
         }
+        rules.decisions()?;
         Ok(rules)
     }
 
@@ -203,6 +206,11 @@ impl Rules {
     /// Returns the exercises that have a section of their own.
     pub fn listed_exercises(&self) -> impl Iterator<Item = &str> {
         self.exercises.keys().map(String::as_str)
+    }
+
+    /// Returns how many free late days each student has for the term.
+    pub fn late_days(&self) -> u32 {
+        self.late_days
     }
 
     /// Returns the settings for git repositories.

@@ -18,6 +18,8 @@ pub enum Ungraded {
     NoVerdict,
     /// A push could not be graded, or the log of pushes may lack one.
     UnreadPush,
+    /// A push was tested, but does not count unless the instructor says so.
+    UncountedPush,
     /// The submission is a draft, or has no files.
     LeftAside,
     /// The roster says that the student has submitted, but the download lacks their work.
@@ -50,6 +52,8 @@ pub struct Pending {
     pub upload_number: Option<i64>,
     /// The name of the download that this was found in. It is empty if that is unknown.
     pub source: String,
+    /// The key under which the result of an [`UncountedPush`](Ungraded::UncountedPush) is cached.
+    pub result: Option<String>,
 }
 
 impl Pending {
@@ -61,16 +65,18 @@ impl Pending {
             submitted_at: None,
             upload_number: None,
             source: String::new(),
+            result: None,
         }
     }
 }
 
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 9] = [
+    const STORED: [Self; 10] = [
         Self::OtherShard,
         Self::NoVerdict,
         Self::UnreadPush,
+        Self::UncountedPush,
         Self::LeftAside,
         Self::NotInDownload,
         Self::MaybeUnidentified,
@@ -85,6 +91,7 @@ impl Ungraded {
             Self::OtherShard => "in another shard",
             Self::NoVerdict => "no verdict",
             Self::UnreadPush => "push not graded",
+            Self::UncountedPush => "push not counted",
             Self::LeftAside => "draft or text only",
             Self::NotInDownload => "not in the download",
             Self::MaybeUnidentified => "perhaps unidentified",
@@ -125,6 +132,7 @@ impl Gradebook {
                 submitted_at: time_in(row, "submitted_at")?,
                 upload_number: row.get("upload_number")?,
                 source: row.get("source")?,
+                result: row.get("result")?,
             };
             Ok((row.get("student")?, pending))
         })?;
@@ -145,7 +153,7 @@ impl Gradebook {
             tx.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert = tx.prepare(
                 "INSERT INTO ungraded (student, exercise, reason, detail, submitted_at, \
-                 upload_number, source) VALUES (?, ?, ?, ?, ?, ?, ?)",
+                 upload_number, source, result) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
             )?;
             for (student, all) in students {
                 for pending in all {
@@ -157,6 +165,7 @@ impl Gradebook {
                         pending.submitted_at.map(|time| time.to_string()),
                         pending.upload_number,
                         pending.source,
+                        pending.result,
                     ])?;
                 }
             }

@@ -7,6 +7,7 @@ mod blackboard;
 mod brightspace;
 mod canvas;
 mod claim;
+mod decisions;
 mod error;
 mod gather;
 mod gradescope;
@@ -18,7 +19,8 @@ mod moodle;
 mod naming;
 mod open;
 mod packed;
-mod push_log;
+pub mod push_log;
+mod repositories;
 mod repository;
 pub(crate) mod zone;
 
@@ -29,10 +31,11 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use crate::person::{Id, Person};
+pub use decisions::{Counts, Decision};
 pub use error::DownloadError;
-pub use history::History;
+pub use history::{Gap, History, Review, Role, Work, short as short_commit};
 use lay_out::Content;
-pub use push_log::PushLog;
+pub use repositories::{OtherRepositories, PushLog};
 
 /// Information that helps to interpret the names in a download.
 #[derive(Debug, Clone)]
@@ -125,6 +128,8 @@ pub struct Download {
     pub left_aside: Vec<LeftAside>,
     /// The path of the log of pushes, if one was applied.
     pub push_log: Option<PathBuf>,
+    /// The repositories in that log that are for other exercises.
+    pub others: OtherRepositories,
 }
 
 /// A file or folder that was skipped because it belongs to no submission.

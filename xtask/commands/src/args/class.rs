@@ -52,6 +52,24 @@ pub struct CloseArgs {
     pub term: TermArgs,
 }
 
+/// Arguments of `collect`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct CollectArgs {
+    /// The organisation on GitHub that owns the repositories
+    pub organisation: String,
+    /// The term's class.toml [default: the one in the current folder]
+    #[arg(long, value_name = "TOML")]
+    pub class: Option<PathBuf>,
+}
+
+/// Arguments of `hook`.
+#[derive(Debug, Clone, Default, Args)]
+pub struct HookArgs {
+    /// The term's class.toml
+    #[arg(long, value_name = "TOML")]
+    pub class: PathBuf,
+}
+
 /// The points that `correct` gives.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum NewPoints {

@@ -19,6 +19,8 @@ pub(super) const COMMAND_GROUPS: [(&str, &[&str]); 3] = [
             "grade",
             "correct",
             "close",
+            "collect",
+            "hook",
             "similar",
             "exam",
             "simulate-class",

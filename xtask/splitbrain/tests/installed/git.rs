@@ -1,15 +1,12 @@
 //! Grades repositories by the log of their pushes.
 
 use std::fs;
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::symlink;
 
-use course::Course;
+use crate::school::{RIGHT, WRONG};
+use crate::server::{GRADE, Server, write_program};
 
-use crate::school::{Namespaces, RIGHT, School, WRONG};
-use crate::server::{GRADE, Server};
-use crate::{check, checkout};
-
-const DOUBT: &str = "a push may not have been graded";
+const DOUBT: &str = "a push may not have been counted";
 
 #[test]
 fn a_repeated_run_reads_no_commit_again_and_follows_a_corrected_log() {
@@ -35,11 +32,12 @@ fn a_repeated_run_reads_no_commit_again_and_follows_a_corrected_log() {
     server.school.write("pushes.csv", &log);
     server.grade(0, "80 of 100 before, now 70", &["ada 100", "bo 70"]);
 
-    // A log that has been rotated takes nothing away.
+    // A row that is lost later takes nothing away, but shows that others may be missing too.
     let recent = log.lines().filter(|row| !row.contains("03-04"));
     let recent = recent.collect::<Vec<_>>().join("\n");
     server.school.write("pushes.csv", &recent);
-    server.grade(0, "", &["ada 100", "bo 70"]);
+    server.grade(1, "the log lacks the push", &["ada 100", "bo "]);
+    assert_eq!(server.school.rows("grades.csv", &["so far"]), ["", "70"]);
 }
 
 #[test]
@@ -62,10 +60,10 @@ fn a_log_that_disagrees_with_a_repository_is_a_doubt_until_both_are_complete() {
     let output = server.grade(1, DOUBT, &["ada ", "bo ", "cy ", "di ", "ed "]);
     for detail in [
         "does not have it, perhaps because of a force push",
-        "`bo.git`: its branch `main` is not at the last push in the log",
-        "`cy.git`: the log has no push to its branch `main`",
-        "`di`: commit ",
-        "`ed.git`: it has the branch `master`, but only `main` is graded",
+        "`bo.git`: the log lacks the push of commit",
+        "`cy.git`: the log lacks the push of commit",
+        "`di`: the log has pushes to it, but the folder has no such repository",
+        "on `master` is not in the log",
     ] {
         assert!(output.contains(detail), "{detail}: {output}");
     }
@@ -234,128 +232,184 @@ fn a_clone_is_graded_by_what_it_has_fetched_even_with_sha256() {
     assert_eq!(server.school.points("grades.csv"), ["ada 90"]);
 }
 
-/// Stands in for GitHub's `gh`, with the repositories and the log in `../github`.
-const GH: &str = r#"case "$1 $2" in
-'repo list') printf 'other\nhw1-ada\nhw1-bo\n' ;;
-'repo clone') git clone --bare --quiet "file://$PWD/../github/repositories/${3#*/}.git" "$4" ;;
-'api --paginate') grep "^$(echo "$3" | cut -d/ -f3).git," ../github/pushes.csv | sed 's/[^,]*/"&"/g' ;;
-*) exit 1 ;;
-esac"#;
+#[test]
+fn punctual_work_in_another_place_is_a_doubt_until_the_instructor_decides() {
+    let server = Server::new(&["ada", "bo", "cy", "di", "ed"], "");
+    server.push_to("ada", "refs/heads/master", RIGHT, 1);
+    let of_bo = server.push_to("bo", "refs/heads/solution", RIGHT, 1);
+    server.push_commit("bo", &of_bo, 3);
+    server.push("cy", WRONG, 1);
+    let of_cy = server.commit("cy", RIGHT, "");
+    server.git("cy", &format!("tag -a -m Done v1 {of_cy}"), "");
+    // Di's other branch is no better, and Ed's came too late to be.
+    server.push("di", RIGHT, 1);
+    server.push_to("di", "refs/heads/draft", WRONG, 1);
+    server.push("ed", WRONG, 1);
+    server.push_to("ed", "refs/heads/later", RIGHT, 6);
+    let open = ["bo ", "cy ", "di 100", "ed 60", "ada "];
+    let output = server.grade(1, "write `\"ada/master\" = true` or `false`", &open);
+    let tag = format!("\"cy/tags/v1@{}\"", &of_cy[..10]);
+    assert!(output.contains(&tag), "{output}");
 
-/// The guide, with the exercise of the test course and no deadline.
-struct Guide {
-    school: School,
-    text: String,
-}
+    server.decide(&format!(
+        "'ada/master' = true\n'bo/solution' = false\n{tag} = 2026-03-02"
+    ));
+    server.grade(0, "", &["ada 100", "bo 80", "cy 90", "di 100", "ed 60"]);
 
-impl Guide {
-    fn new() -> Self {
-        let text = fs::read_to_string(checkout().join("docs/git.md")).unwrap();
-        let text = text.replace("vector-clock", "quorum");
-        let text = text.replace("2026-10-18", "2099-10-18");
-        let school = School::with_exercises(&[]);
-        write_program(&school, "bin/gh", GH);
-        Self { school, text }
-    }
-
-    /// Returns the blocks of code in this `language` from the section that begins with `heading`.
-    fn blocks(&self, heading: &str, language: &str) -> String {
-        let (_, rest) = self.text.split_once(heading).expect(heading);
-        let section = rest.split("\n## ").next().unwrap();
-        let blocks = section
-            .split("```")
-            .filter_map(|it| it.strip_prefix(language));
-        blocks.collect::<String>().replace("\n$ ", "\n")
-    }
-
-    /// Prepares a class in `folder` as the introduction says, and follows the `sections`.
-    fn follow(&self, folder: &str, sections: &[&str]) {
-        let rules = self.blocks("# Grading git", "toml");
-        self.school.write(&format!("{folder}/class.toml"), &rules);
-        let roster = format!("{folder}/roster.csv");
-        self.school.write(&roster, "username\nada\nbo\n");
-        for section in sections {
-            self.shell(folder, &self.blocks(section, "console"));
-        }
-    }
-
-    /// Runs a `script` in `folder`, and returns all that it prints.
-    #[track_caller]
-    fn shell(&self, folder: &str, script: &str) -> String {
-        let mut shell = self.school.command(Namespaces::Allowed, "sh");
-        shell.args(["-ec", &format!("exec 2>&1; cd {folder}\n{script}")]);
-        let output = shell.env("COURSE", checkout()).output().unwrap();
-        check(&output, 0, "");
-        String::from_utf8(output.stdout).unwrap()
-    }
+    // A decision can be taken back, and one with a mistake is not passed over.
+    server
+        .school
+        .edit("class.toml", "'ada/master' = true", "'ada/master' = false");
+    server
+        .school
+        .edit("class.toml", "bo/solution", "bo/solutoin");
+    server.grade(
+        1,
+        "`bo/solutoin` under [git.counts] names no push",
+        &["bo ", "cy 90", "di 100", "ed 60", "ada "],
+    );
+    assert_eq!(
+        server.school.rows("grades.csv", &["outcome"])[4],
+        "nothing handed in"
+    );
 }
 
 #[test]
-fn the_guide_works_on_a_department_s_server_and_on_github() {
-    let guide = Guide::new();
-    let school = &guide.school;
-    let course = Course::find(&school.path("")).unwrap();
-    let exported = tempfile::tempdir().unwrap();
-    starter::export::export(&course, &[], exported.path()).unwrap();
-    symlink(exported.path(), school.path("workspace")).unwrap();
-    let commit = "git add --all; git -c user.name=a -c user.email=a@example.org commit -qm Work";
-    guide.shell("workspace", &format!("git init -q; {commit}"));
-    guide.follow("github", &["## On your own server"]);
-
-    guide.shell(".", "git clone -q github/repositories/hw1-ada.git ada");
-    let push = |code: &str, how: &str| {
-        school.write("ada/crates/quorum/src/lib.rs", code);
-        guide.shell("ada", &format!("{commit} {how}"))
-    };
-    let shown = push(WRONG, "; git push");
-    assert!(shown.contains("quorum: NOT PASSED, 60 of 100"), "{shown}");
-    assert!(!shown.contains("decide"), "{shown}");
-    let shown = push(WRONG, "--allow-empty; git push");
-    assert!(shown.contains("changes the code of no exercise"), "{shown}");
-
-    // The name of a branch cannot smuggle a row into the log.
-    let forged = "main,$(git rev-parse HEAD),2020-01-01T000000Z,";
-    let shown = push(
-        RIGHT,
-        &format!("; git push origin HEAD:refs/heads/{forged}"),
+fn work_in_the_repository_of_another_assignment_is_a_doubt() {
+    let server = Server::new(
+        &[
+            "hw1-ada",
+            "hw2-ada",
+            "hw2-bo",
+            "hw1-cy",
+            "hw2-cy",
+            "hw1-resit-zoe",
+        ],
+        "",
     );
+    let school = &server.school;
+    school.write("roster.csv", "username\nada\nbo\ncy\n");
+    for (repository, code) in [
+        ("hw1-ada", WRONG),
+        ("hw2-ada", RIGHT),
+        ("hw2-bo", RIGHT),
+        ("hw1-cy", RIGHT),
+        ("hw2-cy", WRONG),
+        ("hw1-resit-zoe", WRONG),
+    ] {
+        server.push(repository, code, 1);
+    }
+    let grade = format!("{GRADE} --prefix hw1-");
+    let output = school.check(&grade, 1, "went to `hw2-ada/main`");
     assert!(
-        shown.contains("Only the branch `main` is graded"),
-        "{shown}"
+        output.contains("A git repository stays in the log"),
+        "{output}"
     );
-    let log = school.read("github/pushes.csv");
-    assert!(log.lines().all(|row| row.split(',').count() == 4), "{log}");
+    assert_eq!(school.points("grades.csv"), ["ada ", "cy 100", "bo "]);
 
-    // Ada's best attempt survives a force push.
-    guide.shell("ada", "git push");
-    let rules = school.read("github/class.toml");
-    school.write(
-        "github/class.toml",
-        &rules.replace("= \"points", "= \"report"),
+    server.decide(
+        "'hw1-ada/hw2-ada/main' = false\n'hw1-bo/hw2-bo/main' = true\nhw1-resit-zoe = false",
     );
-    let shown = push(WRONG, "--amend --allow-empty; git push --force");
-    assert!(shown.contains("decide"), "{shown}");
-    guide.shell(
-        "github",
-        "git -C repositories/hw1-ada.git gc -q --prune=now",
-    );
-    guide.follow("github", &["## Grade\n"]);
-    assert_eq!(
-        school.points("github/results/grades.csv"),
-        ["ada 100", "bo "]
-    );
-
-    guide.follow(
-        "laptop",
-        &["## From GitHub", "## From GitHub", "## Grade\n"],
-    );
-    assert_eq!(
-        school.points("laptop/results/grades.csv"),
-        ["ada 100", "bo "]
-    );
+    school.check(&grade, 0, "hw1-resit-zoe is left out");
+    assert_eq!(school.points("grades.csv"), ["ada 60", "bo 100", "cy 100"]);
 }
 
-fn write_program(school: &School, path: &str, script: &str) {
-    school.write(path, &format!("#!/bin/sh\n{script}\n"));
-    fs::set_permissions(school.path(path), fs::Permissions::from_mode(0o755)).unwrap();
+#[test]
+fn a_lost_row_breaks_the_chain_and_a_torn_one_harms_no_other() {
+    let server = Server::new(&["ada", "bo"], "");
+    let school = &server.school;
+    server.push("ada", WRONG, 1);
+    let in_the_editor = school.read("pushes.csv");
+    let lost = server.push("ada", RIGHT, 1);
+    school.write(
+        "pushes.csv",
+        &format!("{in_the_editor}\"ada,refs/heads/ma\n"),
+    );
+    server.push("ada", RIGHT, 3);
+    server.push("bo", WRONG, 1);
+
+    let name = format!("\"ada/main@{}\"", &lost[..10]);
+    server.grade(1, &format!("write `{name} = TIME`"), &["ada ", "bo 60"]);
+    server.decide(&format!("{name} = 2026-03-01T13:00:00"));
+    server.grade(0, "", &["ada 100", "bo 60"]);
+}
+
+#[test]
+fn without_the_previous_commits_a_damaged_row_is_a_doubt_about_its_repositories() {
+    let server = Server::new(&["ada", "bo"], "");
+    let first = server.push("ada", RIGHT, 1);
+    let second = server.push("ada", RIGHT, 3);
+    let of_bo = server.push("bo", WRONG, 1);
+    let log = format!(
+        "repository,branch,commit,pushed at\nada,main,{first},2026-03-01T1\n\
+         ada,main,{second},2026-03-03T12:00:00Z\nbo;main;{of_bo};2026-03-01T12:00:00Z"
+    );
+    server.school.write("pushes.csv", &log);
+    server.grade(1, "line 2 of the log is damaged", &["ada ", "bo 60"]);
+}
+
+#[test]
+fn a_push_by_an_instructor_never_costs_points() {
+    let server = Server::new(&["ada", "bo"], "attempt = 'last'");
+    let push_as = |account: &str, student, code: &str, day| {
+        let commit = server.push(student, code, day);
+        let log = server.school.read("pushes.csv");
+        server
+            .school
+            .write("pushes.csv", &format!("{}{account}\n", log.trim_end()));
+        commit
+    };
+    // Ada's last push has only notes, on top of the instructor's comment.
+    let commented = format!("// Well done.\n{RIGHT}");
+    push_as("ada", "ada", RIGHT, 1);
+    push_as("prof", "ada", &commented, 3);
+    push_as("ada", "ada", &commented, 4);
+    // The instructor merges Bo's pull request.
+    push_as("bo", "bo", WRONG, 1);
+    let merged = push_as("prof", "bo", RIGHT, 2);
+
+    server.grade(1, "was pushed by `prof`", &["ada 100", "bo "]);
+    server.decide(&format!("'bo/main@{}' = true", &merged[..7]));
+    server.grade(0, "", &["ada 100", "bo 90"]);
+}
+
+#[test]
+fn clones_and_bare_repositories_match_the_roster_of_classroom_50() {
+    let server = Server::new(&["ds-hw-ada", "ds-hw-bo", "ds-hw-group-1"], "");
+    let school = &server.school;
+    for repository in ["ds-hw-ada", "ds-hw-bo", "ds-hw-group-1"] {
+        server.push(repository, RIGHT, 1);
+    }
+    server.git("ds-hw-bo", "clone -b main . ../ds-hw-bo", "");
+    fs::remove_dir_all(school.path("repositories/ds-hw-bo.git")).unwrap();
+    school.write(
+        "roster.csv",
+        "username,first_name,last_name,email,section,github_id,role\nada,ada,,,,101,student\n\
+         bo,bo,,,,102,student\ncy,cy,,,,103,student\nprof,prof,,,,104,teacher\n",
+    );
+    school.write("groups.csv", "group,username\ngroup-1,cy\n");
+    school.succeed(&format!("{GRADE} --roster groups.csv --prefix ds-hw-"));
+    assert_eq!(school.points("grades.csv"), ["ada 100", "bo 100", "cy 100"]);
+}
+
+#[test]
+fn build_output_is_not_read_but_a_module_of_that_name_is() {
+    let server = Server::new(&["ada"], "");
+    let tree = |entries: &str| server.git("ada", "mktree --missing", entries);
+    let file =
+        |name: &str, text: &str| format!("100644 blob {}\t{name}\n", server.blob("ada", text));
+    // These files would exceed the limit on the size.
+    let large = file("", &"\n".repeat(1 << 20));
+    let built: String = (0..1100)
+        .map(|nth| large.replace('\n', &format!("{nth}\n")))
+        .collect();
+    let module = tree(&file("mod.rs", ""));
+    let library = file("lib.rs", &format!("{RIGHT}\nmod target;\n"));
+    let sources = tree(&format!("{library}040000 tree {module}\ttarget\n"));
+    let entries = format!(
+        "040000 tree {sources}\tsrc\n040000 tree {}\ttarget\n",
+        tree(&built)
+    );
+    server.push_commit("ada", &server.commit_tree("ada", &entries), 1);
+    server.grade(0, "", &["ada 100"]);
 }

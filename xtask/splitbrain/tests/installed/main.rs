@@ -1,6 +1,7 @@
 //! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
+mod answers;
 mod assignment;
 #[cfg(target_os = "linux")]
 mod by_hand;
@@ -20,6 +21,7 @@ mod evidence;
 mod exams;
 #[cfg(target_os = "linux")]
 mod git;
+mod git_guide;
 #[cfg(target_os = "linux")]
 mod guesses;
 #[cfg(target_os = "linux")]

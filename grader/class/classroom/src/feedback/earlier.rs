@@ -61,9 +61,14 @@ impl Earlier {
         earlier
     }
 
-    /// Removes the old feedback for `audience`, before the new one is written at `prefix`.
-    pub(super) fn remove_replaced(&mut self, prefix: &str, audience: &Audience) {
-        self.found.remove(prefix);
+    /// Removes the old feedback for `audience`, before the new one is written at the `prefixes`.
+    pub(super) fn remove_replaced(&mut self, prefixes: &[String], audience: &Audience) {
+        if prefixes.is_empty() {
+            return;
+        }
+        for prefix in prefixes {
+            self.found.remove(prefix);
+        }
         for token in &audience.tokens {
             for old in self.prefixes_by_token.remove(token).unwrap_or_default() {
                 if let Some(found) = self.found.remove(&old) {

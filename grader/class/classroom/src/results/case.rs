@@ -132,6 +132,7 @@ impl<'a> Case<'a> {
             doubts.extend(unseen.filter(|(_, it)| Some(it) != correction.basis.ungraded.as_ref()));
         } else {
             doubts.extend(self.pending().iter().filter_map(|it| self.ungraded(it)));
+            doubts.extend(self.better_push());
             doubts.extend(self.old_tests());
             doubts.extend(self.unknown_time().or_else(|| self.unknown_order()));
             doubts.extend(self.other_deadline());

@@ -1,9 +1,12 @@
 //! What time has done to one student's points, and the doubts about that.
 
+use std::cmp::Reverse;
+
 use gradebook::Attempt;
 use gradebook::calculation::{Calculation, Lateness, difference};
 use gradebook::rules::{Conditions, Counting, end_of_minute};
 use gradebook::standing::{calculate, lateness_of};
+use gradebook::worth::HandMark;
 use verdict::score::Points;
 
 use super::case::{Case, Finding};
@@ -140,6 +143,36 @@ impl Case<'_> {
                 format(due)
             );
             (Kind::OtherDeadline, detail)
+        })
+    }
+
+    /// Detects a push that does not count, but would earn more or use fewer late days if it did.
+    pub(super) fn better_push(&self) -> Option<Finding> {
+        let pushes = self.graded.uncounted.get(&self.student.key)?;
+        // Markers have not read it, so all attempts are compared as if they had full marks.
+        let criteria = self.rules.by_hand(self.graded.name());
+        let worth = |attempt: &Attempt| {
+            let mut attempt = attempt.clone();
+            attempt.marks = criteria.iter().map(HandMark::full).collect();
+            let calculation = calculate(&[attempt], &self.conditions);
+            (calculation.points(), Reverse(calculation.late_days()))
+        };
+        let now = self
+            .standing()
+            .map_or_else(Default::default, |it| worth(&it.attempt));
+        let has_points = |attempt: &Attempt| attempt.verdict.points > Some(Points::ZERO);
+        let pushes = pushes.iter().filter(|(attempt, _)| has_points(attempt));
+        let (best, detail) = pushes.max_by_key(|(attempt, _)| worth(attempt))?;
+        (worth(best) > now).then(|| {
+            let points = best.verdict.points.unwrap_or_default();
+            let when = best
+                .handed_in_at
+                .map(|time| local_time(time, &self.rules.zone()));
+            let when = when.map_or(String::new(), |time| format!(" on {time}"));
+            (
+                Kind::UnreadPush,
+                format!("code with {points} points in the tests was pushed{when}, but {detail}"),
+            )
         })
     }
 

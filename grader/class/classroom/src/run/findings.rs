@@ -17,7 +17,7 @@ use crate::intake::Keys;
 use crate::message::{local_time, truncate};
 use crate::people::display_name;
 use crate::ungraded;
-use crate::worker::Gap;
+use crate::worker::Pushes;
 
 /// What a run has found out about a download, besides its attempts.
 pub(crate) struct Findings<'a> {
@@ -31,6 +31,8 @@ pub(crate) struct Findings<'a> {
     /// The names of the submissions whose authors are known.
     attributed: BTreeSet<String>,
     pub(crate) pending: BTreeMap<StudentKey, Pending>,
+    /// Each student's pushes that do not count, with their exercises.
+    uncounted: BTreeMap<StudentKey, Vec<(String, Pending)>>,
     pub(crate) disowned: Vec<Disowned>,
     pub(crate) strays: Vec<Stray>,
 }
@@ -44,6 +46,7 @@ impl<'a> Findings<'a> {
             present: BTreeSet::new(),
             attributed: BTreeSet::new(),
             pending: BTreeMap::new(),
+            uncounted: BTreeMap::new(),
             disowned: Vec::new(),
             strays: Vec::new(),
         }
@@ -118,7 +121,12 @@ impl<'a> Findings<'a> {
                 let detail = format!("only an earlier roster gave them `{}`", truncate(&it.label));
                 Pending::new(Ungraded::OtherOwner, &detail)
             });
-            for mut pending in self.pending.get(&key).cloned().into_iter().chain(disowned) {
+            let uncounted = self.uncounted.get(&key).into_iter().flatten();
+            let uncounted = uncounted
+                .filter(|(name, _)| name == exercise)
+                .map(|(_, it)| it);
+            let found = self.pending.get(&key).into_iter().chain(uncounted).cloned();
+            for mut pending in found.chain(disowned) {
                 pending.source.clone_from(&self.source);
                 if !own.contains(&pending) {
                     own.push(pending);
@@ -160,7 +168,7 @@ impl<'a> Findings<'a> {
             }
             Ungraded::MaybeUnidentified => are_all_identified || self.is_from(&earlier.source),
             Ungraded::OtherOwner => row.is_some() && self.is_from(&earlier.source),
-            Ungraded::OtherShard | Ungraded::UnreadPush => is_present,
+            Ungraded::OtherShard => is_present,
             _ => is_present || self.is_from(&earlier.source),
         }
     }
@@ -253,9 +261,20 @@ pub(super) fn find_absent(
     }
 }
 
-/// Adds the students whose pushes were not all graded. `gaps` has an entry for each submission.
-pub(super) fn find_gaps(findings: &mut Findings<'_>, run: &mut Run, gaps: &[Vec<Gap>]) {
-    for ((upload, owners), gaps) in run.hand_ins.iter().zip(&run.owners).zip(gaps) {
+/// Adds the students whose pushes were not all graded, or do not all count. `pushes` has an entry for
+/// each submission.
+pub(super) fn find_gaps(findings: &mut Findings<'_>, run: &mut Run, pushes: &[Pushes]) {
+    for ((upload, owners), pushes) in run.hand_ins.iter().zip(&run.owners).zip(pushes) {
+        let Pushes {
+            gaps, uncounted, ..
+        } = pushes;
+        for &owner in owners {
+            findings
+                .uncounted
+                .entry(owner)
+                .or_default()
+                .extend(uncounted.iter().cloned());
+        }
         let Some(first) = gaps.iter().min_by_key(|gap| gap.since) else {
             continue;
         };

@@ -4,33 +4,88 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use course::Exercise;
-use gradebook::{CommitCode, CommitResult, GradebookError, HandedIn, Pushed, short_commit};
-use jiff::Timestamp;
-use platforms::download::{HandIn, History};
+use gradebook::{
+    CommitCode, CommitResult, GradebookError, HandedIn, Pending, Pushed, Ungraded, short_commit,
+};
+use platforms::download::{Gap, HandIn, History, Review, Role, Work};
 use source::Files;
 use student_tests::TestsGrader;
 use verdict::grade::digest_of;
+use verdict::score::Outcome;
 
 use super::{Examined, Worker, without_details};
+use crate::message::truncate;
 use crate::opened::{NO_EXERCISE, Opened};
 
-/// A push that could not be graded, or that the log may lack.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Gap {
-    /// The earliest time at which it can have been made, if there is a limit.
-    pub(crate) since: Option<Timestamp>,
-    /// What is wrong.
-    pub(crate) text: String,
+/// What the pushes to a repository show besides their attempts.
+#[derive(Debug, Default)]
+pub(crate) struct Pushes {
+    /// The pushes that could not be graded, or that the log may lack.
+    pub(crate) gaps: Vec<Gap>,
+    /// The commits that could not be graded, each with the reason in words for its student.
+    pub(crate) unread: Vec<(String, String)>,
+    /// The new code in the pushes that do not count, each with its exercise.
+    pub(crate) uncounted: Vec<(String, Pending)>,
+    /// Every commit that has reached the server.
+    pub(crate) work: Vec<Work>,
 }
-
-/// The digest of each exercise's code in the last push that was an attempt.
-type Latest = BTreeMap<String, String>;
 
 /// What one commit contains, and the attempts that pushing it makes.
 #[derive(Default)]
 struct Found {
     code: Vec<CommitCode>,
     attempts: Vec<HandedIn>,
+}
+
+/// The code that the pushes so far have brought.
+#[derive(Default)]
+struct Seen {
+    /// The digest of each exercise's code on the graded branch.
+    latest: BTreeMap<String, String>,
+    /// The exercise and the digest of all code that counts.
+    counted: BTreeSet<(String, String)>,
+    /// The same for the code that does not.
+    uncounted: BTreeSet<(String, String)>,
+}
+
+impl Seen {
+    /// Returns whether a push in this `role` has to be tested for its `code`. Everyone begins with the
+    /// starter.
+    fn is_new(&self, role: Role, code: &CommitCode) -> bool {
+        let pair = (code.exercise.clone(), code.content.clone());
+        match (role, self.latest.get(&code.exercise)) {
+            (Role::Graded, Some(latest)) => *latest != code.content,
+            (Role::Graded, None) => !code.is_starter,
+            _ if code.is_starter || self.counted.contains(&pair) => false,
+            _ => role.counts() || !self.uncounted.contains(&pair),
+        }
+    }
+
+    fn add(&mut self, role: Role, found: &Found) {
+        // A student who builds on an outsider's push has not thereby changed the code.
+        if role == Role::ByOutsider {
+            let changed = found
+                .code
+                .iter()
+                .filter(|it| !it.is_starter || self.latest.contains_key(&it.exercise));
+            let changed: Vec<_> = changed
+                .map(|it| (it.exercise.clone(), it.content.clone()))
+                .collect();
+            self.latest.extend(changed);
+        }
+        for attempt in &found.attempts {
+            let pair = (attempt.exercise.clone(), attempt.content.clone());
+            if role == Role::Graded {
+                self.latest.insert(pair.0.clone(), pair.1.clone());
+            }
+            let set = if role.counts() {
+                &mut self.counted
+            } else {
+                &mut self.uncounted
+            };
+            set.insert(pair);
+        }
+    }
 }
 
 impl Worker<'_> {
@@ -40,43 +95,69 @@ impl Worker<'_> {
         upload: &HandIn,
         history: &History,
     ) -> Result<Examined, GradebookError> {
+        let Review { work, mut gaps } = history.review();
         let search = self.describe_search(upload);
         let stored = self.gradebook().commits(&search)?;
         let mut known = stored.clone();
-        let mut logged: BTreeSet<String> = history.commits().map(str::to_owned).collect();
+        let counting = work.iter().filter(|it| it.role.counts());
+        let mut logged: BTreeSet<String> = counting.map(|it| it.commit.clone()).collect();
         let mut examined = Examined::default();
-        let mut latest = Latest::new();
+        let mut uncounted = Examined::default();
+        let mut seen = Seen::default();
         let mut commits = Vec::new();
+        let mut has_code = None;
 
-        for (commit, time) in history.graded() {
-            let recalled = match known.get(commit) {
-                Some(code) => self.recall(upload, code, &latest)?,
-                None => None,
+        for push in &work {
+            let Work {
+                commit, time, role, ..
+            } = push;
+            let is_needed = role.counts() || *role == Role::ByOutsider;
+            if *role == Role::LeftOut || !is_needed && !self.context.tests_uncounted {
+                continue;
+            }
+            let tally = if role.counts() {
+                &mut examined
+            } else {
+                &mut uncounted
             };
-            let found = match recalled {
-                Some(found) => {
-                    examined.cached += found.attempts.len();
-                    found
+            let is_new = |code: &CommitCode| seen.is_new(*role, code);
+            let found = match self.read_commit(upload, commit, &is_new, &mut known, tally)? {
+                Ok(found) => found,
+                // That repository's own exercise reports the problem.
+                Err(_) if *role == Role::InOtherRepository => continue,
+                Err(problem) => {
+                    // If an earlier run has made an attempt of this commit, that one stays.
+                    logged.remove(commit);
+                    let problem = self.blame_submodule(history, commit).unwrap_or(problem);
+                    let advice = history.how_to_leave_out(push);
+                    let text = format!("commit {}: {problem}; {advice}", short_commit(commit));
+                    gaps.push(Gap { since: *time, text });
+                    examined.pushes.unread.push((commit.clone(), problem));
+                    continue;
                 }
-                None => match self.unpack(upload, commit, &latest, &mut examined)? {
-                    Ok(found) => {
-                        known.insert(commit.to_owned(), found.code.clone());
-                        found
-                    }
-                    Err(problem) => {
-                        // If an earlier run has made an attempt of this commit, that one stays.
-                        logged.remove(commit);
-                        examined.gaps.push(Gap {
-                            since: Some(time),
-                            text: format!("commit {}: {problem}", short_commit(commit)),
-                        });
-                        continue;
-                    }
-                },
             };
+            seen.add(*role, &found);
+
+            if !role.counts() {
+                for attempt in found.attempts {
+                    if attempt.verdict.outcome.is_our_fault() {
+                        // The run reports the fault, and records no attempt.
+                        examined.verdicts.push(attempt);
+                        commits.push(commit);
+                    } else if attempt.verdict.outcome == Outcome::Graded {
+                        let pending = Pending {
+                            submitted_at: *time,
+                            result: Some(attempt.fingerprint),
+                            ..Pending::new(Ungraded::UncountedPush, &history.describe(push))
+                        };
+                        examined.pushes.uncounted.push((attempt.exercise, pending));
+                    }
+                }
+                continue;
+            }
+            has_code = has_code.max(Some(!found.code.is_empty()));
             for mut attempt in found.attempts {
-                latest.insert(attempt.exercise.clone(), attempt.content.clone());
-                attempt.handed_in_at = Some(time);
+                attempt.handed_in_at = *time;
                 attempt.has_zone = true;
                 attempt.late = None;
                 examined.verdicts.push(attempt);
@@ -85,24 +166,68 @@ impl Worker<'_> {
         }
 
         let logged = Arc::new(logged);
+        let log_end = history.end().max(work.last().and_then(|it| it.time));
         for (attempt, commit) in examined.verdicts.iter_mut().zip(commits) {
             attempt.push = Some(Pushed {
-                commit: commit.to_owned(),
+                commit: commit.clone(),
                 logged: Arc::clone(&logged),
-                log_end: history.end(),
+                log_end,
             });
         }
-        if let Err(text) = history.check() {
-            let since = history.graded().last().map(|(_, time)| time);
-            examined.gaps.push(Gap { since, text });
-        }
-        if !known.is_empty() && known.values().all(Vec::is_empty) {
+        if has_code == Some(false) {
             examined.questions.push(NO_EXERCISE.to_owned());
         }
         if known != stored {
             self.gradebook().keep_commits(&search, &known)?;
         }
+        examined.refused.append(&mut uncounted.refused);
+        examined.fault = examined.fault.or(uncounted.fault);
+        examined.pushes.gaps = gaps;
+        examined.pushes.work = work;
         Ok(examined)
+    }
+
+    /// Returns what a `commit` contains, with an attempt for the code that `is_new`. It is unpacked only
+    /// if it is not `known`. The inner error says why it cannot be read.
+    fn read_commit(
+        &mut self,
+        upload: &HandIn,
+        commit: &str,
+        is_new: &dyn Fn(&CommitCode) -> bool,
+        known: &mut BTreeMap<String, Vec<CommitCode>>,
+        examined: &mut Examined,
+    ) -> Result<Result<Found, String>, GradebookError> {
+        if let Some(code) = known.get(commit)
+            && let Some(attempts) = self.recall(upload, code, is_new)?
+        {
+            examined.cached += attempts.len();
+            let code = code.clone();
+            return Ok(Ok(Found { code, attempts }));
+        }
+        let mut found = self.unpack(upload, commit, is_new, examined)?;
+        if let Ok(found) = &mut found {
+            // Another push of the same commit may have needed other results.
+            for earlier in known.remove(commit).unwrap_or_default() {
+                let same = found
+                    .code
+                    .iter_mut()
+                    .find(|it| it.exercise == earlier.exercise && it.content == earlier.content);
+                if let Some(same) = same {
+                    same.result = same.result.take().or(earlier.result);
+                }
+            }
+            known.insert(commit.to_owned(), found.code.clone());
+        }
+        Ok(found)
+    }
+
+    /// Names a submodule of a `commit` that cannot be graded, since that is the likely cause.
+    fn blame_submodule(&self, history: &History, commit: &str) -> Option<String> {
+        let submodules = history.submodules(commit, self.context.scratch);
+        Some(format!(
+            "`{}` has its own `.git`, so git has pushed a link to it instead of its files",
+            truncate(submodules.first()?)
+        ))
     }
 
     /// Identifies everything besides a commit that decides which code is found in it.
@@ -124,10 +249,10 @@ impl Worker<'_> {
         &mut self,
         upload: &HandIn,
         code: &[CommitCode],
-        latest: &Latest,
-    ) -> Result<Option<Found>, GradebookError> {
-        let mut found = Found::default();
-        for code in code.iter().filter(|code| is_attempt(code, latest)) {
+        is_new: &dyn Fn(&CommitCode) -> bool,
+    ) -> Result<Option<Vec<HandedIn>>, GradebookError> {
+        let mut attempts = Vec::new();
+        for code in code.iter().filter(|code| is_new(code)) {
             let mut exercises = self.context.exercises.iter();
             let exercise = exercises.find(|it| it.name == code.exercise);
             let Some((exercise, result)) = exercise.zip(code.result.as_ref()) else {
@@ -146,10 +271,9 @@ impl Worker<'_> {
             verdict.ignored.clone_from(&result.ignored);
             let content = code.content.clone();
             let fingerprint = result.fingerprint.clone();
-            let attempt = self.attempt(upload, exercise, content, fingerprint, verdict);
-            found.attempts.push(attempt);
+            attempts.push(self.attempt(upload, exercise, content, fingerprint, verdict));
         }
-        Ok(Some(found))
+        Ok(Some(attempts))
     }
 
     /// Reads a commit from the repository, and grades the code that it changes. The inner error
@@ -158,7 +282,7 @@ impl Worker<'_> {
         &mut self,
         upload: &HandIn,
         commit: &str,
-        latest: &Latest,
+        is_new: &dyn Fn(&CommitCode) -> bool,
         examined: &mut Examined,
     ) -> Result<Result<Found, String>, GradebookError> {
         let context = self.context;
@@ -187,7 +311,7 @@ impl Worker<'_> {
                 content,
                 result: None,
             };
-            if is_attempt(&code, latest)
+            if is_new(&code)
                 && let Some(attempt) =
                     self.examine_exercise(upload, exercise, &opened, submission, examined)?
             {
@@ -232,13 +356,5 @@ impl Worker<'_> {
         let setup = self.key_with_limit(&setup);
         self.setups.insert(exercise.name.clone(), setup.clone());
         Some(setup)
-    }
-}
-
-/// Returns whether pushing this `code` changes the exercise. Everyone begins with the starter.
-fn is_attempt(code: &CommitCode, latest: &Latest) -> bool {
-    match latest.get(&code.exercise) {
-        Some(content) => *content != code.content,
-        None => !code.is_starter,
     }
 }

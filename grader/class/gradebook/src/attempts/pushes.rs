@@ -5,9 +5,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use rusqlite::{Connection, params};
 
-use super::HandedIn;
 use super::stored::Stored;
+use super::{HandedIn, pushes_in};
+use crate::error::GradebookError;
 use crate::identity::StudentKey;
+use crate::store::Gradebook;
 
 /// Records the `pushed` attempts at one exercise, which are in the order of their pushes.
 ///
@@ -59,6 +61,38 @@ pub(super) fn record(
         }
     }
     Ok(())
+}
+
+impl Gradebook {
+    /// Takes away the pushes for an `exercise` that no longer count. `is_out` gets the name of the
+    /// submission, and the time and the commit of a push.
+    pub fn withdraw_pushes(
+        &mut self,
+        exercise: &str,
+        is_out: impl Fn(&str, Timestamp, &str) -> bool,
+    ) -> Result<(), GradebookError> {
+        let sql = "SELECT student, content, label, pushes FROM attempt WHERE exercise = ? AND pushes <> '[]'";
+        let affected: Vec<Option<(StudentKey, String, String)>> =
+            self.select(sql, [exercise], |row| {
+                let label: String = row.get("label")?;
+                let has_any = pushes_in(row)?
+                    .iter()
+                    .any(|(time, commit)| is_out(&label, *time, commit));
+                Ok(has_any.then_some((row.get("student")?, row.get("content")?, label)))
+            })?;
+        self.transaction(|tx| {
+            for (student, content, label) in affected.into_iter().flatten() {
+                let attempts = Stored::read_all(tx, student, exercise)?;
+                for mut attempt in attempts.into_iter().filter(|it| it.content == content) {
+                    attempt
+                        .pushes
+                        .retain(|(time, commit)| !is_out(&label, *time, commit));
+                    keep_or_remove(tx, student, exercise, &attempt)?;
+                }
+            }
+            Ok(())
+        })
+    }
 }
 
 /// Updates an attempt that the log does not have, or removes it if neither a push nor a download

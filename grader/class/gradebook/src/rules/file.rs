@@ -10,6 +10,7 @@ use serde::{Deserialize, Deserializer};
 
 use super::COURSE_MAXIMUM;
 use super::by_hand::{self, RequiredCheck};
+use super::git::Git;
 use crate::scheme::Scheme;
 use crate::whole_number;
 use crate::worth::HandCriterion;
@@ -82,35 +83,6 @@ pub(super) struct Terms {
 pub(super) enum Paths {
     One(PathBuf),
     Several(Vec<PathBuf>),
-}
-
-/// How the students' git repositories are graded.
-#[derive(Debug, Clone, Deserialize)]
-#[serde(deny_unknown_fields, rename_all = "kebab-case")]
-pub struct Git {
-    /// The server's log of pushes.
-    pub pushes: PathBuf,
-    /// The branch that is graded.
-    #[serde(default = "default_branch")]
-    pub branch: String,
-    /// What the server's hook shows a student.
-    #[serde(default)]
-    pub on_push: OnPush,
-}
-
-fn default_branch() -> String {
-    "main".to_owned()
-}
-
-/// How much a student learns about the hidden tests after a push.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum OnPush {
-    /// Only the points.
-    #[default]
-    Points,
-    /// The whole report, with every failing case.
-    Report,
 }
 
 /// Which attempt counts.

@@ -3,8 +3,6 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::table::TableError;
-
 /// Why a download cannot be read. None of these is a student's fault.
 #[derive(Debug, thiserror::Error)]
 pub enum DownloadError {
@@ -119,10 +117,7 @@ pub enum DownloadError {
     /// The repositories are in a zip.
     #[error("{} holds git repositories; unpack it, and pass the folder", .0.display())]
     PackedRepositories(PathBuf),
-    /// The log of pushes is not a table.
-    #[error("the log of pushes, {0}")]
-    PushTable(#[from] TableError),
-    /// The log of pushes lacks a column, or has an invalid row.
+    /// The log of pushes cannot be read, lacks a column, or has only invalid rows.
     #[error("{}: {fault}", path.display())]
     PushLog {
         /// The log.

@@ -8,6 +8,9 @@ use super::error::DownloadError;
 use super::item::Item;
 use super::naming::stem;
 
+/// The names of the folders that builds and other tools fill.
+pub(super) const GENERATED: [&str; 4] = ["target", "node_modules", "venv", "__pycache__"];
+
 /// The limit on the files of one submission, not counting build output.
 pub(super) const MAX_FILES: usize = 20_000;
 /// The limit on the extracted size of one submission.
@@ -157,11 +160,10 @@ pub(super) fn join(folder: &str, name: &str) -> String {
 
 /// Checks for a folder of build output or installed packages. Inside `src`, a folder with such a
 /// name is an ordinary module.
-fn is_generated(path: &str) -> bool {
+pub(super) fn is_generated(path: &str) -> bool {
     let mut parts = path.split('/').rev();
     let name = parts.next().unwrap_or_default();
-    matches!(name, "target" | "node_modules" | "venv" | "__pycache__")
-        && !parts.any(|part| part == "src")
+    GENERATED.contains(&name) && !parts.any(|part| part == "src")
 }
 
 /// Joins `name` to `folder`. Returns `None` if the result could lead out of the folder.

@@ -11,8 +11,8 @@ use super::error::DownloadError;
 use super::gather::gather;
 use super::item::{Item, Listing};
 use super::packed::{Archive, Refused};
-use super::push_log::PushLog;
-use super::{Download, LeftAside, Options, Platform, history, naming, repository};
+use super::repositories::{self, OtherRepositories, PushLog};
+use super::{Download, LeftAside, Options, Platform, naming, repository};
 use crate::note::list;
 
 /// How many nested wrapper folders are searched. Browsers, platforms and people all add them.
@@ -78,9 +78,9 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadE
             .map_err(|cause| DownloadError::unreadable(path, cause))
     };
     let log = push_log_for(path, platform, &listing.items, options)?;
-    let (hand_ins, unassigned) = match log {
-        Some(log) => history::gather_with(log, &listing.items, options, gather)?,
-        None => gather(&listing.items)?,
+    let ((hand_ins, unassigned), others) = match log {
+        Some(log) => repositories::gather_with(log, &listing.items, options, gather)?,
+        None => (gather(&listing.items)?, OtherRepositories::default()),
     };
     skipped.extend(unassigned);
     if hand_ins.is_empty() {
@@ -99,6 +99,7 @@ pub(super) fn open(path: &Path, options: &Options) -> Result<Download, DownloadE
         hand_ins,
         left_aside: skipped,
         push_log: log.map(|log| log.path.clone()),
+        others,
     })
 }
 
@@ -299,6 +300,7 @@ fn package_name(folder: &Item) -> Option<String> {
 fn is_checkout(item: &Item) -> bool {
     item.contains(".git")
         || item.contains(".classroom50.yml")
+        || item.contains(".classroom50.yaml")
         || item.contains(".github") && !has_only_our_workflow(item)
 }
 

@@ -10,12 +10,15 @@ use std::process::{Command, Stdio};
 
 use super::error::DownloadError;
 use super::item::Item;
-use super::lay_out::{MAX_FILES, MAX_TOTAL_MIB, too_large};
+use super::lay_out::{GENERATED, MAX_FILES, MAX_TOTAL_MIB, is_generated, too_large};
+use super::push_log::{BRANCHES, TAGS, as_cell};
 use crate::note::excerpt;
 
 /// Overrides the commit's `.gitattributes`, which could otherwise change or hide its files.
 const ATTRIBUTES: &str =
     "* -export-ignore -export-subst -filter -ident -text -working-tree-encoding\n";
+/// Build output counts against the limits only beyond this many entries.
+const MAX_GENERATED_FILES: usize = 500_000;
 /// The length of an id in a repository that uses SHA-256, and the settings for reading one.
 const SHA256_LEN: usize = 64;
 const SHA256_CONFIG: &str =
@@ -28,6 +31,16 @@ pub(super) struct Repository {
     is_bare: bool,
 }
 
+/// Where a branch or a tag points.
+#[derive(Debug)]
+pub(super) struct Tip {
+    /// The full name.
+    pub(super) name: String,
+    /// The id of the commit, or of an annotated tag.
+    pub(super) id: String,
+    pub(super) commit: String,
+}
+
 impl Repository {
     /// Returns the repository in `folder`. A `.git` that only points elsewhere is not followed.
     pub(super) fn at(folder: &Path) -> Option<Self> {
@@ -36,51 +49,84 @@ impl Repository {
         is_folder(&git_dir.join("objects")).then_some(Self { git_dir, is_bare })
     }
 
-    /// Returns the name and the tip of each branch. For a clone, these are the server's branches as
-    /// of the last fetch, unless it has none.
-    pub(super) fn branches(&self) -> io::Result<Vec<(String, String)>> {
-        const LOCAL: &str = "refs/heads/";
+    /// Returns the branches and tags. For a clone, these are the server's branches as of the last fetch,
+    /// unless it has none.
+    pub(super) fn tips(&self) -> io::Result<Vec<Tip>> {
         const REMOTE: &str = "refs/remotes/origin/";
         // This is the only command that reads the repository's configuration. Listing refs starts
         // no program unless git fetches a missing object, which `git` forbids.
-        let format = "--format=%(objectname) %(refname)";
-        let listed = run(git(&self.git_dir).args(["for-each-ref", format, LOCAL, REMOTE]))?;
-        let below = |prefix: &str| -> Vec<(String, String)> {
-            let refs = listed.lines().filter_map(|line| line.split_once(' '));
-            refs.filter_map(|(id, name)| Some((name.strip_prefix(prefix)?.into(), id.into())))
-                .collect()
-        };
+        let format = "--format=%(refname) %(objectname) %(*objectname)";
+        let listed = run(git(&self.git_dir).args(["for-each-ref", format, BRANCHES, TAGS, REMOTE]))
+            .map_err(|error| io::Error::other(format!("git cannot list its branches: {error}")))?;
+        let tips = listed.lines().filter_map(|line| {
+            let mut words = line.split_whitespace().map(str::to_owned);
+            let (name, id) = words.next().zip(words.next())?;
+            let commit = words.next().unwrap_or_else(|| id.clone());
+            Some(Tip { name, id, commit })
+        });
+        let (mut remote, mut tips): (Vec<_>, Vec<_>) =
+            tips.partition(|it| it.name.starts_with(REMOTE));
         // `origin/HEAD` only points to the server's default branch.
-        let mut remote = below(REMOTE);
-        remote.retain(|(name, _)| name != "HEAD");
-        if self.is_bare || remote.is_empty() {
-            return Ok(below(LOCAL));
+        remote.retain(|tip| tip.name[REMOTE.len()..] != *"HEAD");
+        if !self.is_bare && !remote.is_empty() {
+            tips.retain(|tip| tip.name.starts_with(TAGS));
+            for mut tip in remote {
+                tip.name.replace_range(..REMOTE.len(), BRANCHES);
+                tips.push(tip);
+            }
         }
-        Ok(remote)
+        for tip in &mut tips {
+            tip.name = as_cell(&tip.name);
+        }
+        Ok(tips)
     }
 
     /// Packs a `commit` of the submission `label` into a tar archive in the empty `folder`, and
-    /// returns its path.
+    /// returns its path. Build output is left out.
     pub(super) fn pack(
         &self,
         label: &str,
         commit: &str,
         folder: &Path,
     ) -> Result<PathBuf, DownloadError> {
+        let unwritable = |cause| DownloadError::unwritable(folder, cause);
         let git_dir = folder.join("git");
-        create_empty(&git_dir, commit).map_err(|cause| DownloadError::unwritable(folder, cause))?;
-        let with_objects = || {
-            let mut command = git(&git_dir);
-            command.env("GIT_OBJECT_DIRECTORY", self.git_dir.join("objects"));
-            command
-        };
+        create_empty(&git_dir, commit).map_err(unwritable)?;
+        list(label, self.with_objects(&git_dir), commit)?;
 
-        check_size(label, with_objects(), commit)?;
+        // If git wrote the file itself, a full disk would look like a fault of the repository.
         let archive = folder.join("commit.tar");
-        let mut command = with_objects();
-        command.args(["archive", "--format=tar", "--output"]);
-        run(command.arg(&archive).arg(commit)).map_err(DownloadError::Git)?;
+        let mut file = fs::File::create(&archive).map_err(unwritable)?;
+        let mut command = self.with_objects(&git_dir);
+        command.args(["archive", "--format=tar", commit]);
+        let child = command.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
+        let mut child = child.map_err(DownloadError::Git)?;
+        let copied = io::copy(&mut child.stdout.take().expect("it is piped"), &mut file);
+        let status = child.wait().map_err(DownloadError::Git)?;
+        copied.map_err(unwritable)?;
+        if !status.success() {
+            return Err(DownloadError::CommitMissing);
+        }
         Ok(archive)
+    }
+
+    /// Returns the paths of the submodules in a `commit`.
+    pub(super) fn submodules(
+        &self,
+        commit: &str,
+        scratch: &Path,
+    ) -> Result<Vec<String>, DownloadError> {
+        let unwritable = |cause| DownloadError::unwritable(scratch, cause);
+        let git_dir = tempfile::tempdir_in(scratch).map_err(unwritable)?;
+        create_empty(git_dir.path(), commit).map_err(unwritable)?;
+        list("", self.with_objects(git_dir.path()), commit)
+    }
+
+    /// Prepares a git for the empty repository `git_dir`, which borrows the objects of this one.
+    fn with_objects(&self, git_dir: &Path) -> Command {
+        let mut command = git(git_dir);
+        command.env("GIT_OBJECT_DIRECTORY", self.git_dir.join("objects"));
+        command
     }
 }
 
@@ -109,32 +155,50 @@ fn is_folder(path: &Path) -> bool {
 fn create_empty(git_dir: &Path, commit: &str) -> io::Result<()> {
     fs::create_dir_all(git_dir.join("refs"))?;
     fs::create_dir_all(git_dir.join("info"))?;
-    fs::write(git_dir.join("info/attributes"), ATTRIBUTES)?;
+    let mut attributes = ATTRIBUTES.to_owned();
+    for name in GENERATED {
+        attributes += &format!("{name}/ export-ignore\n**/src/**/{name}/ -export-ignore\n");
+    }
+    fs::write(git_dir.join("info/attributes"), attributes)?;
     if commit.len() == SHA256_LEN {
         fs::write(git_dir.join("config"), SHA256_CONFIG)?;
     }
     fs::write(git_dir.join("HEAD"), "ref: refs/heads/main\n")
 }
 
-/// Applies the limits of a download to a commit. A tiny repository can describe billions of files
-/// or folders, so this stops reading at the first entry too many.
-fn check_size(label: &str, mut git: Command, commit: &str) -> Result<(), DownloadError> {
-    git.args(["ls-tree", "-r", "-t", "--long", commit]);
+/// Applies the limits of a download to a commit, and returns the paths of its submodules. A tiny
+/// repository can describe billions of files or folders, so this stops at the first entry too many.
+fn list(label: &str, mut git: Command, commit: &str) -> Result<Vec<String>, DownloadError> {
+    git.args(["ls-tree", "-r", "-t", "-z", "--long", commit]);
     let child = git.stdout(Stdio::piped()).stderr(Stdio::null()).spawn();
     let mut child = child.map_err(DownloadError::Git)?;
-    let entries = BufReader::new(child.stdout.take().expect("it is piped")).lines();
+    let entries = BufReader::new(child.stdout.take().expect("it is piped")).split(0);
 
     let mut bytes = 0_u64;
     let mut count = 0;
-    for entry in entries.map_while(Result::ok).take(MAX_FILES + 1) {
+    let mut submodules = Vec::new();
+    // The entries of a folder follow it, so only the last generated one has to be remembered.
+    let mut generated = None::<String>;
+    for (index, entry) in entries.map_while(Result::ok).enumerate() {
+        let entry = String::from_utf8_lossy(&entry);
+        let (fields, path) = entry.split_once('\t').unwrap_or_default();
+        if index < MAX_GENERATED_FILES && generated.as_ref().is_some_and(|it| path.starts_with(it))
+        {
+            continue;
+        }
         // The fields are the mode, the type, the id and the size, which is a dash for a folder.
-        let size = entry.split_whitespace().nth(3);
-        bytes = bytes.saturating_add(size.and_then(|size| size.parse().ok()).unwrap_or(0));
+        match fields.split_whitespace().collect::<Vec<_>>()[..] {
+            [_, "tree", ..] if is_generated(path) => generated = Some(format!("{path}/")),
+            [_, "commit", ..] => submodules.push(path.to_owned()),
+            [.., size] => bytes = bytes.saturating_add(size.parse().unwrap_or(0)),
+            [] => {}
+        }
         count += 1;
-    }
-    if count > MAX_FILES {
-        // This fails only if git has already ended.
-        let _ = child.kill();
+        if count > MAX_FILES {
+            // This fails only if git has already ended.
+            let _ = child.kill();
+            break;
+        }
     }
     let status = child.wait().map_err(DownloadError::Git)?;
 
@@ -145,7 +209,7 @@ fn check_size(label: &str, mut git: Command, commit: &str) -> Result<(), Downloa
     } else if !status.success() {
         Err(DownloadError::CommitMissing)
     } else {
-        Ok(())
+        Ok(submodules)
     }
 }
 

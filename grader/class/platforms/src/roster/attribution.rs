@@ -54,6 +54,7 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
             }
         }
         settle_repeated(&mut attribution);
+        download.others.assign(&mut attribution.hand_ins, &[]);
         return attribution;
     };
 
@@ -110,6 +111,9 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     let people = roster.people.iter().enumerate();
     let missing = people.filter(|(at, _)| !present.contains(at));
     attribution.missing = missing.map(|(_, enrolled)| enrolled.clone()).collect();
+    download
+        .others
+        .assign(&mut attribution.hand_ins, &attribution.missing);
     attribution
 }
 

@@ -91,7 +91,7 @@ const NAMES: [(Column, &str); 16] = [
         "group groupname team teamname gruppe groupe grupo gruppo groep équipe equipe equipo \
          squadra arbeitsgruppe группа",
     ),
-    (Column::Repository, "studentrepositoryname"),
+    (Column::Repository, "studentrepositoryname repository"),
     (
         Column::SubmittedAt,
         "handedin handedinat submittedat submissiontime submissiondate submitted timesubmitted \

@@ -8,7 +8,9 @@ use super::cells::{
 };
 use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
-use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
+use super::no_student::{
+    is_canvas_test_student, is_classroom_50_staff, is_preview_user, is_summary,
+};
 use super::worksheet;
 use crate::participant::{Identifier, number_at_end};
 use crate::person::{Id, IdKind, Person};
@@ -48,6 +50,12 @@ impl Layout {
         .into_iter()
         .filter_map(|kind| Some((kind, find(headers, Column::Id(kind))?)))
         .collect();
+        // Classroom 50 has GitHub's number for an account here, and its login under `username`.
+        let is_number_of_account = |at: usize| {
+            let mut cells = table.cells(at).map(str::trim).filter(|it| !it.is_empty());
+            Some(at) == table.column(&["github_id"]) && cells.all(crate::names::is_number)
+        };
+        ids.retain(|(_, at)| !is_number_of_account(*at));
         if let Some((at, _)) = participant {
             ids.retain(|(kind, found)| *kind != IdKind::MoodleParticipant && *found != at);
             ids.push((IdKind::MoodleParticipant, at));
@@ -125,6 +133,7 @@ impl Layout {
         };
         // Canvas adds rows for maxima and settings.
         let is_added = self.is_canvas && (ids.is_empty() || is_canvas_test_student(table, row));
+        let is_added = is_added || is_classroom_50_staff(table, row);
         Ok((!is_added && !is_preview_user(&ids)).then_some(Person { name, ids }))
     }
 

@@ -157,7 +157,7 @@ impl<'a> Lookup<'a> {
     }
 
     /// Returns the students whose second repository this may be. If `hw1-ada` exists already,
-    /// GitHub Classroom creates `hw1-ada-1`.
+    /// some tools create `hw1-ada-1`.
     pub(super) fn owners_without_number(&self, submission: &HandIn) -> BTreeSet<usize> {
         let ids = submission.members.iter().flat_map(|member| &member.ids);
         let logins = ids.filter(|id| matches!(id.kind, IdKind::GitLogin | IdKind::Folder));
@@ -295,7 +295,19 @@ impl<'a> Lookup<'a> {
                     .or_else(|| self.groups.members(&text))
             }
             // A repository may be a group's, and is then named after it.
-            (IdKind::GitLogin, _) => exact.or_else(|| self.groups.members(&id.text)),
+            (IdKind::GitLogin, _) => {
+                exact.or_else(|| self.groups.members(&id.text)).or_else(|| {
+                    // Any other id will do, unless the roster says that its student has another login.
+                    let lacks_login = |at: &usize| {
+                        self.roster.people[*at]
+                            .person
+                            .id(IdKind::GitLogin)
+                            .is_none()
+                    };
+                    let found = self.by_text.get(&normalize(&id.text).to_lowercase());
+                    found.filter(|people| people.iter().all(lacks_login))
+                })
+            }
             _ => exact,
         };
         found.cloned().unwrap_or_default()

@@ -77,3 +77,11 @@ pub(crate) fn is_preview_user(ids: &[Id]) -> bool {
     let is_preview = |id: &Id| id.kind == IdKind::Username && id.text.ends_with("_previewuser");
     ids.iter().any(is_preview)
 }
+
+/// Checks for a teacher or an assistant in the roster of Classroom 50, which lists them too.
+pub(super) fn is_classroom_50_staff(table: &Table, row: Row<'_>) -> bool {
+    let role = table
+        .column(&["github_id"])
+        .and_then(|_| table.column(&["role"]));
+    role.is_some_and(|at| matches!(row[at].trim(), "teacher" | "hta" | "ta"))
+}

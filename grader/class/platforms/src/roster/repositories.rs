@@ -65,12 +65,12 @@ impl<'a> Repositories<'a> {
             Some((.., repository)) if repository.to_lowercase().ends_with(&ending) => return None,
             Some((_, name, repository)) => format!(
                 "the roster says that the repository of {name} is `{repository}`, which is not in \
-                 the download; add it, or pass the grades.csv of this assignment"
+                 the download; add it, or use the roster of this assignment"
             ),
             None if owners.is_disjoint(&self.numbered) => return None,
             None => "this student seems to have a second repository, with a number after its \
-                     name; pass GitHub Classroom's grades.csv with --roster, or keep only the \
-                     right repository, without the number"
+                     name; name the right one in a column `repository` of the roster, or leave \
+                     the other out"
                 .to_owned(),
         };
         Some(Doubtful::Undecided { owners, why })

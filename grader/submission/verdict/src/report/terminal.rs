@@ -66,6 +66,15 @@ fn render_brief(verdict: &Verdict, style: &Style) -> String {
     render_verdict(verdict, style, Shown::Simplest)
 }
 
+pub(super) fn render_details(verdict: &Verdict, style: &Style) -> String {
+    let mut page = Page::new(style);
+    add_unfinished(&mut page, verdict);
+    add_essential_rules(&mut page, verdict, Shown::All);
+    add_all_failures(&mut page, verdict);
+    page.paragraph("  ", "  ", Tone::Plain, &words::summary(verdict));
+    page.finish()
+}
+
 fn render_verdict(verdict: &Verdict, style: &Style, shown: Shown) -> String {
     let mut page = Page::new(style);
     add_heading(&mut page, verdict);

@@ -558,13 +558,16 @@ fn a_clone_without_the_graded_branch_names_the_one_that_it_has() {
         pushes: Some(platforms::download::PushLog {
             path: fixture.path.join("pushes.csv"),
             branch: "main".to_owned(),
+            decisions: Vec::new(),
         }),
         ..options()
     };
     let download = open(&fixture.path.join("class"), &options).unwrap();
     let history = download.hand_ins[0].history.as_ref().unwrap();
-    assert_eq!(
-        history.check().unwrap_err(),
-        "it has the branch `master`, but only `main` is graded"
+    let review = history.review();
+    let found: Vec<String> = review.work.iter().map(|it| history.describe(it)).collect();
+    assert!(
+        matches!(&found[..], [only] if only.contains("on `master` is not in the log")),
+        "{found:?}"
     );
 }
