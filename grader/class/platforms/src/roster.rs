@@ -27,6 +27,7 @@ use jiff::tz::TimeZone;
 use crate::person::Person;
 use crate::table::Table;
 pub use attribution::{Attribution, Unclear, attribute};
+pub use cells::is_formula_error;
 pub use error::RosterError;
 pub use scores::{ScoreRow, ScoreTable, ScoresError};
 pub use time::TimeError;

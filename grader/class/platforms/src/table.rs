@@ -1,7 +1,8 @@
 //! Reads and edits CSV and similar tables without losing their formatting.
 //!
 //! The separator, encoding, quoting and any title lines are detected and preserved, so a table that
-//! is written back differs only in the cells that were set.
+//! is written back differs only in the cells that were set. A workbook is read as the CSV that a
+//! spreadsheet would save.
 
 mod detect;
 mod encoding;
@@ -10,6 +11,7 @@ mod guard;
 mod limits;
 mod records;
 mod row;
+mod workbook;
 mod write;
 
 use std::fs::File;
@@ -74,8 +76,20 @@ impl Table {
     /// Fails if the bytes are not a valid table, or it is too large.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, TableError> {
         refuse_other_formats(bytes)?;
+        if bytes.starts_with(b"PK\x03\x04") {
+            return workbook::read(bytes);
+        }
         let encoding = Encoding::of(bytes);
         let text = encoding.decode(bytes)?;
+        Self::from_text(text, encoding, None)
+    }
+
+    /// Parses a table, and detects its `dialect` unless that is known.
+    fn from_text(
+        text: String,
+        encoding: Encoding,
+        dialect: Option<Dialect>,
+    ) -> Result<Self, TableError> {
         limits::check_text(&text, &detect::SEPARATORS)?;
 
         // Split the text into records.
@@ -84,7 +98,7 @@ impl Table {
             Some((body, separator)) => (body, Some(separator)),
             None => (0, None),
         };
-        let dialect = detect::dialect(&text[body..], separator);
+        let dialect = dialect.unwrap_or_else(|| detect::dialect(&text[body..], separator));
         let Records {
             list: mut records,
             excess,

@@ -38,11 +38,24 @@ pub(super) fn is_null(text: &str) -> bool {
     WORDS.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-/// Whether a cell shows a formula that failed, such as `#DIV/0!`, `#NAME?` or `Err:502`.
-pub(super) fn is_formula_error(text: &str) -> bool {
-    text.starts_with('#') && text.ends_with(['!', '?'])
-        || ["#N/A", "#NV", "#N/D", "#N/B"].contains(&text)
-        || text.strip_prefix("Err:").is_some_and(is_number)
+/// Whether a cell shows a formula that failed, in any language, such as `#DIV/0!`, `#¿NOMBRE?` or
+/// `Err:502`.
+pub fn is_formula_error(text: &str) -> bool {
+    const WITHOUT_SIGN: [&str; 5] = [
+        "#NV",
+        "#YOK",
+        "#HIÁNYZIK",
+        "#NENÍ_K_DISPOZICI",
+        "#NEDOSTUPNÝ",
+    ];
+    const BEFORE_NUMBER: [&str; 7] = ["Err", "Error", "Fehler", "Erreur", "Errore", "Erro", "Fout"];
+    if let Some((word, number)) = text.split_once(':') {
+        return BEFORE_NUMBER.contains(&word.trim()) && number.len() == 3 && is_number(number);
+    }
+    text.starts_with('#')
+        && text.contains(char::is_alphabetic)
+        && !text.contains(|it: char| it.is_whitespace() || it.is_lowercase())
+        && (text.ends_with(['!', '?']) || text.contains('/') || WITHOUT_SIGN.contains(&text))
 }
 
 /// Whether a cell is the label of a row that sums up the others, such as `Total:` or

@@ -16,6 +16,8 @@ use crate::table::{Row, Table};
 
 /// The columns of a roster that identify the students.
 pub(super) struct Layout {
+    /// Whether the table only refers to known students, so that one intact id in a row is enough.
+    pub(super) needs_one_id: bool,
     ids: Vec<(IdKind, usize)>,
     /// The word before each participant number, if the roster is a Moodle worksheet.
     pub(super) participant: Option<String>,
@@ -95,6 +97,7 @@ impl Layout {
             ids,
             participant: participant.map(|(_, word)| word),
             is_canvas,
+            needs_one_id: false,
             full_name: find(headers, Column::Name),
             first_name: find(headers, Column::FirstName),
             last_name: find(headers, Column::LastName),
@@ -151,17 +154,19 @@ impl Layout {
     /// Returns the ids in a row, sorted so that the university's come first.
     fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterError> {
         let mut ids = Vec::new();
+        let mut rounded = None;
         for &(kind, at) in &self.ids {
             let text = clean(&row[at]);
             if is_formula_error(&text) {
                 continue;
             }
             if is_rounded(&text) {
-                return Err(RosterError::Rounded {
+                rounded.get_or_insert(RosterError::Rounded {
                     line: row.line(),
                     column: table.headers()[at].clone(),
                     value: text,
                 });
+                continue;
             }
             let text = match kind {
                 IdKind::MoodleParticipant => number_at_end(&text),
@@ -186,7 +191,11 @@ impl Layout {
             }
         }
         ids.sort();
-        Ok(ids)
+        let is_identified = ids.iter().any(|id| !id.kind.belongs_to_one_assignment());
+        match rounded {
+            Some(error) if !(self.needs_one_id && is_identified) => Err(error),
+            _ => Ok(ids),
+        }
     }
 }
 

@@ -113,7 +113,8 @@ impl ScoreTable {
         // Collect the students, skipping repeated headers and summary rows.
         let table = &scores.table;
         let headers = table.headers();
-        let layout = Layout::detect(table).map_err(in_file)?;
+        let mut layout = Layout::detect(table).map_err(in_file)?;
+        layout.needs_one_id = true;
         for row in table.rows() {
             let cells = row.iter().map(str::trim);
             if cells.eq(headers.iter().map(String::as_str)) {

@@ -31,11 +31,9 @@ pub enum TableError {
     /// The file is empty or blank.
     #[error("is empty")]
     Empty,
-    /// The file is an Excel or LibreOffice workbook, or another archive.
-    #[error(
-        "is a workbook or an archive, not delimited text: open it and save it as \"CSV UTF-8\""
-    )]
-    Workbook,
+    /// The file looks like a workbook, but cannot be used as a table, for this reason.
+    #[error("{0}; save the table as a workbook (.xlsx) with one sheet, or as \"CSV UTF-8\"")]
+    Workbook(String),
     /// The file is HTML, which usually means that the browser saved a login page.
     #[error(
         "is a web page, not a table: you may not have been logged in to the platform; download \
@@ -69,8 +67,10 @@ pub(super) fn refuse_other_formats(bytes: &[u8]) -> Result<(), TableError> {
         .to_ascii_lowercase();
     if bytes.len() as u64 > MAX_FILE_MB << 20 {
         Err(TableError::TooLarge { limit: MAX_FILE_MB })
-    } else if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xD0\xCF\x11\xE0") {
-        Err(TableError::Workbook)
+    } else if bytes.starts_with(b"\xD0\xCF\x11\xE0") {
+        Err(TableError::Workbook(
+            "is a workbook in an old format, or has a password".to_owned(),
+        ))
     } else if start.starts_with(b"<!doctype")
         || start.starts_with(b"<html")
         || start.starts_with(b"<table")

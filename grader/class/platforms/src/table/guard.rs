@@ -5,8 +5,8 @@
 
 use std::borrow::Cow;
 
-/// The longest number that a spreadsheet stores with all its digits.
-const EXACT_DIGITS: usize = 15;
+/// The longest number that Excel saves to CSV with all its digits.
+const EXACT_DIGITS: usize = 11;
 
 /// Prefixes `text` with an apostrophe if a spreadsheet would otherwise change it.
 pub(crate) fn guarded(text: &str) -> Cow<'_, str> {

@@ -168,7 +168,7 @@ fn unquote(inner: &str, backslash: bool) -> Result<String, Quotes> {
 
 /// The offsets of the line breaks in a text.
 #[derive(Debug, Clone)]
-pub(super) struct Lines(Vec<usize>);
+pub(super) struct Lines(pub(super) Vec<usize>);
 
 impl Lines {
     pub(super) fn new(text: &str) -> Self {
