@@ -1,12 +1,12 @@
 //! Implements `submit`, which writes a zip file for the student to upload.
 
+use std::collections::BTreeMap;
 use std::io::{Cursor, Write};
 use std::path::Path;
 
 use formats::catalogue::Exercise;
-use formats::exported::is_supplied;
+use formats::exported::{LARGEST_DOCUMENT, is_document, is_supplied, read_at_most};
 use formats::version::Version;
-use source::Files;
 use zip::result::ZipResult;
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, System, ZipWriter};
@@ -17,33 +17,57 @@ use crate::terminal::{self, wrap};
 use crate::workspace::Workspace;
 use crate::{sources, state};
 
+/// The contents of files, by their path in the exercise's folder.
+type Contents = BTreeMap<String, Vec<u8>>;
+
 pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure> {
     let package = &exercise.spec.package;
     let folder = workspace.folder(exercise);
     let library = sources::library(&folder)?.map_err(Failure::findings)?;
     let sources::RustFiles {
         mut files,
-        unreadable,
+        mut unreadable,
     } = sources::rust_files(&folder)?;
     files.extend(library.clone());
-    let mut packed = files.clone();
+    let mut packed: Contents = files
+        .into_iter()
+        .map(|(path, text)| (path, text.into()))
+        .collect();
+    let mut documents = Vec::new();
+    let mut left_out = Vec::new();
+    for path in other_files(&folder, &packed) {
+        if exercise.has_no_markers || !is_document(&path) {
+            left_out.push(path);
+            continue;
+        }
+        match read_at_most(&folder.join(&path), LARGEST_DOCUMENT) {
+            Ok(bytes) => {
+                packed.insert(path.clone(), bytes);
+                documents.push(path);
+            }
+            Err(error) => unreadable.push(format!("{path} is not packed: {error}")),
+        }
+    }
+    let count = match packed.len() {
+        1 => "1 file".to_owned(),
+        count => format!("{count} files"),
+    };
     if let Some(version) = workspace.version(exercise) {
-        packed.insert(Version::FILE.to_owned(), format!("{version}\n"));
+        packed.insert(Version::FILE.to_owned(), format!("{version}\n").into());
     }
     let archive = pack(package, &packed).map_err(Failure::bug)?;
     let name = format!("{package}.zip");
     // Write the archive before checking it, in case the student is close to a deadline.
     state::replace(&workspace.root().join(&name), &archive)?;
 
-    let count = match files.len() {
-        1 => "1 file".to_owned(),
-        count => format!("{count} files"),
-    };
     terminal::print(&format!(
         "Wrote {}: {count} from crates/{package}.\n",
         workspace.root().join(&name).display()
     ));
-    let left_out = left_out(&folder, &files);
+    if !documents.is_empty() {
+        let text = format!("Packed for any marks by hand: {}.", documents.join(", "));
+        terminal::print(&wrap(&text, ""));
+    }
     if !left_out.is_empty() {
         terminal::print(&wrap(
             &format!("Left out, not graded: {}.", left_out.join(", ")),
@@ -67,21 +91,21 @@ pub fn command(workspace: &Workspace, exercise: &Exercise) -> Result<u8, Failure
 
 /// Returns a zip archive that has the `files` inside `folder`. The same files always give the same
 /// bytes.
-fn pack(folder: &str, files: &Files) -> ZipResult<Vec<u8>> {
+fn pack(folder: &str, files: &Contents) -> ZipResult<Vec<u8>> {
     let options = SimpleFileOptions::DEFAULT
         .compression_method(CompressionMethod::Stored)
         .system(System::Unix)
         .unix_permissions(0o644);
     let mut archive = ZipWriter::new(Cursor::new(Vec::new()));
-    for (path, text) in files {
+    for (path, bytes) in files {
         archive.start_file(format!("{folder}/{path}"), options)?;
-        archive.write_all(text.as_bytes())?;
+        archive.write_all(bytes)?;
     }
     Ok(archive.finish()?.into_inner())
 }
 
-/// Lists the student's own files that the grader does not read.
-fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
+/// Lists the student's own files that are not `packed` yet.
+fn other_files(folder: &Path, packed: &Contents) -> Vec<String> {
     sources::all_files(folder)
         .iter()
         .filter_map(|path| path.strip_prefix(folder).ok())
@@ -94,7 +118,7 @@ fn left_out(folder: &Path, packed: &Files) -> Vec<String> {
 mod tests {
     use std::io::{Cursor, read_to_string};
 
-    use super::{Files, pack};
+    use super::{Contents, pack};
 
     #[test]
     fn the_archive_has_every_name_and_text() {
@@ -103,7 +127,7 @@ mod tests {
             ("src/größe.rs", "// ✓\r\n".to_owned()),
             ("src/lib.rs", "PK\u{5}\u{6}".repeat(20_000)),
         ];
-        let files = Files::from(files.map(|(path, text)| (path.to_owned(), text)));
+        let files = Contents::from(files.map(|(path, text)| (path.to_owned(), text.into())));
         let packed = pack("quorum", &files).unwrap();
         let mut archive = zip::ZipArchive::new(Cursor::new(packed)).unwrap();
         assert_eq!(archive.len(), 3);
@@ -111,7 +135,7 @@ mod tests {
             let file = archive.by_name(&format!("quorum/{path}")).unwrap();
             assert_eq!(file.unix_mode(), Some(0o100_644));
             assert_eq!(file.last_modified(), Some(zip::DateTime::DEFAULT));
-            assert_eq!(read_to_string(file).unwrap(), text);
+            assert_eq!(read_to_string(file).unwrap().as_bytes(), text);
         }
     }
 }

@@ -3,12 +3,16 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use base64::Engine;
+use base64::prelude::BASE64_STANDARD;
 use course::Exercise;
 use formats::version::Versions;
+use gradebook::content;
 use platforms::download::{DownloadError, HandIn};
+use sha2::{Digest, Sha256};
 use source::Files;
 use verdict::grade::digest_of;
-use verdict::submission::{self, Submission, SubmissionError};
+use verdict::submission::{self, Documents, Submission, SubmissionError};
 
 use crate::order::Class;
 
@@ -22,6 +26,8 @@ pub(crate) struct Opened<'a> {
     pub(crate) submissions: Vec<(&'a Exercise, Result<Submission, SubmissionError>)>,
     /// The student's own tests, for each exercise that grades them.
     pub(crate) test_files: BTreeMap<String, Files>,
+    /// The student's documents, for each exercise with criteria that are marked by hand.
+    pub(crate) documents: BTreeMap<String, Documents>,
     /// The versions that the submissions say they were written for.
     pub(crate) stated_versions: Versions,
     /// Problems that need the instructor's decision.
@@ -54,6 +60,7 @@ impl<'a> Opened<'a> {
             path: PathBuf::new(),
             submissions: Vec::new(),
             test_files: BTreeMap::new(),
+            documents: BTreeMap::new(),
             stated_versions: Versions::new(),
             questions: Vec::new(),
             fault: None,
@@ -84,7 +91,7 @@ impl<'a> Opened<'a> {
         submission: &Result<Submission, SubmissionError>,
         label: &str,
     ) -> String {
-        match submission {
+        let code = match submission {
             Ok(sources) => {
                 let with_tests = self.test_files.get(&exercise.name);
                 digest_of(with_tests.unwrap_or(&sources.files))
@@ -93,6 +100,10 @@ impl<'a> Opened<'a> {
                 let why = replace_path(&error.to_string(), &self.path, label);
                 digest_of(&Files::from([(exercise.name.clone(), why)]))
             }
+        };
+        match self.documents.get(&exercise.name) {
+            Some(documents) => content::join(&code, &digest_of_documents(documents)),
+            None => code,
         }
     }
 
@@ -105,10 +116,16 @@ impl<'a> Opened<'a> {
             Some(inner) => self.path.join(inner),
             None => self.path.clone(),
         };
-        let mut listed = submission::HandIn::open(&path);
+        let is_marked = |exercise: &Exercise| !class.rules.by_hand(&exercise.name).is_empty();
+        let open = if exercises.iter().any(is_marked) {
+            submission::HandIn::open_with_documents
+        } else {
+            submission::HandIn::open
+        };
+        let mut listed = open(&path);
         if is_commit && matches!(listed, Err(SubmissionError::NoSuchPath(_))) {
             path.clone_from(&self.path);
-            listed = submission::HandIn::open(&path);
+            listed = open(&path);
         }
         if let Err(SubmissionError::NoSuchPath(_)) = &listed {
             let mut folder = PathBuf::from(label);
@@ -140,7 +157,7 @@ impl<'a> Opened<'a> {
         }
 
         for exercise in wanted {
-            let submission = match &listed {
+            let mut submission = match &listed {
                 Ok(listed) => listed
                     .submission(&exercise.name, known)
                     .and_then(|submission| {
@@ -157,6 +174,27 @@ impl<'a> Opened<'a> {
                     }),
                 Err(error) => Err(error.clone()),
             };
+            if is_marked(exercise) {
+                // A commit without the exercise's folder has the documents of other exercises.
+                let documents = match &listed {
+                    Ok(listed) if submission.is_ok() || !is_commit => {
+                        listed.documents(submission.as_ref().ok())
+                    }
+                    _ => Ok(Documents::new()),
+                };
+                match documents {
+                    Ok(documents) => {
+                        if let Ok(Submission { ignored, .. }) = &mut submission {
+                            ignored.retain(|it| !documents.keys().any(|path| path.starts_with(it)));
+                        }
+                        self.documents.insert(exercise.name.clone(), documents);
+                    }
+                    Err(error) => {
+                        self.fault = Some(replace_path(&error.to_string(), &self.path, label));
+                        continue;
+                    }
+                }
+            }
             match &submission {
                 Err(SubmissionError::Ambiguous { candidates, .. }) => self
                     .questions
@@ -175,6 +213,20 @@ impl Drop for Opened<'_> {
                 std::fs::remove_dir_all(&self.path).or_else(|_| std::fs::remove_file(&self.path));
         }
     }
+}
+
+/// Hashes the `documents`, or returns an empty text if there are none. Their names and line endings are
+/// left out, because platforms and git change those.
+fn digest_of_documents(documents: &Documents) -> String {
+    if documents.is_empty() {
+        return String::new();
+    }
+    let digests = documents.values().map(|bytes| {
+        let text = formats::text::decode(bytes);
+        let digest = Sha256::digest(text.as_ref().map_or(&bytes[..], |text| text.as_bytes()));
+        (BASE64_STANDARD.encode(digest), String::new())
+    });
+    digest_of(&digests.collect())
 }
 
 /// Asks the instructor which of several folders to grade.

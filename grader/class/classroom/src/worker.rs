@@ -181,7 +181,7 @@ impl<'a> Worker<'a> {
                 graded
             }
             Err(error) => {
-                let mut fingerprint = content.clone();
+                let mut fingerprint = gradebook::content::split(&content).0.to_owned();
                 if exercise.is_of_syllabus() {
                     fingerprint += " in the syllabus version";
                 }

@@ -94,7 +94,7 @@ pub struct Attempt {
     pub verdict: Verdict,
     /// The cap for an essential rule. It is known only once the verdict has been scored again.
     pub cap: Option<Cap>,
-    /// A mark for each criterion that is marked by hand. The gradebook does not store these.
+    /// A mark for each criterion that is marked by hand. These are filled in from the markers' cells.
     pub marks: Vec<HandMark>,
 }
 
@@ -108,6 +108,11 @@ pub enum Details {
 }
 
 impl Attempt {
+    /// Returns the digest of the attempt's documents, which is empty if it has none.
+    pub fn documents(&self) -> &str {
+        crate::content::split(&self.content).1
+    }
+
     /// Returns whether no mark by hand is missing.
     pub fn is_marked(&self) -> bool {
         self.marks.iter().all(|mark| mark.points.is_some())

@@ -67,6 +67,10 @@ fn enter(
     others: Option<&[Person]>,
     contradiction: Contradiction,
 ) -> rusqlite::Result<Entered> {
+    for delivery in deliveries {
+        crate::content::update(tx, delivery.handed_in)?;
+    }
+
     // Identify everyone, except the owners of submissions that an earlier run has identified.
     let known = deliveries.iter().map(|delivery| known_owners(tx, delivery));
     let known: Vec<Vec<StudentKey>> = known.collect::<rusqlite::Result<_>>()?;

@@ -462,5 +462,22 @@ DROP TABLE overlay;
 DROP TABLE unknown_overlay;
 DROP TABLE download;
 DROP TABLE undated_download;
+
+-- Each cell that has been read from the markers' tables (JSON).
+CREATE TABLE mark_cell (
+    id          INTEGER PRIMARY KEY,
+    exercise    TEXT NOT NULL,
+    cell        TEXT NOT NULL,
+    is_replaced INTEGER NOT NULL DEFAULT 0
+) STRICT;
+
+-- The attempts for which it is unknown which documents the markers have read.
+CREATE TABLE marked_as_code (
+    exercise TEXT NOT NULL,
+    label    TEXT NOT NULL,
+    content  TEXT NOT NULL,
+    PRIMARY KEY (exercise, label, content)
+) STRICT, WITHOUT ROWID;
+INSERT INTO marked_as_code SELECT DISTINCT exercise, label, content FROM attempt;
 ",
 ];

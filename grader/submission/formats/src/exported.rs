@@ -10,12 +10,14 @@ use crate::catalogue;
 use crate::version::{Version, Versions};
 
 mod comments;
+mod documents;
 mod limit;
 mod link;
 mod projects;
 pub mod protocol;
 
 pub use comments::is_same_code;
+pub use documents::{LARGEST_DOCUMENT, is_document};
 pub use limit::{LARGEST_FILE, read_at_most};
 pub use link::CourseLink;
 pub use projects::{PROJECT_ANCHOR, PROJECTS, package_name, with_optimised_tests, with_project};

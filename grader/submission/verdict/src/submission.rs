@@ -14,6 +14,7 @@ mod archive;
 mod bounds;
 mod candidate;
 mod choice;
+mod documents;
 mod error;
 mod folder;
 mod label;
@@ -25,9 +26,10 @@ mod text;
 mod unused;
 
 pub use bounds::{Excess, LARGEST_FILE, LARGEST_SUBMISSION, MOST_FILES};
+pub use documents::Documents;
 pub use error::quoted;
 pub use error::{SubmissionError, Unusable};
-use listing::{Content, Listing};
+use listing::{Content, Listing, Wanted};
 
 /// The sources that a student submitted for one exercise.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -67,8 +69,26 @@ impl HandIn {
     pub fn open(path: &Path) -> Result<Self, SubmissionError> {
         Ok(Self {
             path: path.to_owned(),
-            listing: list(path)?,
+            listing: list(path, Wanted::Code)?,
         })
+    }
+
+    /// Works like [`HandIn::open`], but also prepares for [`HandIn::documents`].
+    pub fn open_with_documents(path: &Path) -> Result<Self, SubmissionError> {
+        Ok(Self {
+            path: path.to_owned(),
+            listing: list(path, Wanted::CodeAndDocuments)?,
+        })
+    }
+
+    /// Reads the documents that belong to a `submission`, or those at the top if there is none.
+    ///
+    /// Fails if this machine cannot read one of them.
+    pub fn documents(&self, submission: Option<&Submission>) -> Result<Documents, SubmissionError> {
+        let folder = submission.and_then(|it| it.folder.strip_prefix(&self.path).ok());
+        let parts = folder.into_iter().flatten();
+        let folder: String = parts.map(|it| format!("{}/", it.display())).collect();
+        documents::read(&self.listing, &folder)
     }
 
     /// Returns the `known` exercises that the submitted crates are named after.
@@ -140,9 +160,9 @@ impl HandIn {
     }
 }
 
-fn list(path: &Path) -> Result<Listing, SubmissionError> {
+fn list(path: &Path, wanted: Wanted) -> Result<Listing, SubmissionError> {
     if path.is_dir() {
-        return folder::list(path);
+        return folder::list(path, wanted);
     }
     // `ada.zip/v1` is the folder `v1` in the archive.
     let file = path
@@ -159,7 +179,7 @@ fn list(path: &Path) -> Result<Listing, SubmissionError> {
         }
         return Ok(list_single_file(file));
     }
-    let listing = archive::list(file)?;
+    let listing = archive::list(file, wanted)?;
     let inner = path.strip_prefix(file).unwrap_or(Path::new(""));
     if inner.as_os_str().is_empty() {
         return Ok(listing);

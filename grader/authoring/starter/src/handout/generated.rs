@@ -200,7 +200,9 @@ pub(crate) fn besides_tests(besides: &BesidesTests) -> String {
              to that. The pass mark, the cap for an essential rule and any late penalty apply to \
              the sum."
         );
-        paragraphs.extend([item("", &text), table]);
+        let documents = "To hand in a document, save it as a new file in this exercise's folder, \
+                         such as `DESIGN.md`. It has the same deadline as your code.";
+        paragraphs.extend([item("", &text), table, item("", documents)]);
     }
     for (name, cap) in &besides.checks {
         let otherwise = match cap {

@@ -99,7 +99,10 @@ pub(crate) fn headers(HandCriterion { name, points }: &HandCriterion) -> [String
 
 /// Returns the name of an attempt's code. Its prefix keeps a spreadsheet from seeing a number.
 pub(crate) fn code_of(attempt: &Attempt) -> String {
-    format!("code-{:.12}", attempt.content)
+    match gradebook::content::split(&attempt.content) {
+        (code, "") => format!("code-{code:.12}"),
+        (code, documents) => format!("code-{code:.12}-{documents:.8}"),
+    }
 }
 
 /// Returns the name of the group that made an attempt, or else its name in the download.

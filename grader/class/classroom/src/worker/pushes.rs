@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use course::Exercise;
+use gradebook::content::split;
 use gradebook::{CommitCode, CommitResult, GradebookError, HandedIn, Pushed, short_commit};
 use jiff::Timestamp;
 use platforms::download::{HandIn, History};
@@ -115,7 +116,8 @@ impl Worker<'_> {
         let choice = order.rules.choice(&upload.label);
         let release = env!("CARGO_PKG_VERSION");
         let named = order.exercises.len();
-        let search = format!("{release} {choice:?} {named} {exercises:?}");
+        let marked: Vec<&str> = order.rules.marked_by_hand().collect();
+        let search = format!("{release} {choice:?} {named} {exercises:?} {marked:?}");
         digest_of(&Files::from([(upload.label.clone(), search)]))
     }
 
@@ -183,7 +185,9 @@ impl Worker<'_> {
             let content = opened.digest(exercise, &submission, &upload.label);
             let mut code = CommitCode {
                 exercise: exercise.name.clone(),
-                is_starter: self.starter(exercise) == Some(&content),
+                is_starter: self
+                    .starter(exercise)
+                    .is_some_and(|it| split(&content) == (it, "")),
                 content,
                 result: None,
             };

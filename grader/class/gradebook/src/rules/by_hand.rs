@@ -108,6 +108,12 @@ impl Rules {
             .collect()
     }
 
+    /// Returns the exercises that have criteria which are marked by hand.
+    pub fn marked_by_hand(&self) -> impl Iterator<Item = &str> {
+        self.listed_exercises()
+            .filter(|name| !self.by_hand(name).is_empty())
+    }
+
     /// Returns the path of the markers' table for each exercise that has one.
     pub fn marks_files(&self) -> BTreeMap<&str, PathBuf> {
         let exercises = self.exercises.iter();

@@ -358,6 +358,22 @@ CREATE TABLE used_export (
     grades   TEXT NOT NULL
 ) STRICT;
 INSERT INTO "used_export" VALUES('quorum','digest of the worksheet','digest of the grades');
+CREATE TABLE mark_cell (
+    id          INTEGER PRIMARY KEY,
+    exercise    TEXT NOT NULL,
+    cell        TEXT NOT NULL,
+    is_replaced INTEGER NOT NULL DEFAULT 0
+) STRICT;
+INSERT INTO "mark_cell" VALUES(1,'quorum','{"file":"quorum-marks.csv","ids":[{"kind":"email","text":"ada@example.org"}],"submission":"ada","code":"code-b","criterion":"design (of 20)","value":{"points":5.0}}',1);
+INSERT INTO "mark_cell" VALUES(2,'quorum','{"file":"quorum-marks.csv","ids":[{"kind":"email","text":"ada@example.org"}],"submission":"ada","code":"code-b","criterion":"design (of 20)","value":{"points":17.5}}',0);
+INSERT INTO "mark_cell" VALUES(3,'quorum','{"file":"quorum-marks-kim.xlsx","ids":[],"submission":"Owls","code":"code-b","criterion":"design (of 20)","value":{"comment":"Say why"}}',0);
+CREATE TABLE marked_as_code (
+    exercise TEXT NOT NULL,
+    label    TEXT NOT NULL,
+    content  TEXT NOT NULL,
+    PRIMARY KEY (exercise, label, content)
+) STRICT, WITHOUT ROWID;
+INSERT INTO "marked_as_code" VALUES('quorum','ada','b');
 CREATE UNIQUE INDEX lasting_id ON student_id (kind, text)
     WHERE kind NOT IN ('moodle-participant', 'folder');
 CREATE INDEX attempt_place ON attempt (exercise, label);

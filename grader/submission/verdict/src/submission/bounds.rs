@@ -15,6 +15,8 @@ pub(super) const MAX_ENTRIES: usize = 100_000;
 pub(super) const MAX_FOLDER_DEPTH: usize = 16;
 /// The maximum number of bytes of Rust source in an archive, whether they are used or not.
 pub(super) const MAX_ARCHIVE_SOURCE_BYTES: u64 = 64 << 20;
+/// The maximum number of bytes of documents in an archive, and in one submission.
+pub(super) const MAX_DOCUMENT_BYTES: u64 = 128 << 20;
 /// The maximum unpacked size of a tar archive, in bytes. This stops decompression bombs.
 pub(super) const MAX_UNPACKED_BYTES: u64 = 1 << 30;
 /// The maximum size of an archive inside another archive, in bytes.

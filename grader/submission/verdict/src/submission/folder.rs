@@ -5,11 +5,11 @@ use std::path::Path;
 use super::archive;
 use super::bounds::{Excess, MAX_ARCHIVES, MAX_ENTRIES, MAX_FOLDER_DEPTH};
 use super::error::{SubmissionError, Unusable};
-use super::listing::{Content, Entry, Listing, is_generated_folder, is_text};
+use super::listing::{Content, Entry, Listing, Wanted, is_generated_folder, is_text};
 
 /// Lists a folder, including the contents of any archives in it. Build output and version control
 /// folders are skipped. Symbolic links and unreadable folders are recorded, but not entered.
-pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
+pub(super) fn list(folder: &Path, wanted: Wanted) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(folder);
     let relative = |path: &Path| {
         let relative = path.strip_prefix(folder).unwrap_or(path);
@@ -61,6 +61,8 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
             Entry::Link
         } else if entry.file_type().is_file() && is_text(&path) {
             Entry::Text(Content::Disk(entry.path().to_owned()))
+        } else if entry.file_type().is_file() && wanted.has_document(&path) {
+            Entry::Document(Content::Disk(entry.path().to_owned()))
         } else {
             if entry.file_type().is_file() && archive::has_archive_extension(&path) {
                 archives.push((path.clone(), entry.path().to_owned()));
@@ -71,7 +73,7 @@ pub(super) fn list(folder: &Path) -> Result<Listing, SubmissionError> {
     }
     for (opened, (place, path)) in archives.into_iter().enumerate() {
         let inner = if opened < MAX_ARCHIVES {
-            archive::list(&path)
+            archive::list(&path, wanted)
         } else {
             Err(Unusable::TooMuchBeside(Excess::Archives).into())
         };

@@ -35,7 +35,7 @@ pub(super) fn read(listing: &Listing, sources: &str, root: &str) -> Result<Files
         let text = match entry {
             Entry::Text(content) => text::decode(&path, &content.bytes(&path)?)?,
             Entry::Link => return Err(Unusable::Link { path }.into()),
-            Entry::Other => continue,
+            Entry::Document(_) | Entry::Other => continue,
         };
         if path == ROOT_FILE && text.trim().is_empty() {
             return Err(Unusable::EmptyLibrary { path }.into());

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use formats::exported::is_document;
 use formats::version::Version;
 
 use super::bounds::LARGEST_FILE;
@@ -15,10 +16,29 @@ use super::text;
 pub(super) enum Entry {
     /// A file that [`is_text`] accepts.
     Text(Content),
+    /// A file that may be one of the student's documents, if those are [`Wanted`].
+    Document(Content),
     /// A symbolic link, which is never followed.
     Link,
     /// Any other file. It is never read as source code.
     Other,
+}
+
+/// Which files' contents may be needed.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(super) enum Wanted {
+    #[default]
+    Code,
+    CodeAndDocuments,
+}
+
+impl Wanted {
+    /// Returns whether the file at `path` is wanted as a document. It is not yet known where the
+    /// exercise's folder begins.
+    pub(super) fn has_document(self, path: &str) -> bool {
+        let name = path.rsplit('/').next().unwrap_or(path);
+        self == Self::CodeAndDocuments && is_document(&format!("folder/{name}"))
+    }
 }
 
 /// A file's bytes, or where to find them. Files on disk are read only when needed, so that
@@ -29,7 +49,7 @@ pub(super) enum Content {
     Disk(PathBuf),
     /// A file that was unpacked from an archive.
     Memory(Vec<u8>),
-    /// A file that is larger than [`LARGEST_FILE`].
+    /// A file that is larger than the limit for its kind.
     TooLarge,
     /// A file in an archive that cannot be unpacked, with the reason.
     Damaged(Unusable),
@@ -38,6 +58,11 @@ pub(super) enum Content {
 impl Content {
     /// Returns the file's bytes. `name` is used in error messages.
     pub(super) fn bytes(&self, name: &str) -> Result<Cow<'_, [u8]>, SubmissionError> {
+        self.at_most(LARGEST_FILE, name)
+    }
+
+    /// Works like [`bytes`](Self::bytes), with another `limit` on the size.
+    pub(super) fn at_most(&self, limit: u64, name: &str) -> Result<Cow<'_, [u8]>, SubmissionError> {
         let too_large = || Unusable::FileTooLarge { path: name.into() };
         match self {
             Self::Memory(bytes) => Ok(Cow::Borrowed(bytes)),
@@ -50,7 +75,7 @@ impl Content {
             Self::Disk(path) => {
                 let unreadable = |error| SubmissionError::unreadable(path, &error);
                 // Check the size first, so that a huge file is never read.
-                if std::fs::metadata(path).map_err(unreadable)?.len() > LARGEST_FILE {
+                if std::fs::metadata(path).map_err(unreadable)?.len() > limit {
                     return Err(too_large().into());
                 }
                 std::fs::read(path).map(Cow::Owned).map_err(unreadable)

@@ -4,19 +4,22 @@ use std::fs::File;
 use std::io::{BufReader, Cursor, Read, Seek};
 use std::path::Path;
 
+use formats::exported::LARGEST_DOCUMENT;
 use zip::CompressionMethod;
 use zip::result::ZipError;
 
 use super::names::{ending_of, has_archive_extension};
 use crate::submission::bounds::{
-    Excess, LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES, MAX_ENTRIES,
-    MAX_INNER_ARCHIVE_BYTES, MAX_UNPACKED_BYTES,
+    Excess, LARGEST_FILE, MAX_ARCHIVE_DEPTH, MAX_ARCHIVE_SOURCE_BYTES, MAX_ARCHIVES,
+    MAX_DOCUMENT_BYTES, MAX_ENTRIES, MAX_INNER_ARCHIVE_BYTES, MAX_UNPACKED_BYTES,
 };
 use crate::submission::error::{SubmissionError, Unusable};
-use crate::submission::listing::{Content, Entry, Listing, is_in_generated_folder, is_text};
+use crate::submission::listing::{
+    Content, Entry, Listing, Wanted, is_in_generated_folder, is_text,
+};
 
 /// Lists the archive at `path`.
-pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionError> {
+pub(in crate::submission) fn list(path: &Path, wanted: Wanted) -> Result<Listing, SubmissionError> {
     let mut listing = Listing::named(path);
     if let Some(ending) = ending_of(&listing.name) {
         let stem = listing.name.len() - ending.len();
@@ -25,6 +28,7 @@ pub(in crate::submission) fn list(path: &Path) -> Result<Listing, SubmissionErro
     let file = File::open(path).map_err(|error| SubmissionError::unreadable(path, &error))?;
     let mut collector = Collector {
         listing,
+        wanted,
         ..Collector::default()
     };
     collector.add_archive(path, BufReader::new(file), 0)?;
@@ -86,6 +90,9 @@ struct Collector {
     listing: Listing,
     /// The number of bytes of source code read so far.
     source_bytes: u64,
+    wanted: Wanted,
+    /// The number of bytes of documents read so far.
+    document_bytes: u64,
     /// The number of files seen so far.
     files_seen: usize,
     /// The number of nested archives opened so far.
@@ -182,7 +189,14 @@ impl Collector {
         let entry = if is_link {
             Entry::Link
         } else if is_text(&path) {
-            Entry::Text(self.read_text(open)?)
+            let content = read(LARGEST_FILE, &mut self.source_bytes, open);
+            if self.source_bytes > MAX_ARCHIVE_SOURCE_BYTES {
+                return Err(Unusable::TooMuchBeside(Excess::ArchiveSources));
+            }
+            Entry::Text(content)
+        } else if self.wanted.has_document(&path) {
+            let limit = LARGEST_DOCUMENT.min(MAX_DOCUMENT_BYTES - self.document_bytes);
+            Entry::Document(read(limit, &mut self.document_bytes, open))
         } else {
             if has_archive_extension(&path) {
                 self.add_nested_archive(&path, depth, open);
@@ -227,30 +241,28 @@ impl Collector {
                 .push((path.to_owned(), error.into()));
         }
     }
+}
 
-    /// Reads a text file, stopping one byte past the size limit. The size that the archive declares
-    /// cannot be trusted.
-    fn read_text<'a>(
-        &mut self,
-        open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
-    ) -> Result<Content, Unusable> {
-        let content = match open() {
-            Ok(content) => content,
-            Err(error) => return Ok(Content::Damaged(error)),
-        };
-        let mut bytes = Vec::new();
-        if let Err(error) = content.take(LARGEST_FILE + 1).read_to_end(&mut bytes) {
-            return Ok(Content::Damaged(broken(error)));
-        }
-        if bytes.len() as u64 > LARGEST_FILE {
-            return Ok(Content::TooLarge);
-        }
-        self.source_bytes += bytes.len() as u64;
-        if self.source_bytes > MAX_ARCHIVE_SOURCE_BYTES {
-            return Err(Unusable::TooMuchBeside(Excess::ArchiveSources));
-        }
-        Ok(Content::Memory(bytes))
+/// Reads a file, and adds its size to `total`. The size that the archive declares cannot be trusted, so
+/// this stops one byte past the `limit`.
+fn read<'a>(
+    limit: u64,
+    total: &mut u64,
+    open: impl FnOnce() -> Result<Box<dyn Read + 'a>, Unusable>,
+) -> Content {
+    let content = match open() {
+        Ok(content) => content,
+        Err(error) => return Content::Damaged(error),
+    };
+    let mut bytes = Vec::new();
+    if let Err(error) = content.take(limit + 1).read_to_end(&mut bytes) {
+        return Content::Damaged(broken(error));
     }
+    if bytes.len() as u64 > limit {
+        return Content::TooLarge;
+    }
+    *total += bytes.len() as u64;
+    Content::Memory(bytes)
 }
 
 /// Returns the name of the compression method if it is not supported.
