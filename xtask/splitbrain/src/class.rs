@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use classroom::setup::Flags;
-use classroom::{Intake, Run, Setup};
+use classroom::{Assessments, Intake, Run, Setup};
 use commands::args::{ClassArgs, GradeArgs};
 use commands::exit::{FINDINGS, Failure, SETUP_FAULT, SUCCESS};
 use commands::output;
@@ -44,7 +44,7 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     // Read all input before anything is written, so that a mistake in it changes nothing.
     file_roles(flags, &location, &setup, &downloads).check()?;
     let mut outputs = Outputs::open(flags)?;
-    let assessments = Term::assessments(&setup)?;
+    let mut assessments = Term::assessments(&setup)?;
     let maximum = upload::maximum_of_grades(arguments, &setup)?;
     let intakes: Vec<Intake> = downloads
         .iter()
@@ -102,12 +102,24 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     let writes_all = is_whole_term && flags.shard.is_none();
     let mut uploads = Uploads::find(flags, &mut term, &downloads, &runs, writes_all)?;
     let mut results = term.calculate(&assessments, Details::Summaries)?;
+    // A shard knows too little of the class for the markers' tables.
+    let mut for_markers = String::new();
+    if flags.shard.is_none() {
+        let problems = markers::write_folders(&term.setup, &downloads, &runs, &results);
+        for_markers = markers::write_tables(flags, &term.setup, &assessments, &results)?;
+        if !for_markers.is_empty() {
+            // The doubts say which table to fill in.
+            assessments = Assessments::read(term.setup.rules()).map_err(Failure::usage)?;
+            results = term.calculate(&assessments, Details::Summaries)?;
+        }
+        for_markers += &problems;
+    }
     if uploads.fill(flags, &mut term, &results)? {
         results = term.calculate(&assessments, Details::Summaries)?;
     }
     results.store(&mut term.gradebook).map_err(failure)?;
 
-    // Write the summary and the files. A shard knows too little of the class for the markers' tables.
+    // Write the summary and the files.
     let now = Timestamp::now();
     output::print(&classroom::summary(&runs, &results, now))?;
     for note in runs
@@ -117,13 +129,7 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     {
         output::print(&format!("\n{note}\n"))?;
     }
-    if flags.shard.is_none() {
-        output::print(&markers::update_tables(
-            flags,
-            term.setup.rules(),
-            &results,
-        )?)?;
-    }
+    output::print(&for_markers)?;
     if writes_all {
         outputs.add_defaults(&term.setup)?;
     }

@@ -74,6 +74,7 @@ pub fn run(arguments: &CloseArgs, session: Session) -> Result<u8, Failure> {
             count(standings.changes.len(), "student")
         );
     }
+    text += &classroom::edited_marks(&results);
     let open = entries().filter(|it| it.is_open()).count();
     if open > 0 {
         text += &format!(

@@ -54,7 +54,7 @@ pub fn write(to: Option<&Path>, flags: &ClassArgs, session: Session) -> Result<u
     let (marks, results, filled) = computed.map_err(failure)??;
 
     // Write the files, and then print the summary.
-    let mut message = marks.summary();
+    let mut message = marks.summary() + &classroom::edited_marks(&results);
     for note in results.graded().flat_map(|it| it.exercise.notes_on_spec()) {
         message += &format!("\n{note}\n");
     }

@@ -49,7 +49,7 @@ impl<'a> Graded<'a> {
         gradebook: &Gradebook,
         setup: &Setup,
         name: &str,
-        students: &[Student],
+        students: &'a [Student],
         assessments: &'a Assessments,
         details: Details,
     ) -> Result<Self, ClassError> {
@@ -88,7 +88,7 @@ impl<'a> Graded<'a> {
 
         Ok(Self {
             corrections: gradebook.corrections(name)?,
-            assessed: assessments.of(name, students),
+            assessed: assessments.of(name, students, gradebook)?,
             strays: gradebook.strays(name)?,
             closings: gradebook.closings(name)?,
             platform: OnPlatform::read(gradebook, name)?,

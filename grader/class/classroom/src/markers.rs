@@ -1,131 +1,232 @@
-//! Gives the markers a row for each submission that counts, and leaves their own text as it is.
+//! Gives the markers a row for each submission that needs one. A marker may have any existing table
+//! open, so new rows always go into new files.
+
+mod work;
 
 use std::collections::{HashMap, HashSet};
-use std::path::Path;
+use std::io::{self, ErrorKind, Write};
+use std::path::{Path, PathBuf};
 
-use gradebook::worth::HandCriterion;
-use gradebook::{Attempt, Student};
+use gradebook::{Rules, Student};
 use platforms::grades::{self, Flavour, Value};
-use platforms::roster::{ScoreTable, ScoresError};
 
-use crate::assessments::marks::{
-    CODE, Marks, MarksTable, SUBMISSION, code_of, headers, submission_of,
-};
+pub use self::work::write_work;
+use crate::assessments::Assessments;
+use crate::assessments::cells::Owner;
+use crate::assessments::marks::{NewRow, submission_of};
+use crate::assessments::tables::{CODE, MarksTables, Row, SUBMISSION, headers, stem};
+use crate::explanation;
 use crate::message::local_time;
-use crate::people::IdLookup;
-use crate::results::{Entry, Standings};
+use crate::results::Standings;
 use crate::tables::IDS;
 
 const NAME: &str = "name";
 const COMMIT: &str = "commit";
 const TIME: &str = "submitted at";
+const TESTS: &str = "tests";
+const WORK: &str = "work";
 
 /// The cells that tell a marker which submission a row is for, by header. None is empty.
 type Description = HashMap<&'static str, String>;
 
-/// The new contents of a markers' table.
+/// A table that does not exist yet.
 #[derive(Debug)]
-pub struct Update {
-    /// The whole file.
-    pub bytes: Vec<u8>,
-    /// How many submissions have got a row.
-    pub new_rows: usize,
-    /// The headers of the columns for points that an existing file lacked.
-    pub new_columns: Vec<String>,
+pub struct NewTable {
+    pub path: PathBuf,
+    /// The marker who gets it, if the rules name any.
+    pub marker: Option<String>,
+    /// How many rows it has.
+    pub rows: usize,
+    /// How many of them have marks from a row that was lost.
+    pub restored: usize,
+    bytes: Vec<u8>,
 }
 
-/// Returns the table at `path` with a row for each attempt that counts, or `None` if it is up to
-/// date. A row for another attempt is removed unless it has something that the markers wrote.
-///
-/// A new table has the given `flavour`, and an existing one keeps its own.
-pub fn updated_table(
-    path: &Path,
-    criteria: &[HandCriterion],
-    standings: &Standings,
-    students: &[Student],
-    flavour: Flavour,
-) -> Result<Option<Update>, ScoresError> {
-    // Read the file again, because a marker may have saved it while the tests ran.
-    let table = MarksTable::read(path, criteria)?;
-    let marks = Marks::new(&table, &IdLookup::new(students));
+impl NewTable {
+    /// Creates the file, and returns `false` if another program has done so first.
+    pub fn write(&self) -> io::Result<bool> {
+        let mut file = verdict::private::temp_file_in(&self.path.with_file_name("."))?;
+        file.write_all(&self.bytes)?;
+        file.as_file().sync_all()?;
+        match file.persist_noclobber(&self.path) {
+            Ok(_) => Ok(true),
+            Err(failed) if failed.error.kind() == ErrorKind::AlreadyExists => Ok(false),
+            Err(failed) => Err(failed.error),
+        }
+    }
+}
 
-    let mut groups = HashSet::new();
-    let mut rows = Vec::new();
-    for (entry, standing) in standings.submitted() {
-        let attempt = &standing.attempt;
-        let has_row = marks.rows_for(attempt).iter().any(|rows| !rows.is_empty());
-        let group = attempt.group.as_ref();
-        if !has_row && group.is_none_or(|group| groups.insert((group, &attempt.content))) {
-            rows.push(describe(entry, attempt, standings));
+/// Returns the tables with the rows that an exercise lacks, one for each marker who gets any.
+pub fn new_tables(
+    rules: &Rules,
+    assessments: &Assessments,
+    standings: &Standings,
+    flavour: Flavour,
+) -> Vec<NewTable> {
+    let exercise = &standings.exercise.name;
+    let Some(tables) = assessments.marks.get(exercise) else {
+        return Vec::new();
+    };
+    let mut shares = Share::all(rules.markers(exercise), exercise, tables);
+    let mut subjects = HashSet::new();
+    for entry in standings.current() {
+        for row in entry
+            .marking
+            .new_rows
+            .iter()
+            .filter(|it| subjects.insert(&it.subject))
+        {
+            let share = shares
+                .iter_mut()
+                .min_by_key(|it| (!it.has(&entry.student, row), it.len()));
+            share
+                .expect("there is a share")
+                .new
+                .push((&entry.student, row));
         }
     }
 
-    let mut columns = describing_columns(&rows, table.file.as_ref());
-    columns.extend(criteria.iter().flat_map(headers));
-    let cells = |row: &Description| {
-        let cell = |header: &String| row.get(header.as_str()).cloned().unwrap_or_default();
-        columns.iter().map(cell).collect()
-    };
-    let rows: Vec<Vec<String>> = rows.iter().map(cells).collect();
-    let new_rows = rows.len();
+    let mut taken = standings.marks_files.clone();
+    shares.retain(|share| !share.new.is_empty());
+    let new = shares.into_iter().map(|share| {
+        let mut stem = stem(exercise);
+        stem.extend(share.marker.iter().map(|name| format!("-{name}")));
+        let mut names = (1..).map(|number| match number {
+            1 => stem.clone(),
+            _ => format!("{stem}-{number}"),
+        });
+        // A marker may have saved a table as a workbook, and may yet save that as CSV again.
+        let is_free = |name: &String| {
+            !taken
+                .iter()
+                .any(|it| Path::new(it).file_stem() == Some(name.to_lowercase().as_ref()))
+        };
+        let name = names.find(is_free).expect("the numbers have no end") + ".csv";
+        taken.insert(name.to_lowercase());
+        let has_marks = |row: &NewRow| row.marks.iter().any(|it| it.points.is_some());
+        NewTable {
+            path: rules.beside(name),
+            rows: share.new.len(),
+            restored: share.new.iter().filter(|(_, row)| has_marks(row)).count(),
+            bytes: to_csv(&share.new, tables, standings, flavour),
+            marker: share.marker,
+        }
+    });
+    new.collect()
+}
 
-    let Some(file) = &table.file else {
-        let cells = rows.into_iter().map(|row| row.into_iter().map(Value::from));
-        return Ok((new_rows > 0).then(|| Update {
-            bytes: grades::csv(&columns, cells, flavour),
-            new_rows,
-            new_columns: Vec::new(),
-        }));
-    };
-    let counting = standings
-        .entries
+/// The rows of one marker, or all rows if the rules name none.
+#[derive(Default)]
+struct Share<'a> {
+    marker: Option<String>,
+    existing: Vec<&'a Row>,
+    new: Vec<(&'a Student, &'a NewRow)>,
+}
+
+impl<'a> Share<'a> {
+    /// Returns each marker's share of the existing `tables`, as the names of the files show it.
+    fn all(markers: Vec<String>, exercise: &str, tables: &'a MarksTables) -> Vec<Self> {
+        if markers.is_empty() {
+            return vec![Self::default()];
+        }
+        let names: Vec<String> = markers
+            .iter()
+            .map(|it| format!("{}-{}", stem(exercise), it.to_lowercase()))
+            .collect();
+        let shares = markers.into_iter().map(|marker| Self {
+            marker: Some(marker),
+            ..Self::default()
+        });
+        let mut shares: Vec<Self> = shares.collect();
+        let mut seen = HashSet::new();
+        for row in &tables.rows {
+            let file = row.file.to_lowercase();
+            let named = (0..names.len()).filter(|&at| file.contains(&names[at]));
+            if let Some(at) = named.max_by_key(|&at| names[at].len())
+                && seen.insert((at, &row.submission))
+            {
+                shares[at].existing.push(row);
+            }
+        }
+        shares
+    }
+
+    fn len(&self) -> usize {
+        self.existing.len() + self.new.len()
+    }
+
+    /// Returns whether the marker already has a row for this student or group, and so knows their work.
+    fn has(&self, student: &Student, new: &NewRow) -> bool {
+        self.existing.iter().any(|row| {
+            row.submission == submission_of(&new.attempt)
+                || row
+                    .person
+                    .ids
+                    .iter()
+                    .any(|id| student.person.ids.contains(id))
+        })
+    }
+}
+
+fn to_csv(
+    rows: &[(&Student, &NewRow)],
+    tables: &MarksTables,
+    standings: &Standings,
+    flavour: Flavour,
+) -> Vec<u8> {
+    let descriptions: Vec<Description> = rows
         .iter()
-        .filter_map(|it| Some(&it.standing()?.attempt));
-    let needed = marks.lines_for(counting);
-    let mut obsolete = file.lines_with_only(&describing_headers());
-    obsolete.retain(|line| !needed.contains(line));
-
-    let points = criteria.iter().map(|it| headers(it)[0].clone());
-    let new_columns: Vec<String> = points.filter(|it| !file.has_column(it)).collect();
-    if new_rows == 0 && obsolete.is_empty() && new_columns.is_empty() {
-        return Ok(None);
-    }
-    Ok(Some(Update {
-        bytes: file.extended(&columns, &rows, &obsolete)?,
-        new_rows,
-        new_columns,
-    }))
-}
-
-/// Returns the headers that a [`Description`] can have, in the order of a new table.
-fn describing_headers() -> Vec<&'static str> {
+        .map(|(student, row)| describe(student, row, standings))
+        .collect();
     let ids = IDS.map(|(header, _)| header);
-    [&[NAME], &ids[..], &[SUBMISSION, COMMIT, TIME, CODE]].concat()
-}
-
-/// Returns the columns that the new `rows` need in the `file`, or in a new one.
-fn describing_columns(rows: &[Description], file: Option<&ScoreTable>) -> Vec<String> {
-    let is_id = |header: &str| IDS.iter().any(|(id, _)| *id == header);
-    let mut headers = describing_headers();
-    headers.retain(|header| rows.iter().any(|row| row.contains_key(header)));
-    match file {
-        // The markers may delete the columns that are only for their information.
-        Some(file) => headers.retain(|&it| is_id(it) || it == SUBMISSION || file.has_column(it)),
-        // A table cannot be read without a column for ids, even if all its rows are for groups.
-        None if !headers.iter().any(|it| is_id(it)) => headers.insert(0, "email"),
-        None => {}
+    let mut describing = [
+        &[NAME],
+        &ids[..],
+        &[SUBMISSION, COMMIT, TIME, TESTS, WORK, CODE],
+    ]
+    .concat();
+    describing.retain(|header| descriptions.iter().any(|row| row.contains_key(header)));
+    // A table cannot be read without a column for ids, even if all its rows are for groups.
+    if !describing.iter().any(|header| ids.contains(header)) {
+        describing.insert(1, "email");
     }
-    headers.into_iter().map(str::to_owned).collect()
+
+    let columns = describing.iter().map(ToString::to_string);
+    let columns: Vec<String> = columns
+        .chain(tables.criteria.iter().flat_map(headers))
+        .collect();
+    let cells = rows
+        .iter()
+        .zip(&descriptions)
+        .map(|((_, row), description)| {
+            let texts = describing
+                .iter()
+                .map(|header| Value::from(description.get(header).cloned()));
+            let marks = row.marks.iter();
+            texts.chain(
+                marks.flat_map(|it| [it.points.map(f64::from).into(), it.comment.as_str().into()]),
+            )
+        });
+    grades::csv(&columns, cells, flavour)
 }
 
-fn describe(entry: &Entry, attempt: &Attempt, standings: &Standings) -> Description {
-    let person = &entry.student.person;
+fn describe(student: &Student, row: &NewRow, standings: &Standings) -> Description {
+    let NewRow {
+        subject: (owner, code),
+        attempt,
+        ..
+    } = row;
+    let person = &student.person;
+    let folder = work::folder(&standings.exercise.name, attempt);
     let mut cells = Description::from([
         (NAME, attempt.group.as_ref().unwrap_or(&person.name).clone()),
         (SUBMISSION, submission_of(attempt).to_owned()),
-        (CODE, code_of(attempt)),
+        (TESTS, explanation::tests(attempt).text),
+        (WORK, folder),
+        (CODE, code.clone()),
     ]);
-    if attempt.group.is_none() {
+    if let Owner::Student(_) = owner {
+        cells.insert(NAME, person.name.clone());
         for (header, kind) in IDS {
             cells.extend(person.id(kind).map(|id| (header, id.text.clone())));
         }

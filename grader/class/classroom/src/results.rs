@@ -3,6 +3,7 @@
 
 mod case;
 mod loss;
+mod marking;
 mod settings;
 mod standings;
 mod timing;
@@ -128,7 +129,10 @@ impl Results {
                     .chain(rows)
                     .map(|(kind, it)| (kind, name.to_owned(), it)),
             );
+            let marks = graded.assessed.marks.as_ref();
             exercises.push(Standings {
+                edits: marks.map(|it| it.edits().clone()).unwrap_or_default(),
+                marks_files: marks.map(|it| it.files().clone()).unwrap_or_default(),
                 is_graded: attempted.iter().any(|known| known == name),
                 scale: graded.scale,
                 due: rules.due(name),
@@ -186,13 +190,14 @@ impl Results {
         doubts
     }
 
-    /// Stores what later commands compare with: the points from which `correct` starts, and the marks
-    /// that have been filled in since closing. Also fills in which points have changed.
+    /// Stores what later commands compare with: the points from which `correct` starts, the markers'
+    /// cells, and the marks that have been filled in since closing. Also fills in which points have changed.
     pub fn store(&mut self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {
         gradebook.all_or_nothing(|gradebook| {
             for standings in self.exercises.iter_mut().filter(|it| it.is_graded) {
                 standings.store_reported(gradebook)?;
                 let name = &standings.exercise.name;
+                gradebook.keep_mark_cells(name, &standings.edits.new, &standings.edits.replaced)?;
                 let mut closings = BTreeMap::new();
                 let mut points = BTreeMap::new();
                 for entry in &standings.entries {

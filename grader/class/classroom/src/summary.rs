@@ -7,7 +7,7 @@ use jiff::Timestamp;
 
 use crate::closing;
 use crate::doubt::{Doubts, Kind};
-use crate::message::{Group, count, information, time};
+use crate::message::{Group, count, information, one_line, time};
 use crate::notices;
 use crate::people::display_name;
 use crate::results::{Entry, Results, Standings};
@@ -77,6 +77,8 @@ pub fn summary(runs: &[Run], results: &Results, now: Timestamp) -> String {
     let groups = notices.into_iter().chain(groups);
     text += &information(groups.map(|(heading, lines)| Group { heading, lines }));
 
+    text += &edited_marks(results);
+
     // A shard knows too little of the class to say who was absent.
     for standings in standings.into_iter().filter(|_| !is_shard) {
         let is_overdue = |entry: &Entry| {
@@ -92,6 +94,19 @@ pub fn summary(runs: &[Run], results: &Results, now: Timestamp) -> String {
         text += &closing::losses(standings, entries);
     }
     text
+}
+
+/// Lists every cell that the markers have changed since the last command. It is shown only once, so the
+/// list is never shortened.
+pub fn edited_marks(results: &Results) -> String {
+    let edits = results.graded().flat_map(|it| &it.edits.lines);
+    let lines: String = edits
+        .map(|line| format!("  {}\n", one_line(line)))
+        .collect();
+    if lines.is_empty() {
+        return lines;
+    }
+    format!("\nMarks by hand that have changed\n{lines}")
 }
 
 fn verdicts_line(run: &Run) -> String {

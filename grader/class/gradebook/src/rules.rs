@@ -150,6 +150,7 @@ impl Rules {
                 prefix: file.prefix,
                 column: None,
                 by_hand: Vec::new(),
+                markers: file.markers,
             },
             exercises: file.exercises,
             extensions: file.extensions,

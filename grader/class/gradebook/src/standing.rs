@@ -64,24 +64,23 @@ pub fn calculate(attempts: &[Attempt], conditions: &Conditions) -> Calculation {
 /// Returns the attempt that is worth the most after its late penalty.
 ///
 /// Markers should not have to read every attempt. One that they have not marked is therefore
-/// expected to get the same marks as the last that they have, or full marks if there is none.
+/// expected to get the same marks as the last that they have. It is expected to get full marks if
+/// there is none, or if it has a newer document.
 fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Attempt> {
     let marked = attempts.iter().filter(|attempt| attempt.is_marked());
-    let expected = match marked.max_by_key(|attempt| recency(attempt, |_| true)) {
-        Some(marked) => marked.marks.clone(),
-        None => attempts
-            .first()?
-            .marks
-            .iter()
-            .map(|it| HandMark::full(&it.criterion))
-            .collect(),
+    let last_marked = marked.max_by_key(|attempt| recency(attempt, |_| true));
+    let criteria = attempts.first()?.marks.iter().map(|mark| &mark.criterion);
+    let full: Vec<HandMark> = criteria.map(HandMark::full).collect();
+    let has_newer_document = |attempt: &Attempt, marked: &Attempt| {
+        let [own, of_marked] = [attempt, marked].map(|it| recency(it, |_| true));
+        own > of_marked && !["", marked.documents()].contains(&attempt.documents())
     };
 
     attempts.iter().max_by_key(|attempt| {
-        let marks = if attempt.is_marked() {
-            &attempt.marks
-        } else {
-            &expected
+        let marks = match last_marked {
+            _ if attempt.is_marked() => &attempt.marks,
+            Some(marked) if !has_newer_document(attempt, marked) => &marked.marks,
+            _ => &full,
         };
         let (lateness, calculation) = judge(attempt, marks, conditions);
         // The tests cannot see that code has been tidied up, so markers get the newest of equals.
@@ -93,6 +92,16 @@ fn best<'a>(attempts: &'a [Attempt], conditions: &Conditions) -> Option<&'a Atte
         let age = Reverse((attempt.handed_in_at, attempt.upload_number, attempt.number));
         (calculation.points(), for_markers, age)
     })
+}
+
+/// Returns whether an attempt earns any points if it gets full marks wherever it has none yet.
+pub fn can_earn_points(attempt: &Attempt, conditions: &Conditions) -> bool {
+    let marks = attempt.marks.iter().map(|mark| match mark.points {
+        Some(_) => mark.clone(),
+        None => HandMark::full(&mark.criterion),
+    });
+    let (_, calculation) = judge(attempt, &marks.collect::<Vec<_>>(), conditions);
+    calculation.with_checks(&conditions.checks).points() > Points::ZERO
 }
 
 /// Returns the lateness of an attempt, and what it is worth with these `marks` after the penalty.

@@ -1,7 +1,7 @@
 //! Reads the results of a check that is passed or failed, such as an oral check.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use gradebook::StudentKey;
 use gradebook::check::{Check, CheckResult};
@@ -9,7 +9,7 @@ use gradebook::rules::CheckColumn;
 use platforms::note::excerpt;
 use platforms::roster::{ScoreRow, ScoreTable, ScoresError};
 
-use super::{exists, invalid_cell};
+use super::{files_beside, invalid_cell};
 use crate::doubt::Kind;
 use crate::people::{IdLookup, display_name};
 
@@ -21,22 +21,27 @@ pub(super) struct CheckTable {
     path: PathBuf,
     header: String,
     exists: bool,
-    /// The rows that have a result.
-    rows: Vec<(ScoreRow, CheckResult)>,
+    /// The rows that have a result, each with its file.
+    rows: Vec<(PathBuf, ScoreRow, CheckResult)>,
 }
 
 impl CheckTable {
     pub(super) fn read(column: &CheckColumn<'_>) -> Result<Self, ScoresError> {
+        let files = with_copies(&column.file)?;
         let mut table = Self {
-            path: column.file.clone(),
+            path: files.first().unwrap_or(&column.file).clone(),
             header: column.header.to_owned(),
-            exists: exists(&column.file),
+            exists: !files.is_empty(),
             rows: Vec::new(),
         };
-        if !table.exists {
-            return Ok(table);
+        for file in files {
+            table.add(&file)?;
         }
-        for row in ScoreTable::read(&column.file, column.header)?.column(column.header)? {
+        Ok(table)
+    }
+
+    fn add(&mut self, file: &Path) -> Result<(), ScoresError> {
+        for row in ScoreTable::read(file, &self.header)?.column(&self.header)? {
             let result = match row.text.to_ascii_lowercase().as_str() {
                 _ if row.is_pending || row.is_blank() => continue,
                 // Canvas calls a pass `complete`.
@@ -47,20 +52,40 @@ impl CheckTable {
                 _ => {
                     let text = excerpt(&row.text);
                     let problem = format!("`{text}` is not the result of a check; write {RESULTS}");
-                    return Err(invalid_cell(&column.file, row.line, &problem));
+                    return Err(invalid_cell(file, row.line, &problem));
                 }
             };
-            table.rows.push((row, result));
+            self.rows.push((file.to_owned(), row, result));
         }
-        Ok(table)
+        Ok(())
     }
+}
+
+/// Returns the `file` if it exists, and then any workbook of the same name and any conflicted copy.
+fn with_copies(file: &Path) -> Result<Vec<PathBuf>, ScoresError> {
+    let stem = file
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_lowercase();
+    let mut files = files_beside(file, |name| {
+        name.strip_prefix(&stem).is_some_and(|rest| {
+            let is_copy = rest.starts_with([' ', '.', '_']) && rest.contains("conflict");
+            is_copy || [".csv", ".xlsx", ".ods"].contains(&rest)
+        })
+    })?;
+    files.retain(|other| other != file);
+    if file.symlink_metadata().is_ok() {
+        files.insert(0, file.to_owned());
+    }
+    Ok(files)
 }
 
 /// The results of one check, by student.
 pub(super) struct Results<'a> {
     table: &'a CheckTable,
-    /// Each student's results, with their line numbers.
-    by_student: BTreeMap<StudentKey, Vec<(usize, CheckResult)>>,
+    /// Each student's results, with their files and lines.
+    by_student: BTreeMap<StudentKey, Vec<(String, CheckResult)>>,
     /// Descriptions of the rows that belong to no student, or to several.
     pub(super) strays: Vec<String>,
 }
@@ -69,12 +94,12 @@ impl<'a> Results<'a> {
     pub(super) fn new(table: &'a CheckTable, students: &IdLookup<'_>) -> Self {
         let mut by_student = BTreeMap::<_, Vec<_>>::new();
         let mut strays = Vec::new();
-        for (row, result) in &table.rows {
-            let place = format!("{}, line {}", table.path.display(), row.line);
+        for (file, row, result) in &table.rows {
+            let place = format!("{}, line {}", file.display(), row.line);
             match students.find(&row.person) {
                 Ok(Some(student)) => {
                     let results = by_student.entry(student.key).or_default();
-                    results.push((row.line, *result));
+                    results.push((place, *result));
                 }
                 Ok(None) => {
                     let name = display_name(&row.person);
@@ -105,9 +130,11 @@ impl<'a> Results<'a> {
         let header = &self.table.header;
         let detail = match self.by_student.get(&student) {
             Some(results) => {
-                let lines: Vec<String> = results.iter().map(|(it, _)| it.to_string()).collect();
-                let lines = lines.join(" and ");
-                format!("lines {lines} of {file} have different results; keep one")
+                let places: Vec<&str> = results.iter().map(|(it, _)| it.as_str()).collect();
+                format!(
+                    "{}, have different results; keep one",
+                    places.join(", and ")
+                )
             }
             None if self.table.exists => {
                 format!("write {RESULTS} in the column `{header}` of {file}")

@@ -1,105 +1,21 @@
-//! Reads the markers' table, and finds the marks of each attempt in it.
-//!
-//! A row names the code that it marks, so that its marks never pass to other code. It belongs to
-//! the student whose ids it has. A row without ids belongs to all authors of the submission that it
-//! names, which suits a group, and also a class without a roster.
+//! Finds the marks of each attempt in the markers' cells, and says what is missing or unclear.
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use gradebook::worth::{HandCriterion, HandMark};
-use gradebook::{Attempt, StudentKey};
+use gradebook::{Attempt, Gradebook, GradebookError, MarkCell, MarkValue, StudentKey, content};
 use platforms::note::excerpt;
-use platforms::number::Number;
-use platforms::person::Person;
-use platforms::roster::{ScoreRow, ScoreTable, ScoresError};
-use verdict::score::Points;
 
-use super::{exists, invalid_cell};
-use crate::doubt::Kind;
+use super::cells::{Cells, Edits, Owner, Said, Subject, describe, owner};
+use super::tables::{MarksTables, Row, headers};
 use crate::people::{IdLookup, display_name};
 
-pub(crate) const CODE: &str = "code";
-pub(crate) const SUBMISSION: &str = "submission";
-/// LibreOffice also has numbered ones, such as `Err:510`.
-const FORMULA_ERRORS: [&str; 5] = ["#NAME?", "#ERROR!", "#VALUE!", "#REF!", "#DIV/0!"];
+/// A cell, with the line of its row if that still exists.
+type Placed = (MarkCell, Option<usize>);
 
-/// The markers' table of one exercise.
-#[derive(Debug)]
-pub(crate) struct MarksTable {
-    path: PathBuf,
-    criteria: Vec<HandCriterion>,
-    /// The file, if it exists.
-    pub(crate) file: Option<ScoreTable>,
-    rows: Vec<Row>,
-}
-
-#[derive(Debug)]
-pub(crate) struct Row {
-    line: usize,
-    person: Person,
-    submission: String,
-    code: String,
-    /// A mark for each criterion.
-    marks: Vec<HandMark>,
-}
-
-impl MarksTable {
-    pub(crate) fn read(path: &Path, criteria: &[HandCriterion]) -> Result<Self, ScoresError> {
-        let mut table = Self {
-            path: path.to_owned(),
-            criteria: criteria.to_vec(),
-            file: None,
-            rows: Vec::new(),
-        };
-        if !exists(path) {
-            return Ok(table);
-        }
-
-        let advice = "Restore the header, or move the file away so that the next class run \
-                      writes a new one";
-        let file = ScoreTable::read_with_advice(path, CODE, advice)?;
-        let rows = file.column(CODE)?.into_iter().zip(file.texts(SUBMISSION)?);
-        table.rows.extend(rows.map(|(row, submission)| Row {
-            line: row.line,
-            person: row.person,
-            submission,
-            code: row.text,
-            marks: Vec::new(),
-        }));
-        for criterion in criteria {
-            let [points, comment] = headers(criterion);
-            let cells = file.optional_column(&points)?;
-            let rows = table.rows.iter_mut().zip(file.texts(&comment)?);
-            for (index, (row, comment)) in rows.enumerate() {
-                let points = match &cells {
-                    Some(cells) => parse_points(&cells[index], criterion)
-                        .map_err(|problem| invalid_cell(path, row.line, &problem))?,
-                    None => None,
-                };
-                check_comment(&comment)
-                    .map_err(|problem| invalid_cell(path, row.line, &problem))?;
-                row.marks.push(HandMark {
-                    criterion: criterion.clone(),
-                    points,
-                    comment,
-                });
-            }
-        }
-        table.file = Some(file);
-        Ok(table)
-    }
-}
-
-/// Returns the headers above a criterion's points and comments. The first has the maximum, so that
-/// marks are not reused if that changes.
-pub(crate) fn headers(HandCriterion { name, points }: &HandCriterion) -> [String; 2] {
-    [format!("{name} (of {points})"), format!("{name} comment")]
-}
-
-/// Returns the name of an attempt's code. Its prefix keeps a spreadsheet from seeing a number.
+/// Returns the name of an attempt's work. Its prefix keeps a spreadsheet from seeing a number.
 pub(crate) fn code_of(attempt: &Attempt) -> String {
-    match gradebook::content::split(&attempt.content) {
+    match content::split(&attempt.content) {
         (code, "") => format!("code-{code:.12}"),
         (code, documents) => format!("code-{code:.12}-{documents:.8}"),
     }
@@ -111,177 +27,222 @@ pub(crate) fn submission_of(attempt: &Attempt) -> &str {
     attempt.group.as_ref().unwrap_or(label).trim()
 }
 
-fn parse_points(cell: &ScoreRow, criterion: &HandCriterion) -> Result<Option<Points>, String> {
-    if cell.is_blank() {
-        return Ok(None);
-    }
-    let maximum = criterion.points;
-    let reason = match cell.text.parse::<Number>() {
-        Err(error) => error.to_string(),
-        Ok(number) if number.is_negative() => "it is negative".to_owned(),
-        Ok(number) if number.to_f64() > f64::from(maximum) => "it is too high".to_owned(),
-        Ok(number) => return Ok(Some(number.to_f64().into())),
-    };
-    Err(format!(
-        "`{}` is not a valid mark for `{}`, because {reason}; write the points from 0 to {maximum}",
-        excerpt(&cell.text),
-        criterion.name
-    ))
+/// A row that no table has.
+#[derive(Debug, Clone)]
+pub(crate) struct NewRow {
+    pub(crate) subject: Subject,
+    pub(crate) attempt: Attempt,
+    /// The marks that have been read before.
+    pub(crate) marks: Vec<HandMark>,
 }
 
-/// Refuses what a spreadsheet leaves of a comment that it took for a formula.
-fn check_comment(comment: &str) -> Result<(), String> {
-    let comment = comment.trim();
-    let code = comment.strip_prefix("Err:");
-    if FORMULA_ERRORS.contains(&comment) || code.is_some_and(|it| it.parse::<u16>().is_ok()) {
-        return Err(format!(
-            "the comment `{comment}` is a spreadsheet's error, which arises if a comment begins \
-             with `=`, `+` or `-`; write it again with a word at its start"
-        ));
-    }
-    Ok(())
-}
-
-fn is_entered(mark: &HandMark) -> bool {
-    mark.points.is_some() || !mark.comment.is_empty()
-}
-
-/// Whom a row belongs to.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Owner<'a> {
-    Student(StudentKey),
-    /// The authors of the submission with this name.
-    Authors(&'a str),
-}
-
-/// The rows of a table, matched with the students.
+/// The marks by hand in one exercise.
 pub(crate) struct Marks<'a> {
-    table: &'a MarksTable,
-    /// The rows of each owner and code.
-    rows: HashMap<(Owner<'a>, String), Vec<&'a Row>>,
-    /// The student of each row, or why its ids contradict each other.
-    students: Vec<Result<Option<StudentKey>, String>>,
+    tables: &'a MarksTables,
+    cells: Cells<'a>,
+    lookup: IdLookup<'a>,
+    /// The label and the content of the attempts whose rows may name only their code.
+    marked_as_code: BTreeSet<(String, String)>,
 }
 
 impl<'a> Marks<'a> {
-    pub(crate) fn new(table: &'a MarksTable, lookup: &IdLookup<'_>) -> Self {
-        let mut rows = HashMap::<_, Vec<_>>::new();
-        let mut students = Vec::new();
-        for row in &table.rows {
-            let student = lookup.find(&row.person).map(|it| it.map(|it| it.key));
-            let owner = match student {
-                Ok(Some(key)) => Some(Owner::Student(key)),
-                _ if row.person.ids.is_empty() => Some(Owner::Authors(&row.submission)),
-                _ => None,
-            };
-            if let Some(owner) = owner {
-                rows.entry((owner, row.code.clone())).or_default().push(row);
-            }
-            students.push(student);
-        }
-        Self {
-            table,
-            rows,
-            students,
-        }
-    }
-
-    /// Returns the rows for an attempt: first the student's own, and then those for all authors.
-    pub(crate) fn rows_for<'s>(&'s self, attempt: &'s Attempt) -> [&'s [&'s Row]; 2] {
-        let owners = [
-            Owner::Student(attempt.student),
-            Owner::Authors(submission_of(attempt)),
-        ];
-        owners.map(|owner| {
-            let rows = self.rows.get(&(owner, code_of(attempt)));
-            rows.map_or(&[][..], Vec::as_slice)
+    pub(super) fn new(
+        tables: &'a MarksTables,
+        exercise: &str,
+        gradebook: &Gradebook,
+        lookup: IdLookup<'a>,
+    ) -> Result<Self, GradebookError> {
+        Ok(Self {
+            cells: Cells::new(tables, gradebook.mark_cells(exercise)?, &lookup),
+            marked_as_code: gradebook.marked_as_code(exercise)?,
+            tables,
+            lookup,
         })
     }
 
-    /// Returns the lines of the rows that are for any of the `attempts`.
-    pub(crate) fn lines_for<'s>(
-        &'s self,
-        attempts: impl Iterator<Item = &'s Attempt>,
-    ) -> BTreeSet<usize> {
-        let rows = attempts
-            .flat_map(|attempt| self.rows_for(attempt))
-            .flatten();
-        rows.map(|row| row.line).collect()
+    pub(crate) fn edits(&self) -> &Edits {
+        &self.cells.edits
     }
 
-    /// Returns what has been entered for an attempt in the criterion at `index`, with the line
-    /// numbers. An entry for the student replaces those for their group.
-    fn entries<'s>(&'s self, attempt: &'s Attempt, index: usize) -> Vec<(usize, &'s HandMark)> {
-        let [own, shared] = self.rows_for(attempt).map(|rows| {
-            let marks = rows.iter().map(|row| (row.line, &row.marks[index]));
-            marks
-                .filter(|(_, mark)| is_entered(mark))
-                .collect::<Vec<_>>()
-        });
-        if own.is_empty() { shared } else { own }
+    /// Returns the names, in lower case, that a new table must not have.
+    pub(crate) fn files(&self) -> &BTreeSet<String> {
+        &self.cells.files
     }
 
-    /// Returns an attempt's mark in each criterion. It has no points if rows contradict each other.
+    /// Returns what the rows for an attempt may be about. An earlier subject overrides a later one, so
+    /// the student's own rows come before those for all authors.
+    fn subjects(&self, attempt: &Attempt) -> Vec<Subject> {
+        let mut codes = vec![code_of(attempt)];
+        let key = (attempt.verdict.submission.clone(), attempt.content.clone());
+        if !attempt.documents().is_empty() && self.marked_as_code.contains(&key) {
+            codes.push(format!("code-{:.12}", attempt.content));
+        }
+        let owners = [
+            Owner::Student(attempt.student),
+            Owner::Authors(submission_of(attempt).to_owned()),
+        ];
+        let subjects = codes
+            .iter()
+            .flat_map(|code| owners.clone().map(|owner| (owner, code.clone())));
+        subjects.collect()
+    }
+
+    fn said_about(&self, attempt: &Attempt) -> Vec<&Said<'a>> {
+        let subjects = self.subjects(attempt);
+        subjects
+            .iter()
+            .filter_map(|it| self.cells.said.get(it))
+            .collect()
+    }
+
+    /// Returns an attempt's mark in each criterion.
     pub(super) fn of(&self, attempt: &Attempt) -> Vec<HandMark> {
-        let criteria = self.table.criteria.iter().enumerate();
-        let marks = criteria.map(
-            |(index, criterion)| match &self.entries(attempt, index)[..] {
-                [(_, first), others @ ..] if others.iter().all(|(_, it)| it == first) => {
-                    (*first).clone()
-                }
-                _ => HandMark {
-                    criterion: criterion.clone(),
-                    points: None,
-                    comment: String::new(),
+        self.marks_in(&self.said_about(attempt))
+    }
+
+    /// Returns the mark in each criterion. Whatever the tables disagree on is left out.
+    fn marks_in(&self, said: &[&Said<'_>]) -> Vec<HandMark> {
+        let marks = self.tables.criteria.iter().map(|criterion| {
+            let [points, comments] = deciding_cells(said, criterion);
+            HandMark {
+                criterion: criterion.clone(),
+                points: match agreed(&points) {
+                    Some(MarkValue::Points(points)) => Some(*points),
+                    _ => None,
                 },
-            },
-        );
+                comment: match agreed(&comments) {
+                    Some(MarkValue::Comment(text)) => text.clone(),
+                    _ => String::new(),
+                },
+            }
+        });
         marks.collect()
     }
 
-    pub(super) fn doubt(&self, counts: &Attempt, all: &[Attempt]) -> Option<(Kind, String)> {
-        let index = counts.marks.iter().position(|it| it.points.is_none())?;
-        let file = self.table.path.display();
-        let entries = self.entries(counts, index);
-        if entries.iter().any(|(_, mark)| *mark != entries[0].1) {
-            let lines: Vec<String> = entries.iter().map(|(it, _)| it.to_string()).collect();
-            let lines = lines.join(" and ");
-            let detail = format!("lines {lines} of {file} have different marks; keep one");
-            return Some((Kind::NotMarked, detail));
-        }
-
-        let has_entries = |attempt: &Attempt| attempt.marks.iter().any(is_entered);
-        if !has_entries(counts) && all.iter().any(has_entries) {
-            let detail = format!(
-                "the marks are for other code, and attempt {} counts now; fill in its row in {file}, which has `{}`",
-                counts.number,
-                code_of(counts)
-            );
-            return Some((Kind::NotMarked, detail));
-        }
-        let empty = counts.marks.iter().filter(|mark| mark.points.is_none());
-        let empty: Vec<String> = empty.map(|it| headers(&it.criterion)[0].clone()).collect();
-        let detail = format!("fill in `{}` in {file}", empty.join("` and `"));
-        Some((Kind::NotMarked, detail))
+    /// Describes the cells that give an attempt different marks or comments, if there are any.
+    pub(crate) fn disagreement(&self, attempt: &Attempt) -> Option<String> {
+        let said = self.said_about(attempt);
+        let columns = self
+            .tables
+            .criteria
+            .iter()
+            .flat_map(|it| deciding_cells(&said, it));
+        let mut columns = columns.filter(|cells| !cells.is_empty() && agreed(cells).is_none());
+        let Some(cells) = columns.next() else {
+            return self.deleted_exception(attempt);
+        };
+        let places = cells.iter().map(|(cell, line)| {
+            let value = describe(&cell.value);
+            match line {
+                Some(line) => format!("{value} in line {line} of {}", self.path(&cell.file)),
+                None => format!("{value} in a lost row of {}", self.path(&cell.file)),
+            }
+        });
+        Some(format!(
+            "`{}` has {}; enter the same everywhere, or remove the row or the file that is wrong",
+            cells[0].0.criterion,
+            places.collect::<Vec<_>>().join(", and ")
+        ))
     }
 
+    /// Detects a member's own row that has vanished from its table. Either the marker has withdrawn it,
+    /// or an older copy has replaced the table.
+    fn deleted_exception(&self, attempt: &Attempt) -> Option<String> {
+        let [own, shared, ..] = self.said_about(attempt)[..] else {
+            return None;
+        };
+        let mut files = own.cells.iter().map(|(cell, _)| &cell.file);
+        let file = files.find(|file| self.tables.files.contains(file))?;
+        (own.rows.is_empty() && self.marks_in(&[own, shared]) != self.marks_in(&[shared])).then(|| {
+            format!(
+                "{} no longer has the student's own row; copy the group's row again, with their id \
+                 and the marks that should count",
+                self.path(file)
+            )
+        })
+    }
+
+    /// Returns a row in which all marks that an attempt lacks can be entered.
+    fn row_to_fill_in(&self, attempt: &Attempt) -> Option<&Row> {
+        let missing = missing_headers(attempt);
+        let mut rows = self.said_about(attempt).into_iter().flat_map(|it| &it.rows);
+        rows.find(|row| missing.iter().all(|it| row.criteria.contains(it)))
+            .copied()
+    }
+
+    /// Says where to enter the marks that an `attempt` lacks. `all` are the student's attempts.
+    pub(crate) fn missing(&self, attempt: &Attempt, all: &[Attempt]) -> String {
+        let Some(row) = self.row_to_fill_in(attempt) else {
+            return "grade the class again, which writes a row for the markers".to_owned();
+        };
+        let file = self.path(&row.file);
+        let has_marks = |attempt: &Attempt| attempt.marks.iter().any(|it| it.points.is_some());
+        if !has_marks(attempt) && all.iter().any(has_marks) {
+            return format!(
+                "the marks are for other work, and attempt {} counts now; fill in line {} of {file}",
+                attempt.number, row.line
+            );
+        }
+        format!(
+            "fill in `{}` in {file}",
+            missing_headers(attempt).join("` and `")
+        )
+    }
+
+    /// Returns the rows for an attempt that have been lost, so that its marks can still be changed. If it
+    /// `needs_marks` and has no row for them, it gets one for the `owner`.
+    pub(crate) fn new_rows(
+        &self,
+        attempt: &Attempt,
+        owner: Owner,
+        needs_marks: bool,
+    ) -> Vec<NewRow> {
+        let mut subjects = self.subjects(attempt);
+        subjects.retain(|it| {
+            self.cells
+                .said
+                .get(it)
+                .is_some_and(|said| said.rows.is_empty())
+        });
+        if self.deleted_exception(attempt).is_some() {
+            subjects.clear();
+        } else if subjects.is_empty() && needs_marks && self.row_to_fill_in(attempt).is_none() {
+            subjects.push((owner, code_of(attempt)));
+        }
+        let rows = subjects.into_iter().map(|subject| NewRow {
+            marks: self.marks_in(self.cells.said.get(&subject).as_slice()),
+            attempt: attempt.clone(),
+            subject,
+        });
+        rows.collect()
+    }
+
+    /// Describes each row with marks that fits none of the `attempts`, with the students whom it
+    /// may be meant for.
     pub(super) fn strays(
         &self,
         attempts: &BTreeMap<StudentKey, Vec<Attempt>>,
     ) -> Vec<(Vec<StudentKey>, String)> {
-        let used = self.lines_for(attempts.values().flatten());
-        let mut authors = HashMap::<_, Vec<_>>::new();
+        let mut used = HashSet::new();
+        let mut authors = HashMap::<_, BTreeSet<_>>::new();
         for attempt in attempts.values().flatten() {
-            let of_code = authors.entry(code_of(attempt)).or_default();
-            of_code.push(attempt.student);
+            for (owner, code) in self.subjects(attempt) {
+                authors
+                    .entry(code.clone())
+                    .or_default()
+                    .insert(attempt.student);
+                used.insert((owner, code));
+            }
         }
 
         let mut strays = Vec::new();
-        for (row, student) in self.table.rows.iter().zip(&self.students) {
-            if used.contains(&row.line) || !row.marks.iter().any(is_entered) {
+        for row in self.tables.rows.iter().filter(|row| !row.cells.is_empty()) {
+            let owner = owner(&row.person, &row.submission, &self.lookup);
+            if owner.is_some_and(|owner| used.contains(&(owner, row.code.clone()))) {
                 continue;
             }
-            let problem = match student {
+            let student = self.lookup.find(&row.person);
+            let problem = match &student {
                 Err(conflict) => conflict.clone(),
                 Ok(None) if !row.person.ids.is_empty() => {
                     format!("no student has the id of {}", display_name(&row.person))
@@ -294,14 +255,60 @@ impl<'a> Marks<'a> {
                 Ok(Some(_)) => format!("the student has no code `{}`", excerpt(&row.code)),
             };
             let candidates = match student {
-                Ok(Some(student)) => vec![*student],
+                Ok(Some(student)) => vec![student.key],
                 _ if row.person.ids.is_empty() => Vec::new(),
                 // The row may be meant to replace a group's marks for one of its members.
-                _ => authors.get(&row.code).cloned().unwrap_or_default(),
+                _ => authors
+                    .get(&row.code)
+                    .into_iter()
+                    .flatten()
+                    .copied()
+                    .collect(),
             };
-            let place = format!("{}, line {}", self.table.path.display(), row.line);
+            let place = format!("{}, line {}", self.path(&row.file), row.line);
             strays.push((candidates, format!("{place}: {problem}")));
         }
         strays
     }
+
+    fn path(&self, file: &str) -> String {
+        self.tables.folder.join(file).display().to_string()
+    }
+}
+
+/// Returns the cells that decide a criterion's points, and those that decide its comment. Points come
+/// from the first subject that has any, and never with a comment from a later one.
+fn deciding_cells<'s>(said: &[&'s Said<'_>], criterion: &HandCriterion) -> [Vec<&'s Placed>; 2] {
+    let [header, _] = headers(criterion);
+    let mut comments = Vec::new();
+    for said in said {
+        let cells = said
+            .cells
+            .iter()
+            .filter(|(cell, _)| cell.criterion == header);
+        let (points, texts): (Vec<_>, Vec<_>) =
+            cells.partition(|(cell, _)| matches!(cell.value, MarkValue::Points(_)));
+        if comments.is_empty() {
+            comments = texts;
+        }
+        if !points.is_empty() {
+            return [points, comments];
+        }
+    }
+    [Vec::new(), comments]
+}
+
+/// Returns the value of the `cells`, if they all have the same.
+fn agreed<'s>(cells: &[&'s Placed]) -> Option<&'s MarkValue> {
+    let (first, _) = cells.first()?;
+    let is_agreed = cells.iter().all(|(cell, _)| cell.value == first.value);
+    is_agreed.then_some(&first.value)
+}
+
+/// Returns the header of each criterion in which an attempt has no points.
+fn missing_headers(attempt: &Attempt) -> Vec<String> {
+    let empty = attempt.marks.iter().filter(|mark| mark.points.is_none());
+    empty
+        .map(|mark| headers(&mark.criterion)[0].clone())
+        .collect()
 }

@@ -99,6 +99,7 @@ impl<'a> Case<'a> {
             may_be_hidden: self.graded.may_hide(self.student),
             pending: self.pending().first().cloned(),
             loss: self.loss(),
+            marking: self.marking(),
             basis: self.basis(),
             calculation: self.calculation,
             conditions: self.conditions,
@@ -141,18 +142,6 @@ impl<'a> Case<'a> {
         doubts.extend(self.other_grade_on_platform());
         doubts.dedup();
         doubts
-    }
-
-    /// Detects missing marks by hand. A correction replaces them, unless the attempt came later.
-    fn unmarked(&self) -> Option<Finding> {
-        let attempt = &self.standing()?.attempt;
-        if self
-            .correction
-            .is_some_and(|it| attempt.number <= it.last_attempt)
-        {
-            return None;
-        }
-        self.graded.assessed.unmarked(attempt, &self.attempts)
     }
 
     /// Returns the doubts about the required checks. A correction does not waive a check, and

@@ -1,5 +1,7 @@
 //! The results of a class in one exercise.
 
+use std::collections::BTreeSet;
+
 use course::Exercise;
 use gradebook::calculation::{Calculation, Lateness};
 use gradebook::rules::{Conditions, Scale};
@@ -11,6 +13,8 @@ use jiff::{Timestamp, ZonedDateTime};
 use verdict::score::Verdict;
 
 use super::loss::Loss;
+use super::marking::Marking;
+use crate::assessments::cells::Edits;
 use crate::doubt::Kind;
 use crate::stats::{mean, median};
 use crate::verdicts::current_verdict;
@@ -32,6 +36,10 @@ pub struct Standings {
     pub entries: Vec<Entry>,
     /// The changes in points since the last command, once the results have been stored.
     pub changes: Vec<Change>,
+    /// What the markers have entered since the last command.
+    pub(crate) edits: Edits,
+    /// The names of the markers' tables, including lost ones, in lower case.
+    pub(crate) marks_files: BTreeSet<String>,
 }
 
 impl Standings {
@@ -130,6 +138,8 @@ pub struct Entry {
     pub(crate) pending: Option<Pending>,
     /// What the student has lost through absence or time.
     pub(crate) loss: Option<Loss>,
+    /// What the markers need.
+    pub(crate) marking: Marking,
     /// What closing the exercise would record now.
     pub(crate) closing: Closing,
     /// What a correction would overrule now.

@@ -88,6 +88,30 @@ pub(super) fn criteria<'de, D: Deserializer<'de>>(
     }
 }
 
+/// Deserializes `markers`, whose names become a part of the names of files.
+pub(super) fn markers<'de, D: Deserializer<'de>>(
+    deserializer: D,
+) -> Result<Option<Vec<String>>, D::Error> {
+    let markers = Vec::<String>::deserialize(deserializer)?;
+    let mut names = BTreeSet::new();
+    for name in &markers {
+        let is_allowed = |char: char| char.is_alphanumeric() || matches!(char, ' ' | '-' | '_');
+        let problem = if !name.starts_with(char::is_alphabetic)
+            || !name.chars().all(is_allowed)
+            || name.len() > 60
+        {
+            "needs a short name that suits a file, such as `kim`"
+        } else if !names.insert(name.to_lowercase()) {
+            "is named twice"
+        } else {
+            continue;
+        };
+        let name = excerpt(name);
+        return Err(D::Error::custom(format!("the marker `{name}` {problem}")));
+    }
+    Ok(Some(markers))
+}
+
 impl Rules {
     /// Returns the criteria of an exercise that are marked by hand.
     pub fn by_hand(&self, exercise: &str) -> &[HandCriterion] {
@@ -114,13 +138,10 @@ impl Rules {
             .filter(|name| !self.by_hand(name).is_empty())
     }
 
-    /// Returns the path of the markers' table for each exercise that has one.
-    pub fn marks_files(&self) -> BTreeMap<&str, PathBuf> {
-        let exercises = self.exercises.iter();
-        exercises
-            .filter(|(_, terms)| !terms.by_hand.is_empty())
-            .map(|(name, _)| (name.as_str(), self.beside(format!("{name}-marks.csv"))))
-            .collect()
+    /// Returns the people among whom the marking of an exercise is divided.
+    pub fn markers(&self, exercise: &str) -> Vec<String> {
+        self.setting(exercise, |terms| terms.markers.clone())
+            .unwrap_or_default()
     }
 
     /// Returns where the results of each check are.
@@ -158,6 +179,8 @@ mod tests {
             ("exercises.a.by-hand = { x = 7.5 }", "a whole number"),
             ("exercises.a.by-hand = { x = 5, X = 5 }", "named twice"),
             ("exercises.a.by-hand = { '' = 5 }", "needs a name"),
+            ("markers = ['../kim']", "a short name that suits a file"),
+            ("exercises.a.markers = ['kim', 'Kim']", "named twice"),
             ("checks.oral.exercises = []", "applies to nothing"),
             (
                 "checks.oral = { exercises = ['a'], cap = 100 }",

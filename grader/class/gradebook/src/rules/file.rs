@@ -30,6 +30,8 @@ pub(super) struct File {
     pub(super) roster: Option<Paths>,
     pub(super) prefix: Option<String>,
     pub(super) overlay: Option<PathBuf>,
+    #[serde(default, deserialize_with = "by_hand::markers")]
+    pub(super) markers: Option<Vec<String>>,
     #[serde(default)]
     pub(super) left: Vec<String>,
     #[serde(default, deserialize_with = "whole_number::deserialize")]
@@ -74,6 +76,9 @@ pub(super) struct Terms {
     /// The criteria that are marked by hand. They have no default.
     #[serde(default, deserialize_with = "by_hand::criteria")]
     pub(super) by_hand: Vec<HandCriterion>,
+    /// The people among whom the marking is divided.
+    #[serde(default, deserialize_with = "by_hand::markers")]
+    pub(super) markers: Option<Vec<String>>,
 }
 
 /// One path, or a list of them.

@@ -8,9 +8,9 @@ use super::error::RosterError;
 use super::layout::Layout;
 use super::no_student::is_summary;
 use super::split_number;
-use crate::note::{excerpt, is_printable};
+use crate::note::excerpt;
 use crate::person::{IdKind, Person};
-use crate::table::{Row, Table, guarded, unguarded};
+use crate::table::{Row, Table, unguarded};
 
 /// One student's score in an external table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -187,48 +187,6 @@ impl ScoreTable {
             unguarded(text).trim().to_owned()
         });
         Ok(texts.collect())
-    }
-
-    /// Returns the lines of the students' rows that have no text outside these `columns`.
-    pub fn lines_with_only(&self, columns: &[&str]) -> Vec<usize> {
-        let known: Vec<usize> = columns.iter().flat_map(|it| self.find(it)).collect();
-        let rows: Vec<Row<'_>> = self.table.rows().collect();
-        let has_only_known = |row: &Row<'_>| {
-            let mut cells = row.iter().enumerate();
-            cells.all(|(at, text)| known.contains(&at) || text.trim().is_empty())
-        };
-        let of_students = self.students.iter().map(|(at, _)| rows[*at]);
-        of_students
-            .filter(has_only_known)
-            .map(|row| row.line())
-            .collect()
-    }
-
-    /// Returns the file with the new `rows`, any of their `columns` that it lacks, and without the
-    /// rows at the `obsolete` lines. Everything else stays as it is.
-    pub fn extended(
-        &self,
-        columns: &[String],
-        rows: &[Vec<String>],
-        obsolete: &[usize],
-    ) -> Result<Vec<u8>, ScoresError> {
-        let as_text = |text: &str| guarded(&text.replace(|it| !is_printable(it), " ")).into_owned();
-        let mut table = self.table.clone();
-        let mut places = Vec::new();
-        for header in columns {
-            let known = self.find_optional(header)?;
-            places.push(known.unwrap_or_else(|| table.add_column(&as_text(header))));
-        }
-        let rows = rows.iter().map(|row| {
-            let mut cells = vec![String::new(); table.headers().len()];
-            for (text, &place) in row.iter().zip(&places) {
-                cells[place] = as_text(text);
-            }
-            cells
-        });
-        let left_out = table.rows().filter(|row| obsolete.contains(&row.line()));
-        let left_out: Vec<usize> = left_out.map(|row| row.position()).collect();
-        Ok(table.to_bytes_with(&left_out, &rows.collect::<Vec<_>>()))
     }
 
     /// Returns a test for rows that Gradescope has not finished grading. An assignment's export has

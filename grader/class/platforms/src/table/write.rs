@@ -16,47 +16,6 @@ impl Table {
         self.encoding.encode(&self.text_without(left_out))
     }
 
-    /// Serialises the table without the rows in `left_out`, and with `new_rows` at its end.
-    pub(crate) fn to_bytes_with(&self, left_out: &[usize], new_rows: &[Vec<String>]) -> Vec<u8> {
-        let line_break = if self.text.contains("\r\n") {
-            "\r\n"
-        } else {
-            "\n"
-        };
-        let mut output = self.text_without(left_out);
-        if !output.ends_with(['\r', '\n']) {
-            output.push_str(line_break);
-        }
-        for row in new_rows {
-            for (column, text) in row.iter().enumerate() {
-                if column > 0 {
-                    output.push(self.dialect.separator);
-                }
-                let cell = Cell {
-                    span: 0..0,
-                    text: text.clone(),
-                    quotes: Quotes::Valid,
-                    set: true,
-                };
-                self.write(&cell, row.len() == 1, &mut output);
-            }
-            output.push_str(line_break);
-        }
-        self.encoding.encode(&output)
-    }
-
-    /// Adds an empty column after the last one, and returns its index.
-    pub(crate) fn add_column(&mut self, header: &str) -> usize {
-        let column = self.headers.len();
-        self.headers.push(header.to_owned());
-        self.written.push(true);
-        for &at in self.rows.iter().chain([&self.header]) {
-            lengthen(&mut self.records[at], column + 1);
-        }
-        header.clone_into(&mut self.records[self.header][column].text);
-        column
-    }
-
     fn text_without(&self, left_out: &[usize]) -> String {
         let left_out: BTreeSet<usize> = left_out.iter().map(|&row| self.rows[row]).collect();
         let mut output = String::with_capacity(self.text.len() + self.text.len() / 4);
