@@ -50,7 +50,7 @@ fn one_run_after_the_late_window_gives_everyone_the_grade_worked_out_by_hand() {
     server.git("ed", "branch -m main forced", "");
     assert_eq!(server.commit("ed", RIGHT, "Day 1"), of_ed);
     server.git("ed", "branch -m forced main", "");
-    school.check(GRADE, 1, "the markers' table, with 1 new row");
+    school.check(GRADE, 1, "a table for the markers, with 1 new row");
 
     // The markers find each submission by its commit.
     for (row, design, style) in [
@@ -84,7 +84,7 @@ fn one_run_after_the_late_window_gives_everyone_the_grade_worked_out_by_hand() {
     school.succeed(&format!("{GRADE} --feedback feedback --html class.html"));
     let rows = school.rows("grades.csv", &["name", "attempts", "commit"]);
     assert_eq!(rows[1], format!("bo,2,{of_bo}"));
-    assert_eq!(rows[3], format!("di,1,{of_di}"));
+    assert_eq!(rows[3], format!("di,2,{of_di}"));
     let counts = format!("attempt 1 of 2, commit {}", &of_cy[..10]);
     let is_ignored = format!("attempt 2 of 2, commit {}", &broken[..10]);
     for file in ["feedback/cy.git/feedback.md", "class.html"] {

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use platforms::table::Table;
+use platforms::table::{Row, Table};
 
 use crate::doubts::{GRADE, LATE, class, submitted_on};
 use crate::school::{RIGHT, School, WRONG};
@@ -13,15 +13,29 @@ const ORAL: &str = "checks.oral.exercises = ['quorum']\n";
 const TABLE: &str = "quorum-marks.csv";
 
 impl School {
-    /// Sets a cell in the last row of the markers' table that has this `name` in any column.
+    /// Returns the paths of the markers' tables in a `folder`, sorted by their names.
+    pub fn tables(&self, folder: &str) -> Vec<String> {
+        let names = fs::read_dir(self.path(folder))
+            .unwrap()
+            .map(|it| it.unwrap().file_name());
+        let mut names: Vec<String> = names
+            .map(|it| format!("{folder}{}", it.display()))
+            .collect();
+        names.retain(|name| name.contains("quorum-marks"));
+        names.sort_by_key(|name| name.replace('.', " "));
+        names
+    }
+
+    /// Sets a cell in the last of the markers' rows that has this `name` in any column.
     pub fn enter(&self, name: &str, header: &str, text: &str) {
-        let mut table = Table::read(&self.path(TABLE)).unwrap();
-        let row = table
-            .rows()
-            .rfind(|row| row.iter().any(|cell| cell == name));
-        let row = row.expect(name).position();
+        let is_meant = |row: Row<'_>| row.iter().any(|cell| cell == name);
+        let mut tables = self.tables("").into_iter();
+        let file = tables.rfind(|file| Table::read(&self.path(file)).unwrap().rows().any(is_meant));
+        let path = self.path(&file.expect(name));
+        let mut table = Table::read(&path).unwrap();
+        let row = table.rows().rposition(is_meant).unwrap();
         table.set(row, table.column(&[header]).expect(header), text);
-        fs::write(self.path(TABLE), table.to_bytes()).unwrap();
+        fs::write(path, table.to_bytes()).unwrap();
     }
 
     pub fn mark(&self, name: &str, design: &str, style: &str) {
@@ -88,7 +102,7 @@ fn one_grade_reaches_every_output_and_comments_stay_text() {
 #[test]
 fn marks_belong_to_the_code_that_was_marked() {
     let school = class(BY_HAND);
-    school.check(GRADE, 1, "the markers' table, with 2 new rows");
+    school.check(GRADE, 1, "a table for the markers, with 2 new rows");
     // A spreadsheet has saved the table in its own way, with a column of the markers' own.
     let code = school.rows(TABLE, &["code"]);
     let saved = format!(
@@ -101,12 +115,11 @@ fn marks_belong_to_the_code_that_was_marked() {
     school.expect(GRADE, "100 57.5 0", "");
     assert_eq!(school.read(TABLE), saved);
 
-    // The tests cannot tell these versions from the marked one. Only the newest keeps its row.
+    // The tests cannot tell these versions from the marked one.
     for version in ["tidy", "tidier"] {
         school.write("hw/bob/lib.rs", &format!("{WRONG}// {version}\n"));
-        school.expect(GRADE, "100 ? 0", "the marks are for other code");
-        assert!(school.read(TABLE).starts_with(&saved));
-        assert_eq!(school.rows(TABLE, &["username"]), ["bob", "ada", "bob"]);
+        school.expect(GRADE, "100 ? 0", "the marks are for other work");
+        assert_eq!(school.read(TABLE), saved);
     }
     school.mark("bob", "15", "10");
     school.expect(GRADE, "100 67 0", "");
@@ -120,10 +133,11 @@ fn marks_belong_to_the_code_that_was_marked() {
         .read("class.toml")
         .replace("design = 20", "design = 25");
     school.write("class.toml", &rules);
-    school.check(GRADE, 1, "The column `design (of 25)` is new");
+    school.check(GRADE, 1, "fill in `design (of 25)` in quorum-marks-4.csv");
+    let columns = ["username", "design (of 25)", "style (of 10)"];
     assert_eq!(
-        school.rows(TABLE, &["design (of 20)", "design (of 25)"]),
-        ["10,5,", "20,", "15,"]
+        school.rows("quorum-marks-4.csv", &columns),
+        ["ada,,10", "bob,,10"]
     );
 }
 
@@ -211,6 +225,7 @@ fn bad_marks_are_refused_or_keep_the_grade_open() {
             "line 3: the comment `Err:510` is a spreadsheet's error",
         ),
         (good.replace(",7,,", ",7,#NAME?,"), "write it again"),
+        (good.replace(",7,,", ",7,#WERT!,"), "write it again"),
         (
             good.replace(",7,", ",good,"),
             "write the points from 0 to 20",
@@ -236,16 +251,19 @@ fn bad_marks_are_refused_or_keep_the_grade_open() {
         ),
         (
             format!("{good}{}\n", bob.replace(",7,", ",8,")),
-            "lines 3 and 4 of",
+            "has 7 in line 3 of quorum-marks.csv, and 8 in line 4 of",
         ),
         (
             good.replace(bob, &bob.replace("code-", "code-0")),
             "line 3: the student has no code",
         ),
     ] {
+        for file in school.tables("") {
+            fs::remove_file(school.path(&file)).unwrap();
+        }
         school.write(TABLE, &table);
         school.expect(GRADE, "100 ? 0", says);
-        assert!(school.read(TABLE).starts_with(&table));
+        assert_eq!(school.read(TABLE), table);
     }
     school.check(
         &format!("{GRADE} --html {TABLE}"),
@@ -269,7 +287,7 @@ fn a_required_check_decides_whether_the_points_count() {
         (
             "ada,failed\nada,passed\nbob,passed",
             "? 60 0",
-            "lines 2 and 3 of oral.csv",
+            "oral.csv, line 2, and oral.csv, line 3, have different results",
         ),
         (
             "ada,failed\nadda,passed\nbob,passed",

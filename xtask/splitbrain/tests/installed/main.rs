@@ -11,6 +11,8 @@ mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;
 #[cfg(target_os = "linux")]
+mod documents;
+#[cfg(target_os = "linux")]
 mod doubts;
 #[cfg(target_os = "linux")]
 mod downloads;
@@ -24,6 +26,8 @@ mod git;
 mod guesses;
 #[cfg(target_os = "linux")]
 mod input;
+#[cfg(target_os = "linux")]
+mod markers;
 #[cfg(target_os = "linux")]
 mod marks;
 #[cfg(target_os = "linux")]

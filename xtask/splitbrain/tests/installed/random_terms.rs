@@ -1,26 +1,57 @@
 //! Draws small terms, and compares every output with points that are worked out here.
 //!
-//! `quorum` is done in teams and has a mark by hand. `leases` is done alone, in Moodle. Each has an
+//! `quorum` is done in teams and has a mark by hand, from up to three markers. `leases` is done alone, in Moodle. Each has an
 //! older download, and a newer one in which some students have submitted again.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 use std::ops::Range;
 
+use platforms::table::Table;
 use rand::rngs::Xoshiro256PlusPlus;
-use rand::seq::SliceRandom;
+use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 
 use crate::downloads::{Participant, Work};
+use crate::markers::DESIGN;
 use crate::school::{RIGHT, School, WRONG};
 
 const NAMES: [&str; 6] = ["ada", "bo", "cy", "di", "ed", "fay"];
 const TEAMS: [&str; 3] = ["blue", "green", "red"];
 const EXERCISES: [&str; 2] = ["quorum", "leases"];
+const MARKERS: [&str; 3] = ["kim", "lee", "max"];
 const DUE: [i8; 2] = [10, 20];
 
 /// The points by student and exercise. Absent students have none.
 type Points = BTreeMap<(String, String), i32>;
+
+/// What happens to a marker's table. None of these may change a mark.
+#[derive(Debug, Clone, Copy)]
+enum Mishap {
+    None,
+    SavedAsWorkbook,
+    SplitBetweenCopies,
+    /// The marks are wrong at first, and are corrected after a run.
+    Mistyped,
+    /// A copy has other marks, and is removed after a run.
+    Contradicted,
+    /// An older copy replaces the table after a run.
+    Overwritten,
+    /// The table is deleted after a run.
+    Lost,
+}
+
+impl Mishap {
+    const ALL: [Self; 7] = [
+        Self::None,
+        Self::SavedAsWorkbook,
+        Self::SplitBetweenCopies,
+        Self::Mistyped,
+        Self::Contradicted,
+        Self::Overwritten,
+        Self::Lost,
+    ];
+}
 
 #[derive(Debug)]
 struct Term {
@@ -30,6 +61,8 @@ struct Term {
     work: [Vec<Vec<Work>>; 2],
     /// Each team's mark for design, out of 20.
     marks: Vec<i32>,
+    /// How many of the [`MARKERS`] the rules name.
+    markers: usize,
     /// A student who has two more days for both exercises.
     extended: usize,
     /// A student whom the newer rosters lack.
@@ -68,6 +101,7 @@ impl Term {
             omitted: rng.random_range(0..NAMES.len()),
             has_left: rng.random(),
             corrected: (rng.random_range(0..NAMES.len()), rng.random_range(0..=100)),
+            markers: rng.random_range(0..=MARKERS.len()),
         };
         // Moodle's newer download has nothing of a student who is no longer in it.
         term.work[1][term.omitted].truncate(1);
@@ -79,7 +113,7 @@ impl Term {
         let mut text = format!(
             "time-zone = 'UTC'\nlate-days = {}\nattempt = '{}'\nleft = [{}]\n[late]\n\
              per-day = {per_day}\n[[final.groups]]\nname = 'labs'\nitems = {EXERCISES:?}\n\
-             [exercises.quorum]\ndue = 2026-03-{}\nby-hand = {{ design = 20 }}\n\
+             [exercises.quorum]\ndue = 2026-03-{}\nby-hand = {{ design = 20 }}\nmarkers = {:?}\n\
              download = 'quorum-new'\nroster = 'quorum-new.csv'\n\
              [exercises.leases]\ndue = 2026-03-{}\ndownload = 'leases-new'\nroster = 'leases-new.csv'\n",
             self.late_days,
@@ -90,6 +124,7 @@ impl Term {
                 String::new()
             },
             DUE[0],
+            &MARKERS[..self.markers],
             DUE[1],
         );
         for (name, due) in EXERCISES.iter().zip(DUE) {
@@ -182,20 +217,86 @@ impl Term {
         expected
     }
 
-    /// Gives each row of the markers' table its team's mark.
-    fn mark(&self, school: &School, folder: &str) {
-        let file = format!("{folder}/quorum-marks.csv");
-        let rows = school.rows(&file, &["submission", "code"]);
-        let mut table = "email,submission,code,design (of 20)\n".to_owned();
-        for row in rows {
-            let team = TEAMS.iter().position(|team| row.starts_with(team)).unwrap();
-            table += &format!(",{row},{}\n", self.marks[team]);
+    /// Gives each row of a marker's table its team's mark, with a random mishap, and lets the instructor
+    /// `grade` in between. Returns the files that are finished.
+    fn mark(
+        &self,
+        school: &School,
+        file: &str,
+        rng: &mut Xoshiro256PlusPlus,
+        grade: &dyn Fn(),
+    ) -> [String; 3] {
+        let original = school.read(file);
+        let filled = |mark: &dyn Fn(usize, i32) -> Option<i32>| {
+            let mut table = Table::from_bytes(original.as_bytes()).unwrap();
+            let [submission, design] =
+                ["submission", DESIGN].map(|it| table.column(&[it]).unwrap());
+            let rows = table.rows().len();
+            for row in 0..rows {
+                let team = TEAMS
+                    .iter()
+                    .position(|it| *it == table.cell(row, submission));
+                if let Some(points) = mark(row, self.marks[team.unwrap()]) {
+                    table.set(row, design, &points.to_string());
+                }
+            }
+            String::from_utf8(table.to_bytes()).unwrap()
+        };
+        let right = filled(&|_, points| Some(points));
+        let wrong = filled(&|_, points| Some((points + 1) % 21));
+        let copy = file.replace(".csv", " (conflicted copy).csv");
+        let workbook = file.replace(".csv", ".xlsx");
+
+        let mishap = *Mishap::ALL.choose(rng).unwrap();
+        println!("{file}: {mishap:?}");
+        school.write(file, &right);
+        match mishap {
+            Mishap::None => {}
+            Mishap::SavedAsWorkbook => {
+                school.workbook(&workbook, &[&right]);
+                school.write(file, &original);
+            }
+            Mishap::SplitBetweenCopies => {
+                school.write(
+                    file,
+                    &filled(&|row, points| (row % 2 == 0).then_some(points)),
+                );
+                school.write(
+                    &copy,
+                    &filled(&|row, points| (row % 2 == 1).then_some(points)),
+                );
+            }
+            Mishap::Mistyped => {
+                school.write(file, &wrong);
+                grade();
+                school.write(file, &right);
+            }
+            Mishap::Contradicted => {
+                school.write(&copy, &wrong);
+                grade();
+                school.remove(&copy);
+            }
+            Mishap::Overwritten => {
+                grade();
+                school.write(file, &original);
+            }
+            Mishap::Lost => {
+                grade();
+                school.remove(file);
+            }
         }
-        school.write(&file, &table);
+        grade();
+        [file.to_owned(), copy, workbook]
     }
 
     /// Reads the downloads in this `order`, and then settles and closes everything.
-    fn run(&self, school: &School, folder: &str, order: &[(&str, &str)]) {
+    fn run(
+        &self,
+        school: &School,
+        folder: &str,
+        order: &[(&str, &str)],
+        rng: &mut Xoshiro256PlusPlus,
+    ) {
         self.write(school, folder);
         let term = format!("--class {folder}/class.toml");
         let grade = |words: &str| {
@@ -219,9 +320,15 @@ impl Term {
             NAMES[student]
         ));
         // With the real marks, another attempt may come to count, which needs its own.
-        for _ in 0..2 {
-            self.mark(school, folder);
-            grade(&format!("quorum {term}"));
+        let mut done = BTreeSet::new();
+        let regrade = || grade(&format!("quorum {term}"));
+        regrade();
+        while let Some(file) = school
+            .tables(&format!("{folder}/"))
+            .into_iter()
+            .find(|it| !done.contains(it))
+        {
+            done.extend(self.mark(school, &file, rng, &regrade));
         }
         for exercise in EXERCISES {
             school.succeed(&format!("close {exercise} {term}"));
@@ -329,7 +436,7 @@ fn check_terms(seeds: Range<u64>) {
             ("leases", "new"),
         ];
         let usual = format!("usual-{seed}");
-        term.run(&school, &usual, &order);
+        term.run(&school, &usual, &order, &mut rng);
         check_outputs(&school, &usual, &term, &expected);
         assert_eq!(final_points(&school, &usual), expected);
 
@@ -338,7 +445,7 @@ fn check_terms(seeds: Range<u64>) {
         order.shuffle(&mut rng);
         println!("order: {order:?}");
         let shuffled = format!("shuffled-{seed}");
-        term.run(&school, &shuffled, &order);
+        term.run(&school, &shuffled, &order, &mut rng);
         assert_eq!(final_points(&school, &shuffled), expected);
 
         // After a change of the rules, each mark is either as it was closed, or open.

@@ -15,8 +15,8 @@ fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
          votes * 2 > nodes }\r\n",
     );
     workspace.write("crates/quorum/src/old.rs", "not even Rust");
-    workspace.write("crates/quorum/notes.txt", "ask about 1.2");
-    let left_out = "Left out, not graded: notes.txt.";
+    workspace.write("crates/quorum/src/lib.rs.orig", "");
+    let left_out = "Left out, not graded: src/lib.rs.orig.";
     workspace
         .run("submit")
         .expect(0, &["quorum.zip: 4 files", left_out, "public tests 1 of 2"]);
@@ -26,6 +26,34 @@ fn the_grader_reads_the_same_files_from_the_zip_as_from_the_folder() {
             .files
     };
     assert_eq!(read("quorum.zip"), read("crates/quorum"));
+}
+
+#[test]
+fn documents_are_packed_unless_the_class_is_known_to_have_no_markers() {
+    let workspace = Workspace::new();
+    workspace.solve("nodes / 2 + 1");
+    workspace.write("crates/quorum/docs/design.pdf", b"%PDF\xff");
+    workspace.write("crates/quorum/feedback.md", "Well done");
+    let documents = |path| {
+        let work = HandIn::open_with_documents(&workspace.root().join(path)).unwrap();
+        work.documents(Some(&work.submission("quorum", &[]).unwrap()))
+            .unwrap()
+    };
+    workspace
+        .run("submit")
+        .expect(0, &["Packed for any marks by hand: docs/design.pdf."]);
+    let expected = [("docs/design.pdf".to_owned(), b"%PDF\xff".to_vec())].into();
+    assert_eq!(documents("quorum.zip"), expected);
+    assert_eq!(documents("crates/quorum"), expected);
+
+    let course = workspace
+        .course()
+        .with_class_specs("class.toml".as_ref(), &[].into());
+    starter::export::renew(&course.unwrap(), &[], &workspace.root()).unwrap();
+    workspace
+        .run("submit")
+        .expect(0, &["Left out, not graded: docs/design.pdf"]);
+    assert_eq!(documents("quorum.zip"), [].into());
 }
 
 #[test]

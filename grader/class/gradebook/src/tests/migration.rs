@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 use super::{attempts_at, attempts_of, new_gradebook};
 use crate::migrate::VERSION;
-use crate::{Basis, Gradebook, PlatformGrade, Ungraded};
+use crate::{Basis, Gradebook, MarkValue, PlatformGrade, Ungraded};
 
 /// A gradebook of each format. Never change them, since every later release must open them.
 ///
@@ -173,6 +173,18 @@ fn the_facts_that_format_9_added_are_read_from_its_sample() {
     assert_eq!([stray.label, stray.source], ["by mail", "hw1"]);
     assert_eq!(book.platform_maximum("quorum").unwrap(), Some(20.0));
     assert!(book.has_platform_deadline("quorum").unwrap());
+    let cells = book.mark_cells("quorum").unwrap().into_iter();
+    assert_eq!(
+        cells.map(|(_, cell)| cell.value).collect::<Vec<_>>(),
+        [
+            MarkValue::Points(17.5.into()),
+            MarkValue::Comment("Say why".into())
+        ]
+    );
+    assert_eq!(
+        book.marked_as_code("quorum").unwrap(),
+        [("ada".into(), "b".into())].into()
+    );
     let used = book.used_exports("quorum").unwrap().remove(0);
     assert_eq!(used.grades, "digest of the grades");
     assert_eq!(

@@ -131,6 +131,7 @@ fn to_text(value: &Data, format: &str) -> String {
                 format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}")
             }
         },
+        Data::DateTimeIso(time) => time.replace('T', " "),
         other => other.to_string(),
     }
 }

@@ -5,3 +5,4 @@ mod grades;
 mod number;
 mod real_moodle;
 mod table;
+mod workbooks;
