@@ -156,7 +156,8 @@ const FOR_LEARNERS: &str = "\
 | `solution` | After a pass, puts the reference solution beside your code. |
 | `book --open` | Opens the lessons and handouts in your browser. It needs mdBook. |";
 const FOR_A_CLASS: &str = "| `submit` | Writes your submission as a zip file, including your own \
-                           tests, and checks it. It uploads nothing. |";
+                           tests and any documents for markers, and checks it. It uploads \
+                           nothing. |";
 
 fn commands_section(example: &str, is_learners: bool) -> String {
     let finishing = if is_learners {

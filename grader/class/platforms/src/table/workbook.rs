@@ -1,5 +1,6 @@
 //! Reads the table in a workbook of Excel (`.xlsx`) or LibreOffice (`.ods`).
 
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::io::{Cursor, Read};
 
@@ -81,12 +82,20 @@ fn to_table(cells: &Range<Data>, styles: &StyleRange) -> Result<Table, TableErro
     let (top, left) = cells.start().ok_or(TableError::Empty)?;
     let mut text = "\n".repeat(top as usize);
     let mut row_ends: Vec<usize> = (0..text.len()).collect();
+    let has_time = |value: &Data| matches!(value, Data::DateTimeIso(it) if it.contains('T'));
+    let times = cells.used_cells().filter(|(.., value)| has_time(value));
+    let with_times: BTreeSet<u32> = times.map(|(_, at, _)| left + at as u32).collect();
     for (row, values) in (top..).zip(cells.rows()) {
         let values = (left..).zip(values).map(|(column, value)| {
             let format = styles
                 .get((row, column))
                 .and_then(|it| it.number_format.as_ref());
-            match to_text(value, format.map_or("", |it| &it.format_code)) {
+            let inferred = if with_times.contains(&column) {
+                "hh:mm"
+            } else {
+                ""
+            };
+            match to_text(value, format.map_or(inferred, |it| &it.format_code)) {
                 text if text.is_empty() => text,
                 text => format!("\"{}\"", text.replace('"', "\"\"")),
             }
@@ -111,6 +120,7 @@ fn to_text(value: &Data, format: &str) -> String {
         .split('"')
         .step_by(2)
         .any(|it| it.replace("\\%", "").contains('%'));
+    let has_time = format.contains(['h', 'H']);
     match value {
         Data::Float(number) if is_percentage => format!("{}%", number_to_text(number * 100.0)),
         Data::Float(number) => number_to_text(*number),
@@ -124,13 +134,15 @@ fn to_text(value: &Data, format: &str) -> String {
             )
         }
         Data::DateTime(time) => match time.to_ymd_hms_milli() {
-            (year, month, day, 0, 0, 0, 0) if !format.contains(['h', 'H']) => {
+            (year, month, day, 0, 0, 0, 0) if !has_time => {
                 format!("{year}-{month:02}-{day:02}")
             }
             (year, month, day, hour, minute, second, _) => {
                 format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}")
             }
         },
+        // LibreOffice leaves out the time if it is midnight.
+        Data::DateTimeIso(date) if has_time && !date.contains('T') => format!("{date} 00:00:00"),
         Data::DateTimeIso(time) => time.replace('T', " "),
         other => other.to_string(),
     }
