@@ -152,6 +152,7 @@ impl Rules {
                 prefix: file.prefix,
                 column: None,
                 by_hand: Vec::new(),
+                markers: file.markers,
             },
             exercises: file.exercises,
             extensions: file.extensions,

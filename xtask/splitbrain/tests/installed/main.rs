@@ -12,6 +12,8 @@ mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;
 #[cfg(target_os = "linux")]
+mod documents;
+#[cfg(target_os = "linux")]
 mod doubts;
 #[cfg(target_os = "linux")]
 mod downloads;
@@ -26,6 +28,8 @@ mod git_guide;
 mod guesses;
 #[cfg(target_os = "linux")]
 mod input;
+#[cfg(target_os = "linux")]
+mod markers;
 #[cfg(target_os = "linux")]
 mod marks;
 #[cfg(target_os = "linux")]
