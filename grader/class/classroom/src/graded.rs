@@ -164,9 +164,12 @@ fn take_uncounted(
 ) -> Result<BTreeMap<StudentKey, Vec<(Attempt, String)>>, ClassError> {
     let mut uncounted: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (&student, all) in ungraded {
-        let pushes: Vec<Pending> = all.extract_if(.., |it| it.result.is_some()).collect();
+        let pushes: Vec<Pending> = all
+            .extract_if(.., |it| it.reason == Ungraded::UncountedPush)
+            .collect();
         for mut push in pushes {
-            let Some(verdict) = gradebook.result(push.result.as_deref().unwrap_or_default())?
+            let Some(verdict) =
+                gradebook.result(push.fingerprint.as_deref().unwrap_or_default())?
             else {
                 push.reason = Ungraded::UnreadPush;
                 all.push(push);
@@ -174,7 +177,10 @@ fn take_uncounted(
             };
             let mut verdict = current_verdict(exercise, &verdict);
             verdict.drop_details();
-            let attempt = Attempt::supposed(student, exercise, verdict, push.submitted_at);
+            let attempt = Attempt {
+                content: push.content.unwrap_or_default(),
+                ..Attempt::supposed(student, exercise, verdict, push.submitted_at)
+            };
             uncounted
                 .entry(student)
                 .or_default()

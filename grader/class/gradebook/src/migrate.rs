@@ -431,11 +431,12 @@ CREATE TABLE ungraded_2 (
     submitted_at  TEXT,
     upload_number INTEGER,
     source        TEXT NOT NULL,
-    -- The key of the cached result, for a push that was tested but does not count.
-    result        TEXT
+    -- For a push that was tested but does not count: its digest, and the key of its cached result.
+    content       TEXT,
+    fingerprint   TEXT
 ) STRICT;
 INSERT INTO ungraded_2
-    SELECT student, exercise, reason, detail, submitted_at, NULL, '', NULL FROM ungraded;
+    SELECT student, exercise, reason, detail, submitted_at, NULL, '', NULL, NULL FROM ungraded;
 DROP TABLE ungraded;
 ALTER TABLE ungraded_2 RENAME TO ungraded;
 CREATE INDEX ungraded_student ON ungraded (student);

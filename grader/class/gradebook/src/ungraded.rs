@@ -52,8 +52,10 @@ pub struct Pending {
     pub upload_number: Option<i64>,
     /// The name of the download that this was found in. It is empty if that is unknown.
     pub source: String,
-    /// The key under which the result of an [`UncountedPush`](Ungraded::UncountedPush) is cached.
-    pub result: Option<String>,
+    /// For an [`UncountedPush`](Ungraded::UncountedPush), the digest of the work.
+    pub content: Option<String>,
+    /// For such a push, the key under which its result is cached.
+    pub fingerprint: Option<String>,
 }
 
 impl Pending {
@@ -65,7 +67,8 @@ impl Pending {
             submitted_at: None,
             upload_number: None,
             source: String::new(),
-            result: None,
+            content: None,
+            fingerprint: None,
         }
     }
 }
@@ -132,7 +135,8 @@ impl Gradebook {
                 submitted_at: time_in(row, "submitted_at")?,
                 upload_number: row.get("upload_number")?,
                 source: row.get("source")?,
-                result: row.get("result")?,
+                content: row.get("content")?,
+                fingerprint: row.get("fingerprint")?,
             };
             Ok((row.get("student")?, pending))
         })?;
@@ -153,7 +157,7 @@ impl Gradebook {
             tx.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert = tx.prepare(
                 "INSERT INTO ungraded (student, exercise, reason, detail, submitted_at, \
-                 upload_number, source, result) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+                 upload_number, source, content, fingerprint) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
             )?;
             for (student, all) in students {
                 for pending in all {
@@ -165,7 +169,8 @@ impl Gradebook {
                         pending.submitted_at.map(|time| time.to_string()),
                         pending.upload_number,
                         pending.source,
-                        pending.result,
+                        pending.content,
+                        pending.fingerprint,
                     ])?;
                 }
             }

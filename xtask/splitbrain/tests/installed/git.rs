@@ -413,3 +413,16 @@ fn build_output_is_not_read_but_a_module_of_that_name_is() {
     server.push_commit("ada", &server.commit_tree("ada", &entries), 1);
     server.grade(0, "", &["ada 100"]);
 }
+
+#[test]
+fn a_document_that_reached_only_another_branch_is_a_doubt() {
+    let server = Server::new(&["ada"], "by-hand = { design = 20 }");
+    let file =
+        |name: &str, text: &str| format!("100644 blob {}\t{name}\n", server.blob("ada", text));
+    let code = file("lib.rs", RIGHT);
+    server.push_commit("ada", &server.commit_tree("ada", &code), 1);
+    let with_design =
+        server.commit_tree("ada", &(code + &file("DESIGN.md", "Majorities overlap.")));
+    server.update("ada", "refs/heads/design", &with_design, 1);
+    server.grade(1, "and a new document, was pushed", &["ada "]);
+}

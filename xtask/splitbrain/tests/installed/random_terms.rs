@@ -1,7 +1,10 @@
 //! Draws small terms, and compares every output with points that are worked out here.
 //!
-//! `quorum` is done in teams and has a mark by hand, from up to three markers. `leases` is done alone, in Moodle. Each has an
-//! older download, and a newer one in which some students have submitted again.
+//! `quorum` is done in teams, in folders or in git repositories, and has a mark by hand from up to three
+//! markers. `leases` is done alone, in Moodle. Each has an older download, and a newer one in which some
+//! students have submitted again.
+
+mod pushes;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
@@ -12,6 +15,7 @@ use rand::rngs::Xoshiro256PlusPlus;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 
+use self::pushes::Pushes;
 use crate::downloads::{Participant, Work};
 use crate::markers::DESIGN;
 use crate::school::{RIGHT, School, WRONG};
@@ -59,6 +63,8 @@ struct Term {
     counts_last: bool,
     /// The first and the second attempt of each team at `quorum`, and of each student at `leases`.
     work: [Vec<Vec<Work>>; 2],
+    /// What goes wrong with the teams' pushes, if they use git.
+    pushes: Option<Pushes>,
     /// Each team's mark for design, out of 20.
     marks: Vec<i32>,
     /// How many of the [`MARKERS`] the rules name.
@@ -73,7 +79,7 @@ struct Term {
 }
 
 impl Term {
-    fn draw(rng: &mut Xoshiro256PlusPlus) -> Self {
+    fn draw(rng: &mut Xoshiro256PlusPlus, uses_git: bool) -> Self {
         let mut attempts = |due: i8, owner: usize| {
             let mut codes = [RIGHT, WRONG];
             codes.shuffle(rng);
@@ -102,6 +108,7 @@ impl Term {
             has_left: rng.random(),
             corrected: (rng.random_range(0..NAMES.len()), rng.random_range(0..=100)),
             markers: rng.random_range(0..=MARKERS.len()),
+            pushes: uses_git.then(|| Pushes::draw(rng)),
         };
         // Moodle's newer download has nothing of a student who is no longer in it.
         term.work[1][term.omitted].truncate(1);
@@ -134,10 +141,12 @@ impl Term {
                 due + 2
             );
         }
-        text
+        text + "[git.counts]\n"
     }
 
-    fn write(&self, school: &School, folder: &str) {
+    /// Writes the term's files, and returns the decisions on pushes that its rules still lack.
+    fn write(&self, school: &School, folder: &str) -> String {
+        let mut decisions = String::new();
         school.write(&format!("{folder}/class.toml"), &self.rules(10));
         for (age, is_new) in [("old", false), ("new", true)] {
             let shown = |attempts: &[Work]| {
@@ -159,12 +168,24 @@ impl Term {
                     .collect()
             };
             let members: Vec<Vec<&str>> = (0..TEAMS.len()).map(members).collect();
-            let teams =
-                (0..TEAMS.len()).map(|it| (TEAMS[it], &members[it][..], shown(&self.work[0][it])));
+            let teams = (0..TEAMS.len()).map(|it| {
+                (
+                    TEAMS[it],
+                    &members[it][..],
+                    shown(&self.work[0][it]).filter(|_| self.pushes.is_none()),
+                )
+            });
             school.teams(
                 &format!("{folder}/quorum-{age}"),
                 &teams.collect::<Vec<_>>(),
             );
+            if let Some(pushes) = &self.pushes {
+                let download = format!("{folder}/quorum-{age}");
+                let log;
+                (log, decisions) =
+                    pushes.write(school, &download, &self.work[0], 1 + usize::from(is_new));
+                school.write(&format!("{download}.log"), &log);
+            }
             let class = listed
                 .iter()
                 .map(|&it| Participant::new(NAMES[it], shown(&self.work[1][it])));
@@ -174,6 +195,7 @@ impl Term {
                 &class.collect::<Vec<_>>(),
             );
         }
+        decisions
     }
 
     /// Works out the points of the students who have not left.
@@ -297,7 +319,15 @@ impl Term {
         order: &[(&str, &str)],
         rng: &mut Xoshiro256PlusPlus,
     ) {
-        self.write(school, folder);
+        let decisions = self.write(school, folder);
+        let use_log_of = |download: &str| {
+            if self.pushes.is_some() {
+                school.write(
+                    &format!("{folder}/pushes.csv"),
+                    &school.read(&format!("{folder}/{download}.log")),
+                );
+            }
+        };
         let term = format!("--class {folder}/class.toml");
         let grade = |words: &str| {
             let output = school.run(&format!("grade {words}"));
@@ -305,6 +335,7 @@ impl Term {
         };
         for (exercise, age) in order {
             let download = format!("{folder}/{exercise}-{age}");
+            use_log_of(&format!("quorum-{age}"));
             grade(&format!(
                 "{exercise} --class {download} --roster {download}.csv --results-of cache.db"
             ));
@@ -320,19 +351,39 @@ impl Term {
             NAMES[student]
         ));
         // With the real marks, another attempt may come to count, which needs its own.
+        use_log_of("quorum-new");
         let mut done = BTreeSet::new();
         let regrade = || grade(&format!("quorum {term}"));
-        regrade();
-        while let Some(file) = school
-            .tables(&format!("{folder}/"))
-            .into_iter()
-            .find(|it| !done.contains(it))
-        {
-            done.extend(self.mark(school, &file, rng, &regrade));
+        let mut mark_and_close = || {
+            regrade();
+            let unread = |done: &BTreeSet<String>| {
+                school
+                    .tables(&format!("{folder}/"))
+                    .into_iter()
+                    .find(|it| !done.contains(it))
+            };
+            while let Some(file) = unread(&done) {
+                done.extend(self.mark(school, &file, rng, &regrade));
+            }
+            for exercise in EXERCISES {
+                school.succeed(&format!("close {exercise} {term}"));
+            }
+        };
+        mark_and_close();
+        if decisions.is_empty() {
+            return;
         }
-        for exercise in EXERCISES {
-            school.succeed(&format!("close {exercise} {term}"));
+
+        // Until the instructor decides, a lost or stray push may leave a mark open, but never too low.
+        let expected = self.expected(10);
+        for (key, points) in final_points(school, folder) {
+            assert!(points >= expected[&key], "{key:?} has {points}");
         }
+        school.write(
+            &format!("{folder}/class.toml"),
+            &(self.rules(10) + &decisions),
+        );
+        mark_and_close();
     }
 }
 
@@ -398,8 +449,13 @@ fn check_outputs(school: &School, folder: &str, term: &Term, expected: &Points) 
         } else {
             // The members of a team get separate folders if their feedback differs.
             let team = TEAMS[student / 2];
+            let download = if term.pushes.is_some() {
+                "quorum-new"
+            } else {
+                "quorum"
+            };
             let paths = [format!("{team} ({name})"), team.to_owned()]
-                .map(|it| file(&format!("quorum-feedback/{it}/feedback.md")));
+                .map(|it| file(&format!("{download}-feedback/{it}/feedback.md")));
             school.read(paths.iter().find(|it| school.path(it).exists()).unwrap())
         };
         let total = format!("| Total | out of 100, with 70 to pass | {points} |");
@@ -425,7 +481,7 @@ fn check_terms(seeds: Range<u64>) {
     school.write("cache.db", "");
     for seed in seeds {
         let mut rng = Xoshiro256PlusPlus::seed_from_u64(seed);
-        let term = Term::draw(&mut rng);
+        let term = Term::draw(&mut rng, seed % 2 == 1);
         println!("seed {seed}: {term:?}");
         let expected = term.expected(10);
 

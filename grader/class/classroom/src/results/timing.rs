@@ -1,6 +1,6 @@
 //! What time has done to one student's points, and the doubts about that.
 
-use std::cmp::Reverse;
+use std::cmp::{Ordering, Reverse};
 
 use gradebook::Attempt;
 use gradebook::calculation::{Calculation, Lateness, difference};
@@ -160,20 +160,43 @@ impl Case<'_> {
         let now = self
             .standing()
             .map_or_else(Default::default, |it| worth(&it.attempt));
-        let has_points = |attempt: &Attempt| attempt.verdict.points > Some(Points::ZERO);
-        let pushes = pushes.iter().filter(|(attempt, _)| has_points(attempt));
-        let (best, detail) = pushes.max_by_key(|(attempt, _)| worth(attempt))?;
-        (worth(best) > now).then(|| {
-            let points = best.verdict.points.unwrap_or_default();
-            let when = best
-                .handed_in_at
-                .map(|time| local_time(time, &self.rules.zone()));
-            let when = when.map_or(String::new(), |time| format!(" on {time}"));
-            (
-                Kind::UnreadPush,
-                format!("code with {points} points in the tests was pushed{when}, but {detail}"),
-            )
-        })
+        // A document that no attempt has may earn better marks, unless the one that counts is newer.
+        let has_new_document = |push: &Attempt| {
+            let counts = self
+                .standing()
+                .map(|it| &it.attempt)
+                .filter(|it| !it.documents().is_empty());
+            !push.documents().is_empty()
+                && self
+                    .attempts
+                    .iter()
+                    .all(|it| it.documents() != push.documents())
+                && counts.is_none_or(|it| {
+                    push.handed_in_at.is_none() || push.handed_in_at > it.handed_in_at
+                })
+        };
+        let is_better = |push: &Attempt| match worth(push).cmp(&now) {
+            Ordering::Less => false,
+            Ordering::Equal => now.0 > Points::ZERO && has_new_document(push),
+            Ordering::Greater => push.verdict.points > Some(Points::ZERO) || has_new_document(push),
+        };
+        let better = pushes.iter().filter(|(push, _)| is_better(push));
+        let (best, detail) = better.max_by_key(|(push, _)| worth(push))?;
+
+        let points = best.verdict.points.unwrap_or_default();
+        let document = if has_new_document(best) {
+            ", and a new document,"
+        } else {
+            ""
+        };
+        let when = best
+            .handed_in_at
+            .map(|time| local_time(time, &self.rules.zone()));
+        let when = when.map_or(String::new(), |time| format!(" on {time}"));
+        let text = format!(
+            "work with {points} points in the tests{document} was pushed{when}, but {detail}"
+        );
+        Some((Kind::UnreadPush, text))
     }
 
     /// Returns the points of the best attempt that was on time, if the best attempt counts.

@@ -148,7 +148,8 @@ impl Worker<'_> {
                     } else if attempt.verdict.outcome == Outcome::Graded {
                         let pending = Pending {
                             submitted_at: *time,
-                            result: Some(attempt.fingerprint),
+                            content: Some(attempt.content),
+                            fingerprint: Some(attempt.fingerprint),
                             ..Pending::new(Ungraded::UncountedPush, &history.describe(push))
                         };
                         examined.pushes.uncounted.push((attempt.exercise, pending));

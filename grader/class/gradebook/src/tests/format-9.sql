@@ -341,9 +341,10 @@ CREATE TABLE "ungraded" (
     submitted_at  TEXT,
     upload_number INTEGER,
     source        TEXT NOT NULL,
-    result        TEXT
+    content       TEXT,
+    fingerprint   TEXT
 ) STRICT;
-INSERT INTO "ungraded" VALUES(2,'quorum','not in the download','bob has submitted again','2026-10-06T07:00:00Z',99600,'hw1',NULL);
+INSERT INTO "ungraded" VALUES(2,'quorum','not in the download','bob has submitted again','2026-10-06T07:00:00Z',99600,'hw1',NULL,NULL);
 CREATE TABLE upload (
     exercise     TEXT NOT NULL,
     -- The platform's ids of the assignment and the student, such as `Canvas/5512/812`.
