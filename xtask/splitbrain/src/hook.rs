@@ -96,12 +96,18 @@ fn parse(updates: &str, folder: &Path, time: Timestamp) -> Vec<Push> {
     pushes.collect()
 }
 
-/// Has `grade --push` answer the push to the graded branch of the repository in `folder`, if there is one.
+/// Has `grade --push` answer the push to a graded branch of the repository in `folder`, if there is one.
 fn answer(rules: &Path, folder: &Path, pushes: &[Push]) -> Result<(), Box<dyn Error>> {
     let read = Rules::read(rules)?;
-    let git = read.git().ok_or("class.toml needs the section [git]")?;
-    let graded = format!("{BRANCHES}{}", git.branch);
-    let Some(push) = pushes.iter().find(|it| it.reference == graded) else {
+    let (git, log) = read
+        .git()
+        .zip(read.push_log())
+        .ok_or("class.toml needs the section [git]")?;
+    let branches = pushes
+        .iter()
+        .filter_map(|it| Some((it, it.reference.strip_prefix(BRANCHES)?)));
+    let graded = branches.filter(|(push, branch)| log.grades(&push.repository, branch));
+    let Some((push, branch)) = graded.max_by_key(|(_, branch)| *branch == git.branch) else {
         say(&crate::push::not_graded(git));
         return Ok(());
     };
@@ -122,7 +128,7 @@ fn answer(rules: &Path, folder: &Path, pushes: &[Push]) -> Result<(), Box<dyn Er
     grade
         .arg("--gradebook")
         .arg(rules.with_file_name(GRADEBOOK));
-    grade.args(["--push", &push.repository, &git.branch]);
+    grade.args(["--push", &push.repository, branch]);
     // The grader must not take the student's repository for its own.
     for (name, _) in env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("GIT_")) {
         grade.env_remove(name);

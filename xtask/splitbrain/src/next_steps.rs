@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use classroom::{Entry, Results, Setup, Standings, local_time};
+use classroom::{Closed, Entry, Results, Setup, Standings, count, local_time};
 use jiff::Timestamp;
 use sandbox::tools::command;
 use verdict::submission::quoted;
@@ -63,15 +63,25 @@ impl NextSteps<'_> {
         let open: Vec<&Entry> = open.collect();
         let is_over = classroom::closing::check_time(self.setup.rules(), name, self.now).is_ok();
         if is_over && open.iter().any(|it| it.can_be_closed(self.now)) {
+            let reopened = open
+                .iter()
+                .filter(|it| matches!(it.closed, Closed::Reopened(_)));
+            let reopened = match reopened.count() {
+                0 => String::new(),
+                number => format!(
+                    "Since you closed {name}, a change has reopened it for {}. ",
+                    count(number, "student")
+                ),
+            };
             return Some(format!(
-                "If the submissions for {name} are complete, and any lost points are right, close it \
+                "{reopened}If the submissions for {name} are complete, and any lost points are right, close it \
                  with `{}`.",
                 self.command(&format!("close {name}"))
             ));
         }
         let until = open.iter().filter_map(|it| it.end_of_time).min()?;
         Some(format!(
-            "Students can submit {name} until {}. After that, download and grade it again.",
+            "Students can submit {name} until {}. After that, fetch the submissions and grade them again.",
             local_time(until, &standings.zone)
         ))
     }

@@ -30,7 +30,10 @@ pub fn answer(
     let git = rules
         .git()
         .ok_or_else(|| lacks("the section [git]", &location))?;
-    if branch != git.branch {
+    if !rules
+        .push_log()
+        .is_some_and(|log| log.grades(repository, branch))
+    {
         output::print(&not_graded(git))?;
         return Ok(SUCCESS);
     }
@@ -57,7 +60,14 @@ pub fn answer(
             .map(|it| grader.order(&setup, it, options.clone()));
         let orders: Vec<_> = orders.collect();
         let read = orders.iter().zip(intakes).collect();
-        classroom::test_push(&grader, read, &setup, &assessments, &gradebook, repository)
+        classroom::test_push(
+            &grader,
+            read,
+            &setup,
+            &assessments,
+            &gradebook,
+            (repository, branch),
+        )
     });
     let push = outcome
         .map_err(failure)?
@@ -71,7 +81,10 @@ pub fn answer(
 
 /// Returns the answer to a push to another branch, or to a tag.
 pub fn not_graded(git: &Git) -> String {
-    format!("Only the branch `{}` is graded.\n", git.branch)
+    format!(
+        "Only the branch `{}` is graded, so this push is not a submission.\n",
+        git.branch
+    )
 }
 
 fn lacks(what: &str, location: &Location) -> Failure {

@@ -37,7 +37,7 @@ pub fn text(
     if !tested.push.role.counts() {
         let why = match tested.push.role {
             Role::ByOutsider => "the account that pushed it is not on the roster",
-            _ => "your instructor has left it out",
+            _ => "your instructor has not accepted it",
         };
         return Ok(format!("Commit {commit} does not count, because {why}.\n"));
     }
@@ -81,7 +81,7 @@ pub fn text(
     if text.is_empty() {
         let names: Vec<&str> = tested.exercises.iter().map(|it| &*it.name).collect();
         text = format!(
-            "Commit {commit} changes the code of no exercise. This repository is graded for {}.\n",
+            "Commit {commit} has no new work on an exercise. This repository is graded for {}.\n",
             names.join(", ")
         );
     }
@@ -101,7 +101,7 @@ struct Answer<'a> {
 #[derive(PartialEq)]
 struct Meaning {
     lines: Vec<String>,
-    /// Whether the push counts, with all of its tests' points.
+    /// Whether the push counts, and its tests' points are the grade.
     counts_in_full: bool,
 }
 
@@ -190,7 +190,7 @@ impl Answer<'_> {
     fn meaning_for(&self, entry: &Entry, is_shown: bool) -> Meaning {
         let conditions = &entry.conditions;
         let mut lines = Vec::new();
-        lines.extend(deadline(self.standings, entry).map(|text| format!("Deadline: {text}")));
+        lines.extend(deadline(self.standings, entry).map(|text| format!("Your deadline: {text}")));
 
         // Without the marks by hand, a penalty that depends on the points cannot reveal them. Code that
         // was pushed before keeps its first time.
@@ -211,8 +211,8 @@ impl Answer<'_> {
         let cost = match lateness {
             Lateness::Closed(_) => ", so it earns no points".to_owned(),
             Lateness::Late(..) if is_relative && !is_shown => String::new(),
-            Lateness::Late(_, Points::ZERO) => ", which costs no points".to_owned(),
-            Lateness::Late(_, cost) => format!(", which costs {cost} of 100 points"),
+            Lateness::Late(_, Points::ZERO) => ", which costs you no points".to_owned(),
+            Lateness::Late(_, cost) => format!(", which costs you {cost} of 100 points"),
             _ => String::new(),
         };
         lines.extend(describe_delay(lateness).map(|delay| format!("This push is {delay}{cost}.")));
@@ -253,10 +253,18 @@ impl Answer<'_> {
         {
             lines.push(format!("Free late days left: {left}"));
         }
+        let is_by_hand = counted.is_some_and(|it| !it.marks.is_empty());
+        if is_by_hand {
+            lines.push(
+                "The tests are only a part of the grade, and the rest is marked by hand."
+                    .to_owned(),
+            );
+        }
+        let is_assessed = is_by_hand || !conditions.checks.is_empty();
         let is_penalised = matches!(lateness, Lateness::Late(_, cost) if cost > Points::ZERO);
         Meaning {
             lines,
-            counts_in_full: counts && !is_overruled && !is_penalised,
+            counts_in_full: counts && !is_overruled && !is_penalised && !is_assessed,
         }
     }
 }

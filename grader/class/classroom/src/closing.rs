@@ -116,7 +116,7 @@ fn describe(standings: &Standings, entry: &Entry) -> Option<(String, Vec<String>
                 reason if it.detail.is_empty() => reason.outcome().to_owned(),
                 _ => it.detail.clone(),
             }));
-            if evidence.is_empty() {
+            if evidence.is_empty() && !entry.open_because().any(|kind| kind == Kind::UnreadPush) {
                 "submitted nothing"
             } else {
                 "nothing was graded"

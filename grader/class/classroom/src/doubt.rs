@@ -143,8 +143,8 @@ impl Kind {
             Self::GradeAgain => or_correct("grade the download that contains it again"),
             Self::NoVerdict => or_correct("deal with the problem above, and grade again"),
             Self::UnreadPush => or_correct(
-                "collect the repositories again, or decide on the push in class.toml, as docs/git.md \
-                 describes",
+                "decide on the push in class.toml, as docs/git.md describes. If you have copied the \
+                 repositories from a server, first collect them again",
             ),
             Self::Unidentified => "correct the submission's name or the roster, or remove the \
                 submission from the download, and grade again. A git repository stays in the log, so \

@@ -17,7 +17,7 @@ use platforms::table::Table;
 
 use self::earlier::Earlier;
 use self::edits::Edits;
-use self::part::{Part, Reader, markdown, page};
+use self::part::{Part, markdown, page};
 use self::stamp::Audience;
 use crate::doubt::Kind;
 use crate::people::{display_name, key};
@@ -143,7 +143,7 @@ pub(crate) fn write(
             held_back.push(Feedback {
                 person: person.clone(),
                 label: name_or_id(person),
-                files: files(&parts, Reader::Student),
+                files: files(&parts),
             });
         }
     }
@@ -151,8 +151,13 @@ pub(crate) fn write(
     let text = "These students have no graded submission, and get no feedback file because \
                 Moodle gives files only to whole teams; any correction is in the grading worksheet";
     Note::add(&mut notes, text, without_folder);
-    let text = "The feedback files of these students show no grade, because a group shares its \
-                files and its members' grades differ; the grades are in the grading worksheet";
+    let text = if layout == Layout::Plain {
+        "The shared feedback of these students leaves out a grade, because their group's members have \
+         different ones; send each of them the folder with their own name"
+    } else {
+        "The feedback files of these students show no grade, because a group shares its files and its \
+         members' grades differ; the grades are in the grading worksheet"
+    };
     Note::add(&mut notes, text, differing);
 
     // Address and write the items that were held back.
@@ -223,17 +228,15 @@ fn parts<'a>(
     Ok(parts)
 }
 
-/// Returns the feedback for a submission's members. If their grades differ but the platform makes
-/// them share files, the grades are omitted and the members are added to `differing`.
+/// Returns the feedback for a submission's members. Their shared files omit any grade that
+/// differs among them, and they are then added to `differing`.
 fn for_members(
     upload: &HandIn,
     layout: Layout,
     parts_by_member: &[Vec<Part<'_>>],
     differing: &mut Vec<String>,
 ) -> Vec<Feedback> {
-    let written = parts_by_member
-        .iter()
-        .map(|parts| files(parts, Reader::Student));
+    let written = parts_by_member.iter().map(|parts| files(parts));
     let written: Vec<_> = written.collect();
     let Some((first, others)) = written.split_first() else {
         return Vec::new();
@@ -253,15 +256,22 @@ fn for_members(
     if is_for_all && others.iter().all(|other| other == first) {
         return for_all(first);
     }
-    let grades = |parts: &[Part<'_>]| parts.iter().map(Part::grade).collect::<Vec<_>>();
-    let first = &parts_by_member[0];
-    let has_one_grade = is_for_all && parts_by_member.iter().all(|it| grades(it) == grades(first));
-    let reader = if has_one_grade {
-        Reader::GroupWithOneGrade
-    } else {
-        Reader::Group
-    };
-    let mut all: Vec<Feedback> = for_all(&files(first, reader));
+    let shared = parts_by_member[0].iter().map(|part| {
+        let is_same =
+            |other: &&Part<'_>| other.standings.exercise.name == part.standings.exercise.name;
+        let mut others: Vec<_> = parts_by_member[1..]
+            .iter()
+            .map(|it| it.iter().find(is_same))
+            .collect();
+        others.extend((!is_for_all).then_some(None));
+        part.shared_with(&others)
+    });
+    let shared: Vec<Part<'_>> = shared.collect();
+    if !shared.iter().all(Part::shows_grade) {
+        differing.extend(people.iter().map(|person| display_name(person)));
+    }
+
+    let mut all: Vec<Feedback> = for_all(&files(&shared));
     if layout == Layout::Plain {
         // The team's folder keeps its name, and each member gets one of their own beside it.
         all.extend(people.iter().zip(&written).map(|(person, files)| {
@@ -269,8 +279,6 @@ fn for_members(
             feedback.label = member_label(&feedback.label, person);
             feedback
         }));
-    } else if !has_one_grade {
-        differing.extend(people.iter().map(|person| display_name(person)));
     }
     all
 }
@@ -287,12 +295,9 @@ fn name_or_id(person: &Person) -> String {
     }
 }
 
-fn files(parts: &[Part<'_>], reader: Reader) -> Vec<(String, Vec<u8>)> {
+fn files(parts: &[Part<'_>]) -> Vec<(String, Vec<u8>)> {
     vec![
-        (MARKDOWN.to_owned(), markdown(parts, reader).into_bytes()),
-        (
-            PAGE.to_owned(),
-            page(parts, reader).into_string().into_bytes(),
-        ),
+        (MARKDOWN.to_owned(), markdown(parts).into_bytes()),
+        (PAGE.to_owned(), page(parts).into_string().into_bytes()),
     ]
 }

@@ -40,7 +40,7 @@ fn it_has_the_deadline_the_penalty_and_the_attempt_that_counts() {
         &answer(&server, "ada"),
         &[
             "quorum: NOT PASSED, 60 of 100",
-            "Deadline: 2026-03-02 23:59 UTC, with an extension",
+            "Your deadline: 2026-03-02 23:59 UTC, with an extension",
             "Free late days left: 1",
         ],
     );
@@ -51,7 +51,7 @@ fn it_has_the_deadline_the_penalty_and_the_attempt_that_counts() {
         &late,
         &[
             "the tests give 100",
-            "late, which costs 10 of 100 points",
+            "late, which costs you 10 of 100 points",
             "now the attempt that counts",
             "Free late days left: 0",
         ],
@@ -118,12 +118,12 @@ fn it_says_nothing_about_a_partner() {
 
     school.edit("pushes.csv", ",\n", ",ada\n");
     let of_ada = answer(&server, "pair");
-    assert_contains(&of_ada, &["Deadline: 2026-03-01", "costs 10"]);
+    assert_contains(&of_ada, &["Your deadline: 2026-03-01", "costs you 10"]);
     assert!(!of_ada.contains("extension"), "{of_ada}");
     school.edit("pushes.csv", ",ada\n", ",bo\n");
     assert_contains(
         &answer(&server, "pair"),
-        &["PASSED", "Deadline: 2026-03-05"],
+        &["PASSED", "Your deadline: 2026-03-05"],
     );
 }
 
@@ -159,4 +159,19 @@ fn it_passes_nothing_in_a_repository_that_does_not_count() {
         &answer(&server, "hw1-ada"),
         &["`quorum` has its own `.git`"],
     );
+}
+
+#[test]
+fn it_passes_nothing_that_markers_have_yet_to_read_and_follows_an_accepted_branch() {
+    let server = server(&["ada"], "", "by-hand = { design = 20 }");
+    server.push_to("ada", "refs/heads/master", RIGHT, 1);
+    let command = "grade --class class.toml --push ada.git master";
+    server
+        .school
+        .check(command, 0, "this push is not a submission");
+    server.decide("'ada/master' = true");
+    let answer = server
+        .school
+        .check(command, 0, "the tests give 100 of 100 points");
+    assert_contains(&answer, &["now the attempt that counts", "marked by hand"]);
 }

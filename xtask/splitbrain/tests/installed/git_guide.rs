@@ -158,7 +158,7 @@ fn one_repository_serves_a_whole_term() {
     guide.follow("server", &["## Hand out"]);
     let merge = guide.for_students("## Hand out")[0];
     let shown = guide.shell("cy", "pair-1", &format!("{merge}; git push"));
-    assert_contains(&shown, &["changes the code of no exercise"]);
+    assert_contains(&shown, &["has no new work on an exercise"]);
     let shown = guide.commit("cy", "pair-1", "leases", WRONG, "; git push");
     assert_contains(&shown, &["leases: NOT PASSED"]);
 
@@ -184,6 +184,10 @@ fn one_repository_serves_a_whole_term() {
     assert!(
         shared.contains("60 of 100") && !shared.contains("Appeal"),
         "{shared}"
+    );
+    assert_contains(
+        &shared,
+        &["Your grade: 100 of 100", "you get your grade separately"],
     );
     let own = guide
         .school

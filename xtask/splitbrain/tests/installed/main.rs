@@ -119,6 +119,7 @@ fn check(output: &Output, code: i32, says: &str) {
 }
 
 #[test]
+#[cfg_attr(not(feature = "built-in-course"), ignore = "needs the built-in course")]
 fn concurrent_first_runs_share_one_unpacked_course() {
     let machine = Machine::fresh();
     let mut command = machine.splitbrain(&["concepts", "vector-clock"]);
@@ -137,6 +138,7 @@ fn concurrent_first_runs_share_one_unpacked_course() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "built-in-course"), ignore = "needs the built-in course")]
 fn a_modified_course_is_unpacked_again() {
     let machine = Machine::fresh();
     machine.check(&["concepts"], 0, "vector-clock");
@@ -167,6 +169,7 @@ fn a_checkout_around_the_current_folder_is_used_instead() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "built-in-course"), ignore = "needs the built-in course")]
 fn commands_that_modify_the_course_require_a_checkout() {
     let machine = Machine::fresh();
     for verb in [
@@ -180,6 +183,7 @@ fn commands_that_modify_the_course_require_a_checkout() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "built-in-course"), ignore = "needs the built-in course")]
 fn an_unwritable_cache_is_reported_with_a_remedy() {
     let machine = Machine::fresh();
     let file = machine.here.path().join("file");
@@ -213,6 +217,7 @@ fn an_autograder_has_the_spec_of_the_class_and_at_most_the_longest_timeout() {
 }
 
 #[test]
+#[cfg_attr(not(feature = "built-in-course"), ignore = "needs the built-in course")]
 fn the_program_prints_its_own_name_and_version() {
     let machine = Machine::fresh();
     let version = format!("splitbrain {}", env!("CARGO_PKG_VERSION"));

@@ -73,7 +73,7 @@ pub(super) fn text(
         .map(|spec| format!("\n   - `{}`", spec.package))
         .collect();
     let graded = match with_tests.as_str() {
-        "" => "Only its `src/` is graded.".to_owned(),
+        "" => "The tests read only its `src/`.".to_owned(),
         list => format!(
             "Its `src/` is graded. In these exercises, your own tests in `src/` and `tests/` are \
              graded too:{list}"

@@ -10,17 +10,21 @@ use verdict::score::Verdict;
 use crate::explanation::{self, Line};
 use crate::results::{Entry, Standings};
 
+const NO_GRADE: &str = "Your whole group can read this file, so you get your grade separately.";
+
 /// The part of a student's feedback that covers one exercise.
+#[derive(Clone)]
 pub(super) struct Part<'a> {
     pub(super) standings: &'a Standings,
     pub(super) entry: &'a Entry,
     /// The number and the whole verdict of the attempt that counts, and of the latest if it is another.
     verdicts: Vec<(u32, Verdict)>,
+    reader: Reader,
 }
 
-/// The readers of a feedback file.
+/// The readers of a [`Part`].
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Reader {
+enum Reader {
     Student,
     /// All members of a group who have the same grade, but for different reasons.
     GroupWithOneGrade,
@@ -48,14 +52,39 @@ impl<'a> Part<'a> {
             standings,
             entry,
             verdicts,
+            reader: Reader::Student,
         })
     }
 
+    /// Returns as much of this part as a file may show that a whole group reads. `others` has the part of
+    /// each other member, if they have one.
+    pub(super) fn shared_with(&self, others: &[Option<&Self>]) -> Self {
+        let text = |part: &Self| markdown(std::slice::from_ref(part));
+        let reader = if others.iter().all(|it| it.map(text) == Some(text(self))) {
+            Reader::Student
+        } else if others
+            .iter()
+            .all(|it| it.map(Self::grade) == Some(self.grade()))
+        {
+            Reader::GroupWithOneGrade
+        } else {
+            Reader::Group
+        };
+        Self {
+            reader,
+            ..self.clone()
+        }
+    }
+
+    pub(super) fn shows_grade(&self) -> bool {
+        self.reader != Reader::Group
+    }
+
     /// Returns the test results to show, each with its heading.
-    fn reports(&self, reader: Reader) -> Vec<(String, &Verdict)> {
+    fn reports(&self) -> Vec<(String, &Verdict)> {
         match &self.verdicts[..] {
             [] => Vec::new(),
-            [.., (_, latest)] if reader != Reader::Student => {
+            [.., (_, latest)] if self.reader != Reader::Student => {
                 let heading = "Test results of your group's latest submission";
                 vec![(heading.to_owned(), latest)]
             }
@@ -75,7 +104,7 @@ impl<'a> Part<'a> {
 
     /// Returns the grade on the platform's scale, as in "17.5 of 20 points: passed", and the CSS
     /// class for its colour.
-    pub(super) fn grade(&self) -> (String, &'static str) {
+    fn grade(&self) -> (String, &'static str) {
         let doubts: BTreeSet<_> = self.entry.open_because().collect();
         if !doubts.is_empty() {
             let reasons: Vec<&str> = doubts.iter().map(|kind| kind.reason()).collect();
@@ -95,8 +124,8 @@ impl<'a> Part<'a> {
     }
 
     /// Explains the grade. The members of a group see only what they have in common.
-    fn calculation(&self, reader: Reader) -> Vec<Line> {
-        match reader {
+    fn calculation(&self) -> Vec<Line> {
+        match self.reader {
             Reader::Student => explanation::of_entry(self.standings, self.entry),
             _ => self
                 .entry
@@ -108,7 +137,7 @@ impl<'a> Part<'a> {
     }
 }
 
-pub(super) fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
+pub(super) fn markdown(parts: &[Part<'_>]) -> String {
     let mut blocks = Vec::new();
     for part in parts {
         let spec = &part.standings.exercise.spec;
@@ -116,14 +145,16 @@ pub(super) fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
         if parts.len() > 1 {
             blocks.push(format!("# {title}"));
         }
-        if reader != Reader::Group {
-            blocks.push(format!("**Your grade: {}.**", part.grade().0));
-        }
-        let calculation = part.calculation(reader);
+        blocks.push(if part.shows_grade() {
+            format!("**Your grade: {}.**", part.grade().0)
+        } else {
+            format!("**{NO_GRADE}**")
+        });
+        let calculation = part.calculation();
         if !calculation.is_empty() {
             blocks.push(explanation::markdown(&title, &calculation));
         }
-        for (heading, verdict) in part.reports(reader) {
+        for (heading, verdict) in part.reports() {
             blocks.push(format!("## {heading}"));
             blocks.push(report::markdown_details(verdict));
         }
@@ -131,7 +162,7 @@ pub(super) fn markdown(parts: &[Part<'_>], reader: Reader) -> String {
     blocks.join("\n\n") + "\n"
 }
 
-pub(super) fn page(parts: &[Part<'_>], reader: Reader) -> Html {
+pub(super) fn page(parts: &[Part<'_>]) -> Html {
     let title = match parts {
         [part] => part.standings.exercise.spec.title.as_str(),
         _ => "Your grades",
@@ -151,12 +182,12 @@ pub(super) fn page(parts: &[Part<'_>], reader: Reader) -> Html {
                 main {
                     h1 { (title) }
                     @if let [part] = parts {
-                        (section(part, reader))
+                        (section(part))
                     } @else {
                         @for part in parts {
                             section {
                                 h2 { (part.standings.exercise.spec.title) }
-                                (section(part, reader))
+                                (section(part))
                             }
                         }
                     }
@@ -166,12 +197,12 @@ pub(super) fn page(parts: &[Part<'_>], reader: Reader) -> Html {
     }
 }
 
-fn section(part: &Part<'_>, reader: Reader) -> Html {
+fn section(part: &Part<'_>) -> Html {
     let (grade, colour) = part.grade();
     html! {
-        @if reader != Reader::Group { p.grade.(colour) { "Your grade: " (grade) "." } }
-        (explanation::table(&part.calculation(reader)))
-        @for (heading, verdict) in part.reports(reader) {
+        @if part.shows_grade() { p.grade.(colour) { "Your grade: " (grade) "." } } @else { p { (NO_GRADE) } }
+        (explanation::table(&part.calculation()))
+        @for (heading, verdict) in part.reports() {
             h2 { (heading) }
             (Html::from_already_escaped(html::details(verdict, 3)))
         }

@@ -5,7 +5,7 @@ use std::sync::{Mutex, PoisonError};
 use course::Exercise;
 use gradebook::{Contradiction, Delivery, Details, Gradebook, HandedIn, StudentKey};
 use platforms::download::push_log::key;
-use platforms::download::{HandIn, Role, Work};
+use platforms::download::{HandIn, Work};
 use platforms::person::Person;
 use platforms::roster::Roster;
 use verdict::grade;
@@ -22,7 +22,7 @@ use crate::sandbox::{Refused, Sandbox};
 use crate::setup::Setup;
 use crate::worker::{Context, Examined};
 
-/// The last push to the graded branch of a repository, and what the class's next run will make of it.
+/// The last push to a branch of a repository, and what the class's next run will make of it.
 #[derive(Debug)]
 pub enum TestedPush {
     /// The repository belongs to no exercise, or the instructor has left it out.
@@ -56,7 +56,7 @@ struct Own<'a> {
     examined: Examined,
 }
 
-/// Tests the last push to the graded branch of the `repository`. Its students' repositories in the other
+/// Tests the last push to a `branch` of a `repository`. Its students' repositories in the other
 /// `downloads` are tested too, because those may have used late days.
 ///
 /// The results are cached for the class's run, but no attempt is recorded.
@@ -66,7 +66,7 @@ pub fn test_push(
     setup: &Setup,
     assessments: &Assessments,
     gradebook: &Mutex<Gradebook>,
-    repository: &str,
+    (repository, branch): (&str, &str),
 ) -> Result<Result<TestedPush, Refused>, ClassError> {
     let lock = || gradebook.lock().unwrap_or_else(PoisonError::into_inner);
     let is_pushed = |upload: &HandIn| key(&upload.label) == key(repository);
@@ -186,19 +186,8 @@ pub fn test_push(
     own.retain(|it| is_pushed(&it.upload));
     let unknown = || ClassError::NoPush(repository.to_owned());
     let first = own.first().ok_or_else(unknown)?;
-    let last = first
-        .upload
-        .history
-        .as_ref()
-        .and_then(|it| it.graded().next_back())
-        .ok_or_else(unknown)?;
-    let mut work = first
-        .examined
-        .pushes
-        .work
-        .iter()
-        .filter(|it| it.commit == last.commit);
-    let push = work.rfind(|it| matches!(it.role, Role::Graded | Role::ByOutsider | Role::LeftOut));
+    let mut work = first.examined.pushes.work.iter();
+    let push = work.rfind(|it| it.went_to(branch));
     let mut tested = Tested {
         push: push.ok_or_else(unknown)?.clone(),
         exercises: Vec::new(),

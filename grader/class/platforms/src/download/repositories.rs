@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use super::decisions::Decision;
+use super::decisions::{self, Counts, Decision};
 use super::error::DownloadError;
 use super::history::{History, Source};
 use super::item::Item;
@@ -30,6 +30,12 @@ impl PushLog {
         let name = key(name);
         let mut decisions = self.decisions.iter();
         decisions.any(|it| it.is_about_repository() && it.repository == name)
+    }
+
+    /// Returns whether new pushes to this `branch` of a `repository` are attempts.
+    pub fn grades(&self, repository: &str, branch: &str) -> bool {
+        branch == self.branch
+            || decisions::about(&self.decisions_on(repository), branch, "") == Some(Counts::Yes)
     }
 
     fn decisions_on(&self, name: &str) -> Vec<Decision> {
