@@ -105,7 +105,9 @@ pub fn grade(arguments: &GradeArgs, session: Session) -> Result<u8, Failure> {
     // A shard knows too little of the class for the markers' tables.
     let mut for_markers = String::new();
     if flags.shard.is_none() {
-        let problems = markers::write_folders(&term.setup, &downloads, &runs, &results);
+        let problems = session.with_progress(arguments.jobs, |options| {
+            markers::write_folders(&term.setup, &downloads, &runs, &results, options.jobs)
+        });
         for_markers = markers::write_tables(flags, &term.setup, &assessments, &results)?;
         if !for_markers.is_empty() {
             // The doubts say which table to fill in.

@@ -56,6 +56,7 @@ pub fn write_folders(
     downloads: &[Download],
     runs: &[Run],
     results: &Results,
+    jobs: usize,
 ) -> String {
     let mut message = String::new();
     for (download, run) in downloads.iter().zip(runs) {
@@ -63,7 +64,7 @@ pub fn write_folders(
             .graded()
             .filter(|it| run.has_graded(&it.exercise.name))
         {
-            let problems = write_work(&download.class(setup), run, standings);
+            let problems = write_work(&download.class(setup), run, standings, jobs);
             message.extend(problems.iter().map(|it| format!("\n{}.\n", one_line(it))));
         }
     }

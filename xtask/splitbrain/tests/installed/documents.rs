@@ -147,6 +147,15 @@ fn a_document_beside_the_uploaded_archive_belongs_to_it() {
 }
 
 #[test]
+fn deeply_nested_code_reaches_the_markers() {
+    let school = class(&format!("exercises.quorum.{BY_HAND}"));
+    let nested = format!("const N: u8 = {}1{};", "(".repeat(2_500), ")".repeat(2_500));
+    school.write("hw/bob/lib.rs", &format!("{RIGHT}{nested}"));
+    school.check(doubts::GRADE, 1, "with 2 new rows");
+    assert_eq!(school.newest_work(), ["src/lib.rs"]);
+}
+
+#[test]
 fn marks_that_name_only_the_code_stay_valid_until_the_document_changes() {
     let school = class(LATE);
     school.write("hw/ada/DESIGN.md", "My design");

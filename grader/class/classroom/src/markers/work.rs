@@ -2,12 +2,14 @@
 //!
 //! It has no manifest, build script or hidden file, so an editor that opens it runs nothing.
 
-use std::collections::HashMap;
+use std::collections::{BTreeMap, HashMap};
 use std::io::{self, ErrorKind};
 use std::path::{Component, Path};
 
 use gradebook::Attempt;
 use platforms::download::HandIn;
+use processes::parallel;
+use source::deep_stack::STACK_BYTES;
 use verdict::private;
 use verdict::submission::Documents;
 
@@ -15,7 +17,7 @@ use crate::assessments::marks::{code_of, submission_of};
 use crate::opened::{Opened, replace_path};
 use crate::order::Class;
 use crate::results::Standings;
-use crate::run::Run;
+use crate::run::{Run, SUBMISSIONS_PER_THREAD};
 
 /// Returns the path of an attempt's folder, starting from the folder of the rules.
 pub(super) fn folder(exercise: &str, attempt: &Attempt) -> String {
@@ -28,26 +30,48 @@ pub(super) fn folder(exercise: &str, attempt: &Attempt) -> String {
 
 /// Writes the missing folders for the submissions of a `run`, and never changes an existing one. Returns
 /// a description of each that could not be written.
-pub fn write_work(class: &Class<'_>, run: &Run, standings: &Standings) -> Vec<String> {
+pub fn write_work(class: &Class<'_>, run: &Run, standings: &Standings, jobs: usize) -> Vec<String> {
     let uploads: HashMap<&str, &HandIn> = run
         .hand_ins
         .iter()
         .map(|it| (it.label.as_str(), it))
         .collect();
-    let mut problems = Vec::new();
+    let mut missing = BTreeMap::new();
     for attempt in standings.current().flat_map(|entry| &entry.marking.work) {
         let to = class
             .rules
             .beside(folder(&standings.exercise.name, attempt));
-        if !to.exists()
-            && let Some(upload) = uploads.get(attempt.verdict.submission.as_str())
-            && let Err(error) =
-                read(class, standings, upload, attempt).and_then(|files| write(&to, &files))
+        if let Some(upload) = uploads.get(attempt.verdict.submission.as_str())
+            && !to.exists()
         {
-            problems.push(format!("{} could not be written: {error}", to.display()));
+            missing.insert(to, (upload, attempt));
         }
     }
-    problems.dedup();
+
+    // Finding the modules parses the code, which needs the same threads as grading it.
+    let missing: Vec<_> = missing.into_iter().collect();
+    let mut problems = Vec::new();
+    for batch in missing.chunks(SUBMISSIONS_PER_THREAD * jobs.max(1)) {
+        let done = parallel::run_on_stacks_of(
+            STACK_BYTES,
+            jobs,
+            batch,
+            || (),
+            |(), (to, (upload, attempt)), _| {
+                let written =
+                    read(class, standings, upload, attempt).and_then(|files| write(to, &files));
+                written.map_err(|error| format!("{} could not be written: {error}", to.display()))
+            },
+        );
+        match done {
+            Ok(done) => problems.extend(done.into_iter().filter_map(Result::err)),
+            Err(error) => {
+                return vec![format!(
+                    "The markers' folders could not be written: {error}"
+                )];
+            }
+        }
+    }
     problems
 }
 
