@@ -174,3 +174,23 @@ fn files_beside(
     files.sort();
     Ok(files)
 }
+
+/// Returns the `file` if it exists, and then any workbook of the same name and any conflicted copy.
+pub(crate) fn with_copies(file: &Path) -> Result<Vec<PathBuf>, ScoresError> {
+    let stem = file
+        .file_stem()
+        .unwrap_or_default()
+        .to_string_lossy()
+        .to_lowercase();
+    let mut files = files_beside(file, |name| {
+        name.strip_prefix(&stem).is_some_and(|rest| {
+            let is_copy = rest.starts_with([' ', '.', '_']) && rest.contains("conflict");
+            is_copy || [".csv", ".xlsx", ".ods"].contains(&rest)
+        })
+    })?;
+    files.retain(|other| other != file);
+    if file.symlink_metadata().is_ok() {
+        files.insert(0, file.to_owned());
+    }
+    Ok(files)
+}

@@ -214,6 +214,21 @@ fn work_that_the_platform_hides_or_has_not_graded_is_not_missing() {
 }
 
 #[test]
+fn a_result_that_was_saved_only_in_a_copy_is_noticed() {
+    let school = small_class();
+    let column = "columns.exam = { file = 'exam.csv', maximum = 100 }";
+    school.write(
+        "class.toml",
+        &format!("[final]\ngroups = [{{ items = ['exam'] }}]\n{column}"),
+    );
+    school.write("exam.csv", "login,exam\nada,45.50\nbob,20\ncy,0\n");
+    school.workbook("exam.xlsx", &["login,exam\nada,45.5\nbob,\ncy,0\n"]);
+    school.marks("", 0, "");
+    school.workbook("exam.xlsx", &["login,exam\nada,45.5\nbob,35\ncy,0\n"]);
+    school.marks("", 2, "line 3 has a result that exam.csv lacks");
+}
+
+#[test]
 fn a_result_counts_in_every_spelling_that_has_one_meaning() {
     let school = small_class();
     let write_exam = |maximum: u32, text: &str| {

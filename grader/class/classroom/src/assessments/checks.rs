@@ -9,7 +9,7 @@ use gradebook::rules::CheckColumn;
 use platforms::note::excerpt;
 use platforms::roster::{ScoreRow, ScoreTable, ScoresError};
 
-use super::{files_beside, invalid_cell};
+use super::{invalid_cell, with_copies};
 use crate::doubt::Kind;
 use crate::people::{IdLookup, display_name};
 
@@ -59,26 +59,6 @@ impl CheckTable {
         }
         Ok(())
     }
-}
-
-/// Returns the `file` if it exists, and then any workbook of the same name and any conflicted copy.
-fn with_copies(file: &Path) -> Result<Vec<PathBuf>, ScoresError> {
-    let stem = file
-        .file_stem()
-        .unwrap_or_default()
-        .to_string_lossy()
-        .to_lowercase();
-    let mut files = files_beside(file, |name| {
-        name.strip_prefix(&stem).is_some_and(|rest| {
-            let is_copy = rest.starts_with([' ', '.', '_']) && rest.contains("conflict");
-            is_copy || [".csv", ".xlsx", ".ods"].contains(&rest)
-        })
-    })?;
-    files.retain(|other| other != file);
-    if file.symlink_metadata().is_ok() {
-        files.insert(0, file.to_owned());
-    }
-    Ok(files)
 }
 
 /// The results of one check, by student.

@@ -10,6 +10,7 @@ use platforms::number::Number;
 use platforms::roster::{ScoreRow, ScoreTable};
 
 use super::{Cell, Notes, TermError, Topic};
+use crate::assessments::with_copies;
 use crate::doubt::Kind;
 use crate::people::{IdLookup, display_name};
 use crate::results::Results;
@@ -154,7 +155,47 @@ impl<'a> Tables<'a> {
             self.files.insert(path.to_owned(), File { table, owners });
         }
         let file = &self.files[path];
-        Ok((file.table.column(header)?, &file.owners))
+        let rows = file.table.column(header)?;
+        self.check_copies(path, header, &rows, &file.owners)?;
+        Ok((rows, &file.owners))
+    }
+
+    /// Fails if a workbook or a conflicted copy beside the table at `path` has a result that its `rows`
+    /// lack, because someone may have saved their changes there.
+    fn check_copies(
+        &self,
+        path: &Path,
+        header: &str,
+        rows: &[ScoreRow],
+        owners: &[Option<&Student>],
+    ) -> Result<(), TermError> {
+        let result = |row: &ScoreRow, owner: &Option<&Student>| {
+            let number = row.text.parse::<Number>();
+            let text =
+                number.map_or_else(|_| row.text.to_lowercase(), |it| it.to_f64().to_string());
+            Some((owner.as_ref()?.key, text)).filter(|_| !row.is_blank())
+        };
+        for copy in with_copies(path)?.iter().filter(|it| *it != path) {
+            let known: BTreeSet<_> = rows
+                .iter()
+                .zip(owners)
+                .filter_map(|(row, owner)| result(row, owner))
+                .collect();
+            let table = ScoreTable::read(copy, header)?;
+            let theirs = table.column(header)?;
+            for (row, owner) in theirs.iter().zip(&self.owners(copy, &theirs)?) {
+                if result(row, owner).is_some_and(|it| !known.contains(&it)) {
+                    let error = format!(
+                        "line {} has a result that {} lacks; name the file that counts in class.toml, \
+                         and move the other away",
+                        row.line,
+                        path.display()
+                    );
+                    return Err(TermError::input(copy, error));
+                }
+            }
+        }
+        Ok(())
     }
 
     fn owners(
