@@ -18,7 +18,7 @@ runs:
         rustup toolchain install 1.100.1 --profile minimal --component clippy,rustfmt
         rustup default 1.100.1
     # Cargo compiles the project's own packages again, since the checkout is newer than the cache.
-    - uses: actions/cache@v5
+    - uses: actions/cache@v6
       with:
         key: ${{ runner.os }}-${{ inputs.cache }}-1.100.1-${{ hashFiles('Cargo.lock', 'Cargo.toml') }}
         path: |
@@ -35,7 +35,7 @@ runs:
       with:
         init-shell: none
     - if: inputs.install != 'build'
-      uses: actions/setup-node@v5
+      uses: actions/setup-node@v7
       with:
         node-version: 26
     - shell: bash

@@ -25,14 +25,14 @@ jobs:
         run: |
           echo "::error::Set the variable COURSE to the repository of the course, as OWNER/NAME."
           exit 1
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           repository: ${{ vars.COURSE }}
           token: ${{ secrets.COURSE_TOKEN || github.token }}
           persist-credentials: false
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - run: cargo build --release --locked --package splitbrain
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: splitbrain
           path: target/release/splitbrain
@@ -46,10 +46,10 @@ jobs:
       matrix:
         part: [1, 2, 3, 4]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: splitbrain
           path: ${{ runner.temp }}
@@ -65,7 +65,7 @@ jobs:
         env:
           PART: ${{ matrix.part }}
           PARTS: ${{ strategy.job-total }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: part-${{ matrix.part }}
           path: part-${{ matrix.part }}.db
@@ -75,16 +75,16 @@ jobs:
     needs: part
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           name: splitbrain
           path: ${{ runner.temp }}
       - run: sudo install "$RUNNER_TEMP/splitbrain" /usr/local/bin/
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
-      - uses: actions/download-artifact@v7
+      - uses: actions/download-artifact@v8
         with:
           pattern: part-*
           merge-multiple: true
@@ -93,7 +93,7 @@ jobs:
           read -ra class <<<"$CLASS"
           for part in part-*.db; do class+=(--results-of "$part"); done
           splitbrain grade "${class[@]}" --gradebook gradebook.db --csv grades.csv --html class.html || [ $? = 1 ]
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         with:
           name: grades
           path: |
