@@ -260,7 +260,8 @@ fn the_workflow_s_command_annotates_each_problem_of_a_started_exercise() {
     let workspace = Workspace::new();
     let workflow = checkout().join("grader/authoring/starter/src/export/check.yml");
     let workflow = std::fs::read_to_string(workflow).unwrap();
-    let (_, command) = workflow.trim_end().split_once("run: cargo xtask ").unwrap();
+    let (_, rest) = workflow.split_once("run: cargo xtask ").unwrap();
+    let command = rest.lines().next().unwrap();
     workspace.run(command).expect(0, &["nothing to check"]);
 
     workspace.solve("nodes / 2");
