@@ -11,12 +11,12 @@ const MIN_LEN: usize = 2 << 10;
 
 /// Returns `None` if the value is small, or if it would not be read back as it is.
 pub(crate) fn encode<T: Value>(value: &T) -> Option<Vec<u8>> {
-    let bytes = postcard::to_allocvec(value).ok()?;
+    let bytes = postcard::to_vec(value).ok()?;
     if bytes.len() < MIN_LEN {
         return None;
     }
     let copy: T = postcard::from_bytes(&bytes).ok()?;
-    has_same_bytes(&postcard::to_allocvec(&copy).ok()?, &bytes).then_some(bytes)
+    has_same_bytes(&postcard::to_vec(&copy).ok()?, &bytes).then_some(bytes)
 }
 
 /// Compares two encodings. It ignores the order of their bytes, because a `HashMap` and its copy

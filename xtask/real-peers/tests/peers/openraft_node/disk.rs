@@ -56,7 +56,7 @@ impl Disk for FileDisk {
     }
 
     fn write(&self, changes: Changes) -> io::Result<()> {
-        let changes = postcard::to_allocvec(&changes).map_err(io::Error::other)?;
+        let changes = postcard::to_vec(&changes).map_err(io::Error::other)?;
         let length = u32::try_from(changes.len()).map_err(io::Error::other)?;
         let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
         file.write_all(&[&length.to_be_bytes()[..], &changes].concat())?;
