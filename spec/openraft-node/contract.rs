@@ -1,5 +1,6 @@
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
-use openraft::{Config, Entry, RaftLogReader, RaftNetworkFactory, RaftSnapshotBuilder, RaftTypeConfig};
+use openraft::type_config::alias::EntryOf as Entry;
+use openraft::{Config, RaftLogReader, RaftNetworkFactory, RaftSnapshotBuilder, RaftTypeConfig};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::io;
@@ -42,7 +43,10 @@ impl KvStateMachine {
     pub fn get(&self, key: &str) -> Option<Vec<u8>>;
 }
 
-impl RaftStateMachine<TypeConfig> for KvStateMachine {}
+impl RaftStateMachine<TypeConfig> for KvStateMachine {
+    type SnapshotData = Vec<u8>;
+}
+
 impl RaftSnapshotBuilder<TypeConfig> for KvStateMachine {}
 
 /// The connections of a node to the others.
@@ -123,8 +127,8 @@ pub struct TypeConfig;
 
 impl RaftTypeConfig for TypeConfig {}
 
-pub type LogId = openraft::LogId<u64>;
-pub type StorageError = openraft::StorageError<u64>;
+pub type LogId = openraft::type_config::alias::LogIdOf<TypeConfig>;
+pub type StorageError = io::Error;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Request {

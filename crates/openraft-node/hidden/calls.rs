@@ -19,7 +19,7 @@ pub(crate) enum LogCall {
     /// Removes `last` entries from the end of the log.
     Truncate {
         last: u64,
-        /// Whether to call `delete_conflict_logs` instead of `truncate`.
+        /// Whether to call `delete_conflict_logs` instead of `truncate_after`.
         by_old_name: bool,
     },
     /// Removes the first entry and this many after it. The log may end earlier.

@@ -6,12 +6,14 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, mpsc};
 
+use futures_util::stream;
 use openraft::storage::{RaftLogStorage, RaftStateMachine};
-use openraft::{CommittedLeaderId, Entry, EntryPayload, LogId, RaftSnapshotBuilder};
-use testbed::lock;
+use openraft::type_config::alias::EntryOf;
+use openraft::{Entry, EntryPayload, RaftSnapshotBuilder};
+use testbed::{check, lock};
 use tokio::time::{Duration, timeout};
 
-use super::api;
+use super::api::{self, LogId};
 
 /// A storage may write each of thousands of entries separately, and copying the disk is slow.
 const MAX_CRASH_POINTS: usize = 3;
@@ -98,36 +100,52 @@ impl api::Disk for TestDisk {
     }
 }
 
-pub(crate) fn log_id(term: u64, index: u64) -> LogId<u64> {
-    LogId::new(CommittedLeaderId::new(term, 1), index)
+pub(crate) fn log_id(term: u64, index: u64) -> LogId {
+    openraft::testing::log_id::<api::TypeConfig>(term, 1, index)
+}
+
+/// Applies entries as on a follower, where no client waits for a response.
+pub(crate) async fn apply(
+    machine: &mut api::KvStateMachine,
+    entries: impl IntoIterator<Item = EntryOf<api::TypeConfig>>,
+) {
+    let entries: Vec<_> = entries.into_iter().map(|entry| Ok((entry, None))).collect();
+    let applied = machine.apply(stream::iter(entries)).await;
+    check(
+        applied.is_ok(),
+        "apply",
+        &applied,
+        "`Ok`, even for an invalid request. Its entry is already committed, so a `StorageError` \
+         would stop every node. (1.4)",
+    );
 }
 
 /// Stores a snapshot that ends with `last`.
-pub(crate) async fn store_snapshot(storage: &api::MemStorage, last: LogId<u64>) {
+pub(crate) async fn store_snapshot(storage: &api::MemStorage, last: LogId) {
     let mut machine = api::KvStateMachine::open(storage.clone()).expect("the disk works");
     let entry = Entry {
         log_id: last,
         payload: EntryPayload::Blank,
     };
-    machine.apply([entry]).await.expect("blanks can be applied");
+    apply(&mut machine, [entry]).await;
     let mut builder = machine.get_snapshot_builder().await;
     builder.build_snapshot().await.expect("the disk works");
 }
 
 /// Whether a restart finds the log purged up to `last`.
-pub(crate) async fn is_purged(disk: &TestDisk, last: LogId<u64>) -> bool {
+pub(crate) async fn is_purged(disk: &TestDisk, last: LogId) -> bool {
     let mut opened = disk.after_crash().open_storage();
     let state = opened.get_log_state().await.expect("the disk works");
     state.last_purged_log_id == Some(last)
 }
 
 /// Purges the log up to `last`. A purge may wait for the snapshot that covers its entries, or be
-/// stored together with it (1.4). Only such a purge gets a snapshot, so that the tests of the log
+/// stored together with it (1.3). Only such a purge gets a snapshot, so that the tests of the log
 /// otherwise work without a state machine.
 pub(crate) async fn purge(
     storage: &mut api::MemStorage,
     disk: &TestDisk,
-    last: LogId<u64>,
+    last: LogId,
 ) -> Result<(), api::StorageError> {
     let clone = storage.clone();
     let mut purging = pin!(storage.purge(last));
@@ -145,7 +163,7 @@ pub(crate) async fn purge(
     }
 }
 
-pub(super) fn describe(id: Option<LogId<u64>>) -> String {
+pub(super) fn describe(id: Option<LogId>) -> String {
     id.map_or("none".to_owned(), |id| {
         format!("index {} of term {}", id.index, id.leader_id.term)
     })

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
-use openraft::{Entry, EntryPayload, RaftLogReader, Vote};
+use openraft::{EntryPayload, RaftLogReader, Vote};
 use testbed::strategy::{BoxedStrategy, Just, Strategy, any, edge, prop_oneof, vec};
 use testbed::{MANY, check, check_eq};
 
@@ -12,7 +12,7 @@ use super::calls::LogCall as Call;
 use super::sides::submission_side::{TestDisk, is_purged, log_id, purge, store_snapshot};
 use super::sides::{reference_side, submission_side};
 use super::succeeds;
-use crate::{LogId, MemStorage, StorageError, TypeConfig};
+use crate::{Entry, LogId, MemStorage, TypeConfig};
 
 const DURABLE_LOG: &str = "Everything that the storage reports as stored must be on its disk. A \
     crash at any moment must leave a log without a hole. (1.3)";
@@ -22,7 +22,7 @@ const DURABLE_LOG: &str = "Everything that the storage reports as stored must be
 const FAR_PURGES: [u64; 3] = [96, 253, (1 << 32) - 3];
 
 fn blank(index: u64) -> Entry<TypeConfig> {
-    Entry {
+    openraft::Entry {
         log_id: log_id(1, index),
         payload: EntryPayload::Blank,
     }
@@ -118,7 +118,7 @@ async fn committed_on_disk(disk: &TestDisk) -> Option<LogId> {
     reopened.read_committed().await.expect("the disk works")
 }
 
-async fn check_fails(name: &str, call: impl Future<Output = Result<(), StorageError>>) {
+async fn check_fails<E>(name: &str, call: impl Future<Output = Result<(), E>>) {
     let action = format!("whether {name} succeeds on a full disk");
     let rule = "A change that is not on the disk must not be reported as stored. (1.3)";
     check_eq(&action, succeeds(call).await, false, rule);
@@ -132,7 +132,7 @@ async fn changes_to_the_log_fail() {
     check_fails("append_to_log", storage.append_to_log(vec![blank(3)])).await;
 
     let mut storage = short_log_on_full_disk().await;
-    check_fails("truncate", storage.truncate(log_id(1, 1))).await;
+    check_fails("truncate_after", storage.truncate_after(Some(log_id(1, 0)))).await;
 }
 
 async fn saving_a_vote_fails() {
@@ -143,7 +143,7 @@ async fn saving_a_vote_fails() {
 
 async fn saving_the_commit_index_fails() {
     let (disk, mut storage) = short_log().await;
-    // A node that delays its reads instead need not store the commit index (1.6).
+    // Storing the commit index is optional (1.3).
     if committed_on_disk(&disk).await.is_none() {
         return;
     }
@@ -189,7 +189,7 @@ async fn a_clone_shares_the_commit_index() {
     let on_disk = committed_on_disk(&disk).await;
     let reported = storage.clone().read_committed().await;
     let reported = reported.expect("the disk works");
-    // Storing the commit index is optional (1.6), so the disk may lack it.
+    // Storing the commit index is optional (1.3), so the disk may lack it.
     check(
         reported >= on_disk,
         "read_committed of a clone",
@@ -258,9 +258,9 @@ async fn a_long_log_has_no_hole_after_a_crash_at_any_write() {
 
     let middle = MANY as u64 / 2;
     let crash_points = disk.record_crash_points();
-    let truncated = storage.truncate(log_id(1, middle)).await;
+    let truncated = storage.truncate_after(Some(log_id(1, middle - 1))).await;
     truncated.expect("the disk works");
-    check_crashes("truncate", crash_points, &disk, &mut storage).await;
+    check_crashes("truncate_after", crash_points, &disk, &mut storage).await;
 
     // A few entries must remain, or no hole could show.
     let crash_points = disk.record_crash_points();

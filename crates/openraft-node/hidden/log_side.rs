@@ -5,6 +5,7 @@ use std::ops::RangeBounds;
 use std::sync::Arc;
 
 use openraft::storage::{RaftLogStorage, RaftLogStorageExt};
+use openraft::type_config::alias::{EntryOf, VoteOf};
 use openraft::{Entry, EntryPayload, RaftLogReader, Vote};
 use testbed::{Side, View};
 use tokio::runtime::Runtime;
@@ -22,10 +23,11 @@ pub(crate) struct Log {
     storage: api::MemStorage,
     /// The term of each entry, by index.
     terms: BTreeMap<u64, u64>,
+    purged: Option<api::LogId>,
     next_index: u64,
     /// The term of the leader that appends entries.
     term: u64,
-    vote: Option<Vote<u64>>,
+    vote: Option<VoteOf<api::TypeConfig>>,
     checks_only_the_disk: bool,
 }
 
@@ -40,6 +42,7 @@ impl Default for Log {
             disk,
             storage,
             terms: BTreeMap::new(),
+            purged: None,
             next_index: 0,
             term: 1,
             vote: None,
@@ -72,6 +75,12 @@ impl Log {
         self.terms.keys().next().copied().unwrap_or(self.next_index)
     }
 
+    fn last_log_id(&self) -> Option<api::LogId> {
+        let last = self.terms.last_key_value();
+        last.map(|(&index, &term)| log_id(term, index))
+            .or(self.purged)
+    }
+
     /// Makes the call on the storage and on the model, unless the library would never make it.
     async fn perform(&mut self, call: &LogCall) -> StorageResult<()> {
         match *call {
@@ -83,7 +92,7 @@ impl Log {
                 self.term += u64::from(in_next_term);
                 let entries = self.append_to_model(entries);
                 if with_callback {
-                    self.storage.blocking_append(entries).await
+                    Ok(self.storage.blocking_append(entries).await?)
                 } else {
                     self.storage.append_to_log(entries).await
                 }
@@ -100,7 +109,7 @@ impl Log {
                 if by_old_name {
                     self.storage.delete_conflict_logs(log_id(term, since)).await
                 } else {
-                    self.storage.truncate(log_id(term, since)).await
+                    self.storage.truncate_after(self.last_log_id()).await
                 }
             }
             LogCall::Purge(offset) => {
@@ -108,6 +117,7 @@ impl Log {
                 let term = self.terms.get(&last).copied().unwrap_or(self.term);
                 self.terms.retain(|&index, _| index > last);
                 self.next_index = self.next_index.max(last + 1);
+                self.purged = Some(log_id(term, last));
                 purge(&mut self.storage, &self.disk, log_id(term, last)).await
             }
             LogCall::Restart => {
@@ -132,7 +142,7 @@ impl Log {
         }
     }
 
-    fn append_to_model(&mut self, count: u64) -> Vec<Entry<api::TypeConfig>> {
+    fn append_to_model(&mut self, count: u64) -> Vec<EntryOf<api::TypeConfig>> {
         let mut entries = Vec::new();
         for _ in 0..count {
             entries.push(Entry {

@@ -203,7 +203,13 @@ async fn a_valid_change_finishes_although_its_call_is_dropped(cluster: &Cluster,
 
 #[tokio::test(start_paused = true)]
 async fn a_change_that_takes_too_long_is_finished_later() {
-    let mut cluster = Cluster::new(3).await;
+    // A leader that hears from no majority for an election timeout answers `NotLeader` (1.6).
+    let config = Config {
+        election_timeout_min: 60_000,
+        election_timeout_max: 70_000,
+        ..Config::default()
+    };
+    let mut cluster = Cluster::with(3, config).await;
     cluster.start(4).await;
     let leader = cluster.leader().await;
     let added = cluster.node(leader).add_learner(info(4)).await;

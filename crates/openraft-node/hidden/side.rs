@@ -12,6 +12,6 @@ mod state {
     include!("state_side.rs");
 }
 
-pub(crate) use disk::{TestDisk, is_purged, log_id, purge, store_snapshot};
+pub(crate) use disk::{TestDisk, apply, is_purged, log_id, purge, store_snapshot};
 pub(crate) use log::Log;
 pub(crate) use state::State;

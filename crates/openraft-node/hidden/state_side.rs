@@ -4,13 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use openraft::storage::RaftStateMachine;
-use openraft::{Entry, EntryPayload, Membership, RaftSnapshotBuilder, Snapshot};
+use openraft::type_config::alias::{EntryOf, SnapshotOf};
+use openraft::{Entry, EntryPayload, Membership, RaftSnapshotBuilder};
 use testbed::{Side, View};
 use tokio::runtime::Runtime;
 
 use super::api;
 use super::calls::{JOINT_VOTERS, KEYS, Op, StateCall, VALID_KEYS};
-use super::disk::{TestDisk, describe, log_id};
+use super::disk::{TestDisk, apply, describe, log_id};
+
+type Snapshot = SnapshotOf<api::TypeConfig, Vec<u8>>;
 
 /// The terms soon reach two digits, where comparing `LogId`s as text goes wrong.
 const FIRST_TERM: u64 = 8;
@@ -29,7 +32,7 @@ pub(crate) struct State {
     runtime: Arc<Runtime>,
     disk: Arc<TestDisk>,
     machine: api::KvStateMachine,
-    log: Vec<Entry<api::TypeConfig>>,
+    log: Vec<EntryOf<api::TypeConfig>>,
     /// The state after each batch of entries, by the `LogId` of its last entry.
     history: BTreeMap<String, Observed>,
 }
@@ -80,16 +83,7 @@ impl Side<StateCall> for State {
 impl State {
     async fn perform(&mut self, call: &StateCall, view: &mut View) {
         match call {
-            StateCall::Apply(ops) => {
-                let responses = self.apply_all(ops).await;
-                view.equal(
-                    "the responses",
-                    responses,
-                    "`apply` returns one response for each entry, in order. The response is \
-                     `Error` for a request with an empty key, `Value` with the removed value for a \
-                     valid `Delete`, and `Ok` for every other entry. (1.4)",
-                );
-            }
+            StateCall::Apply(ops) => self.apply_all(ops).await,
             StateCall::Snapshot(meanwhile) => self.build_and_check_disk(meanwhile, view).await,
             StateCall::Send => {
                 let snapshot = self.build_and_check_current(view).await;
@@ -99,19 +93,17 @@ impl State {
         }
     }
 
-    /// Applies one batch of entries, and describes the responses.
-    async fn apply_all(&mut self, ops: &[Op]) -> Vec<String> {
+    /// Applies one batch of entries, and records the state after it.
+    async fn apply_all(&mut self, ops: &[Op]) {
         let first = self.log.len();
         for op in ops {
             self.log.push(entry(self.log.len() as u64, op));
         }
-        let responses = self.machine.apply(self.log[first..].to_vec()).await;
-        let responses = responses.expect("each entry can be applied");
+        apply(&mut self.machine, self.log[first..].to_vec()).await;
 
         let state = observe(&self.machine).await;
         let last = self.log.last().map(|entry| entry.log_id);
         self.history.insert(describe(last), state);
-        responses.iter().map(describe_response).collect()
     }
 
     async fn build_and_check_disk(&mut self, meanwhile: &[Op], view: &mut View) {
@@ -132,17 +124,14 @@ impl State {
         );
     }
 
-    async fn build_and_check_current(&mut self, view: &mut View) -> Snapshot<api::TypeConfig> {
+    async fn build_and_check_current(&mut self, view: &mut View) -> Snapshot {
         let mut builder = self.machine.get_snapshot_builder().await;
         let built = builder.build_snapshot().await.expect("the disk works");
 
         // The storage may keep an earlier snapshot that ends with the same entry.
         let current = self.machine.get_current_snapshot().await;
-        let is_equivalent = current.expect("the disk works").is_some_and(|current| {
-            let has_other_id = current.meta.snapshot_id != built.meta.snapshot_id;
-            current.meta.last_log_id == built.meta.last_log_id
-                && (has_other_id || current.snapshot.get_ref() == built.snapshot.get_ref())
-        });
+        let current = current.expect("the disk works");
+        let is_equivalent = current.is_some_and(|current| current.meta == built.meta);
         view.equal(
             "whether `get_current_snapshot` returns the snapshot that was built",
             is_equivalent,
@@ -152,7 +141,7 @@ impl State {
     }
 
     /// Installs the snapshot on another node, which then takes the place of this one.
-    async fn move_to_follower(&mut self, snapshot: Snapshot<api::TypeConfig>, view: &mut View) {
+    async fn move_to_follower(&mut self, snapshot: Snapshot, view: &mut View) {
         let disk = Arc::<TestDisk>::default();
         let mut receiver = disk.open_machine();
         let clone = receiver.clone();
@@ -161,13 +150,12 @@ impl State {
         let indexes = 0..self.log.len().saturating_sub(1) as u64;
         for (index, key) in indexes.zip(VALID_KEYS) {
             let stale = entry(index, &Op::Set(key, vec![99]));
-            receiver.apply([stale]).await.expect("sets can be applied");
+            apply(&mut receiver, [stale]).await;
         }
 
-        let buffer = receiver.begin_receiving_snapshot().await;
-        let mut buffer = buffer.expect("the disk works");
-        *buffer = *snapshot.snapshot;
-        let installed = receiver.install_snapshot(&snapshot.meta, buffer).await;
+        let installed = receiver
+            .install_snapshot(&snapshot.meta, snapshot.snapshot)
+            .await;
         installed.expect("the disk works");
 
         let sent = observe(&self.machine).await;
@@ -210,8 +198,7 @@ impl State {
         let (last, _) = self.machine.applied_state().await.expect("the disk works");
         let next = last.map_or(0, |last| last.index as usize + 1);
         if next < self.log.len() {
-            let applied = self.machine.apply(self.log[next..].to_vec()).await;
-            applied.expect("each entry can be applied");
+            apply(&mut self.machine, self.log[next..].to_vec()).await;
         }
     }
 }
@@ -238,15 +225,7 @@ async fn observe(machine: &api::KvStateMachine) -> Observed {
     }
 }
 
-/// Leaves out the text of an error, which is not graded.
-fn describe_response(response: &api::Response) -> String {
-    match response {
-        api::Response::Error(_) => "Error".to_owned(),
-        other => format!("{other:?}"),
-    }
-}
-
-fn entry(index: u64, op: &Op) -> Entry<api::TypeConfig> {
+fn entry(index: u64, op: &Op) -> EntryOf<api::TypeConfig> {
     let payload = match *op {
         Op::Set(key, ref value) => EntryPayload::Normal(api::Request::Set {
             key: key.to_owned(),
@@ -276,5 +255,5 @@ fn membership(voters: u64) -> Membership<u64, api::NodeInfo> {
         let addr = format!("node-{id}");
         nodes.insert(id, api::NodeInfo { id, addr });
     }
-    Membership::new(configs, nodes)
+    Membership::new(configs, nodes).expect("each voter has an address")
 }

@@ -3,14 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::network::RPCOption;
+use openraft::RaftNetworkFactory;
+use openraft::network::{NetVote, RPCOption};
 use openraft::raft::VoteRequest;
-use openraft::{RaftNetwork, RaftNetworkFactory, Vote};
 use tokio::io::duplex;
 use tokio::time::{sleep, timeout};
 
 use super::nodes::{Nodes, in_time, member};
-use crate::{Connecting, Connection, Connector, NetworkImpl, RaftNode};
+use crate::{Connecting, Connection, Connector, NetworkImpl, RaftNode, Vote};
 
 /// Every address leads to this node, which begins to answer a connection after 100 ms.
 struct SlowNode(RaftNode);
@@ -33,7 +33,7 @@ async fn network_to_node_2() -> NetworkImpl {
 }
 
 /// Asks node `to` to vote for node 1, and returns the vote in its answer.
-async fn ask(network: &mut NetworkImpl, to: u64, term: u64) -> Result<Vote<u64>, String> {
+async fn ask(network: &mut NetworkImpl, to: u64, term: u64) -> Result<Vote, String> {
     let mut client = network.new_client(to, &member(to)).await;
     let request = VoteRequest::new(Vote::new(term, 1), None);
     let answer = in_time(
@@ -77,5 +77,25 @@ async fn a_node_does_not_vote_in_the_name_of_another() {
         answer.is_err(),
         "node 2 should close the connection when a request names node 3, or it counts twice; got \
          {answer:?}"
+    );
+}
+
+/// Every attempt to connect hangs, as it does if a firewall drops the packets.
+struct Silence;
+
+impl Connector for Silence {
+    fn connect(&self, _addr: &str) -> Connecting {
+        Box::pin(std::future::pending())
+    }
+}
+
+/// Section 1.5, no hint.
+#[test_kit::test(start_paused = true)]
+async fn a_request_to_a_silent_node_ends() {
+    let mut network = NetworkImpl::with_connector(Arc::new(Silence));
+    let answer = ask(&mut network, 2, 5).await;
+    assert!(
+        answer.is_err(),
+        "the request should fail once its time limit of a second is over; got {answer:?}"
     );
 }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use super::nodes::{Nodes, member, set};
 use crate::{MemoryDisk, Response};
 
-/// Section 1.6, hint 2.
+/// Section 1.6, hint 1.
 #[test_kit::test(start_paused = true)]
 async fn a_restarted_leader_reads_the_last_write() {
     let nodes = Nodes::default();
@@ -42,7 +42,6 @@ async fn a_restarted_leader_reads_the_last_write() {
     assert_eq!(
         read,
         Ok(Some(vec![100])),
-        "the first read after the leader's restart should show the last of 100 writes: does \
-         `read_committed` return what `save_committed` was given?"
+        "the first read after the leader's restart should show the last of 100 writes"
     );
 }

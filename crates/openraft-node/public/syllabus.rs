@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use openraft::storage::RaftLogStorage;
-use openraft::{CommittedLeaderId, Config, Entry, EntryPayload};
+use openraft::vote::RaftLeaderId;
+use openraft::vote::leader_id_adv::CommittedLeaderId;
+use openraft::{Config, Entry, EntryPayload};
 use tokio::time::sleep;
 
 use super::nodes::set;

@@ -1,32 +1,31 @@
 //! Requests to other nodes.
 
 use std::collections::HashMap;
-use std::error::Error;
 use std::io;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use openraft::error::{
-    InstallSnapshotError, NetworkError, PayloadTooLarge, RPCError, RaftError, RemoteError,
-    Unreachable,
-};
+use openraft::errors::{RPCError, RaftError, ReplicationClosed, StreamingError, Unreachable};
 use openraft::network::{Backoff, RPCOption};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse,
-    VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendResult, SnapshotResponse, StreamAppendResult, VoteRequest,
+    VoteResponse,
 };
-use openraft::{RaftNetwork, RaftNetworkFactory};
+use openraft::{OptionalSend, RaftNetworkFactory, RaftNetworkV2};
 use serde::de::DeserializeOwned;
 // solution
 use tokio::io::AsyncWriteExt;
 // end solution
+use tokio::time::timeout;
 
 use crate::wire::{Envelope, PeerRequest, Tcp, encode, receive};
-use crate::{Connection, Connector, NodeInfo, TypeConfig};
+use crate::{Connection, Connector, NodeInfo, Snapshot, TypeConfig, Vote};
 
-/// How long the library waits before it retries an unreachable node. This is shorter than an
-/// election timeout, so a restarted follower hears from its leader in time.
+/// How long the library waits before it retries an unreachable node. Its default grows to a second,
+/// during which a restarted follower would get no entries.
 const RETRY_AFTER: Duration = Duration::from_millis(50);
+/// The extra time that a request gets for its size, which is enough for a link of 8 Mbit/s.
+const MICROS_PER_BYTE: u64 = 1;
 
 /// Connections without a request in flight, by address.
 type Idle = HashMap<String, Vec<Box<dyn Connection>>>;
@@ -96,18 +95,32 @@ impl Peer {
         encode(&Envelope { to, request })
     }
 
-    async fn call<T, E>(
+    /// Encodes the first entries of `rpc`, halving their number until they fit in a message. The
+    /// answer names the last one that was accepted, and the library continues from there.
+    fn encode_entries(&self, mut rpc: AppendEntriesRequest<TypeConfig>) -> io::Result<Vec<u8>> {
+        loop {
+            let message = self.encode(PeerRequest::AppendEntries(rpc.clone()));
+            if message.is_ok() || rpc.entries.len() <= 1 {
+                return message;
+            }
+            rpc.entries.truncate(rpc.entries.len() / 2);
+        }
+    }
+
+    /// Returns the other node's answer. The library enforces no time limit, and would send this
+    /// node nothing more while it waits.
+    async fn call<T: DeserializeOwned>(
         &self,
         message: &[u8],
-    ) -> Result<T, RPCError<u64, NodeInfo, RaftError<u64, E>>>
-    where
-        T: DeserializeOwned,
-        E: Error + DeserializeOwned,
-    {
-        let answer = self.exchange(message).await;
-        let answer: Result<T, RaftError<u64, E>> =
-            answer.map_err(|error| Unreachable::new(&error))?;
-        Ok(answer.map_err(|error| RemoteError::new(self.id, error))?)
+        option: &RPCOption,
+    ) -> Result<T, Unreachable<TypeConfig>> {
+        let transmission = Duration::from_micros(message.len() as u64 * MICROS_PER_BYTE);
+        let limit = option.soft_ttl() + transmission;
+        let in_time = timeout(limit, self.exchange(message)).await;
+        let received = in_time.map_err(Unreachable::from_string)?;
+        let answer: Result<T, RaftError<TypeConfig>> =
+            received.map_err(Unreachable::from_string)?;
+        answer.map_err(Unreachable::from_string)
     }
 
     /// Sends a request and reads its answer. If an idle connection turns out to be closed, the
@@ -124,9 +137,8 @@ impl Peer {
         self.exchange_over(connection, message).await
     }
 
-    /// Returns the connection to the pool only after the answer has been read. If the library drops
-    /// this future at a timeout, the connection is closed, so no other request gets the late
-    /// answer.
+    /// Returns the connection to the pool only after the answer has been read. If this future is
+    /// dropped at a timeout, the connection is closed, so no other request gets the late answer.
     async fn exchange_over<T: DeserializeOwned>(
         &self,
         mut connection: Box<dyn Connection>,
@@ -142,54 +154,60 @@ impl Peer {
 }
 
 // given
-impl RaftNetwork<TypeConfig> for Peer {
+impl RaftNetworkV2<TypeConfig> for Peer {
+    type SnapshotData = Vec<u8>;
+
     async fn append_entries(
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
-        _option: RPCOption,
-    ) -> Result<AppendEntriesResponse<u64>, RPCError<u64, NodeInfo, RaftError<u64>>> {
+        option: RPCOption,
+    ) -> Result<AppendResult<TypeConfig>, RPCError<TypeConfig>> {
         // solution
-        let fewer = rpc.entries.len() as u64 / 2;
-        let message = self.encode(PeerRequest::AppendEntries(rpc));
-        // The library then sends fewer entries. A single one always fits.
-        let message = message.map_err(|_| PayloadTooLarge::new_entries_hint(fewer.max(1)))?;
-        self.call(&message).await
+        let message = self.encode_entries(rpc).map_err(Unreachable::from_string)?;
+        let answer: StreamAppendResult<TypeConfig> = self.call(&message, &option).await?;
+        Ok(answer.map_err(Into::into))
         // end solution
         // starter: todo!()
     }
 
     async fn vote(
         &mut self,
-        rpc: VoteRequest<u64>,
-        _option: RPCOption,
-    ) -> Result<VoteResponse<u64>, RPCError<u64, NodeInfo, RaftError<u64>>> {
+        rpc: VoteRequest<TypeConfig>,
+        option: RPCOption,
+    ) -> Result<VoteResponse<TypeConfig>, RPCError<TypeConfig>> {
         // solution
         let message = self.encode(PeerRequest::Vote(rpc));
-        let message = message.map_err(|error| NetworkError::new(&error))?;
-        self.call(&message).await
+        let message = message.map_err(Unreachable::from_string)?;
+        Ok(self.call(&message, &option).await?)
         // end solution
         // starter: todo!()
     }
 
-    async fn install_snapshot(
+    async fn full_snapshot(
         &mut self,
-        rpc: InstallSnapshotRequest<TypeConfig>,
-        _option: RPCOption,
-    ) -> Result<
-        InstallSnapshotResponse<u64>,
-        RPCError<u64, NodeInfo, RaftError<u64, InstallSnapshotError>>,
-    > {
+        vote: Vote,
+        snapshot: Snapshot,
+        cancel: impl Future<Output = ReplicationClosed> + OptionalSend + 'static,
+        option: RPCOption,
+    ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
         // solution
-        let message = self.encode(PeerRequest::InstallSnapshot(rpc));
-        let message = message.map_err(|error| NetworkError::new(&error))?;
-        self.call(&message).await
+        let Snapshot { meta, snapshot } = snapshot;
+        let len = snapshot.len();
+        let message = self.encode(PeerRequest::InstallSnapshot { vote, meta, len });
+        let mut message = message.map_err(Unreachable::from_string)?;
+        message.extend(snapshot);
+        tokio::select! {
+            biased;
+            closed = cancel => Err(closed.into()),
+            answer = self.call(&message, &option) => Ok(answer?),
+        }
         // end solution
         // starter: todo!()
     }
 
     // solution
-    fn backoff(&self) -> Backoff {
-        Backoff::new(std::iter::repeat(RETRY_AFTER))
+    fn backoff(&self) -> Option<Backoff> {
+        Some(Backoff::new(std::iter::repeat(RETRY_AFTER)))
     }
     // end solution
 }

@@ -72,7 +72,6 @@ fn config(random: &mut Random) -> Config {
         election_timeout_max: 6 * heartbeat_interval,
         snapshot_policy: SnapshotPolicy::LogsSinceLast([2, 4, 8][random.below(3)]),
         max_in_snapshot_log_to_keep: [0, 0, 2][random.below(3)],
-        snapshot_max_chunk_size: [8, default.snapshot_max_chunk_size][random.below(2)],
         max_payload_entries: [2, default.max_payload_entries][random.below(2)],
         ..default
     }
@@ -178,7 +177,8 @@ async fn one_voter_has_all_values(
         for register in registers {
             is_done &= register.read(cluster, leader).await?;
         }
-        if !is_done {
+        // Each repeated change would postpone the moment at which a removed leader steps down.
+        if metrics.membership != [voter] {
             let _ = in_time("change_membership", leader.change_membership(vec![voter])).await?;
         }
         Ok(is_done.then_some(()))
@@ -224,7 +224,6 @@ async fn operator(
     let _ = timeout(WORKLOAD, initialize(cluster, founders)).await;
     let joiner = founders + 1;
     let mut voters: Vec<_> = (1..=founders).filter(|_| random.below(3) > 0).collect();
-    let may_remove_leader = 2 * voters.len() as u64 > founders;
     voters.push(joiner);
 
     let mut has_log = false;
@@ -241,11 +240,6 @@ async fn operator(
             continue;
         }
 
-        // A change that removes the leader must keep a majority of the old voters (1.8).
-        let mut voters = voters.clone();
-        if !may_remove_leader {
-            voters.push(leader.metrics().id);
-        }
         let change = in_time(
             "change_membership",
             leader.change_membership(voters.clone()),

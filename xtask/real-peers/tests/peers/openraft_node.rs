@@ -7,9 +7,10 @@ mod slow_link;
 
 use std::sync::Arc;
 
-use libtest_mimic::Trial;
-use openraft::testing::{StoreBuilder, Suite};
-use openraft_node::{KvStateMachine, MemStorage, StorageError, TypeConfig};
+use libtest_mimic::{Failed, Trial};
+use openraft::StorageError;
+use openraft::testing::log::{StoreBuilder, Suite};
+use openraft_node::{KvStateMachine, MemStorage, TypeConfig};
 use real_peers::test;
 use tempfile::TempDir;
 
@@ -29,7 +30,7 @@ pub fn tests() -> Vec<Trial> {
             crashes::restarted_leader,
         ),
         test(
-            "on 100 Mbit/s a write of 1 MiB needs a longer heartbeat",
+            "on 100 Mbit/s writes of 1 MiB arrive",
             &[],
             slow_link::large_writes,
         ),
@@ -41,14 +42,18 @@ pub fn tests() -> Vec<Trial> {
         test(
             "openraft's storage suite accepts the storage in memory",
             &[],
-            || Ok(Suite::test_all(Storage::InMemory)?),
+            || run_suite(Storage::InMemory),
         ),
         test(
             "openraft's storage suite accepts the storage on a disk",
             &[],
-            || Ok(Suite::test_all(Storage::OnDisk)?),
+            || run_suite(Storage::OnDisk),
         ),
     ]
+}
+
+fn run_suite(storage: Storage) -> Result<(), Failed> {
+    Ok(testbed::paused_runtime!().block_on(Suite::test_all(storage))?)
 }
 
 /// Both kinds of storage share a type, because the whole suite is compiled once for each type.
@@ -58,15 +63,18 @@ enum Storage {
 }
 
 impl StoreBuilder<TypeConfig, MemStorage, KvStateMachine, TempDir> for Storage {
-    async fn build(&self) -> Result<(TempDir, MemStorage, KvStateMachine), StorageError> {
+    async fn build(
+        &self,
+    ) -> Result<(TempDir, MemStorage, KvStateMachine), StorageError<TypeConfig>> {
         let folder = TempDir::new().expect("a temporary folder");
         let storage = match self {
             Self::InMemory => MemStorage::new(),
             Self::OnDisk => {
                 let disk = FileDisk::open(&folder.path().join("disk")).expect("an empty file");
-                MemStorage::open(Arc::new(disk))?
+                MemStorage::open(Arc::new(disk)).expect("an empty disk")
             }
         };
-        Ok((folder, storage.clone(), KvStateMachine::open(storage)?))
+        let machine = KvStateMachine::open(storage.clone()).expect("an empty storage");
+        Ok((folder, storage, machine))
     }
 }

@@ -140,8 +140,7 @@ pub fn killed_nodes() -> Result<(), Failed> {
     Ok(())
 }
 
-/// Checks the first read after a full restart. It could be stale, because openraft restores a
-/// leader without an election, and its first message to a follower covers only part of a long log.
+/// Checks the first read after a full restart, which must wait until the long log is applied again.
 pub fn restarted_leader() -> Result<(), Failed> {
     const WRITES: u32 = 1_000;
     // With the library's default threshold, these writes do not trigger a snapshot.
@@ -154,14 +153,16 @@ pub fn restarted_leader() -> Result<(), Failed> {
         server.kill()?;
     }
 
-    // Restart the leader first, so that it stays leader and the read has to wait for the others.
+    // Restart the leader first, so that it can win the election as soon as the others are back.
     cluster.restart(leader)?;
     let client = cluster.clients[leader].clone();
     let first_read = std::thread::spawn(move || {
         let start = Instant::now();
         while start.elapsed() < TIMEOUT {
             match ask(&client, "get\tkey") {
-                Ok(answer) if answer.starts_with("Err(Network") => {}
+                Ok(answer)
+                    if answer.starts_with("Err(Network")
+                        || answer == "Err(Not leader, leader is None)" => {}
                 answer => return answer.ok().filter(|answer| !answer.starts_with("Err")),
             }
         }

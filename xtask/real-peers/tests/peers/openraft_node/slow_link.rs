@@ -1,5 +1,5 @@
-//! Checks the figures in section 1.5 of the handout: the library's timeouts must suffice at 100
-//! Mbit/s. The links are simulated in memory, with the clock paused.
+//! Checks that large messages get enough time on a link of 100 Mbit/s, with the default settings.
+//! The links are simulated in memory, with the clock paused.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -82,21 +82,6 @@ async fn write(node: &RaftNode, key: u8, bytes: usize) -> Result<Response, RaftE
 pub fn large_writes() -> Result<(), Failed> {
     paused_runtime!().block_on(async {
         let [leader, _] = leader_and_empty_node(Config::default()).await?;
-        leader.add_learner(info(2)).await?;
-        leader.change_membership(vec![1, 2]).await?;
-        let written = write(&leader, 0, MAX_REQUEST_BYTES).await;
-        assert!(
-            matches!(written, Err(RaftError::Network(_))),
-            "1 MiB takes 84 ms and the default allows 50 ms, so expected `Network`; got {written:?}"
-        );
-
-        let config = Config {
-            heartbeat_interval: 500,
-            election_timeout_min: 1_500,
-            election_timeout_max: 3_000,
-            ..Config::default()
-        };
-        let [leader, _] = leader_and_empty_node(config).await?;
         // Together, these writes make the longest message that `encode` allows.
         for key in 0..4 {
             write(&leader, key, MAX_REQUEST_BYTES - 1_000).await?;
@@ -104,11 +89,11 @@ pub fn large_writes() -> Result<(), Failed> {
         assert_eq!(
             leader.add_learner(info(2)).await,
             Ok(()),
-            "4 MiB of entries within 500 ms"
+            "4 MiB of entries should arrive, although they take longer than a heartbeat interval"
         );
         leader.change_membership(vec![1, 2]).await?;
         let written = write(&leader, 4, MAX_REQUEST_BYTES).await;
-        assert_eq!(written, Ok(Response::Ok), "1 MiB within 500 ms");
+        assert_eq!(written, Ok(Response::Ok), "a write of 1 MiB");
         Ok(())
     })
 }
