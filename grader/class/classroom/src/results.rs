@@ -3,6 +3,7 @@
 
 mod case;
 mod loss;
+mod marking;
 mod settings;
 mod standings;
 mod timing;
@@ -32,6 +33,8 @@ pub struct Results {
     pub left: BTreeSet<StudentKey>,
     /// The exercises that have been graded or count for the final mark, in course order.
     pub exercises: Vec<Standings>,
+    /// The free late days that each student has left, if the class has any.
+    pub(crate) late_days_left: BTreeMap<StudentKey, u32>,
     /// The students, each with an exercise or column from which they are excused.
     pub(crate) excused: BTreeSet<(StudentKey, String)>,
     /// The doubts that need attention even if they reach no student, each with its exercise.
@@ -128,7 +131,10 @@ impl Results {
                     .chain(rows)
                     .map(|(kind, it)| (kind, name.to_owned(), it)),
             );
+            let marks = graded.assessed.marks.as_ref();
             exercises.push(Standings {
+                edits: marks.map(|it| it.edits().clone()).unwrap_or_default(),
+                marks_files: marks.map(|it| it.files().clone()).unwrap_or_default(),
                 is_graded: attempted.iter().any(|known| known == name),
                 scale: graded.scale,
                 due: rules.due(name),
@@ -141,7 +147,13 @@ impl Results {
         exercises.sort_by_key(|it| names.iter().position(|name| *name == it.exercise.name));
 
         let redundant = settings.finish(&exercises, &mut general);
+        let allowed = rules.late_days();
+        late_days.retain(|_, _| allowed > 0);
+        let days_left = late_days
+            .iter()
+            .map(|(key, days)| (*key, allowed.saturating_sub(days.used)));
         Ok(Self {
+            late_days_left: days_left.collect(),
             error_for_final_marks: settings.error_for_final_marks().map(str::to_owned),
             students,
             left,
@@ -186,13 +198,14 @@ impl Results {
         doubts
     }
 
-    /// Stores what later commands compare with: the points from which `correct` starts, and the marks
-    /// that have been filled in since closing. Also fills in which points have changed.
+    /// Stores what later commands compare with: the points from which `correct` starts, the markers'
+    /// cells, and the marks that have been filled in since closing. Also fills in which points have changed.
     pub fn store(&mut self, gradebook: &mut Gradebook) -> Result<(), GradebookError> {
         gradebook.all_or_nothing(|gradebook| {
             for standings in self.exercises.iter_mut().filter(|it| it.is_graded) {
                 standings.store_reported(gradebook)?;
                 let name = &standings.exercise.name;
+                gradebook.keep_mark_cells(name, &standings.edits.new, &standings.edits.replaced)?;
                 let mut closings = BTreeMap::new();
                 let mut points = BTreeMap::new();
                 for entry in &standings.entries {

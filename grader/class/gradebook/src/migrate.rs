@@ -430,10 +430,13 @@ CREATE TABLE ungraded_2 (
     detail        TEXT NOT NULL,
     submitted_at  TEXT,
     upload_number INTEGER,
-    source        TEXT NOT NULL
+    source        TEXT NOT NULL,
+    -- For a push that was tested but does not count: its digest, and the key of its cached result.
+    content       TEXT,
+    fingerprint   TEXT
 ) STRICT;
 INSERT INTO ungraded_2
-    SELECT student, exercise, reason, detail, submitted_at, NULL, '' FROM ungraded;
+    SELECT student, exercise, reason, detail, submitted_at, NULL, '', NULL, NULL FROM ungraded;
 DROP TABLE ungraded;
 ALTER TABLE ungraded_2 RENAME TO ungraded;
 CREATE INDEX ungraded_student ON ungraded (student);
@@ -462,5 +465,22 @@ DROP TABLE overlay;
 DROP TABLE unknown_overlay;
 DROP TABLE download;
 DROP TABLE undated_download;
+
+-- Each cell that has been read from the markers' tables (JSON).
+CREATE TABLE mark_cell (
+    id          INTEGER PRIMARY KEY,
+    exercise    TEXT NOT NULL,
+    cell        TEXT NOT NULL,
+    is_replaced INTEGER NOT NULL DEFAULT 0
+) STRICT;
+
+-- The attempts for which it is unknown which documents the markers have read.
+CREATE TABLE marked_as_code (
+    exercise TEXT NOT NULL,
+    label    TEXT NOT NULL,
+    content  TEXT NOT NULL,
+    PRIMARY KEY (exercise, label, content)
+) STRICT, WITHOUT ROWID;
+INSERT INTO marked_as_code SELECT DISTINCT exercise, label, content FROM attempt;
 ",
 ];

@@ -18,6 +18,8 @@ pub enum Ungraded {
     NoVerdict,
     /// A push could not be graded, or the log of pushes may lack one.
     UnreadPush,
+    /// A push was tested, but does not count unless the instructor says so.
+    UncountedPush,
     /// The submission is a draft, or has no files.
     LeftAside,
     /// The roster says that the student has submitted, but the download lacks their work.
@@ -50,6 +52,10 @@ pub struct Pending {
     pub upload_number: Option<i64>,
     /// The name of the download that this was found in. It is empty if that is unknown.
     pub source: String,
+    /// For an [`UncountedPush`](Ungraded::UncountedPush), the digest of the work.
+    pub content: Option<String>,
+    /// For such a push, the key under which its result is cached.
+    pub fingerprint: Option<String>,
 }
 
 impl Pending {
@@ -61,16 +67,19 @@ impl Pending {
             submitted_at: None,
             upload_number: None,
             source: String::new(),
+            content: None,
+            fingerprint: None,
         }
     }
 }
 
 impl Ungraded {
     /// The reasons that a run stores. The others follow from the attempts.
-    const STORED: [Self; 9] = [
+    const STORED: [Self; 10] = [
         Self::OtherShard,
         Self::NoVerdict,
         Self::UnreadPush,
+        Self::UncountedPush,
         Self::LeftAside,
         Self::NotInDownload,
         Self::MaybeUnidentified,
@@ -85,6 +94,7 @@ impl Ungraded {
             Self::OtherShard => "in another shard",
             Self::NoVerdict => "no verdict",
             Self::UnreadPush => "push not graded",
+            Self::UncountedPush => "push not counted",
             Self::LeftAside => "draft or text only",
             Self::NotInDownload => "not in the download",
             Self::MaybeUnidentified => "perhaps unidentified",
@@ -125,6 +135,8 @@ impl Gradebook {
                 submitted_at: time_in(row, "submitted_at")?,
                 upload_number: row.get("upload_number")?,
                 source: row.get("source")?,
+                content: row.get("content")?,
+                fingerprint: row.get("fingerprint")?,
             };
             Ok((row.get("student")?, pending))
         })?;
@@ -145,7 +157,7 @@ impl Gradebook {
             tx.execute("DELETE FROM ungraded WHERE exercise = ?", [exercise])?;
             let mut insert = tx.prepare(
                 "INSERT INTO ungraded (student, exercise, reason, detail, submitted_at, \
-                 upload_number, source) VALUES (?, ?, ?, ?, ?, ?, ?)",
+                 upload_number, source, content, fingerprint) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
             )?;
             for (student, all) in students {
                 for pending in all {
@@ -157,6 +169,8 @@ impl Gradebook {
                         pending.submitted_at.map(|time| time.to_string()),
                         pending.upload_number,
                         pending.source,
+                        pending.content,
+                        pending.fingerprint,
                     ])?;
                 }
             }

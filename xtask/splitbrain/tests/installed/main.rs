@@ -1,6 +1,7 @@
 //! Tests the program as it runs once installed, outside any checkout.
 
 #[cfg(target_os = "linux")]
+mod answers;
 mod assignment;
 #[cfg(target_os = "linux")]
 mod by_hand;
@@ -11,6 +12,8 @@ mod clusters;
 #[cfg(target_os = "linux")]
 mod confinement;
 #[cfg(target_os = "linux")]
+mod documents;
+#[cfg(target_os = "linux")]
 mod doubts;
 #[cfg(target_os = "linux")]
 mod downloads;
@@ -20,10 +23,13 @@ mod evidence;
 mod exams;
 #[cfg(target_os = "linux")]
 mod git;
+mod git_guide;
 #[cfg(target_os = "linux")]
 mod guesses;
 #[cfg(target_os = "linux")]
 mod input;
+#[cfg(target_os = "linux")]
+mod markers;
 #[cfg(target_os = "linux")]
 mod marks;
 #[cfg(target_os = "linux")]

@@ -1,9 +1,12 @@
 //! What time has done to one student's points, and the doubts about that.
 
+use std::cmp::{Ordering, Reverse};
+
 use gradebook::Attempt;
 use gradebook::calculation::{Calculation, Lateness, difference};
 use gradebook::rules::{Conditions, Counting, end_of_minute};
 use gradebook::standing::{calculate, lateness_of};
+use gradebook::worth::HandMark;
 use verdict::score::Points;
 
 use super::case::{Case, Finding};
@@ -141,6 +144,59 @@ impl Case<'_> {
             );
             (Kind::OtherDeadline, detail)
         })
+    }
+
+    /// Detects a push that does not count, but would earn more or use fewer late days if it did.
+    pub(super) fn better_push(&self) -> Option<Finding> {
+        let pushes = self.graded.uncounted.get(&self.student.key)?;
+        // Markers have not read it, so all attempts are compared as if they had full marks.
+        let criteria = self.rules.by_hand(self.graded.name());
+        let worth = |attempt: &Attempt| {
+            let mut attempt = attempt.clone();
+            attempt.marks = criteria.iter().map(HandMark::full).collect();
+            let calculation = calculate(&[attempt], &self.conditions);
+            (calculation.points(), Reverse(calculation.late_days()))
+        };
+        let now = self
+            .standing()
+            .map_or_else(Default::default, |it| worth(&it.attempt));
+        // A document that no attempt has may earn better marks, unless the one that counts is newer.
+        let has_new_document = |push: &Attempt| {
+            let counts = self
+                .standing()
+                .map(|it| &it.attempt)
+                .filter(|it| !it.documents().is_empty());
+            !push.documents().is_empty()
+                && self
+                    .attempts
+                    .iter()
+                    .all(|it| it.documents() != push.documents())
+                && counts.is_none_or(|it| {
+                    push.handed_in_at.is_none() || push.handed_in_at > it.handed_in_at
+                })
+        };
+        let is_better = |push: &Attempt| match worth(push).cmp(&now) {
+            Ordering::Less => false,
+            Ordering::Equal => now.0 > Points::ZERO && has_new_document(push),
+            Ordering::Greater => push.verdict.points > Some(Points::ZERO) || has_new_document(push),
+        };
+        let better = pushes.iter().filter(|(push, _)| is_better(push));
+        let (best, detail) = better.max_by_key(|(push, _)| worth(push))?;
+
+        let points = best.verdict.points.unwrap_or_default();
+        let document = if has_new_document(best) {
+            ", and a new document,"
+        } else {
+            ""
+        };
+        let when = best
+            .handed_in_at
+            .map(|time| local_time(time, &self.rules.zone()));
+        let when = when.map_or(String::new(), |time| format!(" on {time}"));
+        let text = format!(
+            "work with {points} points in the tests{document} was pushed{when}, but {detail}"
+        );
+        Some((Kind::UnreadPush, text))
     }
 
     /// Returns the points of the best attempt that was on time, if the best attempt counts.

@@ -8,7 +8,9 @@ use super::cells::{
 };
 use super::columns::{self, Column, find, simplify};
 use super::error::RosterError;
-use super::no_student::{is_canvas_test_student, is_preview_user, is_summary};
+use super::no_student::{
+    is_canvas_test_student, is_classroom_50_staff, is_preview_user, is_summary,
+};
 use super::worksheet;
 use crate::participant::{Identifier, number_at_end};
 use crate::person::{Id, IdKind, Person};
@@ -16,6 +18,8 @@ use crate::table::{Row, Table};
 
 /// The columns of a roster that identify the students.
 pub(super) struct Layout {
+    /// Whether the table only refers to known students, so that one intact id in a row is enough.
+    pub(super) needs_one_id: bool,
     ids: Vec<(IdKind, usize)>,
     /// The word before each participant number, if the roster is a Moodle worksheet.
     pub(super) participant: Option<String>,
@@ -48,6 +52,12 @@ impl Layout {
         .into_iter()
         .filter_map(|kind| Some((kind, find(headers, Column::Id(kind))?)))
         .collect();
+        // Classroom 50 has GitHub's number for an account here, and its login under `username`.
+        let is_number_of_account = |at: usize| {
+            let mut cells = table.cells(at).map(str::trim).filter(|it| !it.is_empty());
+            Some(at) == table.column(&["github_id"]) && cells.all(crate::names::is_number)
+        };
+        ids.retain(|(_, at)| !is_number_of_account(*at));
         if let Some((at, _)) = participant {
             ids.retain(|(kind, found)| *kind != IdKind::MoodleParticipant && *found != at);
             ids.push((IdKind::MoodleParticipant, at));
@@ -95,6 +105,7 @@ impl Layout {
             ids,
             participant: participant.map(|(_, word)| word),
             is_canvas,
+            needs_one_id: false,
             full_name: find(headers, Column::Name),
             first_name: find(headers, Column::FirstName),
             last_name: find(headers, Column::LastName),
@@ -125,6 +136,7 @@ impl Layout {
         };
         // Canvas adds rows for maxima and settings.
         let is_added = self.is_canvas && (ids.is_empty() || is_canvas_test_student(table, row));
+        let is_added = is_added || is_classroom_50_staff(table, row);
         Ok((!is_added && !is_preview_user(&ids)).then_some(Person { name, ids }))
     }
 
@@ -151,17 +163,19 @@ impl Layout {
     /// Returns the ids in a row, sorted so that the university's come first.
     fn ids_in(&self, table: &Table, row: Row<'_>) -> Result<Vec<Id>, RosterError> {
         let mut ids = Vec::new();
+        let mut rounded = None;
         for &(kind, at) in &self.ids {
             let text = clean(&row[at]);
             if is_formula_error(&text) {
                 continue;
             }
             if is_rounded(&text) {
-                return Err(RosterError::Rounded {
+                rounded.get_or_insert(RosterError::Rounded {
                     line: row.line(),
                     column: table.headers()[at].clone(),
                     value: text,
                 });
+                continue;
             }
             let text = match kind {
                 IdKind::MoodleParticipant => number_at_end(&text),
@@ -186,7 +200,11 @@ impl Layout {
             }
         }
         ids.sort();
-        Ok(ids)
+        let is_identified = ids.iter().any(|id| !id.kind.belongs_to_one_assignment());
+        match rounded {
+            Some(error) if !(self.needs_one_id && is_identified) => Err(error),
+            _ => Ok(ids),
+        }
     }
 }
 
