@@ -23,10 +23,9 @@ const WITH_SAME_COMMENTS: [&str; 10] = [
 ];
 
 /// The syllabus's items that the course has replaced. The errata give the reasons.
-const REPLACED: [&str; 16] = [
+const REPLACED: [&str; 15] = [
     "distributed-fundamentals: FailureDetector::timeout",
     "distributed-fundamentals: FailureMode::Partial",
-    "openraft-node: Entry",
     "openraft-node: Entry::log_id",
     "openraft-node: Entry::payload",
     "openraft-node: impl RaftNetwork<TypeConfig> for NetworkImpl",
