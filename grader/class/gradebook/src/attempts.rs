@@ -1,5 +1,6 @@
 //! Stores each student's attempts at an exercise.
 
+mod documents;
 mod pushes;
 mod stored;
 mod times;
@@ -14,6 +15,7 @@ pub use platforms::download::short_commit;
 use rusqlite::{Row, params};
 use verdict::score::Verdict;
 
+pub(crate) use self::documents::update_content;
 pub(crate) use self::writing::record;
 use crate::error::GradebookError;
 use crate::identity::{Contradiction, StudentKey};

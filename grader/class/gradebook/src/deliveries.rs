@@ -68,7 +68,7 @@ fn enter(
     contradiction: Contradiction,
 ) -> rusqlite::Result<Entered> {
     for delivery in deliveries {
-        crate::content::update(tx, delivery.handed_in)?;
+        crate::attempts::update_content(tx, delivery.handed_in)?;
     }
 
     // Identify everyone, except the owners of submissions that an earlier run has identified.

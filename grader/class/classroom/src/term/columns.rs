@@ -173,7 +173,7 @@ impl<'a> Tables<'a> {
             let number = row.text.parse::<Number>();
             let text =
                 number.map_or_else(|_| row.text.to_lowercase(), |it| it.to_f64().to_string());
-            Some((owner.as_ref()?.key, text)).filter(|_| !row.is_blank())
+            (!row.is_blank()).then_some((owner.as_ref()?.key, text))
         };
         for copy in with_copies(path)?.iter().filter(|it| *it != path) {
             let known: BTreeSet<_> = rows

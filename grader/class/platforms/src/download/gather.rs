@@ -6,7 +6,7 @@ use std::io;
 use super::claim::{Claim, person};
 use super::item::Item;
 use super::lay_out::{Content, Piece, join};
-use super::repository::without_suffix;
+use super::push_log::without_suffix;
 use super::{HandIn, LeftAside, Options, Platform, blackboard, canvas, gradescope, ilias, naming};
 use crate::person::IdKind;
 

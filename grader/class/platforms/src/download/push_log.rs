@@ -10,7 +10,6 @@ use csv_core::{ReadFieldResult, ReaderBuilder};
 use jiff::Timestamp;
 
 use super::error::DownloadError;
-use super::repository::without_suffix;
 use crate::note::excerpt;
 use crate::table::text_of;
 
@@ -55,6 +54,11 @@ pub struct Push {
 /// Returns whether this id stands for a branch that does not exist.
 pub fn is_nothing(id: &str) -> bool {
     id.bytes().all(|byte| byte == b'0')
+}
+
+/// Removes the `.git` in which the name of a bare repository usually ends.
+pub(super) fn without_suffix(name: &str) -> &str {
+    name.strip_suffix(".git").unwrap_or(name)
 }
 
 /// Reduces the name of a repository or of its folder to one spelling.

@@ -11,7 +11,7 @@ use super::item::Item;
 use super::push_log::{self, BRANCHES, Logged, key};
 use super::repository::{self, Repository};
 use super::{HandIn, LeftAside, Options, naming};
-use crate::roster::Enrolled;
+use crate::person::Person;
 
 /// Where a class's pushes are logged, and which of them are graded.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -170,8 +170,12 @@ fn find_outsiders(logged: &Logged, prefix: &str, options: &Options) -> BTreeSet<
 
 impl OtherRepositories {
     /// Adds each repository to the `submissions` of the students or the team that its name ends in. Those
-    /// who are `missing` get a submission that has nothing else.
-    pub(crate) fn assign(self, submissions: &mut Vec<HandIn>, missing: &[Enrolled]) {
+    /// who are `missing`, each with their group, get a submission that has nothing else.
+    pub(crate) fn assign(
+        self,
+        submissions: &mut Vec<HandIn>,
+        missing: &[(&Person, Option<&String>)],
+    ) {
         if self.submissions.is_empty() {
             return;
         }
@@ -181,14 +185,14 @@ impl OtherRepositories {
             let names = ids.map(|id| &id.text).chain(&submission.group);
             submitted.extend(names.map(|name| (name.to_lowercase(), index)));
         }
-        let mut absent: BTreeMap<String, Vec<&Enrolled>> = BTreeMap::new();
-        for row in missing {
-            let names = row.person.ids.iter().map(|id| &id.text).chain(&row.group);
+        let mut absent: BTreeMap<String, Vec<&Person>> = BTreeMap::new();
+        for &(person, group) in missing {
+            let names = person.ids.iter().map(|id| &id.text).chain(group);
             for name in names
                 .map(|name| name.to_lowercase())
                 .collect::<BTreeSet<_>>()
             {
-                absent.entry(name).or_default().push(row);
+                absent.entry(name).or_default().push(person);
             }
         }
 
@@ -208,9 +212,8 @@ impl OtherRepositories {
                 continue;
             }
 
-            let rows = &absent[owner];
             stand_in.label = format!("{}{owner}", self.prefix);
-            stand_in.members = rows.iter().map(|row| row.person.clone()).collect();
+            stand_in.members = absent[owner].iter().copied().cloned().collect();
             history.own.label.clone_from(&stand_in.label);
             history.decisions = self.decisions.clone();
             history

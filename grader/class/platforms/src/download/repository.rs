@@ -136,11 +136,6 @@ pub(super) fn is_bare(item: &Item) -> bool {
     item.is_folder && parts.all(|name| item.contains(name)) && !item.contains(".git")
 }
 
-/// Removes the `.git` in which the name of a bare repository usually ends.
-pub(super) fn without_suffix(name: &str) -> &str {
-    name.strip_suffix(".git").unwrap_or(name)
-}
-
 /// Fails if git cannot be started.
 pub(super) fn check_git() -> Result<(), DownloadError> {
     let version = run(Command::new("git").arg("--version"));

@@ -111,9 +111,13 @@ pub fn attribute(download: Download, roster: Option<&Roster>) -> Attribution {
     let people = roster.people.iter().enumerate();
     let missing = people.filter(|(at, _)| !present.contains(at));
     attribution.missing = missing.map(|(_, enrolled)| enrolled.clone()).collect();
+    let missing = attribution
+        .missing
+        .iter()
+        .map(|it| (&it.person, it.group.as_ref()));
     download
         .others
-        .assign(&mut attribution.hand_ins, &attribution.missing);
+        .assign(&mut attribution.hand_ins, &missing.collect::<Vec<_>>());
     attribution
 }
 
