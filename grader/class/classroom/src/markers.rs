@@ -17,8 +17,8 @@ use crate::assessments::marks::{NewRow, submission_of};
 use crate::assessments::tables::{CODE, MarksTables, Row, SUBMISSION, headers, stem};
 use crate::explanation;
 use crate::message::local_time;
+use crate::people::IDS;
 use crate::results::Standings;
-use crate::tables::IDS;
 
 const NAME: &str = "name";
 const COMMIT: &str = "commit";

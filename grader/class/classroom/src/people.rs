@@ -10,6 +10,14 @@ use platforms::roster::{Enrolled, Roster, RosterError};
 
 use crate::message::truncate;
 
+/// The id columns of the tables that we write.
+pub(crate) const IDS: [(&str, IdKind); 4] = [
+    ("student number", IdKind::StudentNumber),
+    ("email", IdKind::Email),
+    ("username", IdKind::Username),
+    ("git login", IdKind::GitLogin),
+];
+
 /// Returns the best id for identifying a person in output files, or their name if they have no id.
 pub(crate) fn key(person: &Person) -> String {
     let best = person.ids.iter().min_by_key(|id| id.kind);

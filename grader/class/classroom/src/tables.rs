@@ -5,21 +5,14 @@ mod upload;
 use gradebook::calculation::{Lateness, Step};
 use jiff::Timestamp;
 use platforms::grades::{self, Flavour, Value};
-use platforms::person::{IdKind, Person};
+use platforms::person::Person;
 use verdict::score::Verdict;
 
 pub use self::upload::{GradesError, Overwrite, fill_grades, grades_digest, maximum_in};
 use crate::explanation;
 use crate::message::local_time;
+use crate::people::IDS;
 use crate::results::{Entry, Results};
-
-/// The id columns of the CSV table.
-pub(crate) const IDS: [(&str, IdKind); 4] = [
-    ("student number", IdKind::StudentNumber),
-    ("email", IdKind::Email),
-    ("username", IdKind::Username),
-    ("git login", IdKind::GitLogin),
-];
 
 /// Returns a table with a row for each student and exercise. Times are in UTC, except that the
 /// Excel flavours use the class's zone.

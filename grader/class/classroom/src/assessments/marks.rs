@@ -36,6 +36,14 @@ pub(crate) struct NewRow {
     pub(crate) marks: Vec<HandMark>,
 }
 
+/// What the markers need for one student.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Marking {
+    pub(crate) new_rows: Vec<NewRow>,
+    /// The attempts whose files they need, now or perhaps after a newer download has replaced this one.
+    pub(crate) work: Vec<Attempt>,
+}
+
 /// The marks by hand in one exercise.
 pub(crate) struct Marks<'a> {
     tables: &'a MarksTables,

@@ -5,17 +5,9 @@ use gradebook::standing::{calculate, can_earn_points};
 
 use super::case::{Case, Finding};
 use crate::assessments::cells::Owner;
-use crate::assessments::marks::{NewRow, submission_of};
+use crate::assessments::marks::{Marking, submission_of};
 use crate::doubt::Kind;
-use crate::tables::IDS;
-
-/// What the markers need for one student.
-#[derive(Debug, Clone, Default)]
-pub(crate) struct Marking {
-    pub(crate) new_rows: Vec<NewRow>,
-    /// The attempts whose files they need, now or perhaps after a newer download has replaced this one.
-    pub(crate) work: Vec<Attempt>,
-}
+use crate::people::IDS;
 
 impl Case<'_> {
     /// Returns the attempt that counts, if marks can still matter. A correction replaces them, unless

@@ -13,8 +13,8 @@ use jiff::{Timestamp, ZonedDateTime};
 use verdict::score::Verdict;
 
 use super::loss::Loss;
-use super::marking::Marking;
 use crate::assessments::cells::Edits;
+use crate::assessments::marks::Marking;
 use crate::doubt::Kind;
 use crate::stats::{mean, median};
 use crate::verdicts::current_verdict;

@@ -8,10 +8,11 @@ use super::explanation::{explain, word};
 use super::{Row, Term, TermError, Topic};
 use crate::exports::Export;
 use crate::message::{Group, count, information};
+use crate::people::IDS;
 use crate::people::display_name;
 use crate::stats::median;
 use crate::summary::{CHANGED, REDUNDANT};
-use crate::tables::{IDS, Overwrite};
+use crate::tables::Overwrite;
 
 const PLATFORM_MARK: &str = "platform mark";
 

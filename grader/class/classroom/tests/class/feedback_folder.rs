@@ -148,9 +148,9 @@ fn feedback_follows_a_student_into_another_group() {
 
     class.correct("ada@example.org", 90.0, "oral exam");
     let (folders, _) = write(&class, &[&list("blue")]);
-    assert_eq!(folders, ["blue (Ada)", "blue (Bob)", "grey"]);
+    assert_eq!(folders, ["blue", "blue (Ada)", "blue (Bob)", "grey"]);
     let (folders, _) = write(&class, &[&list("blue").replace("Bob,", "Bob Sample,")]);
-    assert_eq!(folders, ["blue (Ada)", "blue (Bob Sample)", "grey"]);
+    assert_eq!(folders, ["blue", "blue (Ada)", "blue (Bob Sample)", "grey"]);
 }
 
 fn feedback_follows_a_new_upload_to_canvas() {
