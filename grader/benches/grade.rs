@@ -93,12 +93,7 @@ struct Bare<'a> {
 impl<'a> Bare<'a> {
     fn lay_out(prepared: &'a Prepared) -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        for part in ["src", "hidden"] {
-            copy(
-                &prepared.kit.exercise.folder.join(part),
-                &folder.path().join(part),
-            );
-        }
+        copy(&prepared.kit.exercise.folder, folder.path());
         let root = folder.path().join("src/lib.rs");
         let text = std::fs::read_to_string(&root).expect("a root file");
         // A grade runs the hidden tests alone.

@@ -7,7 +7,8 @@ use testbed::check_eq;
 use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{NODES, Shown, agree_with_the_reference, clock_with, clone, large_clock, tick};
-use super::histories::histories;
+use super::driver::Subject;
+use super::histories::{check_with_driver, histories};
 use crate::{CausalOrder, VectorClock};
 
 const EXACT_ORDER: &str = "The clocks of two events must be ordered if one event happened before \
@@ -107,6 +108,7 @@ fn clocks_tell_exactly_which_event_happened_before_which() {
     random_histories_are_ordered_exactly();
     unusual_clocks_are_ordered_exactly();
     every_receive_follows_the_receivers_past();
+    check_with_driver(Subject::Clocks, 60);
 }
 
 fn a_chain_of_messages_is_ordered() {
@@ -139,7 +141,7 @@ fn random_histories_are_ordered_exactly() {
                 false => (CausalOrder::Concurrent, CausalOrder::Concurrent),
             };
             for (one, other, order) in [(earlier, later, forwards), (later, earlier, backwards)] {
-                let what = format!("events #{one} and #{other} of the history \"{steps}\"");
+                let what = format!("events #{one} and #{other} of the history [{steps}]");
                 check_order(&what, &events[one], &events[other], order);
             }
         }

@@ -4,6 +4,8 @@ use testbed::in_setup;
 use testbed::strategy::{BoxedStrategy, Index, Strategy, any, prop_oneof, select, vec};
 
 use super::clocks::{Call, agree_with_the_reference, entries, gap, large_clock, object};
+use super::driver::Subject;
+use super::histories::check_with_driver;
 use crate::VectorClock;
 
 /// Generates JSON objects, many of which name a node twice or are corrupted in one place. Unusual
@@ -154,4 +156,5 @@ fn every_cut_of_a_valid_clock_is_refused() {
             "A message that was cut short must be refused, and not read as a smaller clock. (1.9)";
         check_refused(&whole.as_bytes()[..end], rule);
     }
+    check_with_driver(Subject::Damage, 16);
 }

@@ -112,7 +112,7 @@ fn an_event_that_happened_before_another_has_the_smaller_time() {
             check(
                 !is_before || (first.time < second.time && first < second),
                 &format!(
-                    "the timestamps of events #{earlier} and #{later} of the history \"{history}\""
+                    "the timestamps of events #{earlier} and #{later} of the history [{history}]"
                 ),
                 &(first, second),
                 "the first time to be smaller, because the first event happened before the second \

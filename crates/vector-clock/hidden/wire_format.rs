@@ -4,6 +4,8 @@ use testbed::check_eq;
 use testbed::strategy::{prop_oneof, vec};
 
 use super::clocks::{NODES, Shown, agree_with_the_reference, clone, large_clock, read, tick};
+use super::driver::Subject;
+use super::histories::check_with_driver;
 use crate::VectorClock;
 
 const UNCHANGED: &str = "A clock must arrive with the same nodes and counts that it was sent \
@@ -54,6 +56,8 @@ fn every_clock_comes_back_from_its_own_bytes() {
     let nodes: Vec<String> = (0..1_100).map(|number| format!("n{number:04}")).collect();
     check_both_readers(&large_clock(nodes.len()), &nodes, "1,100 nodes");
     large_counts_arrive_exactly();
+    check_with_driver(Subject::Bytes, 19);
+    check_with_driver(Subject::Serde, 19);
 }
 
 fn large_counts_arrive_exactly() {

@@ -141,6 +141,7 @@ fn all_comparisons_follow_the_table() {
         ("ab", "b", After, Some(Ordering::Greater)),
         ("a", "b", Concurrent, None),
         ("b", "ac", Concurrent, None),
+        ("abd", "acd", Concurrent, None),
         ("aa", "abb", Concurrent, None),
         ("aab", "abb", Concurrent, None),
         ("abb", "aab", Concurrent, None),

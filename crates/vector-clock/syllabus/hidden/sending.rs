@@ -6,6 +6,7 @@ use crate::{ClockError, VectorClock};
 #[test]
 fn a_clock_arrives_as_it_was_sent() {
     check(Subject::Bytes, 59);
+    check(Subject::Damage, 59);
     check(Subject::Serde, 20);
 }
 

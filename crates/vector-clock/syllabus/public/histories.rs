@@ -2,12 +2,26 @@
 
 use super::driver::{Subject, check};
 use super::{id, ticked};
-use crate::VectorClock;
+use crate::{CausalOrder, VectorClock};
 
 /// Section 1.3.
 #[test_kit::test]
 fn clocks_show_the_true_causal_order() {
     check(Subject::Clocks, 20);
+
+    // Few random histories have two clocks that differ in nothing but one node's name.
+    let mut message = ticked(&["A"]);
+    message.merge(&ticked(&["D"]), &id("A"));
+    let [b, c] = ["B", "C"].map(|node| {
+        let mut clock = VectorClock::new();
+        clock.merge(&message, &id(node));
+        clock
+    });
+    assert_eq!(
+        b.compare(&c),
+        CausalOrder::Concurrent,
+        "B and C have received the same message, and nothing else. Their clocks are {b:?} and {c:?}"
+    );
 }
 
 /// Section 1.3.
@@ -41,5 +55,6 @@ fn stamps_show_which_event_caused_which() {
 #[test_kit::test]
 fn a_message_carries_its_clock_and_no_other() {
     check(Subject::Bytes, 20);
+    check(Subject::Damage, 20);
     check(Subject::Serde, 19);
 }

@@ -6,7 +6,7 @@ pub(super) mod driver;
 pub(super) mod histories;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
-mod wire;
+mod version;
 
 pub(super) fn id(name: &str) -> NodeId {
     name.to_owned()

@@ -1,5 +1,5 @@
-//! Adds an exercise's simulation, public model or public tests to its hidden tests, which use them
-//! as modules.
+//! Adds an exercise's simulation, public model, public tests or syllabus driver to its hidden tests,
+//! which use them as modules.
 
 use std::path::Path;
 
@@ -10,10 +10,11 @@ use super::{CourseError, rust_files};
 /// The name of the simulation's folder inside an exercise.
 pub const FOLDER: &str = "simulation";
 /// The folders that `hidden/mod.rs` may declare with `#[path]`, each with its module's name.
-const SHARED: [(&str, &str); 3] = [
+const SHARED: [(&str, &str); 4] = [
     (FOLDER, FOLDER),
     ("public/model", "model"),
     ("public", "public"),
+    ("syllabus/public/driver", "driver"),
 ];
 /// The paths that belong only to the simulation's program, and not to the module.
 const PROGRAM: [&str; 3] = ["main.rs", "play.rs", "play/"];

@@ -1,10 +1,12 @@
 //! Plays random events on a few nodes, and compares their clocks with what each event really knew.
 
+mod wire;
+
 use std::fmt::Debug;
 
 use test_kit::Run;
 
-use super::{id, wire};
+use super::version::{CHECKS_NEW_STAMPS, EVENTS, ORDER, SENDS_WIDE_CLOCKS};
 use crate::{CausalOrder, NodeId, TimestampedEvent, VectorClock};
 
 /// Ids that a careless comparison or encoding confuses.
@@ -34,6 +36,8 @@ pub(crate) enum Subject {
     Bytes,
     /// Each clock travels through `Serialize` and `Deserialize`.
     Serde,
+    /// `from_bytes` gets damaged copies of the last clock's bytes.
+    Damage,
 }
 
 #[derive(Debug)]
@@ -64,18 +68,21 @@ type Step = (usize, Action);
 
 /// Plays `count` random histories.
 pub(crate) fn check(subject: Subject, count: u64) {
+    let is_sent = matches!(subject, Subject::Bytes | Subject::Serde);
+    let draw = |run: &Run| draw(run, SENDS_WIDE_CLOCKS || !is_sent);
     test_kit::for_histories(count, draw, |settings, steps, run| {
         let history = History::new(subject, settings, run)?;
         history.play(steps)
     });
 }
 
-fn draw(run: &Run) -> (Settings, Vec<Step>) {
+fn draw(run: &Run, allows_wide_clocks: bool) -> (Settings, Vec<Step>) {
+    let is_wide = allows_wide_clocks && run.seed() % 20 == 16;
     let count = run.pick(&[2, 3, 3, 4, 6]);
     // Each of the odd ids takes a turn as the first.
     let first = run.seed() as usize / 2;
     let name = |index: usize| match run.seed() % 10 {
-        1 | 3 | 5 | 7 => id(ODD_IDS[(first + index) % ODD_IDS.len()]),
+        1 | 3 | 5 | 7 => ODD_IDS[(first + index) % ODD_IDS.len()].to_owned(),
         8 => format!("{}{index}", "very.".repeat(60)),
         _ => char::from(b'A' + index as u8).to_string(),
     };
@@ -88,11 +95,11 @@ fn draw(run: &Run) -> (Settings, Vec<Step>) {
             15 => 1 << 53,
             _ => 0,
         },
-        bystanders: if run.seed() % 20 == 16 { 300 } else { 0 },
+        bystanders: if is_wide { 300 } else { 0 },
     };
 
     // Wide clocks take longer to compare.
-    let usual = if settings.bystanders > 0 { 5 } else { 14 };
+    let usual = if is_wide { 5 } else { 14 };
     let steps = run.history(usual, || {
         let action = match run.number(1..=10) {
             1..=3 => Action::Tick,
@@ -217,7 +224,7 @@ impl<'a> History<'a> {
             }
         }
         match self.events.last() {
-            Some(last) if self.subject == Subject::Bytes => wire::damage(&last.sent, self.run),
+            Some(last) if self.subject == Subject::Damage => wire::damage(&last.sent, self.run),
             _ => Ok(()),
         }
     }
@@ -277,10 +284,10 @@ impl<'a> History<'a> {
                 payload: (),
             }
         };
-        if self.subject == Subject::Stamps && original.clock != *clock {
+        if CHECKS_NEW_STAMPS && self.subject == Subject::Stamps && original.clock != *clock {
             return Err(format!(
                 "TimestampedEvent::new made the stamp {:?}, which must equal the clock as the \
-                 call leaves it, {clock:?} (1.4)",
+                 call leaves it, {clock:?} ({EVENTS})",
                 original.clock
             ));
         }
@@ -299,7 +306,7 @@ impl<'a> History<'a> {
 
     fn send(&self, clock: &VectorClock) -> Result<VectorClock, String> {
         match self.subject {
-            Subject::Clocks | Subject::Stamps => Ok(clock.clone()),
+            Subject::Clocks | Subject::Stamps | Subject::Damage => Ok(clock.clone()),
             Subject::Bytes => wire::through_bytes(clock, &self.ids),
             Subject::Serde => wire::through_serde(clock, &self.ids),
         }
@@ -313,6 +320,7 @@ impl<'a> History<'a> {
 
         let problem = match self.subject {
             Subject::Clocks => originals(),
+            Subject::Damage => None,
             Subject::Stamps => {
                 let caused = both_ways(TimestampedEvent::caused, &first.original, &second.original);
                 difference("caused", caused, [is_cause, false])
@@ -333,8 +341,8 @@ impl<'a> History<'a> {
         let [a, b] = [&first.original.clock, &second.original.clock];
         let truth = if is_cause { "leads" } else { "does not lead" };
         Err(format!(
-            "event {old} {truth} to event {new}, but {problem} (1.3). Their clocks are {a:?} and \
-             {b:?}"
+            "event {old} {truth} to event {new}, but {problem} ({ORDER}). Their clocks are {a:?} \
+             and {b:?}"
         ))
     }
 }

@@ -2,6 +2,7 @@
 
 use test_kit::Run;
 
+use super::super::version::{DAMAGED_BYTES, SENDING};
 use crate::{NodeId, VectorClock};
 
 const JUNK: &[u8] = b"\xff not a clock";
@@ -31,12 +32,12 @@ fn check_copy(
             0..=MAX_SHOWN_NODES => format!("{clock:?}"),
             count => format!("a clock of up to {count} nodes with long ids"),
         };
-        format!("a round trip through {route} must restore {clock}, but gave {error:?} (1.5)")
+        format!("a round trip through {route} must restore {clock}, but gave {error:?} ({SENDING})")
     })?;
     match nodes.iter().find(|node| copy.get(node) != clock.get(node)) {
         None => Ok(copy),
         Some(node) => Err(format!(
-            "after a round trip through {route}, the count of {node:?} is {}, expected {} (1.5)",
+            "after a round trip through {route}, the count of {node:?} is {}, expected {} ({SENDING})",
             copy.get(node),
             clock.get(node)
         )),
@@ -51,7 +52,7 @@ pub(super) fn damage(clock: &VectorClock, run: &Run) -> Result<(), String> {
     if let Ok(invented) = VectorClock::from_bytes(JUNK) {
         let junk = JUNK.escape_ascii();
         return Err(format!(
-            "from_bytes turned `{junk}` into {invented:?}, expected an error (1.5)"
+            "from_bytes turned `{junk}` into {invented:?}, expected an error ({DAMAGED_BYTES})"
         ));
     }
 
