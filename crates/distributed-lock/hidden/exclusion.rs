@@ -330,16 +330,95 @@ fn a_guard_that_lost_its_lock_leaves_the_next_holder_alone() {
             rule,
         );
 
-        // How long a guard keeps renewing is an ordinary rule, so this only compares two runs.
-        let undisturbed = seconds_held_beside_a_lost_guard("gate", next);
+        for loss in [Loss::Expiry, Loss::Release, Loss::Drop] {
+            old_alarms_do_not_extend_the_next_lease(loss, next);
+            the_next_guard_keeps_renewing(loss, next);
+        }
+    }
+}
+
+/// How the lease of a guard ends.
+#[derive(Clone, Copy)]
+enum Loss {
+    /// The process is paused, so the guard's alarm is overdue.
+    Expiry,
+    Release,
+    Drop,
+}
+
+impl Loss {
+    /// Lets alice's guard of "door" lose its lock, and returns the guard unless it was dropped.
+    fn happen(self, desk: &mut Desk) -> Option<LockGuard> {
+        let guard = desk.guard("door", "alice", 10_000);
+        match self {
+            Loss::Expiry => desk.clock.pause(lease_of(&guard, desk)),
+            Loss::Release => _ = desk.release("door", "alice", guard.fencing_token().0),
+            Loss::Drop => return None,
+        }
+        Some(guard)
+    }
+
+    fn describe(self) -> &'static str {
+        match self {
+            Loss::Expiry => "the lease of alice's guard has expired in a pause",
+            Loss::Release => "alice has released the lock of her guard by hand",
+            Loss::Drop => "alice has dropped her guard",
+        }
+    }
+}
+
+/// The old guard's alarm runs at each second of the next lease in turn.
+fn old_alarms_do_not_extend_the_next_lease(loss: Loss, next: &str) {
+    for pause in (0..10).map(|seconds| seconds * 1_000) {
+        let mut desk = Desk::open();
+        let _guard = loss.happen(&mut desk);
+        // That a release frees the lock at once is an ordinary rule.
+        let Ok((token, end)) = desk.request("door", next, Some(ms(10_000)), &[]) else {
+            return;
+        };
+        desk.stall(pause);
+        desk.pass_until(end);
         check(
             &format!(
-                "for how many of the next {undisturbed} s a guard of {next} holds door, after \
-                 alice's guard, which had lost door, is dropped"
+                "is_valid at the end of a lease of 10,000 ms, which {next} got after {}, and in \
+                 which no alarm ran for the first {pause} ms",
+                loss.describe()
             ),
-            seconds_held_beside_a_lost_guard("door", next).min(undisturbed),
+            desk.valid("door", token),
+            false,
+            "The alarm of a guard must not renew a later lease of its lock, even if the same \
+             client holds that lease. (1.3, 1.5)",
+        );
+    }
+}
+
+/// How long a guard keeps renewing is an ordinary rule, so this only compares two runs.
+fn the_next_guard_keeps_renewing(loss: Loss, next: &str) {
+    let mut alone = Desk::open();
+    let guard = alone.guard("door", next, 10_000);
+    let undisturbed = seconds_held(&alone, &guard);
+
+    for is_dropped in [true, false] {
+        let mut desk = Desk::open();
+        let mut lost = loss.happen(&mut desk);
+        // The old alarm is now due before the new guard's.
+        desk.clock.pause(ms(1_000));
+        let Ok(guard) = desk.try_guard("door", next, 10_000) else {
+            return;
+        };
+        if is_dropped {
+            drop(lost.take());
+        }
+        check(
+            &format!(
+                "for how many of the next {undisturbed} s a guard of {next} holds door, which it \
+                 got after {}",
+                loss.describe()
+            ),
+            seconds_held(&desk, &guard).min(undisturbed),
             undisturbed,
-            "A guard that has lost its lock must not stop the renewals of the next guard. (1.5)",
+            "Neither the drop nor the last alarm of a guard that has lost its lock may stop the \
+             renewals of the next guard. (1.5)",
         );
     }
 }
@@ -354,14 +433,8 @@ fn check_loss_is_reported(guard: &LockGuard, situation: &str) {
     );
 }
 
-/// Alice's guard loses the lock `lost`, and is dropped once `next` has a guard of "door". Returns
-/// for how much of the next minute that guard holds its lock.
-fn seconds_held_beside_a_lost_guard(lost: &str, next: &str) -> usize {
-    let mut desk = Desk::open();
-    let lost = desk.guard(lost, "alice", 10_000);
-    desk.clock.pause(lease_of(&lost, &desk));
-    let guard = desk.guard("door", next, 10_000);
-    drop(lost);
+/// Returns for how much of the next minute the `guard` holds "door".
+fn seconds_held(desk: &Desk, guard: &LockGuard) -> usize {
     let seconds = (0..60).take_while(|_| {
         desk.pass(1_000);
         desk.valid("door", guard.fencing_token().0)

@@ -1,10 +1,14 @@
 //! Checks the essential rules on random requests. Instead of comparing with the reference, it holds
 //! the service to what it has told its clients.
 
-use self::Kind::{
-    Acquire, CleanUp, DropGuard, EndSession, Guard, Pass, Pause, Release, Renew, Tick,
+use test_kit::{Run, for_histories};
+
+use super::requests::Kind::{
+    Acquire, CleanUp, DropGuard, EndSession, Guard, NextAlarm, NextExpiry, Pass, Pause, Release,
+    Renew, Tick,
 };
-use super::{Desk, Random, has_guards, is_written, ms, side_call};
+use super::requests::{Step, Wrong, draw_history, written_kinds};
+use super::{Desk, NANOSECOND, is_written, ms, side_call};
 use crate::{Clock, LockGuard};
 
 #[derive(Clone, Copy, PartialEq)]
@@ -15,35 +19,14 @@ pub(super) enum Rule {
     TokensRise,
 }
 
-const LOCKS: [&str; 2] = ["door", ""];
-const CLIENTS: [&str; 3] = ["alice", "Alice", ""];
+/// Time jumps to the end of a lease only if that is this near, since guards renew all the way.
+const MAX_JUMP_MS: u128 = 100;
 
-#[derive(Clone, Copy, PartialEq)]
-enum Kind {
-    DropGuard,
-    Release,
-    Renew,
-    EndSession,
-    Acquire,
-    Guard,
-    CleanUp,
-    Tick,
-    Pause,
-    Pass,
-}
-
-impl Kind {
-    fn is_written(self) -> bool {
-        match self {
-            Release => is_written(|desk| desk.release("door", "alice", 1)),
-            Renew => is_written(|desk| desk.renew("door", "alice", 1, None)),
-            EndSession => is_written(|desk| desk.end_session("alice")),
-            CleanUp => is_written(Desk::clean_up),
-            Tick => is_written(Desk::tick),
-            Guard | DropGuard => has_guards(),
-            Acquire | Pause | Pass => true,
-        }
-    }
+/// Why a history ends before its last step.
+enum Stop {
+    Breach(String),
+    /// The history cannot be judged, as after a panic in a call that no essential rule needs.
+    GivenUp,
 }
 
 struct Grant {
@@ -58,30 +41,41 @@ struct Grant {
     guard: Option<LockGuard>,
 }
 
-struct Ledger {
+struct Ledger<'a> {
     rule: Rule,
     desk: Desk,
     grants: Vec<Grant>,
-    log: Vec<String>,
+    run: &'a Run,
 }
 
-impl Ledger {
+impl Ledger<'_> {
     /// Fails unless `holds`, but only if `rule` is the one under test.
-    fn check(&self, rule: Rule, holds: bool, breach: &str) {
-        assert!(
-            holds || rule != self.rule,
-            "{breach}, after these calls:\n  {}",
-            self.log.join("\n  ")
-        );
+    fn check(&self, rule: Rule, holds: bool, breach: &str) -> Result<(), Stop> {
+        if holds || rule != self.rule {
+            return Ok(());
+        }
+        Err(Stop::Breach(format!("{breach}, after these calls")))
+    }
+
+    /// Returns the index of a recent grant, if there is any.
+    fn recent(&self, age: usize) -> Option<usize> {
+        Some(self.grants.len().checked_sub(1)?.saturating_sub(age))
     }
 
     fn now(&self) -> u128 {
         self.desk.at(self.desk.clock.now())
     }
 
-    fn acquire(&mut self, lock: &'static str, client: &'static str, lease: u64, has_alarms: bool) {
+    fn acquire(&mut self, step: &Step) -> Result<(), Stop> {
+        let (lock, client) = match self.recent(step.age) {
+            Some(index) if step.repeats_grant => {
+                (self.grants[index].lock, self.grants[index].client)
+            }
+            _ => (step.lock, step.client),
+        };
+        let lease = step.length;
         let (token, end, guard, method);
-        if has_alarms {
+        if step.kind == Guard {
             guard = self.desk.try_guard(lock, client, lease).ok();
             token = guard.as_ref().map(|guard| guard.fencing_token().0);
             end = None;
@@ -92,7 +86,7 @@ impl Ledger {
             (token, end) = grant.ok().unzip();
             method = "try_acquire";
         }
-        self.log.push(format!(
+        self.run.step(format!(
             "{method}({lock:?}, {client:?}, {lease} ms): token {token:?}"
         ));
         let Some(token) = token else {
@@ -102,7 +96,7 @@ impl Ledger {
                     old.latest_end = u128::MAX;
                 }
             }
-            return;
+            return Ok(());
         };
 
         for old in &self.grants {
@@ -110,12 +104,12 @@ impl Ledger {
                 Rule::OneHolder,
                 old.lock != lock || old.end <= self.now(),
                 "a lock was granted although its previous lease had not ended (1.3)",
-            );
+            )?;
             self.check(
                 Rule::TokensRise,
                 old.token < token,
                 "the token of the last grant is not greater than all earlier tokens (1.4)",
-            );
+            )?;
         }
 
         let end = end.map(|end| self.desk.at(end));
@@ -128,34 +122,36 @@ impl Ledger {
             was_seen_invalid: false,
             guard,
         });
+        Ok(())
     }
 
     /// Releases or renews a recent grant, drops its guard, or ends its client's session. The grant
     /// may be stale, and the request sometimes names the wrong lock, client or token.
-    fn request(&mut self, kind: Kind, length: u64, random: &mut Random) -> Option<()> {
-        let index = self.grants.len().saturating_sub(1 + random.below(3));
-        let Some(&Grant {
+    fn request(&mut self, step: &Step) -> Result<(), Stop> {
+        let Step { kind, length, .. } = *step;
+        let Some(index) = self.recent(step.age) else {
+            return Ok(());
+        };
+        let Grant {
             mut lock,
             mut client,
             mut token,
             ..
-        }) = self.grants.get(index)
-        else {
-            return Some(());
-        };
-        match random.below(8) {
+        } = self.grants[index];
+        match step.wrong {
             _ if kind == DropGuard => {}
-            0 => lock = LOCKS[random.below(2)],
-            1 => client = CLIENTS[random.below(3)],
-            2 => token = [0, token + 1, token + (1 << 32)][random.below(3)],
-            _ => {}
+            Some(Wrong::Lock) => lock = step.lock,
+            Some(Wrong::Client) => client = step.client,
+            Some(Wrong::TokenOfZero) => token = 0,
+            Some(Wrong::TokenPlus(offset)) => token += offset,
+            None => {}
         }
 
         let arguments = format!("{lock:?}, {client:?}, token {token}");
         let mut is_released = false;
         let mut renewed_until = None;
         let line = match kind {
-            DropGuard if self.grants[index].guard.take().is_none() => return Some(()),
+            DropGuard if self.grants[index].guard.take().is_none() => return Ok(()),
             DropGuard => format!("the guard with token {token} is dropped"),
             Release => {
                 let result = self.desk.release(lock, client, token);
@@ -167,11 +163,11 @@ impl Ledger {
                 format!("renew({arguments}, {length} ms): until {renewed_until:?} ms")
             }
             _ => {
-                let released = side_call(|| self.desk.end_session(client))?;
+                let released = side_call(|| self.desk.end_session(client)).ok_or(Stop::GivenUp)?;
                 format!("end_session({client:?}): [{released}]")
             }
         };
-        self.log.push(line);
+        self.run.step(line);
 
         // Only the leases that the request belongs to may have changed.
         for index in 0..self.grants.len() {
@@ -184,7 +180,7 @@ impl Ledger {
                 Rule::OnlyTheHolder,
                 is_own || grant.was_seen_invalid || (is_valid && !is_renewed),
                 "the last call changed the lease of a grant that it does not belong to (1.3)",
-            );
+            )?;
 
             let grant = &mut self.grants[index];
             if kind != Renew && (is_own || !is_valid) {
@@ -200,37 +196,47 @@ impl Ledger {
                 }
             }
         }
-        Some(())
+        Ok(())
     }
 
-    /// Returns `None` if the run cannot go on, as after a panic in a call that no essential rule
-    /// needs.
-    fn step(&mut self, kind: Kind, random: &mut Random) -> Option<()> {
-        let length = [10, 10, 20, 60, 300_001][random.below(5)];
-        match kind {
-            DropGuard | Release | Renew | EndSession => self.request(kind, length, random)?,
-            Acquire | Guard => self.acquire(
-                LOCKS[random.below(2)],
-                CLIENTS[random.below(3)],
-                length,
-                kind == Guard,
-            ),
+    /// Lets time pass until `end`, if there is one. All calls are made at whole milliseconds.
+    fn pass_until(&self, end: Option<u128>) {
+        if let Some(end) = end {
+            let length = end.saturating_sub(self.now()) as u64;
+            self.run.step(format!("{length} ms pass"));
+            self.desk.pass(length);
+        }
+    }
+
+    fn take(&mut self, step: &Step) -> Result<(), Stop> {
+        let now = self.now();
+        match step.kind {
+            DropGuard | Release | Renew | EndSession => self.request(step)?,
+            Acquire | Guard => self.acquire(step)?,
             CleanUp => {
-                side_call(|| self.desk.clean_up())?;
-                self.log.push("cleanup_expired()".to_owned());
+                side_call(|| self.desk.clean_up()).ok_or(Stop::GivenUp)?;
+                self.run.step("cleanup_expired()");
             }
             Tick => {
-                side_call(|| self.desk.tick())?;
-                self.log.push("tick()".to_owned());
+                side_call(|| self.desk.tick()).ok_or(Stop::GivenUp)?;
+                self.run.step("tick()");
             }
             Pause => {
-                self.desk.clock.pause(ms(length));
-                self.log
-                    .push(format!("{length} ms pass, and no alarm runs yet"));
+                self.desk.clock.pause(ms(step.length));
+                let text = format!("{} ms pass, and no alarm runs yet", step.length);
+                self.run.step(text);
             }
-            Pass => {
-                self.desk.pass(5);
-                self.log.push("5 ms pass".to_owned());
+            Pass => self.pass_until(Some(now + 5)),
+            NextAlarm => {
+                let alarm = self.desk.clock.next_alarm();
+                self.pass_until(alarm.map(|alarm| self.desk.at(alarm + ms(1) - NANOSECOND)));
+            }
+            NextExpiry => {
+                let ends = self.grants.iter().map(|grant| grant.end);
+                self.pass_until(
+                    ends.filter(|&end| now < end && end <= now + MAX_JUMP_MS)
+                        .min(),
+                );
             }
         }
 
@@ -240,13 +246,13 @@ impl Ledger {
                 .iter()
                 .any(|old| (old.lock, old.token) == (last.lock, last.token))
         {
-            return None;
+            return Err(Stop::GivenUp);
         }
-        Some(())
+        Ok(())
     }
 
     /// Checks that no lease is valid after its end, and records the renewals that guards have made.
-    fn check_leases(&mut self) {
+    fn check_leases(&mut self) -> Result<(), Stop> {
         for index in 0..self.grants.len() {
             let grant = &self.grants[index];
             let token = grant.token;
@@ -255,7 +261,7 @@ impl Ledger {
                 Rule::LeasesEnd,
                 !is_valid || (!grant.was_seen_invalid && self.now() < grant.latest_end),
                 &format!("token {token} is valid, though its lease has ended (1.3)"),
-            );
+            )?;
 
             let grant = &mut self.grants[index];
             grant.was_seen_invalid |= !is_valid;
@@ -263,39 +269,38 @@ impl Ledger {
                 grant.end = grant.end.max(self.desk.at(handle.expires_at));
             }
         }
+        Ok(())
     }
 }
 
 /// Checks `rule` on all kinds of calls that the submission has written. Scripted tests need the rest.
 pub(super) fn check_random_requests(rule: Rule) {
-    let mut written = vec![
-        DropGuard, Release, Renew, EndSession, Acquire, Guard, CleanUp, Tick, Pause, Pass,
-    ];
-    written.retain(|kind| kind.is_written());
+    let written = written_kinds();
     let can_check_leases = is_written(|desk| desk.valid("door", 1));
 
-    let mut random = Random::of("ledger");
-    for _ in 0..150 {
-        // Each run leaves out some kinds of calls, but never `try_acquire`.
-        let mut kinds = written.clone();
-        kinds.retain(|_| random.below(3) > 0);
-        kinds.push(Acquire);
+    let draw = |run: &Run| draw_history(run, &written);
+    for_histories(200, draw, |settings, steps, run| {
         let mut ledger = Ledger {
             rule,
-            desk: Desk::open(),
+            desk: Desk::with_margin(settings.renewal_margin),
             grants: Vec::new(),
-            log: Vec::new(),
+            run,
         };
-        for _ in 0..25 {
-            let kind = kinds[random.below(kinds.len())];
-            if ledger.step(kind, &mut random).is_none() {
+        let outcome = steps.iter().try_for_each(|step| {
+            ledger.take(step)?;
+            if can_check_leases {
+                ledger.check_leases()?;
+            }
+            Ok(())
+        });
+        match outcome {
+            Ok(()) => Ok(()),
+            Err(Stop::Breach(breach)) => Err(breach),
+            Err(Stop::GivenUp) => {
                 // A guard's drop might panic too, on a poisoned mutex.
                 std::mem::forget(ledger);
-                break;
-            }
-            if can_check_leases {
-                ledger.check_leases();
+                Ok(())
             }
         }
-    }
+    });
 }

@@ -1,6 +1,6 @@
 //! Most hidden tests send scripted requests to a `Desk`, which is a service on the test clock of
-//! `clock`. The tests of essential rules also send random requests through `ledger`, which holds
-//! the service to what it has told its clients.
+//! `clock`. The tests of essential rules also send random `requests` through `ledger`, which
+//! holds the service to what it has told its clients.
 //!
 //! Each of the other modules tests one criterion, except that `exclusion`, `threads` and `delays`
 //! share "one holder at a time", and that most tests which need a guard count for "guards". `model`
@@ -28,6 +28,7 @@ mod ledger;
 mod model;
 mod releasing;
 mod renewing;
+mod requests;
 mod sessions;
 mod threads;
 // end generated

@@ -176,6 +176,37 @@ fn a_lost_guard_neither_extends_nor_ends_the_next_lease() {
              alarm nor the drop of the lost guard should change that lease"
         );
     }
+    a_dropped_guard_does_not_renew_the_next_lease();
+    an_old_alarm_does_not_stop_the_next_guard();
+}
+
+fn a_dropped_guard_does_not_renew_the_next_lease() {
+    let (mut service, clock, guard) = paused_guard(0);
+    drop(guard);
+    let (door, lease) = ("door".to_string(), Duration::from_secs(8));
+    let _ = service.try_acquire(door.clone(), "alice".into(), Some(lease), HashMap::new());
+    clock.alarms.advance(lease);
+    assert!(
+        service.get_lock_info(&door).is_none(),
+        "alice dropped her guard, and then got a lease of 8 s without one. That lease should end \
+         after 8 s: the old guard must not renew it"
+    );
+}
+
+fn an_old_alarm_does_not_stop_the_next_guard() {
+    let (mut service, clock, lost) = paused_guard(0);
+    let door = "door".to_string();
+    let _ = service.release(&door, &"alice".into(), lost.fencing_token());
+    clock.alarms.advance(Duration::from_secs(1));
+    let guard = LockClient::new("bob".to_string())
+        .acquire_with_auto_renew(&mut service, door, Duration::from_secs(10))
+        .expect("bob should get a guard for the lock that alice has released");
+    clock.alarms.advance(Duration::from_secs(12));
+    assert!(
+        guard.handle().is_some(),
+        "bob's guard should have renewed its lease of 10 s. The last alarm of alice's guard ran in \
+         between, and must not stop that"
+    );
 }
 
 /// Section 1.3, hint 5.
