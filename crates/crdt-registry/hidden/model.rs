@@ -20,6 +20,22 @@ pub(super) struct Change {
     pub(super) time: u64,
     /// A bit set of the writes to the same key of a map that win against this one.
     pub(super) beaten_by: u64,
+    /// A bit set of the writes to the same key of a map that were seen to lose against this one.
+    pub(super) beats: u64,
+}
+
+/// Returns the numbers of writes to a map that no timestamps can put into one order, because each
+/// has seen or beaten another of them, and is seen or beaten by another.
+pub(super) fn unordered_writes(changes: &[Change]) -> Vec<u32> {
+    let is_later = |one: &Change, other: &Change| (one.past | one.beats) >> other.number & 1 == 1;
+    let mut rest: Vec<&Change> = changes.iter().collect();
+    while let Some(first_or_last) = rest.iter().position(|write| {
+        let is_first = !rest.iter().any(|other| is_later(write, other));
+        is_first || !rest.iter().any(|other| is_later(other, write))
+    }) {
+        rest.remove(first_or_last);
+    }
+    rest.iter().map(|write| write.number).collect()
 }
 
 pub(super) fn visible(changes: &[Change], seen: u64) -> impl Iterator<Item = &Change> {

@@ -10,7 +10,8 @@ use testbed::property;
 use testbed::strategy::{BoxedStrategy, Strategy, edge, prop_oneof, vec};
 
 use super::model::{
-    Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, visible,
+    Change, DOMAIN, NAMES, expected_counts, expected_map, expected_set, latest, unordered_writes,
+    visible,
 };
 use super::{content, id, map_replica, merged, pairs, values};
 use crate::{CRDT, GCounter, LWWMap, LWWRegister, ManualClock, ORSet, PNCounter};
@@ -83,6 +84,7 @@ pub(super) fn converges(test: &str, kind: Kind, clones: bool) {
     holds(test, 120, clones, &|replicas, steps| {
         let mut world = World::new(kind, replicas);
         world.run(steps)?;
+        world.check_order_of_writes()?;
         world.finish()
     });
 }
@@ -266,6 +268,22 @@ impl World {
         Ok(())
     }
 
+    /// The model takes the winners of concurrent writes to a map from the submission. This checks
+    /// that some timestamps would give those winners, whatever their formula.
+    fn check_order_of_writes(&self) -> Result<(), String> {
+        let unordered = unordered_writes(&self.changes);
+        if unordered.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "{:?}: after \"{}\" no timestamps explain which of the writes {unordered:?} (counted \
+             from 0) win in merges, because each would have to be later than another of them. {}",
+            self.kind,
+            self.told(),
+            self.kind.rule()
+        ))
+    }
+
     /// Checks that no two writes of one replica and its clones have the same time.
     pub(super) fn check_no_ties(&self) -> Result<(), String> {
         for (index, later) in self.changes.iter().enumerate() {
@@ -392,6 +410,7 @@ impl World {
             past: node.seen,
             time: 0,
             beaten_by: 0,
+            beats: 0,
         };
         node.replica.change(node.name, &change);
         node.seen |= 1 << change.number;
@@ -414,10 +433,15 @@ impl World {
             }
             let is_seen = write.past >> earlier.number & 1 == 1;
             let both = || merged(&merged(&map_replica("judge", 0), state), &after);
-            if is_seen || both().get(&write.with) == value.as_ref() {
-                earlier.beaten_by |= 1 << write.number;
+            let (winner, loser) = if is_seen || both().get(&write.with) == value.as_ref() {
+                (&mut *write, earlier)
             } else {
-                write.beaten_by |= 1 << earlier.number;
+                (earlier, &mut *write)
+            };
+            loser.beaten_by |= 1 << winner.number;
+            // A map does not show which of two removals has won.
+            if !(winner.removes && loser.removes) {
+                winner.beats |= 1 << loser.number;
             }
         }
         self.written.push(after);
