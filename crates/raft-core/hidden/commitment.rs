@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use super::driver::{self, Rule};
 use super::members::agree;
 use super::model::Cluster;
 use super::observed::Topic;
@@ -336,6 +337,7 @@ fn members_on_their_own_timers_apply_commands_and_outlive_their_leader() {
         );
         cluster.cut_off = cluster.leader();
     }
+    driver::check(Rule::JobIsDone, 100);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! identical up to it.
 
 use super::cluster::random_runs;
+use super::driver::{self, Rule};
 use super::simulation::properties::LOG_MATCHING;
 
 #[test]
@@ -12,4 +13,5 @@ fn the_logs_of_four_members_match() {
 #[test]
 fn the_logs_of_five_members_match() {
     random_runs("the_logs_of_five_members_match", 5, 150, &LOG_MATCHING);
+    driver::check(Rule::LogsMatch, 59);
 }

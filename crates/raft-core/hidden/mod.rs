@@ -3,8 +3,10 @@
 //!
 //! `members` runs the comparison, using the types in `observed`: `facts` picks the values to
 //! compare, `sent` checks the requests, and `rules` explains a difference. `cluster` runs the
-//! simulations, `model` runs three members on their own timers, and this file builds members and
-//! messages for the scripts. Each of the other modules tests one criterion.
+//! simulations, and `model` runs three members on their own timers. `driver` plays the syllabus
+//! version's histories, which also draw the cluster's size, ids and timeouts, with the settings in
+//! `version`. This file builds members and messages for the scripts. Each of the other modules tests
+//! one criterion.
 //!
 //! "§5.3" and "Figure 8" in the comments are places in D. Ongaro, J. Ousterhout, "In Search of an
 //! Understandable Consensus Algorithm (Extended Version)", 2014.
@@ -30,9 +32,12 @@ mod rules;
 mod sent;
 mod state_machine_safety;
 mod timers;
+mod version;
 mod voting;
 // end generated
 
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 #[allow(
     clippy::duplicate_mod,
     dead_code,

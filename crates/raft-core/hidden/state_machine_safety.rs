@@ -2,6 +2,7 @@
 //! index.
 
 use super::cluster::random_runs;
+use super::driver::{self, Rule};
 use super::members::agree;
 use super::observed::Topic;
 use super::simulation::properties::STATE_MACHINE_SAFETY;
@@ -29,4 +30,5 @@ fn five_members_apply_one_sequence() {
 #[test]
 fn no_step_commits_or_applies_too_much() {
     agree("state_machine_safety", Topic::StateMachineSafety);
+    driver::check(Rule::NodesAgree, 200);
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use super::members::{agree, agree_without_commands};
-use super::model::Cluster;
+use super::model::{Cluster, check_bare_majorities};
 use super::observed::Topic;
 use super::{
     Core, Outputs, append, ask, check_eq, config, election_timers, in_setup, leader, member,
@@ -91,6 +91,16 @@ fn every_way_of_stepping_down_arms_the_timer() {
 #[test]
 fn members_that_start_together_elect_a_leader() {
     with_a_leader(no_progress);
+    check_eq(
+        &no_progress(
+            "The pairs of members that never elect a leader, if they start together while the \
+             third member of their cluster is down",
+        ),
+        check_bare_majorities().err().unwrap_or_default(),
+        Vec::new(),
+        "Any majority must elect a leader. After a split vote, each candidate draws a new timeout, \
+         and members with different ids must draw different ones. (1.6, 1.11)",
+    );
 }
 
 /// Runs three members on their own timers until one leads. `mark` sets the kind of a failure.

@@ -1,5 +1,6 @@
 //! Criterion "voting" (§5.2, §5.4.1, Figure 2 "RequestVote RPC").
 
+use super::driver::{self, Rule};
 use super::members::{agree, agree_without_commands};
 use super::observed::Topic;
 use super::{
@@ -147,4 +148,5 @@ fn votes_agree_with_the_reference() {
 #[test]
 fn no_change_of_a_log_leads_to_a_second_vote_or_a_false_majority() {
     agree("election_safety", Topic::ElectionSafety);
+    driver::check(Rule::OneLeader, 100);
 }

@@ -6,7 +6,6 @@ use std::time::Duration;
 
 use crate::{RaftConfig, RaftCore, RaftOutput, RaftState};
 
-const IDS: [u64; 3] = [1, 2, 3];
 /// How long a request and its response take together.
 const ROUND_TRIP: Duration = Duration::from_millis(1);
 /// The most requests that the network carries at a time. It loses the others.
@@ -20,8 +19,9 @@ enum Timer {
     Heartbeat,
 }
 
-/// Members 1 to 3 on a network that is reliable, except from and to a member that is cut off.
+/// Three members on a network that is reliable, except from and to a member that is cut off.
 pub(crate) struct Cluster {
+    ids: [u64; 3],
     members: [RaftCore<String>; 3],
     pub(crate) applied: [Vec<String>; 3],
     pub(crate) cut_off: Option<u64>,
@@ -33,28 +33,35 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// Creates members that start together, so their first election ends in a split vote.
+    /// Creates the members 1 to 3. They start together, so their first election ends in a split vote.
     pub(crate) fn new() -> Self {
+        Self::starting_at(1)
+    }
+
+    /// Works like `new`, for the member `first` and the two that follow it.
+    fn starting_at(first: u64) -> Self {
+        let ids = [first, first + 1, first + 2];
         let config = |node_id| RaftConfig {
             node_id,
-            cluster: IDS.to_vec(),
+            cluster: ids.to_vec(),
             election_timeout_min: 150,
             election_timeout_max: 300,
             heartbeat_interval: 50,
         };
         let first_timer = |id| ((id, Timer::Election), Duration::from_millis(150));
         Self {
-            members: IDS.map(|id| RaftCore::new(config(id))),
+            ids,
+            members: ids.map(|id| RaftCore::new(config(id))),
             applied: Default::default(),
             cut_off: None,
             requests: VecDeque::new(),
-            timers: IDS.map(first_timer).into(),
+            timers: ids.map(first_timer).into(),
             now: Duration::ZERO,
         }
     }
 
     pub(crate) fn member(&mut self, id: u64) -> &mut RaftCore<String> {
-        &mut self.members[id as usize - 1]
+        &mut self.members[self.position(id)]
     }
 
     /// Returns the role and the term of each member.
@@ -64,7 +71,7 @@ impl Cluster {
 
     /// Returns the latest leader among the members that are not cut off.
     pub(crate) fn leader(&self) -> Option<u64> {
-        let roles = IDS.into_iter().zip(self.roles());
+        let roles = self.ids.into_iter().zip(self.roles());
         let leaders =
             roles.filter(|(id, (role, _))| *role == RaftState::Leader && self.is_connected(*id));
         leaders.max_by_key(|(_, (_, term))| *term).map(|(id, _)| id)
@@ -115,9 +122,12 @@ impl Cluster {
                 }
             }
             self.step();
-            IDS.into_iter().zip(&self.applied).all(|(id, applied)| {
-                !self.is_connected(id) || applied.iter().any(|it| it == command)
-            })
+            self.ids
+                .into_iter()
+                .zip(&self.applied)
+                .all(|(id, applied)| {
+                    !self.is_connected(id) || applied.iter().any(|it| it == command)
+                })
         })
     }
 
@@ -134,7 +144,7 @@ impl Cluster {
             self.deliver(sender, request);
         }
 
-        for id in IDS {
+        for id in self.ids {
             if self.take_if_due(id, Timer::Heartbeat) {
                 let outputs = self.member(id).on_heartbeat_timeout();
                 self.perform(id, outputs);
@@ -166,7 +176,7 @@ impl Cluster {
                 }
                 RaftOutput::ApplyCommands(entries) => {
                     let commands = entries.into_iter().map(|entry| entry.command);
-                    self.applied[id as usize - 1].extend(commands);
+                    self.applied[self.position(id)].extend(commands);
                 }
                 RaftOutput::ScheduleElectionTimeout(after) => {
                     self.timers.insert((id, Timer::Election), self.now + after);
@@ -201,7 +211,31 @@ impl Cluster {
         }
     }
 
+    fn position(&self, id: u64) -> usize {
+        (id - self.ids[0]) as usize
+    }
+
     fn is_connected(&self, id: u64) -> bool {
         self.cut_off != Some(id)
     }
+}
+
+/// Runs 16 clusters with different ids, in which one member is down from the start. If the other two
+/// never elect a leader in several of them, this returns the ids of those pairs.
+pub(crate) fn check_bare_majorities() -> Result<(), Vec<[u64; 2]>> {
+    /// Members that draw their timeout only once can tie by chance, which is a lesser mistake.
+    const MAX_UNLUCKY_PAIRS: usize = 2;
+
+    let mut stuck = Vec::new();
+    for down in 0..16 {
+        let mut cluster = Cluster::starting_at(down);
+        cluster.cut_off = Some(down);
+        if !cluster.elects_a_leader() {
+            stuck.push([down + 1, down + 2]);
+        }
+        if stuck.len() > MAX_UNLUCKY_PAIRS {
+            return Err(stuck);
+        }
+    }
+    Ok(())
 }

@@ -1,7 +1,6 @@
 //! The public driver, on more histories than the public tests play.
 
-use super::public::driver::check;
-use super::public::rules::Rule;
+use super::public::driver::{Rule, check};
 
 #[test]
 fn no_term_has_two_leaders() {

@@ -1,7 +1,6 @@
 //! Each essential rule on random histories, followed by situations that those rarely or never reach.
 
-use super::driver::check;
-use super::rules::Rule;
+use super::driver::{Rule, check};
 use super::{Node, append, ask, config, node, vote};
 use crate::RaftState::Leader;
 use crate::{AppendEntriesResponse, RaftConfig};

@@ -3,12 +3,11 @@
 use crate::{AppendEntriesRequest, LogEntry, NodeId, RaftConfig, RaftCore, Term};
 use crate::{RequestVoteRequest, RequestVoteResponse};
 
-mod cluster;
 pub(super) mod driver;
 pub(super) mod guarantees;
-pub(super) mod rules;
 #[path = "../../public/syllabus.rs"]
 pub(super) mod scenarios;
+mod version;
 
 pub(super) type Node = RaftCore<String>;
 

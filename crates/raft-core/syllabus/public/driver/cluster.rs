@@ -1,8 +1,9 @@
-//! Runs the nodes on the network of section 1.6, with a simulated clock.
+//! Runs the nodes on the network of the syllabus version's section 1.6, with a simulated clock.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
 
+use super::super::version::TIMER_SKEW;
 use super::rules::{Command, Judge, Member, Rule};
 use crate::{AppendEntriesRequest, AppendEntriesResponse, RequestVoteRequest, RequestVoteResponse};
 use crate::{NodeId, RaftConfig, RaftCore, RaftOutput};
@@ -117,7 +118,8 @@ impl Cluster {
                 is_late: false,
             });
         };
-        let due = |delay: Duration| Some(self.now + delay.max(Duration::from_millis(1)));
+        let start = self.now + TIMER_SKEW * position as u32;
+        let due = |delay: Duration| Some(start + delay.max(Duration::from_millis(1)));
         for output in outputs {
             match output {
                 RaftOutput::SendRequestVote { target, request } => {

@@ -1,11 +1,16 @@
 //! Draws random histories, plays them on a cluster, and then lets a majority do its job.
 
+mod cluster;
+mod rules;
+
 use std::cell::Cell;
 
 use test_kit::{Run, for_histories};
 
-use super::cluster::{Cluster, Network, Topic};
-use super::rules::{Command, Member, Rule};
+use self::cluster::{Cluster, Network, Topic};
+pub use self::rules::Rule;
+use self::rules::{Command, Member};
+use super::version::{COMMITMENT, LOGS_MATCH, ONE_LEADER, PROGRESS, no_progress};
 use crate::RaftState::Leader;
 use crate::{NodeId, RaftConfig};
 
@@ -249,7 +254,7 @@ fn finish(cluster: &mut Cluster, rule: Rule, run: &Run) -> Result<(), String> {
             _ => SHORT_PATIENCE,
         };
         if !apply_everywhere(cluster, &ids, command, patience)? && rule == Rule::JobIsDone {
-            return Err(describe_stall(cluster, &ids, command));
+            return Err(no_progress(describe_stall(cluster, &ids, command)));
         }
         let leader = leaders(cluster).into_iter().find(|it| ids.contains(&it.id));
         former_leader = leader.map(|it| it.id);
@@ -260,7 +265,7 @@ fn finish(cluster: &mut Cluster, rule: Rule, run: &Run) -> Result<(), String> {
 fn describe_stall(cluster: &Cluster, ids: &[NodeId], command: Command) -> String {
     let mut text = format!(
         "the nodes {ids:?} are a majority and lose no messages, but do not all apply the new \
-         command {command} (1.4)."
+         command {command} ({PROGRESS})."
     );
     if cluster.is_flooded {
         text += " They answer each other without end.";
@@ -304,10 +309,11 @@ pub fn check(rule: Rule, count: u64) {
         has_tested.set(has_tested.get() || cluster.judge.has_seen_anything());
         outcome
     });
-    let goal = match rule {
-        Rule::OneLeader | Rule::JobIsDone => "elected a leader (1.2)",
-        Rule::LogsMatch => "appended an entry (1.3)",
-        Rule::NodesAgree => "committed an entry (1.4)",
+    let (goal, section) = match rule {
+        Rule::OneLeader | Rule::JobIsDone => ("elected a leader", ONE_LEADER),
+        Rule::LogsMatch => ("appended an entry", LOGS_MATCH),
+        Rule::NodesAgree => ("committed an entry", COMMITMENT),
     };
-    assert!(has_tested.get(), "no history has {goal}");
+    let message = no_progress(format!("no history has {goal} ({section})"));
+    assert!(has_tested.get(), "{message}");
 }

@@ -3,13 +3,16 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::super::version::{
+    CHECKS_IS_COMMITTED, COMMITMENT, COMPLETE_LEADER, LOGS_MATCH, ONE_LEADER, TIMERS,
+};
 use crate::RaftState::Leader;
 use crate::{LogEntry, LogIndex, NodeId, RaftCore, Term};
 
 pub type Command = u32;
 type Entry = LogEntry<Command>;
 
-/// The essential rules, in the order of the statement.
+/// The essential rules, in the order of the syllabus version's statement.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Rule {
     OneLeader,
@@ -70,7 +73,7 @@ impl Judge {
         let first = self.leaders.entry(term).or_insert(*id);
         if first != id {
             return Err(format!(
-                "nodes {first} and {id} both lead term {term} (1.2)"
+                "nodes {first} and {id} both lead term {term} ({ONE_LEADER})"
             ));
         }
         Ok(())
@@ -90,7 +93,7 @@ impl Judge {
             if *first != actual {
                 return Err(format!(
                     "node {id} holds {entry:?} after {:?}, but in an earlier log, that index and \
-                     term had the command {} and followed {:?} (1.3)",
+                     term had the command {} and followed {:?} ({LOGS_MATCH})",
                     actual.1, first.0, first.1
                 ));
             }
@@ -102,10 +105,10 @@ impl Judge {
     fn check_new_commits(&mut self, it: &Member, members: &[Member]) -> Result<(), String> {
         let Member { id, node, .. } = it;
         let index = node.commit_index();
-        if node.is_committed(index + 1) {
+        if CHECKS_IS_COMMITTED && node.is_committed(index + 1) {
             return Err(format!(
                 "node {id} has the commit_index {index}, but is_committed is true for the next \
-                 index (1.4)"
+                 index ({COMMITMENT})"
             ));
         }
         let Some(last) = (index as usize).checked_sub(1) else {
@@ -114,14 +117,15 @@ impl Judge {
         let Some(entry) = node.log().get(last) else {
             let len = node.log().len();
             return Err(format!(
-                "node {id} has the commit_index {index}, but only {len} entries (1.4)"
+                "node {id} has the commit_index {index}, but only {len} entries ({COMMITMENT})"
             ));
         };
         match self.committed.get(last) {
             Some(first) if first == entry => return Ok(()),
             Some(first) => {
                 return Err(format!(
-                    "node {id} has committed {entry:?}, but {first:?} was committed earlier (1.4)"
+                    "node {id} has committed {entry:?}, but {first:?} was committed earlier \
+                     ({COMMITMENT})"
                 ));
             }
             None => {}
@@ -132,7 +136,7 @@ impl Judge {
         if entry.term != term && !members.iter().all(|it| holds(it, last, entry)) {
             return Err(format!(
                 "node {id} is the first to commit {entry:?}, and does so in term {term}. An entry \
-                 of an older term is only committed with one of the leader's own (1.4)"
+                 of an older term is only committed with one of the leader's own ({COMMITMENT})"
             ));
         }
         let new = &node.log()[self.committed.len()..=last];
@@ -151,13 +155,14 @@ impl Judge {
             let ids: Vec<_> = holders.map(|it| it.id).collect();
             return Err(format!(
                 "{entry:?} is committed, but only the nodes {ids:?} hold it, expected a majority \
-                 (1.4)"
+                 ({COMMITMENT})"
             ));
         }
         let term = self.commit_term;
         if it.node.state() == Leader && it.node.current_term() > term && !holds(it, last, entry) {
             return Err(format!(
-                "node {} leads without {entry:?}, which was committed in term {term} (1.2)",
+                "node {} leads without {entry:?}, which was committed in term {term} \
+                 ({COMPLETE_LEADER})",
                 it.id
             ));
         }
@@ -171,7 +176,7 @@ impl Judge {
             if expected != Some(entry) {
                 return Err(format!(
                     "after {position} entries, node {id} applies {entry:?}, but the next committed \
-                     entry is {expected:?}. Each must be applied once, and in order (1.4)"
+                     entry is {expected:?}. Each must be applied once, and in order ({COMMITMENT})"
                 ));
             }
         }
@@ -184,14 +189,14 @@ impl Judge {
             if it.heartbeat_due.is_none() {
                 return Err(format!(
                     "node {} leads and has no heartbeat timer running, so its followers may never \
-                     hear of its entries. Expected a ScheduleHeartbeat (1.4, 1.5)",
+                     hear of its entries. Expected a ScheduleHeartbeat ({TIMERS})",
                     it.id
                 ));
             }
         } else if it.election_due.is_none() {
             return Err(format!(
                 "node {} is a {:?} and has no election timer running, so it may never stand for \
-                 election again. Expected a ScheduleElectionTimeout (1.4, 1.5)",
+                 election again. Expected a ScheduleElectionTimeout ({TIMERS})",
                 it.id,
                 it.node.state()
             ));
