@@ -32,7 +32,10 @@ fn check_copy(
             0..=MAX_SHOWN_NODES => format!("{clock:?}"),
             count => format!("a clock of up to {count} nodes with long ids"),
         };
-        format!("a round trip through {route} must restore {clock}, but gave {error:?} ({SENDING})")
+        format!(
+            "a round trip through {route} must restore {clock}, but gave {error:?} \
+             ({SENDING})"
+        )
     })?;
     match nodes.iter().find(|node| copy.get(node) != clock.get(node)) {
         None => Ok(copy),
