@@ -220,6 +220,53 @@ fn nacks_and_timeouts_make_the_dead_letters_of_the_reference() {
             (2, random_calls::dead_letter_reads()),
         ]
     });
+
+    // Random calls rarely acknowledge a message at its very last attempt.
+    for limit in [1, 2, 5] {
+        for first in [Failure::Nack, Failure::Timeout] {
+            for second in [Failure::Nack, Failure::Timeout] {
+                a_late_success_leaves_nothing_behind(limit, first, second);
+            }
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+enum Failure {
+    Nack,
+    Timeout,
+}
+
+impl Failure {
+    /// Lets the message at `offset` fail, and delivers it again. It must be the first in flight.
+    fn happen(self, bench: &mut Bench, offset: u64) {
+        match self {
+            Failure::Nack => _ = bench.run(Nack("c", &[("t:0", offset)])),
+            Failure::Timeout => bench.pass(150),
+        }
+        bench.run(Poll("c", 10));
+    }
+}
+
+/// m0 is acknowledged at its last attempt, and then m1 fails until it is a dead letter.
+fn a_late_success_leaves_nothing_behind(limit: u32, first: Failure, second: Failure) {
+    let mut bench = Bench::with(with_max_attempts(limit), 1, &["c"]);
+    bench.run(Publish("t", 2));
+    bench.run(Poll("c", 10));
+    for _ in 1..limit {
+        first.happen(&mut bench, 0);
+    }
+    bench.run(Acknowledge("c", &[("t:0", 0)]));
+
+    let rule = format!(
+        "A message becomes a dead letter only once it has itself failed `max_delivery_attempts` \
+         times, here {limit}. One that is acknowledged before that never does. (1.11)"
+    );
+    for _ in 0..limit {
+        check_dead_letters(&mut bench, &[], &rule);
+        second.happen(&mut bench, 1);
+    }
+    check_dead_letters(&mut bench, &["m1"], &rule);
 }
 
 #[test]
