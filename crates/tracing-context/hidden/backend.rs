@@ -21,7 +21,7 @@ pub(super) const FAILED_SHUTDOWN: &str =
     "A shutdown that loses spans must return `Err`. (1.13, 1.15)";
 pub(super) const NO_DUPLICATES: &str = "The tracer must never export a span twice. (1.12)";
 
-/// The length of a pause is not graded, but a retry within this time counts as immediate.
+/// A pause may be very short, but a retry within this time counts as immediate.
 pub(super) const SHORTEST_PAUSE: Duration = Duration::from_micros(500);
 
 /// How many polls a test waits for an export that it can do without.
@@ -42,6 +42,8 @@ pub(super) struct Backend {
 #[derive(Default)]
 pub(super) struct State {
     pub(super) is_down: bool,
+    /// Whether the next export fails, even though the backend is not down.
+    pub(super) fails_once: bool,
     is_stuck: bool,
     /// How many times each export yields its thread, to give races a chance.
     pub(super) yields: usize,
@@ -156,6 +158,13 @@ impl Backend {
         self.spans().into_iter().map(|span| span.name).collect()
     }
 
+    /// Whether a span with this `name` was accepted. A recent one is found quickly.
+    pub(super) fn has_span(&self, name: &str) -> bool {
+        let state = self.state();
+        let mut newest_first = state.batches.iter().flatten().rev();
+        newest_first.any(|span| span.name == name)
+    }
+
     pub(super) fn span_count(&self) -> usize {
         self.state().batches.iter().map(Vec::len).sum()
     }
@@ -174,7 +183,7 @@ impl SpanExporter for Backend {
     fn export(&self, spans: Vec<Span>) -> Result<(), ExportError> {
         let mut state = self.state();
         // The outcome is decided now, even if the export then gets stuck.
-        let is_down = state.is_down;
+        let is_down = state.is_down | std::mem::take(&mut state.fails_once);
         state.calls += 1;
         if let Some(failed_at) = state.failed_at.take()
             && failed_at.elapsed() < SHORTEST_PAUSE

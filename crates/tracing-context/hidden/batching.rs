@@ -1,9 +1,10 @@
 //! Batches: their size, when they are exported, and on which thread.
 
+use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::{mem, thread};
 
-use testbed::{MANY, check, check_eq, no_progress};
+use testbed::{MANY, check, check_eq, ms, no_progress};
 
 use super::backend::{Backend, FLUSH, FULL_BATCH, Stuck};
 use super::if_implemented;
@@ -15,6 +16,8 @@ use crate::Tracer;
 
 const NEVER_WAITS: &str = "Ending a span must never call the exporter or wait for it, because a \
     slow backend must not slow down requests. (1.11)";
+const KEEPS_EXPORTING: &str = "The tracer must keep exporting without a flush, even after a slow \
+    or failed export. (1.11)";
 
 #[test]
 fn ending_a_span_never_waits_for_the_exporter() {
@@ -123,6 +126,49 @@ fn spans_end_during(trigger: Trigger, waiting: usize) {
 
 #[test]
 fn the_tracer_keeps_exporting_by_itself() {
+    // This scenario mostly sleeps, so it runs beside the others.
+    let recovery = thread::spawn(exports_resume_after_one_failure);
+    exports_go_on_after_delays_and_outages();
+    silence::check_every_export_returns();
+    recovery.join().unwrap_or_else(|panic| resume_unwind(panic));
+}
+
+/// No flush helps here. There are several tracers, because a span that ends just as the export
+/// fails could hide a mistake in one of them.
+fn exports_resume_after_one_failure() {
+    /// The twenty seconds that the handout allows, and two more.
+    const POLLS: usize = 2_200;
+
+    let mut services = Vec::new();
+    for max_batch in [2, 3, 4] {
+        let backend = Backend::new();
+        backend.state().fails_once = true;
+        let tracer = tracer(backend.clone()).with_batching(max_batch, 10);
+        services.push((tracer, backend));
+    }
+    let has_resumed = (0..POLLS).any(|_| {
+        services
+            .iter()
+            .for_each(|(tracer, _)| end_all(tracer, 0..1));
+        thread::sleep(ms(10));
+        services
+            .iter()
+            .all(|(_, backend)| backend.state().calls > 1)
+    });
+    // Leak the tracers, because dropping one might wait out its pause.
+    mem::forget(services);
+    check_eq(
+        &no_progress(
+            "whether export() is called again within twenty seconds of a single failed export, \
+             while spans keep ending and nothing is flushed",
+        ),
+        has_resumed,
+        true,
+        KEEPS_EXPORTING,
+    );
+}
+
+fn exports_go_on_after_delays_and_outages() {
     let backend = Backend::new();
     let tracer = tracer(backend.clone()).with_batching(2, 10);
     // Any export will do, however late it is and whichever spans it has.
@@ -138,8 +184,7 @@ fn the_tracer_keeps_exporting_by_itself() {
             )),
             has_exported,
             true,
-            "The tracer must keep exporting without a flush, even after a slow or failed export. \
-             (1.11)",
+            KEEPS_EXPORTING,
         );
     };
 
@@ -158,7 +203,6 @@ fn the_tracer_keeps_exporting_by_itself() {
         tracer.flush();
         check_exports(&format!("of the flush that follows outage {outage}"));
     }
-    silence::check_every_export_returns();
 }
 
 #[test]

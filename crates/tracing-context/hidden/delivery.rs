@@ -4,7 +4,7 @@ use std::collections::HashSet;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use testbed::{MANY, check, check_eq};
 
@@ -198,24 +198,33 @@ fn a_flush_waits_for_spans_that_another_flush_exports() {
 
 #[test]
 fn concurrent_flushes_export_everything_once() {
-    each_thread_finds_its_span_after_its_flush();
+    // Exports that yield let flushes overlap. Quick ones leave time for thousands of calls, which a
+    // race between the end of a span and a flush needs.
+    each_thread_finds_its_span_after_its_flush(4, 25);
+    each_thread_finds_its_span_after_its_flush(0, 1_500);
     contention_loses_no_span();
 }
 
-fn each_thread_finds_its_span_after_its_flush() {
+fn each_thread_finds_its_span_after_its_flush(yields: usize, max_rounds: usize) {
+    const MIN_ROUNDS: usize = 25;
+    // A slow tracer gets fewer rounds.
+    let deadline = Instant::now() + Duration::from_secs(1);
     let backend = Backend::new();
-    backend.state().yields = 4;
+    backend.state().yields = yields;
     let tracer = tracer(backend.clone()).with_batching(3, 1_000);
     let missing = AtomicUsize::new(0);
     thread::scope(|scope| {
         for number in 0..8 {
             let (tracer, backend, missing) = (&tracer, &backend, &missing);
             scope.spawn(move || {
-                for round in 0..25 {
+                for round in 0..max_rounds {
+                    if round >= MIN_ROUNDS && Instant::now() > deadline {
+                        break;
+                    }
                     let name = format!("{number}-{round}");
                     drop(tracer.span(name.as_str()).start());
                     tracer.flush();
-                    let is_exported = backend.names().contains(&name);
+                    let is_exported = backend.has_span(&name);
                     missing.fetch_add(usize::from(!is_exported), Ordering::SeqCst);
                 }
             });
@@ -224,7 +233,8 @@ fn each_thread_finds_its_span_after_its_flush() {
 
     let names = backend.names();
     let distinct: HashSet<&String> = names.iter().collect();
-    let action = "after 8 threads have ended 25 spans each, with a flush after every span";
+    let action =
+        format!("after 8 threads have ended up to {max_rounds} spans each, and flushed after each");
     check_eq(
         &format!("the number of repeated exports of a span, {action}"),
         names.len() - distinct.len(),

@@ -90,6 +90,13 @@ impl Backend {
         self.state().stored.concat()
     }
 
+    /// Whether a span with this `name` was exported. A recent one is found quickly.
+    pub fn has_span(&self, name: &str) -> bool {
+        let state = self.state();
+        let mut newest_first = state.stored.iter().flatten().rev();
+        newest_first.any(|span| span.name == name)
+    }
+
     pub fn batch_sizes(&self) -> Vec<usize> {
         self.state().stored.iter().map(Vec::len).collect()
     }

@@ -68,6 +68,25 @@ fn the_tracer_keeps_exporting_by_itself() {
             await_export();
         }
     });
+    exports_resume_after_one_failure();
+}
+
+fn exports_resume_after_one_failure() {
+    test_kit::for_seeds(1, |run| {
+        let backend = Arc::new(Backend::default());
+        let tracer = backend.tracer(run, 2, 10);
+        run.step("the first export fails, and spans keep ending");
+        backend.plan_outage(0, 1);
+        let has_resumed = (0..400).any(|_| {
+            end_spans(&tracer, 0..1);
+            thread::sleep(Duration::from_millis(20));
+            backend.begun_exports() > 1
+        });
+        assert!(
+            has_resumed,
+            "the tracer should call `export` again without a flush, but has not done so in 8 s"
+        );
+    });
 }
 
 /// Section 1.13. There is room for 10 spans, and 100 end while the backend is down.

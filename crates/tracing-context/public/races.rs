@@ -1,9 +1,11 @@
 //! Spans, exports, flushes and shutdowns that overlap. The sleeps only give a bug time to
 //! show: a correct tracer passes however its threads are scheduled.
 
+use std::panic::resume_unwind;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Barrier};
 use std::thread::{self, JoinHandle};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 use test_kit::Run;
 
@@ -265,6 +267,33 @@ fn each_thread_finds_its_span_after_its_own_flush() {
             );
         });
         threads.into_iter().for_each(join);
+    });
+    run_once(many_flushes_find_their_spans);
+}
+
+/// Some races show only once in thousands of calls.
+fn many_flushes_find_their_spans(run: &Run) {
+    let backend = Arc::new(Backend::default());
+    let tracer = backend.tracer(run, MAX_BATCH, 100);
+    run.step("8 threads end spans for up to a second, and flush after each");
+    let deadline = Instant::now() + Duration::from_secs(1);
+    let next_number = AtomicUsize::new(0);
+    let work = || {
+        while Instant::now() < deadline
+            && let number @ ..10_000 = next_number.fetch_add(1, Ordering::Relaxed)
+        {
+            end_spans(&tracer, number..number + 1);
+            tracer.flush();
+            assert!(
+                backend.has_span(&number.to_string()),
+                "span {number} should be exported when its thread's flush returns (1.12)"
+            );
+        }
+    };
+    thread::scope(|scope| {
+        for thread in [work; 8].map(|work| scope.spawn(work)) {
+            thread.join().unwrap_or_else(|panic| resume_unwind(panic));
+        }
     });
 }
 
