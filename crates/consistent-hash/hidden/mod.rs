@@ -1,6 +1,7 @@
 //! Most hidden tests make the same random calls on the submission's ring and on the reference's,
 //! and compare only the results that their criterion covers. `rings` generates the calls, and
-//! `rings_side.rs` performs them.
+//! `rings_side.rs` performs them. `driver` adds the syllabus version's histories, which are longer and
+//! have other names and sizes, and cites the sections in `version`.
 //!
 //! Each of the other modules tests one criterion, except that `shared` and `races` both test the
 //! shared ring, on real threads. A test needs only the lesson's steps up to its own, so those of the
@@ -22,8 +23,12 @@ mod shared;
 mod simulation;
 mod statistics;
 mod the_ring;
+mod version;
 mod virtual_nodes;
 // end generated
+
+#[path = "../syllabus/public/driver/mod.rs"]
+mod driver;
 
 use ::consistent_hash as reference;
 use testbed::check_text as check;

@@ -1,7 +1,9 @@
-//! Criterion "replacing": `add_node` with the id of a member.
+//! Criterion "replacing": `add_node` with the id of a member. The driver runs here, because its
+//! histories replace members too.
 
 use testbed::strategy::{BoxedStrategy, Strategy, prop_oneof, select};
 
+use super::driver::{self, Rule};
 use super::rings::{Call, Shown, agree_with_the_reference, is_right, lookup, on_a_ring, remove};
 
 fn calls() -> BoxedStrategy<Vec<Call>> {
@@ -27,11 +29,14 @@ fn replacements_agree_with_the_reference() {
 #[test]
 fn primaries_follow_the_new_weight() {
     agree_with_the_reference("new primaries", 120, calls, &[Shown::Primary]);
+    driver::check(Rule::Placement, 10);
+    driver::check(Rule::Moves, 20);
 }
 
 #[test]
 fn copies_stay_on_different_nodes() {
     agree_with_the_reference("new copies", 90, calls, &[Shown::Distinct]);
+    driver::check(Rule::Copies, 20);
 }
 
 #[test]

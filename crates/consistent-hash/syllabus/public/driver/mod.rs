@@ -5,8 +5,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use test_kit::Run;
 
-use super::{node, ring_of};
-use crate::{ConsistentHashRing, LookupResult, hash_key, hash_vnode};
+use super::version::{COPIES, MOVES, PLACEMENT};
+use crate::{
+    ConsistentHashConfig, ConsistentHashRing, LookupResult, PhysicalNode, hash_key, hash_vnode,
+};
 
 /// A node that would give the ring more virtual nodes than this does not join.
 const MAX_POSITIONS: usize = 5000;
@@ -22,11 +24,11 @@ const ODD_IDS: [&str; 6] = ["db", "DB", "db#a", "db-a", "10.0.0.1:80", "nÅ“ud ç¯
 /// The essential rule that a history checks.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Rule {
-    /// The keys are spread roughly by weight, and rings with the same members agree (1.3).
+    /// The keys are spread roughly by weight, and rings with the same members agree.
     Placement,
-    /// A key has enough copies, on different members (1.4).
+    /// A key has enough copies, on different members.
     Copies,
-    /// A key moves only to a node that joins, or from one that leaves (1.5).
+    /// A key moves only to a node that joins, or from one that leaves.
     Moves,
 }
 
@@ -287,13 +289,13 @@ impl<'a> Cluster<'a> {
         } else {
             return Ok(());
         };
-        Err(format!("{probe:?} is on {ids:?}, but {problem} (1.4)"))
+        Err(format!("{probe:?} is on {ids:?}, but {problem} ({COPIES})"))
     }
 
     fn check_move(&mut self, probe: &Probe, new: String) -> Result<(), String> {
         if !self.weights.contains_key(&new) {
             return Err(format!(
-                "the primary of {probe:?} is {new}, which is not a member (1.5)"
+                "the primary of {probe:?} is {new}, which is not a member ({MOVES})"
             ));
         }
         let Some(primary) = self.primaries.get_mut(probe) else {
@@ -303,7 +305,7 @@ impl<'a> Cluster<'a> {
             Some(old) if old != new && !self.left.contains(&old) && !self.joined.contains(&new) => {
                 Err(format!(
                     "{probe:?} moved from {old}, which has not left, to {new}, which has not just \
-                     joined (1.5)"
+                     joined ({MOVES})"
                 ))
             }
             _ => Ok(()),
@@ -319,7 +321,8 @@ impl<'a> Cluster<'a> {
             return Ok(());
         }
         Err(format!(
-            "lookup finds {key:?} on {primary}, but lookup_hash finds its hash on {by_hash} (1.3)"
+            "lookup finds {key:?} on {primary}, but lookup_hash finds its hash on {by_hash} \
+             ({PLACEMENT})"
         ))
     }
 
@@ -349,7 +352,7 @@ impl<'a> Cluster<'a> {
             if actual != expected {
                 return Err(format!(
                     "the primary of {probe:?} is {actual}, but a new ring with the same members \
-                     says {expected} (1.3)"
+                     says {expected} ({PLACEMENT})"
                 ));
             }
         }
@@ -376,11 +379,31 @@ impl<'a> Cluster<'a> {
             if actual + 10 < share / 4 || actual > 3 * share + 25 {
                 return Err(format!(
                     "with the weights {:?}, {id} is the primary of {actual} of {SAMPLE_LEN} keys, \
-                     expected about {share} (1.3)",
+                     expected about {share} ({PLACEMENT})",
                     self.weights
                 ));
             }
         }
         Ok(())
     }
+}
+
+pub(crate) fn node(id: &str, weight: u32) -> PhysicalNode {
+    PhysicalNode {
+        id: id.to_owned(),
+        address: format!("{id}.example:8080"),
+        weight,
+    }
+}
+
+/// Returns a ring with `count` nodes of weight 1, named `node0`, `node1` and so on.
+pub(crate) fn ring_of(count: usize, virtual_nodes: usize, copies: usize) -> ConsistentHashRing {
+    let mut ring = ConsistentHashRing::new(ConsistentHashConfig {
+        virtual_nodes,
+        replication_factor: copies,
+    });
+    for number in 0..count {
+        ring.add_node(node(&format!("node{number}"), 1));
+    }
+    ring
 }
