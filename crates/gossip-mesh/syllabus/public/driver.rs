@@ -100,8 +100,12 @@ pub(crate) fn check(rule: Rule, runs: u64) {
         // A history passes if it does so with either kind of timers (1.1).
         let result = play(false, Some(run)).or_else(|first| match play(true, None) {
             Ok(()) => Ok(()),
-            Err(second) if second == first => Err(first),
-            Err(second) => Err(format!("{first}\nIf timers replace each other: {second}")),
+            Err(second) => match second.lines().next() {
+                Some(breach) if !first.starts_with(breach) => {
+                    Err(format!("{first}\nIf timers replace each other: {breach}"))
+                }
+                _ => Err(first),
+            },
         });
         if spent.is_some() || result.is_err() {
             rounds_since_failure.set(Some(spent.unwrap_or(0) + rounds));

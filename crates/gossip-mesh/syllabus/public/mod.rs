@@ -13,6 +13,7 @@ pub(super) mod histories;
 mod monitor;
 mod recovery;
 pub(super) mod scenarios;
+mod trace;
 
 /// The text before each member's number in its id.
 #[derive(Debug, Clone, Copy)]

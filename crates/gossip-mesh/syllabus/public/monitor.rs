@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::time::Duration;
 
 use super::driver::Rule;
+use super::trace::{Event, Probe, Timer, Trace};
 use super::{Names, number_at, sent, updates};
 use crate::GossipAction::{self, MembershipChange};
 use crate::GossipMessage::{self, Ack, Gossip, Ping, Sync};
@@ -49,6 +50,7 @@ pub(crate) struct Monitor {
     lists: BTreeMap<u16, BTreeMap<u16, Entry>>,
     /// When a message between two members was last lost or ignored, in either direction.
     losses: BTreeMap<(u16, u16), Duration>,
+    trace: Trace,
 }
 
 impl Monitor {
@@ -62,12 +64,22 @@ impl Monitor {
             names,
             lists: BTreeMap::new(),
             losses: BTreeMap::new(),
+            trace: Trace::default(),
         }
     }
 
     pub fn note_loss(&mut self, from: u16, to: u16, now: Duration) {
         self.losses.insert((from, to), now);
         self.losses.insert((to, from), now);
+    }
+
+    pub fn note_timer(&mut self, owner: u16, now: Duration, timer: Timer) {
+        self.trace.record(owner, now, Event::Fires(timer));
+    }
+
+    /// Lists what the `member` did last, and how its entry for the `subject` has changed.
+    pub fn describe_latest(&self, member: u16, subject: u16) -> String {
+        self.trace.describe(member, subject, self.names)
     }
 
     /// Checks the `call`. A running member that it declares `Dead` is stopped, because a suspicion
@@ -81,6 +93,7 @@ impl Monitor {
         let mut before = self.lists.remove(&call.member).unwrap_or_default();
         self.note_ignored_ping(call, &before);
         self.note_refutations(call);
+        self.note_probes(call);
 
         let mut after = BTreeMap::new();
         for member in nodes[&call.member].all_members() {
@@ -91,6 +104,10 @@ impl Monitor {
             let heard: Vec<Claim> = about.map(|(_, claim)| *claim).collect();
             let claim = (member.state, member.incarnation);
             let old = before.remove(&n);
+            if old.is_none_or(|old| old.claim != claim) {
+                self.trace
+                    .record(call.member, call.now, Event::Lists { n, claim });
+            }
             if let Some(old) = old {
                 // A message may be taken as a sign of life, or be ignored if its sender is dead.
                 if let (Some((from, _)), &[heard]) = (call.received, heard.as_slice())
@@ -110,7 +127,7 @@ impl Monitor {
                      older claims would count (1.5)",
                     member.id.0, claim.1
                 );
-                self.report(Rule::Incarnations, call, breach);
+                self.report(Rule::Incarnations, call, None, breach);
             }
             let entry = match old {
                 Some(old) if old.claim.0 == member.state => Entry { claim, ..old },
@@ -129,11 +146,28 @@ impl Monitor {
         self.lists.insert(call.member, after);
     }
 
-    fn report(&mut self, rule: Rule, call: &Call<'_>, breach: String) {
+    /// If the `breach` is a verdict about the member `n`, the report shows what led to it.
+    fn report(&mut self, rule: Rule, call: &Call<'_>, n: Option<u16>, breach: String) {
         if rule == self.rule && self.breach.is_none() {
             let member = self.names.id(call.member).0;
             let time = call.now.as_millis();
-            self.breach = Some(format!("at {time} ms, {member} {breach}"));
+            let latest = n.map_or(String::new(), |n| self.describe_latest(call.member, n));
+            self.breach = Some(format!("at {time} ms, {member} {breach}{latest}"));
+        }
+    }
+
+    fn note_probes(&mut self, call: &Call<'_>) {
+        if let Some((from, message)) = call.received
+            && let Some(probe) = Probe::of(message, self.names)
+        {
+            self.trace
+                .record(call.member, call.now, Event::Gets { from, probe });
+        }
+        for (to, message) in sent(call.actions) {
+            if let Some(probe) = Probe::of(message, self.names) {
+                self.trace
+                    .record(call.member, call.now, Event::Sends { to, probe });
+            }
         }
     }
 
@@ -192,7 +226,7 @@ impl Monitor {
                 "listed {id} as {old}, and heard {heard} in a {kind}. It must now list \
                  {expected}, but lists {actual} (1.5)"
             );
-            self.report(Rule::Incarnations, call, breach);
+            self.report(Rule::Incarnations, call, None, breach);
         }
     }
 
@@ -231,7 +265,7 @@ impl Monitor {
             _ => return,
         };
         let breach = format!("declared {} {breach}", self.names.id(n).0);
-        self.report(Rule::NoFalseDeath, call, breach);
+        self.report(Rule::NoFalseDeath, call, Some(n), breach);
     }
 
     /// Section 1.4.
@@ -245,7 +279,7 @@ impl Monitor {
                 "removed {}, which it listed as {state:?}, without declaring it Dead (1.4)",
                 id.0
             );
-            self.report(Rule::Crashes, call, breach);
+            self.report(Rule::Crashes, call, Some(n), breach);
         }
     }
 
@@ -270,7 +304,7 @@ impl Monitor {
         if let Some((subject, to)) = widest.filter(|(_, to)| to.len() >= TOO_MANY_RECEIVERS) {
             let what = subject.map_or("probes or requests", |_| "the same news");
             let breach = format!("sent {what} to {} members in one call (1.7)", to.len());
-            self.report(Rule::Load, call, breach);
+            self.report(Rule::Load, call, None, breach);
         }
     }
 }

@@ -51,9 +51,11 @@ pub(super) fn crashes_are_noticed(
         history.cluster.run_round();
     }
     let (observer, n) = unnoticed[0];
+    let latest = history.monitor().describe_latest(observer, n);
     let [observer, crashed] = [observer, n].map(|n| history.name(n));
     Err(format!(
-        "{crashed} has stopped, but {observer} has not declared it Dead after {rounds} rounds (1.4)"
+        "{crashed} has stopped, but {observer} has not declared it Dead after {rounds} rounds \
+         (1.4){latest}"
     ))
 }
 
