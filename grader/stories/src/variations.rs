@@ -1,16 +1,21 @@
 //! Makes random variations of stories for exams, and traces their runs. The caller decides which
 //! runs become questions.
 
+use std::time::Duration;
+
 use spacetime::story::{Finding, Trace, Variations, main_finding};
 use testbed::Random;
 
 use crate::game::Game;
-use crate::guard::{TIME_LIMIT, within};
+use crate::guard::within;
 use crate::random::draw_move;
 use crate::steered::Protocol;
 use crate::story::{self, Story};
 use crate::words::first_word;
 
+/// Only the course's verified code runs here, so a delay is far more likely to come from a busy
+/// machine than from an endless loop.
+const TIME_LIMIT: Duration = Duration::from_mins(5);
 const VARIATIONS_PER_STORY: usize = 80;
 /// The number of moves added after a story's end, so that the decisive step is not always the last.
 const TRAILING_MOVES: usize = 3;

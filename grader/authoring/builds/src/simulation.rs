@@ -88,8 +88,8 @@ impl<'a> Workspace<'a> {
             .join(FOLDER)
             .join(&exercise.name);
         fs::create_dir_all(&root)?;
-        let lock = fs::File::create(root.join("lock"))?;
-        lock.lock()?;
+        let doing = format!("with the simulation of `{}`", exercise.name);
+        let lock = verdict::private::lock(&root.join("lock"), &doing)?;
         let workspace = Self {
             exercise,
             root,
@@ -258,7 +258,10 @@ impl Version {
             serde_json::from_slice(&output.stdout).map_err(SimulationError::invalid)
         } else {
             let message = String::from_utf8_lossy(&output.stderr);
-            Err(SimulationError::invalid(message.trim()))
+            // The caller puts its own label before the message.
+            Err(SimulationError::invalid(
+                message.trim().trim_start_matches("error: "),
+            ))
         }
     }
 

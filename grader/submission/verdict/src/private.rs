@@ -29,6 +29,17 @@ pub fn open(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
+/// Locks the file at `path` until the result is dropped. If another command has the lock, this says
+/// that it waits for that command to finish `doing` something.
+pub fn lock(path: &Path, doing: &str) -> io::Result<File> {
+    let file = open(path)?;
+    if file.try_lock().is_err() {
+        eprintln!("note: waiting for another command to finish {doing}");
+        file.lock()?;
+    }
+    Ok(file)
+}
+
 /// Works like [`std::fs::write`], for a private file.
 pub fn write(path: &Path, contents: impl AsRef<[u8]>) -> io::Result<()> {
     let mut file = open(path)?;

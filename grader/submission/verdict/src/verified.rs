@@ -61,9 +61,8 @@ impl Reference {
     /// Fails if the work folder cannot be written.
     pub fn lock(&self, course: &Course) -> io::Result<File> {
         private::create_dir_all(&folder(course))?;
-        let file = private::open(&folder(course).join(format!("{}.lock", self.exercise)))?;
-        file.lock()?;
-        Ok(file)
+        let path = folder(course).join(format!("{}.lock", self.exercise));
+        private::lock(&path, &format!("verifying `{}`", self.exercise))
     }
 }
 
