@@ -5,7 +5,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::PathBuf;
 
 use classroom::setup::Flags;
-use classroom::{Progress, Sources};
+use classroom::{Progress, Results, Setup, Sources};
 use commands::args::ExamArgs;
 use commands::exit::{Failure, SUCCESS};
 use commands::output;
@@ -13,6 +13,7 @@ use commands::sandboxing::Confinement;
 use commands::session::Session;
 use exam_questions::Scope;
 use exams::{Exam, ExamError, ExamFiles, Inquiry, Papers};
+use gradebook::Details;
 use source::deep_stack::on_a_deep_stack;
 use verdict::cache::Cache;
 use verdict::grade::Options;
@@ -21,7 +22,7 @@ use verdict::output_file::Outlet;
 use crate::class_files::{beside, name_legacy_encodings};
 use crate::downloads::{Download, install_interrupt_handler};
 use crate::progress;
-use crate::term::{Location, failure};
+use crate::term::{Location, Term, failure, open_gradebook};
 
 pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     let named = std::slice::from_ref(&arguments.exercise);
@@ -63,7 +64,9 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
     }
     if arguments.class.is_some() {
         let class = download.class(&setup);
-        let sources = on_a_deep_stack(|| Sources::read(&class, exam.students()))
+        let results = results(&location, &setup)?;
+        let standings = results.as_ref().and_then(|it| it.of(&exercise.name));
+        let sources = on_a_deep_stack(|| Sources::read(&class, exam.students(), standings))
             .map_err(Failure::setup)?
             .map_err(failure)?;
         exam.notes.extend(sources.unclear);
@@ -202,6 +205,21 @@ pub fn run(arguments: &ExamArgs, session: Session) -> Result<u8, Failure> {
         key.display()
     ))?;
     Ok(SUCCESS)
+}
+
+/// Calculates which attempts count, if the class has been graded.
+fn results(location: &Location, setup: &Setup) -> Result<Option<Results>, Failure> {
+    if !location.gradebook.is_file() {
+        return Ok(None);
+    }
+    let gradebook = open_gradebook(&location.gradebook)?;
+    let results = Results::calculate(
+        &gradebook,
+        setup,
+        &Term::assessments(setup)?,
+        Details::Points,
+    );
+    results.map(Some).map_err(failure)
 }
 
 fn what_to_print(&Papers { kept, added, .. }: &Papers) -> String {

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::path::Path;
 
 use course::Exercise;
+use gradebook::Attempt;
 use platforms::download::HandIn;
 use platforms::person::{Id, Person};
 use platforms::roster::attribute;
@@ -12,6 +13,7 @@ use source::Files;
 use crate::error::ClassError;
 use crate::opened::{Opened, replace_path};
 use crate::order::Class;
+use crate::results::Standings;
 
 /// What some students have submitted for one exercise.
 pub struct Sources {
@@ -23,9 +25,14 @@ pub struct Sources {
 
 impl Sources {
     /// Reads the submissions of the `students`, in order, for the one exercise that `class` names.
+    /// If a student has an attempt that counts in the `standings`, only its code will do.
     ///
     /// Fails if the download cannot be read, but not if a single submission cannot.
-    pub fn read(class: &Class<'_>, students: &[Person]) -> Result<Self, ClassError> {
+    pub fn read(
+        class: &Class<'_>,
+        students: &[Person],
+        standings: Option<&Standings>,
+    ) -> Result<Self, ClassError> {
         let exercises = class.named_exercises()?;
         let (roster, download) = class.open()?;
         let found = attribute(download, roster.as_ref());
@@ -49,8 +56,12 @@ impl Sources {
             let candidates = student.ids.first().and_then(|id| by_id.get(id));
             let mut candidates = candidates.into_iter().flatten();
             let upload = candidates.find(|upload| upload.counts_for().any(is_student));
+            let mut graded = standings.into_iter().flat_map(Standings::submitted);
+            let is_known_as = |ids: &[Id]| student.lasting_ids().any(|id| ids.contains(id));
+            let counting = graded.find(|(entry, _)| is_known_as(&entry.student.person.ids));
+            let counting = counting.map(|(_, standing)| &standing.attempt);
             submissions.push(match upload {
-                Some(upload) => read_sources(class, &exercises, upload, scratch.path()),
+                Some(upload) => read_sources(class, &exercises, upload, counting, scratch.path()),
                 None => Err("no submission was found".to_owned()),
             });
         }
@@ -66,10 +77,22 @@ fn read_sources(
     class: &Class<'_>,
     exercises: &[Exercise],
     upload: &HandIn,
+    counting: Option<&Attempt>,
     scratch: &Path,
 ) -> Result<Files, String> {
-    let mut opened = Opened::new(class, exercises, upload, scratch);
-    match opened.submissions.pop() {
+    let commit = counting.and_then(|attempt| attempt.commit.as_deref());
+    let mut opened = Opened::at(class, exercises, upload, commit, scratch);
+    let found = opened.submissions.pop();
+    if let (Some(attempt), Some((exercise, submission))) = (counting, &found)
+        && opened.digest(exercise, submission, &upload.label) != attempt.content
+    {
+        return Err(format!(
+            "attempt {} counts, but this download has other code; grade the download if it is new, \
+             or else pass the one with that attempt",
+            attempt.number
+        ));
+    }
+    match found {
         Some((_, Ok(submission))) => Ok(submission.files),
         Some((_, Err(error))) => Err(replace_path(
             &error.to_string(),
