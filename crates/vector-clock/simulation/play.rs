@@ -21,8 +21,7 @@ impl Playable for Server {
         and the greatest timestamp wins. A crash loses nothing. Try `do Lima write tea`, and then `settle`.";
     const LEGEND: &str = "`write` edits the note, which keeps concurrent edits side by side with a vector `clock`. `title` edits \
         the title, where the greatest Lamport timestamp wins; `time` is that clock. After `wire whole`, a server \
-        sends vector clocks as bytes, and after `wire cut`, the network cuts off their last byte. A receiver asks \
-        again for what it cannot read.";
+        sends vector clocks as bytes, and after `wire cut`, the network cuts off their last byte.";
     const KINDS: &[&str] = &["note", "title"];
     const INPUTS: &[(&str, &str)] = &[
         ("write WORD", "a user replaces the text of the note"),

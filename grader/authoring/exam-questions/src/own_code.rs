@@ -3,48 +3,76 @@
 //! A sample of changes is compiled into one binary with the hidden tests, which then supply the
 //! answers. All of this runs the student's code, so the options must name a sandbox.
 
+mod check;
 mod excerpt;
 mod harm;
-mod rule;
+mod mistakes;
+mod sample;
 mod search;
 
-use std::collections::BTreeMap;
 use std::error::Error;
-use std::hash::{DefaultHasher, Hash, Hasher};
+use std::sync::Mutex;
 use std::time::Instant;
 
 use builds::generated::{self, Numbered};
 use course::{Course, Exercise};
-use mutation::mutant::{self, Candidate};
+use mutation::mutant;
 use serde::{Deserialize, Serialize};
 use source::{Files, SourceTree};
 use starter::derive::{self, Kept, PublicTests};
 use verdict::grade::{Built, Options, Prepared, admit};
 
+pub use check::Check;
 pub use excerpt::{Excerpt, Line};
-pub use harm::Proof;
 use harm::Tests;
-pub use rule::Rule;
+use mistakes::Mistakes;
 use search::Search;
+pub use search::Sheets;
 
 /// How many questions a student gets.
 pub const QUESTIONS: usize = 3;
-/// How many changes are compiled. Each adds a copy of its function to the build.
-const MAX_CHANGES: usize = 64;
-const MAX_CHANGES_PER_FUNCTION: usize = 10;
 /// A function with a longer body, or with a longer line, is not asked about.
 const MAX_BODY_BYTES: usize = 12_000;
 const MAX_LINE_BYTES: usize = 250;
 
-/// A change to a student's code, with the proof that it breaks a rule.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+/// A question about a student's code, with the check that proves its answer.
+#[derive(Debug, Clone, Serialize, Deserialize)]
 pub struct CodeQuestion {
-    /// Tells this change from all others to the same code.
+    /// Identifies the question, whatever the code's names, comments and formatting.
     pub name: String,
-    pub excerpt: Excerpt,
-    /// What takes the place of the marked code, or `None` if that is removed.
-    pub replacement: Option<String>,
-    pub proof: Proof,
+    pub subject: Subject,
+    /// The check that shows the fault most directly.
+    pub check: Check,
+    /// The essential rule that the question covers.
+    pub essential_rule: Option<String>,
+}
+
+/// The fault that a question is about.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub enum Subject {
+    /// The student's code passes the check, but would fail it after this change.
+    Change {
+        excerpt: Excerpt,
+        /// What takes the place of the marked code, or `None` if that is removed.
+        replacement: Option<String>,
+        /// The other sections of the handout whose checks the change fails.
+        other_sections: Vec<String>,
+    },
+    /// The student's code fails the check as it is.
+    OwnBug {
+        /// The titles of mutants that fail the same test.
+        hints: Vec<String>,
+    },
+}
+
+impl CodeQuestion {
+    /// How many rows the code or the run takes on a sheet.
+    pub fn rows(&self) -> usize {
+        match &self.subject {
+            Subject::Change { excerpt, .. } => excerpt.rows(),
+            Subject::OwnBug { .. } => self.check.rows(),
+        }
+    }
 }
 
 /// Why there are no questions about a submission.
@@ -62,6 +90,7 @@ pub struct Questioner {
     prepared: Prepared,
     /// The starter's sources. Students did not write the functions that it has.
     starter: Files,
+    mistakes: Mistakes,
     options: Options,
 }
 
@@ -81,18 +110,19 @@ impl Questioner {
         Ok(Self {
             prepared,
             starter: starter.unwrap_or_default(),
+            mistakes: Mistakes::of(exercise),
             options: options.clone(),
         })
     }
 
     /// Finds up to three questions for each of several `students` who submitted the same `files`,
-    /// and passes them to `deliver`. As far as possible, each gets changes that are not yet `asked`.
+    /// and passes them to `deliver`. As far as possible, each differs from the sheets of the `class`.
     pub fn ask<S>(
         &self,
         files: &Files,
         seed: &str,
         students: &[S],
-        mut asked: Vec<String>,
+        class: &Mutex<Sheets>,
         mut deliver: impl FnMut(&S, Vec<CodeQuestion>),
     ) -> Result<(), NoQuestions> {
         let began = Instant::now();
@@ -100,11 +130,8 @@ impl Questioner {
         let admitted = admit(&self.prepared, files, &self.options).map_err(|_| refused())?;
         let tree = SourceTree::parse(&admitted).map_err(|_| refused())?;
         let generation = mutant::generate_subtle(&tree, |body| self.may_ask_about(body));
-        let mut viable = sample(&generation.candidates, seed);
-        if viable.is_empty() {
-            let reason = "the submission has no finished function that could be changed";
-            return Err(NoQuestions::Unusable(reason));
-        }
+        let mut changes = sample::draw(&generation.candidates, &admitted, &self.mistakes, seed);
+        let mut viable: Numbered<'_> = changes.iter().map(|it| (it.number, it.candidate)).collect();
 
         let kit = &self.prepared.kit;
         let built = generated::build(kit, &tree, &generation, &mut viable, self.options.profile);
@@ -112,12 +139,15 @@ impl Questioner {
         let Built::Ready(binary) = built else {
             return Err(NoQuestions::Unusable("the submission does not compile"));
         };
-        let tests = Tests::measure(kit, binary, &self.options, began.elapsed());
-        let mut search = Search::new(tests.map_err(NoQuestions::Machine)?, &admitted, viable);
+        let tests = Tests::measure(kit, binary, &self.options, &self.mistakes, began);
+        changes.retain(|change| viable.contains_key(&change.number));
+        let search = tests.and_then(|tests| Search::new(tests, &admitted, changes));
+        let mut search = search.map_err(NoQuestions::Machine)?;
         for student in students {
-            let questions = search.questions(&asked).map_err(NoQuestions::Machine)?;
-            asked.extend(questions.iter().map(|question| question.name.clone()));
-            deliver(student, questions);
+            deliver(
+                student,
+                search.questions(class).map_err(NoQuestions::Machine)?,
+            );
         }
         Ok(())
     }
@@ -127,21 +157,4 @@ impl Questioner {
             && body.lines().all(|line| line.len() <= MAX_LINE_BYTES)
             && !self.starter.values().any(|file| file.contains(body))
     }
-}
-
-/// Draws the changes to compile, and numbers them in random order.
-fn sample<'a>(candidates: &'a [Candidate], seed: &str) -> Numbered<'a> {
-    let mut shuffled: Vec<&Candidate> = candidates.iter().collect();
-    shuffled.sort_by_cached_key(|candidate| {
-        let mut hasher = DefaultHasher::new();
-        (seed, &candidate.name).hash(&mut hasher);
-        hasher.finish()
-    });
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    shuffled.retain(|candidate| {
-        let count = counts.entry(&candidate.mutant.function).or_default();
-        *count += 1;
-        *count <= MAX_CHANGES_PER_FUNCTION
-    });
-    (1..).zip(shuffled).take(MAX_CHANGES).collect()
 }

@@ -50,7 +50,7 @@ pub(crate) struct Sheet<'a> {
 impl Question<'_> {
     fn height(&self) -> usize {
         let figure = match self {
-            Self::OwnCode(own) => own.excerpt.rows() * ROW_HEIGHT,
+            Self::OwnCode(own) => own.rows() * ROW_HEIGHT,
             Self::WrongStep(run) | Self::NextStep(run) => run.drawing.height + LEGEND_HEIGHT,
             Self::Open(_) => TEXT_HEIGHT,
         };

@@ -90,7 +90,7 @@ impl Edition<'_> {
                 if entry.asked.is_some() {
                     entry.oral_check.clear();
                 }
-                entry.oral_check += &own_code::oral_check(own);
+                entry.oral_check += &own_code::oral_check(own, &entry.label);
                 entry.asked = Some(own.asked());
             }
         }

@@ -13,7 +13,7 @@ use verdict::cache::Cache;
 use verdict::grade::{Options, digest_of};
 
 use crate::own_code::OwnQuestions;
-use crate::printed::{Asked, Printed, main_id};
+use crate::printed::{Printed, main_id};
 use crate::{Exam, deal, pages};
 
 /// How the questions are found.
@@ -71,8 +71,10 @@ impl Exam {
                 }
             }
         }
-        let mut earlier: Vec<Asked> = found.values().map(OwnQuestions::asked).collect();
-        earlier.extend(printed.entries.iter().filter_map(|it| it.asked.clone()));
+        let earlier = printed.entries.iter().filter_map(|it| it.asked.clone());
+        let earlier = earlier.chain(found.values().map(OwnQuestions::asked));
+        let earlier = earlier.map(|it| it.changes).filter(|it| !it.is_empty());
+        let class = Mutex::new(earlier.collect());
 
         let of = tasks.values().map(|task| task.students.len()).sum();
         let searched = Mutex::new(BTreeMap::new());
@@ -94,11 +96,9 @@ impl Exam {
         let ask = |questioner: &Questioner, digest: &str, mut task: Task<'_>| {
             task.students
                 .sort_by_key(|student| main_id(&self.students[*student]));
-            let twins = earlier.iter().filter(|asked| asked.digest == digest);
-            let asked = twins.flat_map(|asked| asked.changes.clone()).collect();
             let seed = format!("{} {digest}", inquiry.seed);
             let deliver = |student: &usize, questions| keep(*student, proven(digest, questions));
-            match questioner.ask(task.files, &seed, &task.students, asked, deliver) {
+            match questioner.ask(task.files, &seed, &task.students, &class, deliver) {
                 Ok(()) => {}
                 Err(NoQuestions::Machine(error)) => return Err(error),
                 Err(NoQuestions::Unusable(reason)) => {
@@ -146,7 +146,7 @@ impl Exam {
 }
 
 fn proven(digest: &str, questions: Vec<CodeQuestion>) -> OwnQuestions {
-    let reason = "too few of the changes that were tried break a rule and leave the rest working";
+    let reason = "too few changes to the code break an important rule and leave the rest working";
     OwnQuestions {
         digest: digest.to_owned(),
         shortfall: (questions.len() < QUESTIONS).then(|| reason.to_owned()),

@@ -117,8 +117,11 @@ impl Exam {
             seed,
             scope,
         };
-        let pool =
-            || Pool::build(course, exercise, deal::hash(seed)).map_err(|error| error.to_string());
+        let pool = || {
+            Pool::build(course, exercise, deal::hash(seed)).map_err(|error| {
+                format!("the course's own questions could not be prepared: {error}")
+            })
+        };
         on_a_deep_stack(|| edition.papers(pool))
             .map_err(|error| ExamError::Course(error.to_string()))?
     }

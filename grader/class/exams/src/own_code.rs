@@ -1,6 +1,6 @@
 //! The questions about a student's own code, and how the sheet and the key show them.
 
-use exam_questions::own_code::{CodeQuestion, Rule};
+use exam_questions::own_code::{CodeQuestion, Excerpt, Subject};
 use maud::{Html, html};
 use serde::{Deserialize, Serialize};
 
@@ -34,9 +34,26 @@ impl OwnQuestions {
     }
 }
 
-/// Renders the change within its function, and asks what it breaks.
 pub(crate) fn question(heading: &str, question: &CodeQuestion) -> Html {
-    let excerpt = &question.excerpt;
+    match &question.subject {
+        Subject::Change {
+            excerpt,
+            replacement,
+            ..
+        } => change(heading, excerpt, replacement.as_deref()),
+        Subject::OwnBug { .. } => html! {
+            p {
+                b { (heading) "Your code gives a wrong result in the situation below. " }
+                "Which of your functions goes wrong, what does it overlook, and how would you \
+                 correct it?"
+            }
+            pre.excerpt { (question.check.run.join("\n")) }
+        },
+    }
+}
+
+/// Renders a change within its function, and asks what it breaks.
+fn change(heading: &str, excerpt: &Excerpt, replacement: Option<&str>) -> Html {
     let marked = excerpt.lines.iter().filter(|line| !line.marked.is_empty());
     let mut marked = marked.filter_map(|line| line.number);
     html! {
@@ -48,7 +65,7 @@ pub(crate) fn question(heading: &str, question: &CodeQuestion) -> Html {
                     (Some(first), Some(last)) => { "lines " (first) " to " (last) },
                     (only, _) => { "line " (only.unwrap_or_default()) },
                 }
-                @match &question.replacement {
+                @match replacement {
                     Some(new) => { " were replaced by " code { (new) } ". " },
                     None => " were removed. ",
                 }
@@ -69,41 +86,50 @@ pub(crate) fn question(heading: &str, question: &CodeQuestion) -> Html {
     }
 }
 
-fn rule(rule: &Rule) -> Html {
+/// Renders the question again, so that it also serves an oral check, and then its answer.
+pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
+    let check = &asked.check;
+    let essential = asked.essential_rule.as_deref().map(prose);
     html! {
-        @match (&rule.quoted, &rule.essential) {
-            (Some(quoted), None) => { i { "The rule: " } (prose(quoted)) },
-            (Some(quoted), Some(_)) => { i { "The rule, from an essential test: " } (prose(quoted)) },
-            (None, Some(essential)) => { i { "The essential rule: " } (prose(essential)) },
-            (None, None) => { i { "The rule " } "is the one that the test's message states." },
+        (question(heading, asked))
+        p { b { "The rule: " } (prose(check.rule.as_deref().unwrap_or("See the expected result."))) }
+        @match &asked.subject {
+            Subject::Change { other_sections, .. } => {
+                p { i { "A run that shows it" } ", from the test " code { (check.test) } ":" }
+                pre { (check.run.join("\n")) }
+                @if let Some(rule) = essential { p { i { "The essential rule at stake: " } (rule) } }
+                @if !other_sections.is_empty() {
+                    p { i { "Other sections whose tests fail: " } (other_sections.join(", ")) "." }
+                }
+                (acceptable(
+                    "states a rule that the change breaks, and gives a run in which the marked \
+                     code makes the difference, with both the wrong and the right result"
+                ))
+            },
+            Subject::OwnBug { hints } => {
+                @if let Some(rule) = essential { p { i { "The essential rule at stake: " } (rule) } }
+                p {
+                    "The submission fails the test " code { (check.test) } ". "
+                    @if !hints.is_empty() { i { "Its mistake may be like one of these:" } }
+                }
+                ul { @for hint in hints { li { (prose(hint)) } } }
+                (acceptable(
+                    "names the function of the submission that causes this result, the case that \
+                     it overlooks, and a correction that gives the expected result"
+                ))
+            },
         }
-        " (Handout, " (rule.section) ".)"
     }
 }
 
-/// Renders the question again, so that it also serves an oral check, and then its answer.
-pub(crate) fn answer(heading: &str, asked: &CodeQuestion) -> Html {
-    let proof = &asked.proof;
-    let others = proof.other_rules.iter();
-    let ordinary = others.clone().filter(|it| !it.is_essential());
-    let sections: Vec<&str> = ordinary.map(|it| &*it.section).collect();
-    html! {
-        .answer {
-            (question(heading, asked))
-            p { (rule(&proof.rule)) }
-            p { i { "One run that shows it" } ", from the test " code { (proof.test) } ":" }
-            pre { (proof.run.join("\n")) }
-            @if !proof.other_rules.is_empty() {
-                p { i { "Tests of other rules fail too. Accept those only with a valid run:" } }
-                ul {
-                    @for essential in others.filter_map(|it| it.essential.as_ref()) {
-                        li { (prose(essential)) }
-                    }
-                    @if !sections.is_empty() { li { "Sections " (sections.join(", ")) "." } }
-                }
-            }
-        }
-    }
+/// Renders the last sentence of an answer.
+pub(crate) fn acceptable(predicate: &str) -> Html {
+    html! { p { b { "An acceptable answer " } (predicate) "." } }
+}
+
+/// Keeps an `answer` on one page, and names the student, since that page may lack their header.
+pub(crate) fn signed(answer: &Html, student: &str) -> Html {
+    html! { .answer { (answer) footer dir="auto" { (student) } } }
 }
 
 /// Says why a student has fewer than three questions about their code, if they have.
@@ -120,9 +146,9 @@ pub(crate) fn shortfall(own: &OwnQuestions) -> Html {
 }
 
 /// Renders the questions for a student whose sheet was printed without them.
-pub(crate) fn oral_check(own: &OwnQuestions) -> String {
+pub(crate) fn oral_check(own: &OwnQuestions, student: &str) -> String {
     let check = html! {
-        @for question in &own.questions { (answer("Oral check: ", question)) }
+        @for question in &own.questions { (signed(&answer("Oral check: ", question), student)) }
         (shortfall(own))
     };
     check.into_string()

@@ -7,7 +7,7 @@ use spacetime::story::Narration;
 
 use crate::deal::{Question, RunQuestion, Sheet};
 use crate::drawing::{NO_REACTION, VISUALLY_HIDDEN, event};
-use crate::own_code::{self, OwnQuestions};
+use crate::own_code::{self, OwnQuestions, acceptable, signed};
 use crate::printed::{Entry, Frame};
 use crate::prose::prose;
 
@@ -185,9 +185,14 @@ pub(crate) fn frame_of_key(exercise: &str, seed: &str) -> Frame {
              same code as its key."
         }
         p {
-            "For a change to a student's code, the key shows a test that their code passes and the \
-             changed code fails. Any valid run that breaks a rule of the handout is a right \
-             answer, even if the key does not list that rule."
+            "For a change to a student's code, the key shows a run that their code gets right and \
+             the changed code gets wrong. Any other valid run that breaks a rule of the handout is \
+             a right answer too."
+        }
+        p {
+            b { "A student passes an oral check " } "if they give acceptable answers to two of their \
+             three questions without hints. They must also explain, from memory, one function \
+             of their submission that you choose and that the sheet does not show."
         }
         p {
             "For a diagram, the reference shows one correct reaction: accept any other that the \
@@ -204,15 +209,28 @@ fn answers(exercise: &str, entry: &Entry, sheet: &Sheet<'_>, own: Option<&OwnQue
         @for id in &entry.ids { data value=(id) {} }
         @if let Some(own) = own { (own_code::shortfall(own)) }
         @for (number, question) in (1..).zip(&sheet.questions) {
-            @match question {
-                Question::OwnCode(own) => (own_code::answer(&format!("{number}. "), own)),
-                Question::WrongStep(run) => (reactions(number, run, true)),
-                Question::NextStep(run) => (reactions(number, run, false)),
-                Question::Open(open) => p {
-                    b { (number) ". " } i { (prose(&open.question)) } " " (prose(&open.answer))
-                },
-            }
+            (signed(&answer(number, question), &entry.label))
         }
     };
     format!("<section class=\"key\">{}", content.into_string())
+}
+
+fn answer(number: u8, question: &Question<'_>) -> Html {
+    html! {
+        @match question {
+            Question::OwnCode(own) => (own_code::answer(&format!("{number}. "), own)),
+            Question::WrongStep(run) => {
+                (reactions(number, run, true))
+                (acceptable("names this step, a rule that it breaks, and a harm that can follow"))
+            },
+            Question::NextStep(run) => {
+                (reactions(number, run, false))
+                (acceptable("gives a reaction that the handout allows, and the reason for it"))
+            },
+            Question::Open(open) => {
+                p { b { (number) ". " } i { (prose(&open.question)) } " " (prose(&open.answer)) }
+                (acceptable("reaches this conclusion or a better one, and gives a reason"))
+            },
+        }
+    }
 }

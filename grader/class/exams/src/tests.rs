@@ -2,7 +2,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use course::Course;
-use exam_questions::own_code::CodeQuestion;
+use exam_questions::own_code::{CodeQuestion, Subject};
 use exam_questions::{Case, OpenQuestion, Pool, Scope, Topic};
 use platforms::person::{Id, IdKind, Person};
 use spacetime::story::{Event, Node, Step};
@@ -58,6 +58,15 @@ fn pool(runs: usize, steps: usize) -> Pool {
         });
     }
     pool
+}
+
+fn code_question() -> CodeQuestion {
+    CodeQuestion {
+        name: String::new(),
+        subject: Subject::OwnBug { hints: Vec::new() },
+        check: Default::default(),
+        essential_rule: None,
+    }
 }
 
 fn students(numbers: impl Iterator<Item = usize>) -> Vec<Person> {
@@ -237,7 +246,7 @@ fn new_questions_follow_the_oral_check_of_an_earlier_release() {
     let key = RELEASED[1].replacen("</section>", &format!("{OLD}</section>"), 1);
     let mut class = released_exam(&[1, 2, 3]);
     let own = OwnQuestions {
-        questions: vec![CodeQuestion::default(); 3],
+        questions: vec![code_question(); 3],
         ..OwnQuestions::default()
     };
     class.own_questions.insert(0, own);
@@ -250,7 +259,7 @@ fn new_questions_follow_the_oral_check_of_an_earlier_release() {
 fn the_marked_code_of_a_latecomer_is_outlined_in_an_exam_of_an_earlier_release() {
     let mut class = released_exam(&[1, 2, 3]);
     let own = OwnQuestions {
-        questions: vec![CodeQuestion::default(); 3],
+        questions: vec![code_question(); 3],
         ..OwnQuestions::default()
     };
     class.own_questions.insert(2, own);

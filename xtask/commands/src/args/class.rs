@@ -152,8 +152,8 @@ pub struct ExamArgs {
     /// [default: only the prerequisites]
     #[arg(long, value_name = "NAME")]
     pub plan: Option<String>,
-    /// The term's class.toml or one download, as for `grade`. Each student is then asked what three
-    /// changes to their own code would break
+    /// The term's class.toml or one download, as for `grade`. Each student is then asked three
+    /// questions about their own code
     #[arg(long, value_name = "TOML|DIR|ZIP")]
     pub class: Option<PathBuf>,
     /// The file that says which version and which of a student's submissions count [default:

@@ -1,10 +1,14 @@
 //! Exam questions about each student's own code.
 
 use std::collections::BTreeSet;
+use std::process::Command;
 use std::time::Duration;
 
-use crate::check;
+use test_support::files::copy_texts;
+
 use crate::school::{Namespaces, RIGHT, School};
+use crate::server::Server;
+use crate::{check, checkout};
 
 const EXAM: &str = "exam quorum --roster list.csv --seed autumn --class hw";
 const SHEETS: &str = "exams/quorum-sheets.html";
@@ -112,6 +116,90 @@ fn later_questions_go_into_the_key_and_stay_there() {
     let key = sections(&school, KEY);
     assert_eq!(key[0], first);
     assert_eq!(changes(&first).union(&changes(&key[1])).count(), 4);
+}
+
+#[test]
+fn the_questions_are_about_the_attempt_that_counts() {
+    let server = Server::new(&["ada"], "");
+    server.push("ada", SOLUTION, 1);
+    server.push("ada", &SOLUTION.replace("half", "late"), 3);
+    server.grade(0, "2 verdicts", &["ada 100"]);
+    server
+        .school
+        .succeed("exam quorum --roster roster.csv --class repositories");
+    let sheets = server.school.read(SHEETS);
+    assert!(
+        sheets.contains("half(nodes)") && !sheets.contains("late(nodes)"),
+        "{sheets}"
+    );
+
+    // A platform's download has only the latest upload.
+    let school = school(&[("ada", SOLUTION)]);
+    let grade = "grade quorum --class hw --roster list.csv";
+    school.succeed(grade);
+    school.write("hw/ada/src/lib.rs", &SOLUTION.replace("+ 1", "+ 3"));
+    school.succeed(grade);
+    school.check(
+        EXAM,
+        0,
+        "attempt 1 counts, but this download has other code",
+    );
+}
+
+/// Ada and Bob submit the reference of a real exercise, each with their name in a comment. Cy's
+/// Lamport clock forgets its own time.
+#[test]
+fn copies_get_different_questions_and_a_bug_becomes_one() {
+    let school = school(&[("ada", ""), ("bob", ""), ("cy", "")]);
+    for name in ["ada", "bob", "cy"] {
+        let edit = |text: &str| match name {
+            "cy" => text.replace("self.time.max(sent.time)", "sent.time"),
+            _ => format!("{text}// by {name}\n"),
+        };
+        let to = school.path(&format!("hw/{name}/src"));
+        copy_texts(&checkout().join("crates/vector-clock/src"), &to, &edit);
+    }
+    let mut command = Command::new(env!("CARGO_BIN_EXE_splitbrain"));
+    command.current_dir(checkout());
+    command.args(["exam", "vector-clock", "--seed", "autumn"]);
+    command.arg("--roster").arg(school.path("list.csv"));
+    command.arg("--class").arg(school.path("hw"));
+    check(&command.output().unwrap(), 0, "Students: 3");
+
+    let sheets = sections(&school, "exams/vector-clock-sheets.html");
+    let questions = sheets
+        .iter()
+        .map(|it| it.split_once("</header>").unwrap().1);
+    assert_eq!(questions.collect::<BTreeSet<_>>().len(), 3);
+    let bugs = sheets
+        .iter()
+        .map(|it| it.matches("gives a wrong result").count());
+    assert_eq!(bugs.collect::<Vec<_>>(), [0, 0, 1]);
+    assert!(!sheets[2].contains("lamport::"), "{}", sheets[2]);
+
+    let key = sections(&school, "exams/vector-clock-key.html");
+    for (section, name) in key.iter().zip(["ada", "bob", "cy"]) {
+        for answer in section.split("class=\"answer\"").skip(1) {
+            let ends = format!(".</p><footer dir=\"auto\">{name}</footer>");
+            assert!(
+                answer.contains("An acceptable answer") && answer.contains(&ends),
+                "{answer}"
+            );
+            // The tests of later sections fail too, but only as a consequence.
+            let rule = answer.split("The rule: ").nth(1).unwrap_or_default();
+            let rule = rule.split("</p>").next().unwrap();
+            for (function, section) in [
+                ("VectorClock::merge", "1.4"),
+                ("VectorClock::compare", "1.5"),
+            ] {
+                let is_about_it = answer.contains(&format!("<code>{function}</code> in your"));
+                assert!(
+                    !is_about_it || rule.contains(section) && !rule.contains("1.6"),
+                    "{answer}"
+                );
+            }
+        }
+    }
 }
 
 #[test]

@@ -9,7 +9,7 @@ use verdict::report::sanitize::is_treacherous;
 /// Three excerpts of this many rows fit on a page.
 const MAX_ROWS: usize = 21;
 /// A longer line is wrapped in print.
-const ROW_CHARS: usize = 110;
+pub(super) const ROW_CHARS: usize = 110;
 
 /// Some lines of a student's function, in which the code that changes is marked.
 #[derive(Debug, Clone, Default, Serialize, Deserialize)]

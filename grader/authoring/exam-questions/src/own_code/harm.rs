@@ -1,83 +1,73 @@
 //! Runs the hidden tests on a changed solution, to see which rules the change breaks.
 
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use builds::reach::Reach;
 use builds::under_test::UNSWITCHED;
-use serde::{Deserialize, Serialize};
-use spacetime::failure::Record;
 use verdict::grade::{self, BuildContext, Case, NegativeControls, Options, TestBinary};
-use verdict::report::sanitize::{self, Limit};
 use verdict::score::{FailureKind, TestResult};
 
-use super::Rule;
+use super::check::{self, Check};
+use super::mistakes::{Mistakes, Rank};
+use super::sample::Change;
+use super::{CodeQuestion, Subject};
 
-/// The slowest tests are left out, until those of the essential rules take at most this share of a
-/// grade. The same then goes for the other tests.
-const ROUNDS_PER_GRADE: u32 = 6;
-/// This many of the fastest tests of each kind are kept in any case.
-const MIN_TESTS: usize = 4;
+/// The slowest tests are left out, until a first look at a change takes at most this share of a grade.
+const LOOKS_PER_GRADE: u32 = 60;
+/// The same for a full trial.
+const TRIALS_PER_GRADE: u32 = 8;
+/// This many tests of each rule that is in question are kept in any case.
+const MIN_TESTS: usize = 2;
+/// Fewer failures do not suggest that the ordinary case is broken, even if few tests reach a change.
+const MIN_BROAD_FAILURES: usize = 5;
 /// A test that takes this many times longer on a change than on the solution counts as hung.
 const MAX_SLOWDOWN: u32 = 4;
-const MIN_DEADLINE: Duration = Duration::from_secs(1);
+const MIN_DEADLINE: Duration = Duration::from_millis(400);
 /// Without this floor, a single hang could use up the time for a small exercise.
 const MIN_TIME_OF_A_GRADE: Duration = Duration::from_secs(2);
-/// How many failing tests are shrunk, in search of the shortest run.
-const MAX_SHRUNK_TESTS: usize = 5;
-/// An examiner cannot follow a longer run in a minute.
-const MAX_RUN_LINES: usize = 28;
+/// How many tests of each kind are repeated, in search of the shortest run.
+const MAX_REPEATED_TESTS: usize = 4;
+/// A run with this many steps is no particular situation.
+const ORDINARY_STEPS: usize = 2;
+const MAX_HINTS: usize = 3;
 
-/// What a change breaks.
-#[derive(Debug, Clone, Default, Serialize, Deserialize)]
-pub struct Proof {
-    pub rule: Rule,
-    /// The test that the student's code passes and the changed code fails.
-    pub test: String,
-    /// The shortest run that was found, as lines of text.
-    pub run: Vec<String>,
-    /// The other rules whose tests fail.
-    pub other_rules: Vec<Rule>,
-}
-
-/// What trying a change has shown.
-pub(super) enum Outcome {
-    Harm(Harm),
-    /// The tests of the ordinary rules have not run.
-    KeepsEssentialRules,
-    /// The change breaks no rule, fails most tests, or hangs.
-    Useless,
-}
-
-/// How the tests failed on a change.
+/// What a change breaks, if it leaves the ordinary case working.
 pub(super) struct Harm {
-    /// The rule that the change is mainly about.
-    pub(super) rule: Rule,
-    /// The tests that saw a rule broken, with those that show a run first.
-    pub(super) witnesses: Vec<usize>,
-    /// Whether a test of the main rule lists the steps that led to its failure.
-    pub(super) has_run: bool,
-    /// Whether the change also makes the code panic, stall, or fail a test's preparations.
-    pub(super) is_crude: bool,
-    /// Whether enough tests fail to suggest that the ordinary case is broken.
-    pub(super) is_broad: bool,
+    /// The essential rule that the change is mainly about.
+    pub(super) rule: Option<Rank>,
+    /// The check that shows the fault most directly.
+    pub(super) lead: Check,
+    /// All checks that failed.
+    pub(super) checks: Vec<Check>,
+    /// How far a question about it falls short of the ideal.
+    pub(super) flaws: usize,
 }
+
+/// The checks that a change fails, and the number of tests that it makes panic, stall or fail in
+/// their preparations.
+type Failures = (Vec<Check>, usize);
 
 struct Test {
     /// The test's index in the binary.
     index: usize,
-    /// How long it takes on the unchanged code.
+    /// How long it takes on the unchanged code, or a guess if that fails it.
     time: Duration,
-    rule: Rule,
+    rule: Option<Rank>,
 }
 
-/// The hidden tests that a solution passes, in a binary that also has its changes.
+/// The hidden tests of a solution, in a binary that also has its changes.
 pub(super) struct Tests<'a> {
     kit: &'a BuildContext,
     binary: TestBinary,
     options: &'a Options,
+    pub(super) mistakes: &'a Mistakes,
     reach: Reach,
-    /// The tests in use, starting with the fastest of the essential ones.
-    quick: Vec<Test>,
+    /// The tests that the solution passes, starting with those that reject the most mutants in the
+    /// least time.
+    passed: Vec<Test>,
+    /// The essential tests that it fails.
+    failed: Vec<Test>,
     /// How long it took to build the binary and run each test once.
     pub(super) time_of_a_grade: Duration,
 }
@@ -87,51 +77,55 @@ impl<'a> Tests<'a> {
         kit: &'a BuildContext,
         binary: TestBinary,
         options: &'a Options,
-        build_time: Duration,
+        mistakes: &'a Mistakes,
+        began: Instant,
     ) -> Result<Self, String> {
-        let began = Instant::now();
         let unshrunk = Options {
             shrink: false,
             ..options.clone()
         };
         let reach = Reach::measure(kit, &binary, &unshrunk)?;
-        let time_of_a_grade = (build_time + began.elapsed()).max(MIN_TIME_OF_A_GRADE);
-
-        let mut quick: Vec<Test> = reach
-            .passed()
-            .filter_map(|(index, time)| {
-                let rule = Rule::of_test(kit.spec(), &binary.tests[index].name)?;
-                Some(Test { index, time, rule })
+        let times: BTreeMap<usize, Duration> = reach.passed().collect();
+        let name = |index: usize| &binary.tests[index].name;
+        let graded = (0..binary.tests.len()).filter(|it| !kit.spec().leaves_out(name(*it)));
+        let (mut passed, mut failed): (Vec<_>, Vec<_>) = graded
+            .map(|index| Test {
+                index,
+                time: times.get(&index).copied().unwrap_or(MIN_DEADLINE),
+                rule: mistakes.rule_of(name(index)),
             })
-            .collect();
-        quick.sort_by_key(|test| (!test.rule.is_essential(), test.time));
-        let mut totals = [(0, Duration::ZERO); 2];
-        quick.retain(|test| {
-            let (count, time) = &mut totals[usize::from(test.rule.is_essential())];
-            *count += 1;
-            *time += test.time;
-            *count <= MIN_TESTS || *time * ROUNDS_PER_GRADE <= time_of_a_grade
-        });
+            .partition(|test| times.contains_key(&test.index));
+        let worth = |test: &Test| 1 + mistakes.rejected_by(name(test.index)).count() as u32;
+        passed.sort_by_cached_key(|test| test.time / worth(test));
+        failed.retain(|test| test.rule.is_some());
         Ok(Self {
             kit,
             binary,
             options,
+            mistakes,
             reach,
-            quick,
-            time_of_a_grade,
+            passed,
+            failed,
+            time_of_a_grade: began.elapsed().max(MIN_TIME_OF_A_GRADE),
         })
     }
 
-    fn tests_at(&self, site: usize) -> Vec<&Test> {
+    /// Returns as many tests at a `site` as can run this many `times` during a grade, and at least a
+    /// few for each of the `rules`. The rule `None` stands for the ordinary tests.
+    fn tests_at(&self, site: usize, rules: &[Option<Rank>], times: u32) -> Vec<&Test> {
         let reaching = self.reach.tests_at(site);
-        let quick = self.quick.iter();
-        quick.filter(|it| reaching.contains(&it.index)).collect()
-    }
-
-    /// Returns the essential rules whose tests reach a `site`.
-    pub(super) fn essential_rules_at(&self, site: usize) -> Vec<Rule> {
-        let rules = self.tests_at(site).into_iter().map(|test| &test.rule);
-        rules.filter(|rule| rule.is_essential()).cloned().collect()
+        let mut tests: Vec<&Test> = Vec::new();
+        let mut total = Duration::ZERO;
+        for test in self.passed.iter().filter(|it| reaching.contains(&it.index)) {
+            let alike = tests.iter().filter(|it| it.rule == test.rule).count();
+            let is_needed = alike < MIN_TESTS && rules.contains(&test.rule);
+            let fits = (total + test.time) * times <= self.time_of_a_grade;
+            if is_needed || fits && (test.rule.is_some() || rules.contains(&None)) {
+                total += test.time;
+                tests.push(test);
+            }
+        }
+        tests
     }
 
     /// Runs `tests` on the change with this `number`. Only a run that is to be shrunk gets the
@@ -153,117 +147,136 @@ impl<'a> Tests<'a> {
         grade::run(self.kit, &self.binary, &cases, controls, &options).map_err(|it| it.to_string())
     }
 
-    /// Tries the change with this `number`. If it `must_be_essential`, the other tests run only once
-    /// it has broken an essential rule.
-    pub(super) fn try_change(
-        &self,
-        number: u32,
-        site: usize,
-        must_be_essential: bool,
-    ) -> Result<Outcome, String> {
-        let tests = self.tests_at(site);
-        let essential = tests.iter().filter(|it| it.rule.is_essential()).count();
-        let all = self.reach.passed().count();
-        let mut witnesses: Vec<(bool, &Test)> = Vec::new();
-        let mut failures = 0;
-        let mut is_crude = false;
-
+    /// Returns `None` as soon as the code hangs, or fails so many tests that its ordinary case must
+    /// be broken.
+    fn failures(&self, number: u32, tests: &[&Test]) -> Result<Option<Failures>, String> {
+        let mut checks = Vec::new();
+        let mut others = 0;
         // Each batch opens a sandbox. The batches start small, so that a hang costs little.
         let mut done = 0;
         while done < tests.len() {
-            if done == essential && must_be_essential && witnesses.is_empty() {
-                return Ok(Outcome::KeepsEssentialRules);
-            }
-            let limit = if done < essential {
-                essential
-            } else {
-                tests.len()
-            };
-            let batch = &tests[done..limit.min(2 * done + 2)];
+            let batch = &tests[done..tests.len().min(2 * done + 1)];
             done += batch.len();
-            for (test, result) in batch.iter().zip(self.run(number, batch, false)?) {
+            for result in self.run(number, batch, false)? {
                 match result.failure_kind() {
-                    None => continue,
-                    Some(FailureKind::Hang | FailureKind::Other) => return Ok(Outcome::Useless),
-                    Some(FailureKind::Panic | FailureKind::Stall | FailureKind::Setup) => {
-                        is_crude = true;
-                    }
-                    Some(FailureKind::Assertion) => witnesses.push((has_steps(&result), test)),
+                    None | Some(FailureKind::Assertion) => checks.extend(Check::of(&result)),
+                    Some(FailureKind::Hang | FailureKind::Other) => return Ok(None),
+                    Some(_) => others += 1,
                 }
-                failures += 1;
             }
-            if failures * 2 > all {
-                return Ok(Outcome::Useless);
+            if checks.len() + others > self.passed.len().div_ceil(3) {
+                return Ok(None);
             }
         }
-        witnesses.sort_by_key(|(has_steps, _)| !has_steps);
+        Ok((others <= checks.len()).then_some((checks, others)))
+    }
 
-        // One mistake has many consequences. The rule that most tests see broken is the closest.
-        let main = witnesses.iter().rev().max_by_key(|(_, test)| {
-            let alike = witnesses.iter().filter(|it| it.1.rule.is_like(&test.rule));
-            (test.rule.is_essential(), alike.count())
-        });
-        let Some(&(has_run, main)) = main else {
-            return Ok(Outcome::Useless);
+    /// Returns the essential rules that the quickest tests see a change break, or `None` if it is
+    /// useless.
+    pub(super) fn look_at(&self, change: &Change<'_>) -> Result<Option<Vec<Rank>>, String> {
+        let rules: Vec<_> = change.guess.into_iter().map(Some).collect();
+        let tests = self.tests_at(change.candidate.site, &rules, LOOKS_PER_GRADE);
+        let failures = self.failures(change.number, &tests)?;
+        Ok(failures.map(|(checks, _)| self.mistakes.broken_rules(&checks)))
+    }
+
+    /// Tries a change in full. Returns `None` if it is not worth a question, or if its failures do
+    /// not settle which rule it breaks.
+    pub(super) fn try_change(&self, change: &Change<'_>) -> Result<Option<Harm>, String> {
+        let mistakes = self.mistakes;
+        let rules: Vec<_> = (0..mistakes.rules.len()).map(Some).chain([None]).collect();
+        let tests = self.tests_at(change.candidate.site, &rules, TRIALS_PER_GRADE);
+        let Some((checks, others)) = self.failures(change.number, &tests)? else {
+            return Ok(None);
         };
-        Ok(Outcome::Harm(Harm {
-            rule: main.rule.clone(),
-            has_run,
-            witnesses: witnesses.iter().map(|(_, test)| test.index).collect(),
-            is_crude,
-            // In a branch that few tests reach, even a subtle change may fail them all.
-            is_broad: failures * 3 > all || failures * 2 > tests.len() && failures * 8 > all,
+        let broken = mistakes.broken_rules(&checks);
+        let is_familiar = mistakes.known.iter().any(|it| it.is_shown_by(&checks));
+        if broken.is_empty() && !is_familiar && !mistakes.rules.is_empty() {
+            return Ok(None);
+        }
+
+        // Find the shortest run. A run that shrinks to a side effect does not count.
+        let leads = mistakes.leads(&change.candidate.mutant, &checks);
+        let mut shrunk = self.repeat(change.number, &leads)?;
+        shrunk.retain(|check| leads.iter().any(|lead| lead.agrees_with(check)));
+        let Some(lead) = check::most_direct(&shrunk, &checks) else {
+            return Ok(None);
+        };
+        let is_broad = checks.len() + others >= MIN_BROAD_FAILURES.max(tests.len() / 2 + 1);
+        if is_broad && lead.steps.is_none_or(|steps| steps <= ORDINARY_STEPS) {
+            return Ok(None);
+        }
+
+        // A scripted test words its rule for the mistake that it expects, so it needs a second opinion.
+        let rule = mistakes.rule_of(&lead.test).or(change.guess);
+        let has_rival = change.guess != rule && change.guess.is_some_and(|it| broken.contains(&it));
+        if lead.steps.is_none() && has_rival || !self.repeat(UNSWITCHED, &[lead])?.is_empty() {
+            return Ok(None);
+        }
+        let flaws = [
+            (3, is_broad),
+            (2, others > 0),
+            (1, !is_familiar),
+            (4, change.candidate.mutant.is_blunt()),
+            (4, lead.steps == Some(1)),
+            (1, lead.steps == Some(2)),
+            (4, lead.rows() > check::SHORT_RUN_ROWS),
+            (4, lead.rule.is_none()),
+        ];
+        Ok(Some(Harm {
+            rule: mistakes.main_rule(lead, &checks, change.guess),
+            lead: lead.clone(),
+            flaws: flaws.iter().filter(|it| it.1).map(|it| it.0).sum(),
+            checks,
         }))
     }
 
-    /// Repeats and shrinks the failures of the change with this `number`. Returns `None` unless one
-    /// has a short run, and the unchanged code passes that test again.
-    pub(super) fn prove(&self, number: u32, harm: &Harm) -> Result<Option<Proof>, String> {
-        let test_of = |index: &usize| self.quick.iter().find(|test| test.index == *index);
-        let witnesses = harm.witnesses.iter().filter_map(test_of);
-        let (mut tests, others): (Vec<_>, Vec<_>) =
-            witnesses.partition(|test| test.rule.is_like(&harm.rule));
-        tests.truncate(MAX_SHRUNK_TESTS);
+    /// Repeats the tests of the first few `checks` on the change with this `number`, and shrinks their
+    /// runs. Returns the checks that fail.
+    fn repeat(&self, number: u32, checks: &[&Check]) -> Result<Vec<Check>, String> {
+        let is_listed = |check: &&&Check| check.steps.is_some();
+        let listed = checks.iter().filter(is_listed).take(MAX_REPEATED_TESTS);
+        let described = checks.iter().filter(|it| !is_listed(it));
+        let chosen: Vec<_> = listed.chain(described.take(MAX_REPEATED_TESTS)).collect();
+        let is_chosen = |test: &&Test| {
+            chosen
+                .iter()
+                .any(|it| it.test == self.binary.tests[test.index].name)
+        };
+        let tests: Vec<_> = self
+            .passed
+            .iter()
+            .chain(&self.failed)
+            .filter(is_chosen)
+            .collect();
         let results = self.run(number, &tests, true)?;
-        let failed = tests.iter().zip(&results);
-        let shortest = failed
-            .filter(|(_, result)| result.failure_kind() == Some(FailureKind::Assertion))
-            .map(|(test, result)| (*test, result, describe(result)))
-            .filter(|(.., run)| run.len() <= MAX_RUN_LINES)
-            .min_by_key(|(_, result, run)| (!has_steps(result), run.concat().len()));
-        let Some((test, result, run)) = shortest else {
-            return Ok(None);
-        };
-        if !self.run(UNSWITCHED, &[test], true)?[0].passed() {
-            return Ok(None);
-        }
+        Ok(results.iter().filter_map(Check::of).collect())
+    }
 
-        let mut other_rules: Vec<Rule> = Vec::new();
-        for other in others {
-            if !other_rules.iter().any(|known| known.is_like(&other.rule)) {
-                other_rules.push(other.rule.clone());
+    /// Returns a question about an essential rule that the unchanged code breaks, with that rule.
+    pub(super) fn own_bug(&self) -> Result<Option<(Rank, CodeQuestion)>, String> {
+        let began = Instant::now();
+        let mut failed = Vec::new();
+        for test in &self.failed {
+            if began.elapsed() < self.time_of_a_grade {
+                failed.extend(Check::of(&self.run(UNSWITCHED, &[test], false)?[0]));
             }
         }
-        Ok(Some(Proof {
-            rule: test.rule.as_cited_in(result),
-            test: result.name.clone(),
-            run,
-            other_rules,
+        let mut shrunk = self.repeat(UNSWITCHED, &failed.iter().collect::<Vec<_>>())?;
+        shrunk.retain(|check| !check.is_raw && check.rows() <= check::MAX_RUN_ROWS);
+        let check = shrunk.into_iter().min_by_key(Check::length);
+        Ok(check.and_then(|check| {
+            let rule = self.mistakes.main_rule(&check, &failed, None)?;
+            let alike = self.mistakes.rejected_by(&check.test);
+            let alike = alike.filter(|it| it.is_shown_by(&failed)).take(MAX_HINTS);
+            let hints = alike.map(|it| it.title.clone()).collect();
+            let question = CodeQuestion {
+                name: check.run.concat(),
+                subject: Subject::OwnBug { hints },
+                essential_rule: Some(self.mistakes.rules[rule].rule.clone()),
+                check,
+            };
+            Some((rule, question))
         }))
     }
-}
-
-/// Whether the failure lists the calls or events that led to it. A test without `testbed` does so
-/// in the further lines of its message.
-fn has_steps(result: &TestResult) -> bool {
-    let lists_them = |record: &Record| !record.calls.is_empty() || record.what.lines().count() > 2;
-    result.picture.is_some() || result.failure.as_ref().is_some_and(lists_them)
-}
-
-/// Returns the failure's message up to the end of its diagram. The rest is about the test's search.
-fn describe(result: &TestResult) -> Vec<String> {
-    let end = result.picture_lines.map_or(usize::MAX, |(_, end)| end);
-    let message = result.message.as_deref().unwrap_or_default();
-    let lines: Vec<&str> = message.lines().take(end).collect();
-    sanitize::lines(&lines.join("\n"), Limit::MESSAGE)
 }

@@ -13,7 +13,28 @@ use super::rules::{Mutation, Site};
 /// A longer change would not leave room for its context on a sheet.
 const MAX_LINES: usize = 7;
 /// Methods with one argument that restrict their receiver, and usually keep its type.
-const RESTRICTING_METHODS: [&str; 5] = ["filter", "max", "min", "skip", "take"];
+const RESTRICTING_METHODS: [&str; 13] = [
+    "chain",
+    "filter",
+    "max",
+    "min",
+    "or",
+    "or_else",
+    "saturating_add",
+    "saturating_mul",
+    "saturating_sub",
+    "skip",
+    "take",
+    "take_while",
+    "then_with",
+];
+/// Methods that people confuse, each with the one that takes its place.
+const CONFUSED_METHODS: [(&str, &str); 4] = [
+    ("all", "any"),
+    ("any", "all"),
+    ("is_none_or", "is_some_and"),
+    ("is_some_and", "is_none_or"),
+];
 
 /// Lists the mutations of one function body.
 pub(super) fn mutations(body: &str) -> Vec<Mutation> {
@@ -24,10 +45,14 @@ pub(super) fn mutations(body: &str) -> Vec<Mutation> {
     };
     if let Ok(block) = syn::parse_str::<syn::Block>(body) {
         rules.visit_block(&block);
-        let purpose = only_effect(&block).map(range);
-        rules
-            .changes
-            .retain(|it| purpose.as_ref() != Some(&it.edit.range));
+        let mut purpose = only_effect(&block);
+        while let Some(statement) = purpose {
+            rules.changes.retain(|it| it.edit.range != range(statement));
+            purpose = match statement {
+                Stmt::Expr(Expr::ForLoop(each), _) => only_effect(&each.body),
+                _ => None,
+            };
+        }
     }
     rules.changes
 }
@@ -107,7 +132,25 @@ impl<'ast> Visit<'ast> for Rules<'_> {
             _ => {}
         }
         visit::visit_stmt(self, statement);
+        // Removing the only statement of an `if` is the same change as removing the `if`.
+        if let Stmt::Expr(Expr::If(check), _) = statement
+            && let ([only], None) = (&check.then_branch.stmts[..], &check.else_branch)
+            && self.text[range(statement)].lines().count() <= MAX_LINES
+        {
+            self.changes.retain(|it| it.edit.range != range(only));
+        }
         self.site = outer;
+    }
+
+    // The shorter of two branches is usually the special case, so that one is left out.
+    fn visit_expr_if(&mut self, check: &'ast syn::ExprIf) {
+        if let Some((_, otherwise)) = &check.else_branch
+            && !binds(&check.cond)
+        {
+            let is_longer = range(&check.then_branch).len() > range(otherwise).len();
+            self.replace(range(&check.cond), &is_longer.to_string());
+        }
+        visit::visit_expr_if(self, check);
     }
 
     fn visit_expr_binary(&mut self, binary: &'ast syn::ExprBinary) {
@@ -119,6 +162,7 @@ impl<'ast> Visit<'ast> for Rules<'_> {
             BinOp::Le(_) => self.replace(operator, "<"),
             BinOp::Gt(_) => self.replace(operator, ">="),
             BinOp::Ge(_) => self.replace(operator, ">"),
+            BinOp::BitOrAssign(_) | BinOp::BitAndAssign(_) => self.replace(operator, "="),
             BinOp::Add(_) | BinOp::Sub(_) if matches!(*binary.right, Expr::Lit(_)) => {
                 self.remove(operator.start..right.end);
             }
@@ -141,7 +185,24 @@ impl<'ast> Visit<'ast> for Rules<'_> {
         if call.args.len() == 1 && RESTRICTING_METHODS.iter().any(|name| call.method == name) {
             self.remove(range(&call.dot_token).start..range(call).end);
         }
+        if (call.method == "max" || call.method == "min")
+            && call
+                .args
+                .first()
+                .is_some_and(|it| !matches!(it, Expr::Lit(_)))
+        {
+            self.replace(range(call), &self.text[range(&call.args)]);
+        }
+        if let Some((_, other)) = CONFUSED_METHODS.iter().find(|it| call.method == it.0)
+            && call.args.len() == 1
+        {
+            self.replace(range(&call.method), other);
+        }
         visit::visit_expr_method_call(self, call);
+    }
+
+    fn visit_expr_continue(&mut self, jump: &'ast syn::ExprContinue) {
+        self.replace(range(&jump.continue_token), "break");
     }
 
     fn visit_lit_bool(&mut self, truth: &'ast syn::LitBool) {
@@ -173,6 +234,7 @@ mod tests {
         let body = "{
             if a < b && ready && let Some(c) = d { return false; }
             if late { count = count.max(n + 1); }
+            if fits { commit(index) } else { 0 }
             match e { Some(f) if f.is_old() => {} _ => {} }
         }";
         let changes = super::mutations(body).into_iter();
@@ -185,9 +247,10 @@ mod tests {
             "`false` becomes `true`",
             "`if late { count = count.max(n + 1); }` becomes ``",
             "`late` becomes `true`",
-            "`count = count.max(n + 1);` becomes ``",
             "`.max(n + 1)` becomes ``",
+            "`count.max(n + 1)` becomes `n + 1`",
             "`+ 1` becomes ``",
+            "`fits` becomes `true`",
             "`Some(f) if f.is_old() => {}` becomes ``",
         ];
         assert_eq!(changes, expected);
@@ -198,5 +261,7 @@ mod tests {
         let changes = super::mutations("{ if full { return; } let b = a; log.push(b); b }");
         let changes: Vec<String> = changes.into_iter().map(|change| change.words).collect();
         assert_eq!(changes, ["`if full { return; }` becomes ``"]);
+        let count = "{ for key in keys { if let Some(n) = of(key) { *n += 1; } } }";
+        assert!(super::mutations(count).is_empty());
     }
 }
