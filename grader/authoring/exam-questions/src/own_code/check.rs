@@ -102,10 +102,10 @@ impl Check {
         cited
     }
 
-    /// Orders runs by their length. A short list of steps comes before a mere description.
-    pub(super) fn length(&self) -> (bool, Option<usize>) {
-        let steps = self.steps.filter(|_| self.rows() <= SHORT_RUN_ROWS);
-        (steps.is_none(), steps)
+    /// Orders runs by their length. Of the short ones, a list of steps comes before a description.
+    pub(super) fn length(&self) -> (bool, bool, Option<usize>) {
+        let is_long = self.rows() > SHORT_RUN_ROWS;
+        (is_long, self.steps.is_none(), self.steps)
     }
 }
 
