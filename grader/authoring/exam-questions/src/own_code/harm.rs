@@ -262,6 +262,8 @@ impl<'a> Tests<'a> {
                 failed.extend(Check::of(&self.run(UNSWITCHED, &[test], false)?[0]));
             }
         }
+        // A simulation shows no run until it is shrunk, and must not crowd out a test that does.
+        failed.sort_by_key(|check| check.is_raw);
         let mut shrunk = self.repeat(UNSWITCHED, &failed.iter().collect::<Vec<_>>())?;
         shrunk.retain(|check| !check.is_raw && check.rows() <= check::MAX_RUN_ROWS);
         let check = shrunk.into_iter().min_by_key(Check::length);
