@@ -17,8 +17,8 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use verdict::private;
 
-use crate::own_repository::{OwnRepository, output_of};
-use crate::term::Location;
+use crate::own_repository::{OwnRepository, is_repository, output_of};
+use crate::term::{Location, is_archive};
 
 /// How many repositories are collected at once. GitHub refuses many parallel requests.
 const THREADS: usize = 4;
@@ -60,7 +60,7 @@ pub fn run(arguments: &CollectArgs) -> Result<u8, Failure> {
         .listed_exercises()
         .filter_map(|name| rules.inputs(name));
     let wanted: BTreeSet<(PathBuf, String)> = inputs
-        .filter(|it| !it.download.is_file())
+        .filter(|it| is_for_repositories(&it.download))
         .filter_map(|it| Some((it.download, it.prefix?.to_lowercase())))
         .collect();
     let Some(log) = rules.push_log().filter(|_| !wanted.is_empty()) else {
@@ -160,6 +160,17 @@ pub fn run(arguments: &CollectArgs) -> Result<u8, Failure> {
     }
     output::print(&text)?;
     Ok(if failed > 0 { SETUP_FAULT } else { SUCCESS })
+}
+
+/// Returns whether a download can take repositories. An exercise on a platform may inherit the prefix too.
+fn is_for_repositories(download: &Path) -> bool {
+    let entries: Vec<_> = std::fs::read_dir(download)
+        .into_iter()
+        .flatten()
+        .flatten()
+        .collect();
+    !is_archive(download)
+        && (entries.is_empty() || entries.iter().any(|it| is_repository(&it.path())))
 }
 
 /// Makes `folder` private, and returns the copies in it by their keys. GitHub's names have no case.

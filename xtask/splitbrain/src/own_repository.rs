@@ -58,6 +58,13 @@ impl<'a> OwnRepository<'a> {
     }
 }
 
+/// Returns whether `folder` is a bare repository or a clone.
+pub fn is_repository(folder: &Path) -> bool {
+    ["objects", ".git"]
+        .iter()
+        .any(|it| folder.join(it).is_dir())
+}
+
 /// Returns what a command prints. If it fails, the error has its message.
 pub fn output_of(command: &mut Command) -> io::Result<String> {
     let program = command.get_program().to_string_lossy().into_owned();

@@ -15,6 +15,7 @@ use gradebook::rules::{Git, Inputs};
 
 use crate::class::apply_flags;
 use crate::downloads::{Download, Grader};
+use crate::own_repository::is_repository;
 use crate::term::{Location, Term, failure, open_gradebook};
 
 /// Grades the last push to a `repository`, for the exercises that the rules list.
@@ -141,9 +142,6 @@ fn has_repositories(inputs: &Inputs) -> bool {
         .flatten();
     entries.any(|entry| {
         let name = entry.file_name().to_string_lossy().to_lowercase();
-        name.starts_with(&prefix)
-            && ["objects", ".git"]
-                .iter()
-                .any(|it| entry.path().join(it).is_dir())
+        name.starts_with(&prefix) && is_repository(&entry.path())
     })
 }

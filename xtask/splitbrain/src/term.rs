@@ -146,7 +146,7 @@ impl Location {
     }
 }
 
-fn is_archive(path: &Path) -> bool {
+pub fn is_archive(path: &Path) -> bool {
     path.extension()
         .is_some_and(|it| it.eq_ignore_ascii_case("zip"))
 }

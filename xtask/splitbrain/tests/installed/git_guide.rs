@@ -271,11 +271,17 @@ fn collecting_only_adds_rows_and_keeps_everything_private() {
     );
 
     guide.prepare("laptop");
+    let on_moodle = "[exercises.leases]\ndownload = 'hw2.zip'\n";
+    school.write(
+        "laptop/class.toml",
+        &(school.read("laptop/class.toml") + on_moodle),
+    );
     guide.follow("laptop", &["## From GitHub"]);
     let log = school.read("laptop/pushes.csv");
     guide.follow("laptop", &["## From GitHub"]);
     assert_eq!(school.read("laptop/pushes.csv"), log);
     assert!(!school.path("laptop/repositories/other.git").exists());
+    assert!(!school.path("laptop/hw2.zip").exists());
     for name in ["laptop/repositories", "laptop/pushes.csv"] {
         let mode = fs::metadata(school.path(name))
             .unwrap()
